@@ -12,6 +12,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "file-too-large",
     "implicit-assumption",
     "invalid-configuration",
+    "liveness-constrained",
     "liveness-unchecked",
     "model-family",
     "module-name",

@@ -1,4 +1,7 @@
-//! Compiles the [`Graph`] to closures. Constant subexpressions are folded, and costly ones are memoized.
+//! Compiles the [`Graph`] to closures: each node becomes an [`Operand`], a closure that calls those of its
+//! operands. A node without inputs is *folded*, that is, evaluated now. A costly one is memoized.
+//!
+//! Here a node is compiled for its value. An action that generates states is compiled by [`actions`].
 //!
 //! Invariant: code restores every register that it binds, also when it fails.
 
@@ -43,6 +46,7 @@ pub(crate) struct Compiler<'a> {
     settings: &'a Settings,
     /// Folds constants; its heap becomes the initial heap of every thread.
     machine: Machine<'a>,
+    /// The code of each node without a memo table of its own, and with one.
     plain: Vec<Option<Operand>>,
     memoized: IndexMap<NodeId, Operand>,
     /// The recursive operators that are compiled as actions, or are being compiled.
@@ -73,7 +77,7 @@ impl<'a> Compiler<'a> {
         (self.machine.heap, self.machine.memos.len())
     }
 
-    /// Compiles a node that no memoized node covers.
+    /// Compiles a node, with a memo table if it is costly enough.
     pub(crate) fn root(&mut self, id: NodeId) -> Operand {
         let misses_per_hit = match self.graph[id].cost {
             0..16 => 1,
@@ -115,6 +119,7 @@ impl<'a> Compiler<'a> {
         memoized.clone()
     }
 
+    /// Compiles a node without a memo table of its own.
     fn plain(&mut self, id: NodeId) -> Operand {
         if let Some(known) = &self.plain[id.index()] {
             return known.clone();

@@ -1,8 +1,14 @@
-//! Hash-consed values: each value is one 32-bit [`Id`], and equal values have equal ids.
+//! Interned (hash-consed) values: each value is stored once and known by a 32-bit [`Id`], so two values are
+//! equal exactly if their ids are.
 //!
-//! Booleans, small integers, model values and the module's strings are encoded in the id. Everything else
-//! lives in an arena. Each search thread has a heap of its own; fingerprints depend on the value alone, so
-//! they agree across heaps.
+//! Booleans, small integers, model values and the module's strings are encoded in the id itself. Any other
+//! value is an *entry* of the [`Arena`], one vector of 32-bit *words*, and its id holds the entry's offset.
+//! An entry is a header followed by the ids of its *children*: `{1, <<2>>}` has the children `1` and `<<2>>`.
+//! To build a value, push its children onto [`Heap::stack`] and call [`Heap::finish`], which returns the
+//! existing entry if there is one.
+//!
+//! Each search thread has a heap of its own, so an id means nothing to another thread. A *fingerprint*, a
+//! 64-bit hash of a value, is the same in all heaps.
 //!
 //! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a
 //! sequence.
@@ -24,6 +30,7 @@ pub(crate) use self::symmetry::Symmetry;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Id(pub(crate) u32);
 
+// The first id of each kind of value. Outside the arena, ids are in the same order as their values.
 const MODEL_VALUES: u32 = 1;
 const STRINGS: u32 = 0x1000_0000;
 const BOOLEANS: u32 = 0x2000_0000;
@@ -31,7 +38,8 @@ const INTEGERS: u32 = 0x4000_0000;
 const ZERO: i64 = 0x6000_0000;
 const ARENA: u32 = 0x8000_0000;
 
-/// Words before the items of an arena entry: kind and length, the fingerprint (two), the symmetry cache.
+/// The words of an entry before its children: one for the kind and the length, two for the fingerprint, and
+/// one that [`symmetry`] and [`collect`] use.
 const HEADER: usize = 4;
 /// The arena must stay below this many words, so that offsets fit into ids and lengths into headers.
 pub(crate) const MAX_WORDS: usize = 1 << 29;
@@ -80,7 +88,7 @@ impl Id {
     }
 }
 
-/// The representation of an arena entry.
+/// The representation of an arena entry. Each variant names the words after the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// The elements.
@@ -151,7 +159,7 @@ pub(crate) struct Arena {
 #[derive(Clone, Debug)]
 pub(crate) struct Heap {
     pub(crate) arena: Arena,
-    /// Open addressing; an entry is a hash in the upper half and an id in the lower.
+    /// The interning table, with linear probing. A slot has a hash in its upper half and an id in the lower.
     table: Vec<u64>,
     n_entries: usize,
     /// The items of the values under construction, innermost last.

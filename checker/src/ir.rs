@@ -1,5 +1,10 @@
-//! The intermediate representation: a DAG of operations on registers, with all non-recursive definitions
-//! inlined.
+//! The intermediate representation: a directed acyclic graph of operations on registers (see
+//! [`crate::machine`]), with all non-recursive definitions inlined.
+//!
+//! A *node* is an [`Op`] with its operands. For example, `\E p \in S : pc[p] = 1` is a `Bind(Exists, r)` of the
+//! nodes for `S` and for `pc[p] = 1`, in which `p` is `Read(r)`. A node is *volatile* if it has a side effect
+//! or reads the progress of the search, as `Print` and `TLCGet` do. A *routine* is a recursive operator, which
+//! is called and not inlined.
 //!
 //! Invariant: a node's `inputs` are all the registers that its value depends on, unless it is volatile.
 
@@ -159,7 +164,9 @@ pub(crate) enum Op {
     Action(u32),
 }
 
+/// An operation with its operands, and the attributes that [`Graph::add`] derives from them.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the attributes are independent")]
 pub(crate) struct Node {
     pub(crate) op: Op,
     pub(crate) args: Vec<NodeId>,

@@ -6,6 +6,17 @@
 //! Model ─check→ Report, with a trace that the reference interpreter has replayed
 //! ```
 //!
+//! The modules, in an order for reading:
+//!
+//! 1. `model`: a [`Task`] lists the formulas to check, and a [`Model`] is a compiled task.
+//! 2. `heap`: each value is stored once, and is known by a 32-bit id.
+//! 3. `machine`: the state of one thread, above all the *registers*, which hold the ids of the variables.
+//! 4. `ir` and `lower`: an expression becomes a graph of operations on registers, with definitions inlined.
+//! 5. `compile` and `memo`: each operation becomes a Rust closure, and costly ones cache their results.
+//! 6. `search`: breadth-first search and random walks.
+//! 7. `liveness`: the search for a fair loop that violates a temporal property.
+//! 8. `reference`: a slow, independent interpreter, which confirms each violation.
+//!
 //! Invariant: an undefined expression is an error at its location; its value is never guessed.
 #![warn(clippy::disallowed_methods)]
 #![allow(

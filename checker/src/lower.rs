@@ -29,6 +29,7 @@ use crate::stack::with_stack;
 /// Inlining stops with an error beyond this many nodes.
 const MAX_NODES: usize = 2_000_000;
 
+/// The translation of all formulas of one model into one graph.
 pub(crate) struct Lowering<'m> {
     module: &'m Module,
     settings: &'m Settings,
@@ -38,6 +39,7 @@ pub(crate) struct Lowering<'m> {
     /// Whether the module reads or writes registers or statistics, which takes a sequential search.
     pub(crate) is_sequential: bool,
     constants: IndexMap<ConstantId, Id>,
+    /// The copy of each definition for each list of arguments.
     inlined: IndexMap<(DefId, Vec<NodeId>), NodeId>,
     /// Under the `ENABLED` of an instance: the register of each of its variables (see [`temporal`]).
     substituted: IndexMap<DefId, Reg>,
@@ -54,7 +56,8 @@ struct Env {
     locals: Vec<(LocalId, NodeId)>,
     /// Inside a standard module, errors are located at the user's call.
     call_site: Option<Span>,
-    /// The bound variables around the expression, on which random choices depend.
+    /// The bound variables around the expression. A random choice hashes them, so that it differs between
+    /// their values.
     salt: Vec<NodeId>,
     /// How many of `salt` were bound around the enclosing top-level definition.
     n_outer_salt: usize,

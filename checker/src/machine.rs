@@ -1,4 +1,11 @@
 //! The state on which compiled code runs: registers, a heap, memo tables and a budget. Each thread has one.
+//!
+//! A *register* is a slot for the id of one value. With `n` variables, the registers `0..n` hold the current
+//! state and `n..2n` the next one; each bound variable has a further register. Compiled code is a closure that
+//! takes the [`Machine`], reads and writes registers, and returns an id or a truth value.
+//!
+//! Code that fails leaves the reason in the machine and returns the empty [`Abort`], so that results fit into
+//! a processor register. Loops call [`Machine::tick`], which counts *steps* and enforces the limits.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
@@ -112,7 +119,9 @@ pub(crate) struct Sampling {
 /// Steps between two checks of the budget.
 const TICK: u32 = 4096;
 
+/// Everything that compiled code can read or change.
 pub(crate) struct Machine<'a> {
+    /// [`Id::UNSET`] marks a variable that has no value yet.
     pub(crate) registers: Vec<Id>,
     pub(crate) n_variables: usize,
     pub(crate) heap: Heap,
@@ -126,6 +135,7 @@ pub(crate) struct Machine<'a> {
     pub(crate) action: u32,
     /// While a trace is rebuilt: the witnesses in scope, and those of each produced state.
     pub(crate) witnesses: Option<(Vec<Witness>, Vec<Vec<Witness>>)>,
+    /// Set if only a few random successors are wanted.
     pub(crate) sampling: Option<Sampling>,
     pub(crate) effects: Effects,
     /// The depth of recursive calls.
@@ -133,6 +143,7 @@ pub(crate) struct Machine<'a> {
     /// The error of the last argument that could not be evaluated; it is raised if the parameter is read.
     pub(crate) deferred: Option<Failure>,
     pub(crate) budget: Budget<'a>,
+    /// The steps so far, as of the last check of the budget, and those until the next check.
     pub(crate) n_steps: u64,
     fuel: u32,
     failure: Option<Failure>,

@@ -1,8 +1,12 @@
 //! Memoization of compiled expressions.
 //!
-//! An expression is a function of the registers that it reads, and these hold interned ids, so a key is a few
-//! words. Most expressions read few variables, whose values repeat from state to state. A table is a
-//! direct-mapped cache that grows while it pays and is bypassed while it does not.
+//! An expression is a function of the registers that it reads, its *inputs*. These hold interned ids, so a key
+//! is a few words. Most expressions read few variables, whose values repeat from state to state: `pc[p] = "cs"`
+//! has the same value in all states with the same `pc`.
+//!
+//! Each memoized expression has one table in each thread. The table is direct-mapped: a key has one possible
+//! row, and replaces the key that was there. After as many misses as it has rows, the table is *reviewed*. It
+//! grows if its hits are worth the lookups, and is bypassed for a while if they are not.
 
 use std::sync::Arc;
 

@@ -20,6 +20,7 @@ mod edges;
 mod exchange;
 mod fingerprints;
 mod ledger;
+mod origins;
 mod queue;
 mod replay;
 mod walks;

@@ -60,6 +60,11 @@ fn refinement_chapter_matches_the_output() {
 }
 
 #[test]
+fn liveness_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/liveness.md"));
+}
+
+#[test]
 fn families_chapter_matches_the_output() {
     check_chapter(include_str!("../../docs/tutorial/families.md"));
 }

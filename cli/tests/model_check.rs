@@ -458,3 +458,39 @@ fn random_walks_are_the_same_for_the_same_seed() {
     assert_eq!(trace("1"), trace("1"));
     assert!(["2", "3", "4"].into_iter().any(|seed| trace(seed) != trace("1")));
 }
+
+#[test]
+fn a_liveness_theorem_is_checked_without_a_configuration() {
+    let module = |fairness: &str| {
+        let theorem =
+            format!("THEOREM Live == Spec /\\ {fairness} => \\A c \\in Clients : <>(c \\in asked)\n====");
+        guarded().replace("\n====", &format!("\n{theorem}"))
+    };
+    let fair = module(r"(\A c \in Clients : WF_vars(Ask(c)))");
+    for (text, args, code, excerpt) in [
+        (&fair, &[][..], 0, "checked: Live"),
+        (&fair, &["--walks", "2"], 3, "the liveness of `Live` was not checked"),
+        (&module("TRUE"), &[], 1, "VIOLATED: Live"),
+    ] {
+        let (actual_code, text) = simulate("live", text, args);
+        assert!(actual_code == code && text.contains(excerpt), "{args:?}: {actual_code}\n{text}");
+    }
+}
+
+#[test]
+fn a_lasso_has_its_loop_in_json_and_itf() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/tutorial/liveness");
+    let module = std::fs::read_to_string(folder.join("Starving.tla")).expect("the module");
+    let config = folder.join("Weak.cfg").display().to_string();
+    let (code, text) =
+        simulate("lasso", &module.replace("Starving", "Lock"), &["--config", &config, "--format", "json"]);
+    let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let expected = serde_json::json!({
+        "start": 1,
+        "action": "Leave(p = p2)",
+        "bindings": { "p": "p1" },
+        "starved": [{ "line": 15, "bindings": { "p": "p1" } }],
+    });
+    assert_eq!((code, &report["violated"]["loop"]), (1, &expected));
+    assert_eq!((&report["trace"]["loop"], &report["violated"]["confirmed"]), (&1.into(), &true.into()));
+}

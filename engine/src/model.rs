@@ -47,8 +47,6 @@ struct SharedModel {
     family: Family,
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
-    /// The properties that have a liveness part. They are model checked, and do not become theorems.
-    liveness: Vec<ast::Name>,
     check: OnceLock<ModelCheck>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
 }
@@ -70,8 +68,8 @@ pub struct ModelCheck {
     pub n_states: u64,
     /// The violation or the evaluation error with its trace, and warnings.
     pub diagnostics: Vec<Diagnostic>,
-    /// Whether it covers liveness properties.
-    pub has_liveness: bool,
+    /// The names of the configured properties that have a liveness part.
+    pub liveness: Vec<String>,
     /// The trace of a violation, in the ITF format.
     pub itf: Option<serde_json::Value>,
 }
@@ -99,7 +97,7 @@ impl ModelCheck {
             end: CheckEnd::NotChecked(reason),
             n_states: 0,
             diagnostics: Vec::new(),
-            has_liveness: false,
+            liveness: Vec::new(),
             itf: None,
         }
     }
@@ -123,8 +121,8 @@ impl ModelCheck {
     pub fn summary(&self) -> String {
         let states = self.states();
         match &self.end {
-            CheckEnd::Complete if self.has_liveness => {
-                format!("every configured invariant and liveness property holds in all {states} of the model")
+            CheckEnd::Complete if !self.liveness.is_empty() => {
+                format!("every configured invariant and property holds in all {states} of the model")
             }
             CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
             CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
@@ -148,9 +146,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
     }
     let has_errors = loaded.diagnostics.iter().any(|found| found.severity == Severity::Error);
     if let (Some(configuration), false) = (loaded.configuration.clone(), has_errors) {
-        let validated = backend::validate(loaded, &config);
-        let has_liveness = |name: &&ast::Name| validated.as_ref().is_ok_and(|it| it.contains(&name.text));
-        let liveness = config.properties.iter().filter(has_liveness).cloned().collect();
+        let unavailable = backend::validate(loaded, &config);
         let spec = ParsedSpec {
             sources: loaded.sources.clone(),
             root: loaded.root.clone(),
@@ -160,16 +156,13 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             family: Family::new(&spec, &config),
             configuration: Configuration { config: config.clone(), ..configuration },
             spec,
-            unavailable: validated.err(),
-            liveness,
+            unavailable,
             check: OnceLock::new(),
             truths: Mutex::default(),
         };
         loaded.model =
             Some(ConfiguredModel { shared: Arc::new(shared), strength: Strength::Basic, is_original: true });
     }
-    let config =
-        loaded.model.as_ref().filter(|_| !has_errors).map_or(config, ConfiguredModel::provable_config);
     match config::theorems(&config, &loaded.root, &loaded.library) {
         Ok(theorems) => loaded.root.units.extend(theorems),
         Err(errors) => {
@@ -191,14 +184,6 @@ impl ConfiguredModel {
         &self.shared.configuration
     }
 
-    /// The configuration without the properties that have a liveness part, for which there is no proof rule.
-    /// [`outcome::ModelOutcome`] reports those as not proved.
-    fn provable_config(&self) -> Config {
-        let mut config = self.configuration().config.clone();
-        config.properties.retain(|name| !self.shared.liveness.contains(name));
-        config
-    }
-
     /// Which constants are generalized, and which keep their values.
     pub fn family(&self) -> &Family {
         &self.shared.family
@@ -213,7 +198,7 @@ impl ConfiguredModel {
     /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems
     /// were added.
     pub fn add_theorems(&self, root: &mut ast::Module) {
-        let theorems = config::theorems(&self.provable_config(), root, &self.shared.spec.library);
+        let theorems = config::theorems(&self.configuration().config, root, &self.shared.spec.library);
         root.units.extend(theorems.unwrap_or_default());
     }
 

@@ -1,7 +1,13 @@
-//! Compiles actions and initial predicates to continuations that assign the variables of one state.
+//! Compiles actions and initial predicates to code that generates states.
 //!
 //! The rules are TLC's. Conjuncts run from left to right; disjunctions and `\E` branch; `x' = e` and
-//! `x' \in S` assign `x'` if it has no value yet, and test it otherwise. Every other formula is a guard.
+//! `x' \in S` assign `x'` if it has no value yet, and test it otherwise. Every other formula is a *guard*,
+//! which is only tested.
+//!
+//! The code of a formula is given the code of the conjuncts after it, its continuation ([`Rest`]), and calls
+//! that once for each way to satisfy the formula. For `x' \in {1, 2} /\ y' = x'`, the first conjunct sets the
+//! register of `x'` to 1 and calls the second, and does the same with 2. The last continuation copies the
+//! registers of the primed variables to [`Machine::produced`]. Each assignment is undone on the way back.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -63,6 +69,7 @@ impl Compiler<'_> {
         )
     }
 
+    /// `ENABLED action`: it assigns the registers `next` afresh, and stops at its first solution.
     pub(super) fn enabled(&mut self, action: NodeId, next: Range<Reg>) -> Form {
         let is_own = next == self.registers(Target::Next);
         let target = if is_own { Target::Next } else { Target::Instance(next.start, next.end) };
@@ -104,6 +111,7 @@ impl Compiler<'_> {
         self.graph[id].inputs.iter().any(|input| self.registers(target).contains(input))
     }
 
+    /// Code that runs `rest` once for each way to satisfy the formula.
     fn step(&mut self, id: NodeId, target: Target, rest: Rest) -> Rest {
         let mut conjuncts = Vec::new();
         self.flatten(id, target, &mut conjuncts);
@@ -382,7 +390,8 @@ impl Compiler<'_> {
     }
 }
 
-/// Continues from partial states that were collected in [`Machine::produced`].
+/// Continues from partial states that were collected in [`Machine::produced`]. A formula whose code is shared
+/// or repeated cannot have the continuation built in, so it collects its solutions there first.
 struct Staged {
     registers: Range<Reg>,
     rest: Rest,

@@ -9,6 +9,7 @@ use crate::heap::Id;
 use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg};
 use crate::report::ErrorKind;
 
+/// The code of an expression, with the location for its errors.
 #[derive(Clone)]
 pub(crate) struct Operand {
     pub(super) form: Form,
@@ -21,6 +22,7 @@ pub(super) enum Form {
     /// A register, with its name.
     Read(Reg, Arc<str>),
     Value(Code<Id>),
+    /// Code whose value is always a Boolean.
     Test(Code<bool>),
 }
 

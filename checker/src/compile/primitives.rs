@@ -1,4 +1,5 @@
-//! The strict operations on numbers, sets, functions and sequences.
+//! The operations on numbers, sets, functions and sequences that are *strict*: they evaluate all their operands
+//! first.
 
 use lang::typed::Arithmetic;
 

@@ -1,8 +1,8 @@
-//! Symmetry reduction: a state is identified by its least fingerprint under a group of permutations of model
-//! values.
+//! Symmetry reduction. The *orbit* of a state is the set of its images under a group of permutations of model
+//! values. The search keeps one state of each orbit, and identifies the orbit by the least fingerprint in it.
 //!
-//! The fingerprints of a value under all permutations are computed once and cached, so no permuted state is
-//! built.
+//! No permuted state is built for this. For each value, a *row* of [`Heap::permuted`] caches its fingerprint
+//! under each permutation, and is computed from the rows of its children.
 
 use indexmap::IndexSet;
 

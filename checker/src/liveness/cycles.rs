@@ -126,7 +126,7 @@ impl<'a> Product<'a> {
                 }
             }
             product.starts.push(product.arcs.len());
-            if product.starts.len() % POLL_NODES == 0 {
+            if product.starts.len().is_multiple_of(POLL_NODES) {
                 product.check_size(n_table_bytes, allowance)?;
                 (allowance.stop)().map_or(Ok(()), Err)?;
             }

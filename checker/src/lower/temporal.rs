@@ -60,14 +60,13 @@ impl Lowering<'_> {
     }
 
     fn eventually(&mut self, operand: &Expr, env: &mut Env, span: Span) -> NodeId {
-        let mut head = operand;
-        while let ExprKind::Apply(id, ..) = head.kind
-            && !self.module.defs[id].recursive
-            && self.module.defs[id].body.level == Level::Action
-        {
-            head = &self.module.defs[id].body;
-        }
-        if operand.level == Level::Action && !matches!(head.kind, ExprKind::Temporal("<<A>>_v", _)) {
+        let defs = &self.module.defs;
+        let unfoldings = std::iter::successors(Some(operand), |expr| match expr.kind {
+            ExprKind::Apply(id, ..) => Some(&defs[id].body),
+            _ => None,
+        });
+        let is_changing_step = |expr: &Expr| matches!(expr.kind, ExprKind::Temporal("<<A>>_v", _));
+        if operand.level == Level::Action && !unfoldings.take(defs.len() + 1).any(is_changing_step) {
             return self
                 .unsupported_formula("an action after `<>` or `~>` must have the form `<<A>>_v`", span);
         }

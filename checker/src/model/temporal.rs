@@ -1,4 +1,4 @@
-//! Splits a temporal formula into conjuncts that a safety check can use, as TLC's `SpecProcessor` does.
+//! Splits a temporal formula into its safety conjuncts and the rest, as TLC's `SpecProcessor` does.
 //!
 //! Soundness: the formula is equivalent to the conjunction of its parts, since `[]` distributes over `/\` and
 //! over a `\A` whose set is constant. A conjunct of any other form is kept whole, as [`Form::Liveness`].

@@ -5,6 +5,7 @@
 use std::ops::Range;
 
 use super::fingerprints::{Seen, SeenView};
+use super::origins::Origins;
 use super::worker::{Event, Finding};
 use super::{CHUNK_STATES, NO_PARENT};
 use crate::heap::Id;
@@ -70,42 +71,7 @@ pub(super) struct Snapshot {
     pub(super) n_free_bytes: usize,
 }
 
-/// How a state was discovered.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Origin {
-    pub(super) parent: u32,
-    /// The low half of its fingerprint, which identifies it among the successors of a state.
-    pub(super) check: u32,
-}
-
-/// The [`Origin`] of each state, by its number. It is kept in blocks, so that growing it frees no memory.
-#[derive(Default)]
-pub(super) struct Origins {
-    blocks: Vec<Vec<Origin>>,
-    len: usize,
-}
-
-impl Origins {
-    const BLOCK: usize = 2048;
-
-    pub(super) fn len(&self) -> usize {
-        self.len
-    }
-
-    pub(super) fn get(&self, state: u32) -> Origin {
-        self.blocks[state as usize / Self::BLOCK][state as usize % Self::BLOCK]
-    }
-
-    #[inline]
-    fn push(&mut self, origin: Origin) {
-        if self.len % Self::BLOCK == 0 {
-            self.blocks.push(Vec::with_capacity(Self::BLOCK));
-        }
-        self.blocks[self.len / Self::BLOCK].push(origin);
-        self.len += 1;
-    }
-}
-
+/// Everything that a search shares. One thread at a time changes it.
 pub(super) struct Ledger<'a> {
     model: &'a Model,
     options: &'a Options<'a>,
@@ -160,7 +126,7 @@ impl<'a> Ledger<'a> {
     fn n_free_bytes(&self) -> usize {
         let n_queued_values = (self.origins.len() - self.n_expanded) * self.model.module.variables.len();
         let n_bytes = self.seen.n_peak_bytes()
-            + size_of::<Origin>() * self.origins.len()
+            + self.origins.n_bytes()
             + 2 * size_of::<Id>() * n_queued_values
             + self.graph.as_ref().map_or(0, StateGraph::n_peak_bytes);
         self.options.limits.memory.saturating_sub(n_bytes)
@@ -186,7 +152,7 @@ impl<'a> Ledger<'a> {
             }
             receipt.is_new.push(is_new);
             if is_new {
-                self.origins.push(Origin { parent, check: fingerprint as u32 });
+                self.origins.push(parent, fingerprint);
                 self.discoveries[action as usize] += u64::from(parent != NO_PARENT);
                 self.depth = level;
                 if let Some(graph) = &mut self.graph {
@@ -197,7 +163,7 @@ impl<'a> Ledger<'a> {
         self.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
         self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
         (self.n_expanded, self.deadlock, self.event) = (states.end, self.deadlock.or(deadlock), event);
-        if self.n_expanded % CHUNK_STATES == 0 || self.depth > depth {
+        if self.n_expanded.is_multiple_of(CHUNK_STATES) || self.depth > depth {
             let n_states = self.origins.len();
             (self.options.progress)(Progress {
                 n_states,

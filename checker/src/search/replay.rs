@@ -2,8 +2,8 @@
 
 use std::time::Instant;
 
+use super::Search;
 use super::worker::Worker;
-use super::{NO_PARENT, Search};
 use crate::heap::Id;
 use crate::liveness::Lasso;
 use crate::machine::Witness;
@@ -16,17 +16,16 @@ pub(super) enum Waypoint<'a> {
     /// By the low half of its fingerprint.
     Check(u32),
     State(&'a [Value]),
-    /// By its position; the number is the salt of the random choices in that step.
+    /// By its position; the number seeds the random choices in that step.
     Position(usize, u64),
 }
 
 impl Search<'_> {
     /// The trace to the numbered state, and on to the successor.
     pub(super) fn trace_to(&self, state: u32, successor: Option<&[Value]>) -> Trace {
-        let origin = |state: u32| (state != NO_PARENT).then(|| self.ledger.origins.get(state));
-        let ancestors = std::iter::successors(origin(state), |child| origin(child.parent));
-        let mut path: Vec<Waypoint<'_>> = ancestors.map(|origin| Waypoint::Check(origin.check)).collect();
-        path.reverse();
+        let origins = &self.ledger.origins;
+        let mut path: Vec<_> =
+            origins.path_to(state).into_iter().map(|it| Waypoint::Check(origins.check(it))).collect();
         path.extend(successor.map(Waypoint::State));
         self.replay(&path)
     }
@@ -35,7 +34,7 @@ impl Search<'_> {
     pub(super) fn trace_of(&self, lasso: &Lasso) -> Trace {
         let closing = lasso.cycle.first().filter(|_| !lasso.is_stuttering);
         let states = lasso.prefix.iter().chain(&lasso.cycle).chain(closing);
-        let path: Vec<_> = states.map(|it| Waypoint::Check(self.ledger.origins.get(*it).check)).collect();
+        let path: Vec<_> = states.map(|it| Waypoint::Check(self.ledger.origins.check(*it))).collect();
         let mut trace = self.replay(&path);
         if trace.steps.len() == path.len() {
             let closing = closing.and_then(|_| trace.steps.pop()).map(Box::new);

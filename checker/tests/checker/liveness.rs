@@ -311,7 +311,9 @@ fn random_systems_agree_with_a_brute_force_search() {
         let property = random.formula(1 + usize::try_from(seed % 3).unwrap(), &next);
         let mut body =
             format!("VARIABLE x\nP == ~~{}\nSpec == x = 0 /\\ [][{}]_x", property.text(), action_text(&next));
-        fairness.iter().for_each(|it| write!(body, r" /\ {}", it.text()).unwrap());
+        for condition in &fairness {
+            write!(body, r" /\ {}", condition.text()).unwrap();
+        }
         let violates = |path: &[usize], start| {
             fairness.iter().all(|it| it.holds(path, start, 0)) && !property.holds(path, start, 0)
         };

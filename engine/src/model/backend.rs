@@ -18,7 +18,7 @@ use lang::source::{SourceMap, Span};
 
 use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
-use crate::load::{LoadedModule, add_standard, has_theorem};
+use crate::load::{LoadedModule, add_standard};
 use crate::model_check::{self, Prepared};
 use crate::stop::Reason;
 use crate::wording::listed;
@@ -30,18 +30,15 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 
 /// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
-/// Returns the names of the properties that have a liveness part, or else why there is no model to check.
+/// Returns why there is no model to check, if there is none.
 ///
 /// It also adds the checker's own files to the sources, so that a later [`check`] reports no span outside
 /// them.
-pub(super) fn validate(loaded: &mut LoadedModule, config: &Config) -> Result<Vec<String>, String> {
+pub(super) fn validate(loaded: &mut LoadedModule, config: &Config) -> Option<String> {
     let errors = match model_check::prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
-        Ok(Prepared { mut module, settings }) => match Task::configured(&mut module, config, &settings) {
-            Ok(task) => return Ok(task.liveness_names()),
-            Err(errors) => errors,
-        },
+        Ok(Prepared { mut module, settings }) => Task::configured(&mut module, config, &settings).err()?,
         // The prover resolves the module too, and reports these itself.
-        Err(errors) => return Err(first_message(&errors)),
+        Err(errors) => return Some(first_message(&errors)),
     };
     let reason = first_message(&errors);
     let single = [&config.view, &config.symmetry, &config.alias];
@@ -55,7 +52,7 @@ pub(super) fn validate(loaded: &mut LoadedModule, config: &Config) -> Result<Vec
         );
     }
     loaded.diagnostics.extend(errors.into_iter().filter(|error| spans.contains(&error.primary.span)));
-    Err(reason)
+    Some(reason)
 }
 
 fn first_message(errors: &[Diagnostic]) -> String {
@@ -65,9 +62,6 @@ fn first_message(errors: &[Diagnostic]) -> String {
 /// Checks the model within a small budget.
 pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -> ModelCheck {
     let (model, report) = match search(spec, config, solving) {
-        Ok((model, report)) if report.trace().is_none() => {
-            find_theorem_lasso(spec, config, solving).unwrap_or((model, report))
-        }
         Ok(searched) => searched,
         Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
     };
@@ -97,29 +91,13 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         Outcome::Complete => CheckEnd::Complete,
         Outcome::Stopped(_) => CheckEnd::Stopped,
     };
-    let has_liveness = !model.task().liveness.is_empty();
-    ModelCheck { end, n_states: report.n_states as u64, diagnostics, has_liveness, itf }
-}
-
-/// A lasso of the configured model that violates a liveness theorem of the module itself. No proof is attempted
-/// for such a theorem, so nothing else would refute it.
-fn find_theorem_lasso(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -> Option<(Model, Report)> {
-    if !has_theorem(&spec.root) {
-        return None;
+    ModelCheck {
+        end,
+        n_states: report.n_states as u64,
+        diagnostics,
+        liveness: model.task().liveness_names(),
+        itf,
     }
-    let Prepared { mut module, settings } =
-        model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config).ok()?;
-    let Task { constraints, action_constraints, constants, .. } =
-        Task::configured(&mut module, config, &settings).ok()?;
-    let mut stated = Task::default();
-    stated.add_theorems(&mut module, spec.root.name.span).ok()?;
-    let Task { behavior, fairness, liveness, .. } = Some(stated).filter(|it| !it.liveness.is_empty())?;
-    let task =
-        Task { behavior, fairness, liveness, constraints, action_constraints, constants, ..Task::default() };
-    let model = Model::new(module, task, &settings);
-    let report = check_briefly(&model, solving);
-    matches!(report.outcome, Outcome::Violation(Violation { kind: ViolationKind::Liveness, .. }))
-        .then_some((model, report))
 }
 
 /// The violation of a property or an assumption, with its trace, if a brief check finds one. A false `Assert`
@@ -138,11 +116,6 @@ fn search(
     solving: &Solving<'_>,
 ) -> Result<(Model, Report), Vec<Diagnostic>> {
     let model = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config)?;
-    let report = check_briefly(&model, solving);
-    Ok((model, report))
-}
-
-fn check_briefly(model: &Model, solving: &Solving<'_>) -> Report {
     let stop = solving.stop;
     let limit = || {
         stop.reason().map(|reason| match reason {
@@ -151,13 +124,12 @@ fn check_briefly(model: &Model, solving: &Solving<'_>) -> Report {
             Reason::Memory => Limit::Memory,
         })
     };
-    checker::check(model, &Options { limits: BRIEF, stop: &limit, ..Options::default() })
+    let report = checker::check(&model, &Options { limits: BRIEF, stop: &limit, ..Options::default() });
+    Ok((model, report))
 }
 
 fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {
     let mut diagnostics = report.diagnostics(model);
-    // The outcome of the proof reports each liveness property.
-    diagnostics.retain(|it| it.code.0 != "liveness-unchecked");
     // The violation, the error or the deadlock comes first.
     let trace = report.trace().or(report.deadlock.as_ref()).filter(|trace| !trace.steps.is_empty());
     if let (Some(trace), Some(first)) = (trace, diagnostics.first_mut()) {

@@ -38,7 +38,7 @@ pub struct ModelOutcome {
     pub kept: Vec<String>,
     /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
     pub assumptions: Vec<String>,
-    /// The checks that only the model check covers: liveness, `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
+    /// The checks that only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
     pub model_only: Vec<String>,
     /// Whether the proof is about more than the configured model: other constants, or states beyond a
     /// constraint.
@@ -78,7 +78,6 @@ impl ModelOutcome {
             check,
         };
         if outcome.status == ExitStatus::Proved && model.is_original {
-            outcome.report_liveness(model);
             outcome.require_complete_check(front, model);
         }
         outcome
@@ -115,22 +114,6 @@ impl ModelOutcome {
                 format!("{names} not checked")
             }
         })
-    }
-
-    /// Reports each liveness property of the configuration as not proved, with the result of the model check.
-    fn report_liveness(&mut self, model: &ConfiguredModel) {
-        for name in &model.shared.liveness {
-            let message = if self.check.end == CheckEnd::Complete {
-                format!("`{}` holds in all {} of the model; no proof", name.text, self.check.states())
-            } else {
-                format!("`{}` has no proof, and {}", name.text, self.check.summary())
-            };
-            let error = Diagnostic::error(Code("not-honored"), message, name.span, "liveness is not proved");
-            self.fail(error.help(
-                "check it with `paxprove model-check`, and remove it from the configuration of the proof",
-            ));
-            self.model_only.push(format!("PROPERTY {}", name.text));
-        }
     }
 
     /// Reports configuration lines that have no corresponding theorem, unless the model check was complete.
@@ -262,7 +245,14 @@ impl ModelOutcome {
             if is_refuted && !self.is_wider && !is_checked {
                 continue;
             }
-            let has_failed = is_refuted || matches!(verdict.status, TheoremStatus::NotProved(_));
+            if is_checked
+                && verdict.status == TheoremStatus::NoProof
+                && self.check.liveness.contains(&plan.name)
+            {
+                self.report_unproved_liveness(plan);
+            }
+            let has_failed =
+                is_refuted || matches!(verdict.status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof);
             if has_failed
                 && !is_configured
                 && (self.check.has_passed() || (self.check.is_unchecked() && model.is_original))
@@ -291,6 +281,17 @@ impl ModelOutcome {
                 }
             }
         }
+    }
+
+    /// Reports a liveness property that the complete model check has confirmed, and that has no proof rule.
+    fn report_unproved_liveness(&mut self, plan: &TheoremPlan) {
+        let message = format!("`{}` holds in all {} of the model; no proof", plan.name, self.check.states());
+        let error = Diagnostic::error(Code("not-honored"), message, plan.span, "checked on the model only");
+        self.fail(
+            error.help(
+                "check it with `paxprove model-check`, and remove it from the configuration of the proof",
+            ),
+        );
     }
 
     /// The warning that a theorem is false of another member of the family.
