@@ -26,6 +26,7 @@ mod replay;
 mod walks;
 mod worker;
 
+use std::thread::{self, Scope, ScopedJoinHandle};
 use std::time::Instant;
 
 use self::exchange::Exchange;
@@ -49,30 +50,44 @@ struct Search<'a> {
     model: &'a Model,
     options: &'a Options<'a>,
     symmetry: Option<Symmetry>,
+    started: Instant,
+    /// The first worker, and after the search also the others.
     workers: Vec<Worker<'a>>,
     ledger: Ledger<'a>,
 }
 
 /// Checks a model.
 pub fn check(model: &Model, options: &Options<'_>) -> Report {
-    stacker::grow(STACK_BYTES, || {
-        let n_threads =
-            if model.is_sequential || options.walks.is_some() { 1 } else { options.threads.max(1) };
+    let n_threads = if model.is_sequential || options.walks.is_some() { 1 } else { options.threads.max(1) };
+    let run = || {
         let started = Instant::now();
-        let mut search = Search {
-            model,
-            options,
-            symmetry: None,
-            workers: (0..n_threads).map(|_| Worker::new(model, options, started)).collect(),
-            ledger: Ledger::new(model, options),
-        };
+        let (workers, ledger) = (vec![Worker::new(model, options, started)], Ledger::new(model, options));
+        let mut search = Search { model, options, symmetry: None, started, workers, ledger };
         match (search.prepare(), options.walks) {
             (Err(finding), _) => search.conclude(Some(Event::stateless(finding))),
             _ if model.generators.is_none() => search.conclude(None),
             (Ok(()), Some(walks)) => search.walk(walks),
-            (Ok(()), None) => search.explore(),
+            (Ok(()), None) => search.explore(n_threads),
         }
-    })
+    };
+    // NOTE(false sharing): each of several workers is created on a new thread. The allocator then keeps its
+    // registers, which it writes all the time, out of the cache lines of other workers and of the shared code.
+    if n_threads == 1 {
+        stacker::grow(STACK_BYTES, run)
+    } else {
+        thread::scope(|scope| join(spawn(scope, run)))
+    }
+}
+
+fn spawn<'s, T: Send + 's>(
+    scope: &'s Scope<'s, '_>,
+    work: impl FnOnce() -> T + Send + 's,
+) -> ScopedJoinHandle<'s, T> {
+    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).expect("a thread can be started")
+}
+
+fn join<T>(thread: ScopedJoinHandle<'_, T>) -> T {
+    thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
 impl Search<'_> {
@@ -86,20 +101,23 @@ impl Search<'_> {
         Ok(())
     }
 
-    fn explore(mut self) -> Report {
-        let (n_workers, symmetry) = (self.workers.len(), self.symmetry.as_ref());
-        let (first, others) = self.workers.split_first_mut().expect("there is a worker");
+    fn explore(mut self, n_threads: usize) -> Report {
+        let (first, symmetry) = (&mut self.workers[0], self.symmetry.as_ref());
         let initial = first.discover_initial(symmetry, &self.ledger.snapshot());
         first.enqueue(&self.ledger.commit(initial));
-        let exchange = Exchange::new(self.ledger, n_workers);
-        std::thread::scope(|scope| {
-            for (index, worker) in (1..).zip(others) {
-                let (thread, exchange) = (std::thread::Builder::new().stack_size(STACK_BYTES), &exchange);
-                let work = move || exchange.work(index, worker, symmetry);
-                thread.spawn_scoped(scope, work).expect("a thread can be started");
-            }
+        let exchange = Exchange::new(self.ledger, n_threads);
+        // See NOTE(false sharing).
+        let help = |index| {
+            let mut worker = Worker::new(self.model, self.options, self.started);
+            exchange.work(index, &mut worker, symmetry);
+            worker
+        };
+        let others: Vec<Worker<'_>> = thread::scope(|scope| {
+            let threads: Vec<_> = (1..n_threads).map(|index| spawn(scope, move || help(index))).collect();
             exchange.work(0, first, symmetry);
+            threads.into_iter().map(join).collect()
         });
+        self.workers.extend(others);
         self.ledger = exchange.into_ledger();
         let event = self.ledger.finish();
         self.conclude(event)

@@ -140,10 +140,12 @@ fn properties_are_checked_in_addition_to_theorems() {
 
 #[test]
 fn no_configuration_line_is_ignored() {
-    let body = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x >= 0\nLive == <>(x < 0)";
+    let body = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x >= 0\nLive == <>(x < 0)\n\
+                Stays == <>[](x >= 0)";
     for (line, code) in [
         ("", 0),
-        ("PROPERTY Live", 3),
+        ("PROPERTY Live", 1),
+        ("PROPERTY Stays", 3),
         ("CHECK_DEADLOCK TRUE", 3),
         ("CONSTRAINT Smal", 2),
         ("CONSTANT Y = 1 INVARIENT Inv", 2),

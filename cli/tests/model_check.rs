@@ -193,12 +193,12 @@ fn bounded_and_explicit_search_agree_on_values() {
 
 #[test]
 fn a_bounded_search_without_a_violation_is_partial() {
-    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "3"]);
+    let (code, text) = simulate("unsolved", &unguarded(), &["--unroll", "3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found in up to 3 steps; "),
         "{code} {text}"
     );
-    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "2..3"]);
+    let (code, text) = simulate("unsolved", &unguarded(), &["--unroll", "2..3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found after 2 to 3 steps; "),
         "{code} {text}"
@@ -212,7 +212,7 @@ fn a_bounded_search_without_a_violation_is_partial() {
     let (code, text) = simulate("solved-silent", &silent, &["--unroll", "2"]);
     assert!(code == 4 && text.contains("NOTHING CHECKED"), "{code} {text}");
     for wrong in ["3..2", "many", "-1"] {
-        let (code, text) = simulate("solved", &guarded(), &["--unroll", wrong]);
+        let (code, text) = simulate("unsolved", &guarded(), &["--unroll", wrong]);
         assert!(code == 2, "{code} {text}");
     }
 }
