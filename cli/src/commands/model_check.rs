@@ -203,11 +203,13 @@ impl ModelCheckResult {
     /// The names of the formulas that are checked.
     fn checked_names(&self) -> Vec<&str> {
         let task = self.model.task();
+        // Random walks end without having looked for a lasso.
+        let is_walked = matches!(self.report.outcome, Outcome::Complete) && !self.report.is_liveness_checked;
         let lists = [
-            &task.invariants,
+            &task.invariants[..],
             &task.initial_properties,
             &task.action_properties,
-            &task.liveness,
+            if is_walked { &[][..] } else { &task.liveness },
             &task.postconditions,
             &task.possible,
         ];
