@@ -1,12 +1,19 @@
-//! Hash-consed values: each value is one 32-bit [`Id`], and equal values have equal ids.
+//! Interned (hash-consed) values: each value is stored once and known by a 32-bit [`Id`], so two values are
+//! equal exactly if their ids are.
 //!
-//! Booleans, small integers, model values and the module's strings are encoded in the id. Everything else
-//! lives in an arena. Each search thread has a heap of its own; fingerprints depend on the value alone, so
-//! they agree across heaps.
+//! Booleans, small integers, model values and the module's strings are encoded in the id itself. Any other
+//! value is an *entry* of the [`Arena`], one vector of 32-bit *words*, and its id holds the entry's offset.
+//! An entry is a header followed by the ids of its *children*: `{1, <<2>>}` has the children `1` and `<<2>>`.
+//! To build a value, push its children onto [`Heap::stack`] and call [`Heap::finish`], which returns the
+//! existing entry if there is one.
+//!
+//! Each search thread has a heap of its own, so an id means nothing to another thread. A *fingerprint*, a
+//! 64-bit hash of a value, is the same in all heaps.
 //!
 //! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a
 //! sequence.
 
+mod collect;
 mod convert;
 mod functions;
 mod sets;
@@ -17,13 +24,13 @@ use std::sync::Arc;
 
 use indexmap::IndexSet;
 
-pub(crate) use self::convert::Parcel;
 pub(crate) use self::symmetry::Symmetry;
 
 /// A value in some [`Heap`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Id(pub(crate) u32);
 
+// The first id of each kind of value. Outside the arena, ids are in the same order as their values.
 const MODEL_VALUES: u32 = 1;
 const STRINGS: u32 = 0x1000_0000;
 const BOOLEANS: u32 = 0x2000_0000;
@@ -31,7 +38,8 @@ const INTEGERS: u32 = 0x4000_0000;
 const ZERO: i64 = 0x6000_0000;
 const ARENA: u32 = 0x8000_0000;
 
-/// Words before the items of an arena entry: kind and length, the fingerprint (two), the symmetry cache.
+/// The words of an entry before its children: one for the kind and the length, two for the fingerprint, and
+/// one that [`symmetry`] and [`collect`] use.
 const HEADER: usize = 4;
 /// The arena must stay below this many words, so that offsets fit into ids and lengths into headers.
 pub(crate) const MAX_WORDS: usize = 1 << 29;
@@ -80,7 +88,7 @@ impl Id {
     }
 }
 
-/// The representation of an arena entry.
+/// The representation of an arena entry. Each variant names the words after the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     /// The elements.
@@ -151,7 +159,7 @@ pub(crate) struct Arena {
 #[derive(Clone, Debug)]
 pub(crate) struct Heap {
     pub(crate) arena: Arena,
-    /// Open addressing; an entry is a hash in the upper half and an id in the lower.
+    /// The interning table, with linear probing. A slot has a hash in its upper half and an id in the lower.
     table: Vec<u64>,
     n_entries: usize,
     /// The items of the values under construction, innermost last.
@@ -181,6 +189,12 @@ pub(crate) fn mix_pair(first: u64, second: u64) -> u64 {
 #[inline]
 pub(crate) fn hash_step(hash: u64, word: Id) -> u64 {
     (hash.rotate_left(23) ^ u64::from(word.0)).wrapping_mul(GOLDEN)
+}
+
+/// The 32-bit hash under which an entry is interned.
+#[inline]
+fn hash_words(kind: Kind, words: &[Id]) -> u64 {
+    words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32
 }
 
 impl Arena {
@@ -342,40 +356,26 @@ impl Heap {
         4 * self.n_words() + 8 * (self.table.len() + self.permuted.len())
     }
 
-    /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks when the heap is reset.
+    /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks in a collection.
     pub(crate) fn n_used_bytes(&self) -> usize {
         4 * self.n_words() + 16 * self.n_entries + 8 * self.permuted.len()
     }
 
-    /// Goes back to the heap of which this is a clone, and returns the old entries. The buffers are kept:
-    /// growing new ones after each garbage collection leaves the allocator with several times their size.
-    pub(crate) fn reset(&mut self, initial: &Self) -> Arena {
-        let old = self.arena.clone();
-        self.arena.words.clone_from(&initial.arena.words);
-        self.permuted.clone_from(&initial.permuted);
-        self.n_entries = initial.n_entries;
-        self.table.fill(0);
-        self.rehash(&initial.table);
-        old
-    }
-
-    /// Adds the entries of another interning table.
-    fn rehash(&mut self, entries: &[u64]) {
+    /// Adds an entry of the interning table that is not there yet.
+    fn add_to_table(&mut self, entry: u64) {
         let last_slot = self.table.len() - 1;
-        for entry in entries.iter().filter(|entry| **entry != 0) {
-            let mut slot = (entry >> 32) as usize & last_slot;
-            while self.table[slot] != 0 {
-                slot = (slot + 1) & last_slot;
-            }
-            self.table[slot] = *entry;
+        let mut slot = (entry >> 32) as usize & last_slot;
+        while self.table[slot] != 0 {
+            slot = (slot + 1) & last_slot;
         }
+        self.table[slot] = entry;
     }
 
     /// Interns the words that were pushed since `mark`, and pops them.
     #[inline]
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
         let words = &self.stack[mark..];
-        let hash = words.iter().fold(GOLDEN + kind as u64, |hash, word| hash_step(hash, *word)) >> 32;
+        let hash = hash_words(kind, words);
         let last_slot = self.table.len() - 1;
         let mut slot = hash as usize & last_slot;
         let id = loop {
@@ -411,7 +411,7 @@ impl Heap {
         if self.n_entries * 3 > self.table.len() * 2 {
             let doubled = vec![0; self.table.len() * 2];
             let old = std::mem::replace(&mut self.table, doubled);
-            self.rehash(&old);
+            old.into_iter().filter(|entry| *entry != 0).for_each(|entry| self.add_to_table(entry));
         }
         id
     }

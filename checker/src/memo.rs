@@ -1,8 +1,12 @@
 //! Memoization of compiled expressions.
 //!
-//! An expression is a function of the registers that it reads, and these hold interned ids, so a key is a few
-//! words. Most expressions read few variables, whose values repeat from state to state. A table is a
-//! direct-mapped cache that grows while it pays and is bypassed while it does not.
+//! An expression is a function of the registers that it reads, its *inputs*. These hold interned ids, so a key
+//! is a few words. Most expressions read few variables, whose values repeat from state to state: `pc[p] = "cs"`
+//! has the same value in all states with the same `pc`.
+//!
+//! Each memoized expression has one table in each thread. The table is direct-mapped: a key has one possible
+//! row, and replaces the key that was there. After as many misses as it has rows, the table is *reviewed*. It
+//! grows if its hits are worth the lookups, and is bypassed for a while if they are not.
 
 use std::sync::Arc;
 
@@ -11,6 +15,8 @@ use crate::machine::{Code, Eval, Machine, Reg};
 
 const FIRST_ROWS: usize = 64;
 const MAX_ROWS: usize = 1 << 15;
+/// The limit under [`Machine::has_small_memos`], except for the table of a recursive operator.
+const MAX_SMALL_ROWS: usize = 1 << 13;
 
 /// The cache of one expression in one machine. A row is the result, or [`Id::UNSET`], and then the key.
 #[derive(Clone, Debug, Default)]
@@ -50,7 +56,8 @@ impl Memo {
 
     /// Decides whether to grow the table, keep it, or bypass it for a while.
     #[cold]
-    fn review(&mut self, site: &MemoSite) {
+    fn review(&mut self, site: &MemoSite, is_small: bool) {
+        let max_rows = if is_small && site.misses_per_hit.is_some() { MAX_SMALL_ROWS } else { MAX_ROWS };
         let n_rows = if self.rows.is_empty() { 0 } else { self.mask + 1 };
         let pays = site.misses_per_hit.is_none_or(|misses| self.n_hits * misses >= self.n_misses);
         if n_rows > 4 * FIRST_ROWS && !pays {
@@ -60,8 +67,8 @@ impl Memo {
             self.n_bad_reviews = 0;
         }
         let is_crowded = self.n_hits < 16 * self.n_misses && (pays || n_rows < MAX_ROWS / 8);
-        if n_rows == 0 || (is_crowded && n_rows < MAX_ROWS && !site.inputs.is_empty()) {
-            let n_rows = if site.inputs.is_empty() { 1 } else { (4 * n_rows).clamp(FIRST_ROWS, MAX_ROWS) };
+        if n_rows == 0 || (is_crowded && n_rows < max_rows && !site.inputs.is_empty()) {
+            let n_rows = if site.inputs.is_empty() { 1 } else { (4 * n_rows).clamp(FIRST_ROWS, max_rows) };
             let width = site.inputs.len() + 1;
             self.mask = n_rows - 1;
             let old = std::mem::replace(&mut self.rows, vec![Id::UNSET; n_rows * width]);
@@ -124,7 +131,7 @@ fn evaluate_and_store(m: &mut Machine<'_>, site: &MemoSite, code: &Code<Id>) -> 
     let (memo, registers) = (&mut m.memos[site.index], &m.registers);
     memo.n_misses += 1;
     if memo.n_misses > memo.mask {
-        memo.review(site);
+        memo.review(site, m.has_small_memos);
     }
     let key = site.inputs.iter().map(|input| registers[*input]);
     let start = memo.row_start(key.clone(), site.inputs.len() + 1);

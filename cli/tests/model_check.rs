@@ -193,12 +193,12 @@ fn bounded_and_explicit_search_agree_on_values() {
 
 #[test]
 fn a_bounded_search_without_a_violation_is_partial() {
-    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "3"]);
+    let (code, text) = simulate("unsolved", &unguarded(), &["--unroll", "3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found in up to 3 steps; "),
         "{code} {text}"
     );
-    let (code, text) = simulate("solved", &unguarded(), &["--unroll", "2..3"]);
+    let (code, text) = simulate("unsolved", &unguarded(), &["--unroll", "2..3"]);
     assert!(
         code == 3 && text.contains("\nPARTIAL: no violation was found after 2 to 3 steps; "),
         "{code} {text}"
@@ -212,7 +212,7 @@ fn a_bounded_search_without_a_violation_is_partial() {
     let (code, text) = simulate("solved-silent", &silent, &["--unroll", "2"]);
     assert!(code == 4 && text.contains("NOTHING CHECKED"), "{code} {text}");
     for wrong in ["3..2", "many", "-1"] {
-        let (code, text) = simulate("solved", &guarded(), &["--unroll", wrong]);
+        let (code, text) = simulate("unsolved", &guarded(), &["--unroll", wrong]);
         assert!(code == 2, "{code} {text}");
     }
 }
@@ -435,7 +435,9 @@ fn the_configured_model_is_checked() {
         ("", &["--constant", "Room=3", "--format", "itf"], 1, "\"params\""),
         ("", &["--constant", "Rooom=3"], 2, "did you mean `Room`?"),
         ("CONSTANT HasRoom = TRUE", &[], 1, "VIOLATED: Few"),
-        ("PROPERTY Fills", &[], 3, "the liveness of `Fills` was not checked"),
+        ("PROPERTY Fills", &[], 1, "1. stuttering  \\* in state 0, forever"),
+        ("PROPERTY Fills", &["--walks", "3"], 3, "the liveness of `Fills` was not checked"),
+        ("PROPERTY Fills SYMMETRY Perms", &[], 1, "no symmetry reduction"),
         ("INVARIENT Few", &[], 2, "did you mean `INVARIANT`?"),
     ] {
         let (actual_code, text) = simulate_with_config("configured", &format!("{base} {more}"), args);
@@ -455,4 +457,40 @@ fn random_walks_are_the_same_for_the_same_seed() {
     assert_eq!(trace("1").0, 1);
     assert_eq!(trace("1"), trace("1"));
     assert!(["2", "3", "4"].into_iter().any(|seed| trace(seed) != trace("1")));
+}
+
+#[test]
+fn a_liveness_theorem_is_checked_without_a_configuration() {
+    let module = |fairness: &str| {
+        let theorem =
+            format!("THEOREM Live == Spec /\\ {fairness} => \\A c \\in Clients : <>(c \\in asked)\n====");
+        guarded().replace("\n====", &format!("\n{theorem}"))
+    };
+    let fair = module(r"(\A c \in Clients : WF_vars(Ask(c)))");
+    for (text, args, code, excerpt) in [
+        (&fair, &[][..], 0, "checked: Live"),
+        (&fair, &["--walks", "2"], 3, "the liveness of `Live` was not checked"),
+        (&module("TRUE"), &[], 1, "VIOLATED: Live"),
+    ] {
+        let (actual_code, text) = simulate("live", text, args);
+        assert!(actual_code == code && text.contains(excerpt), "{args:?}: {actual_code}\n{text}");
+    }
+}
+
+#[test]
+fn a_lasso_has_its_loop_in_json_and_itf() {
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/tutorial/liveness");
+    let module = std::fs::read_to_string(folder.join("Starving.tla")).expect("the module");
+    let config = folder.join("Weak.cfg").display().to_string();
+    let (code, text) =
+        simulate("lasso", &module.replace("Starving", "Lock"), &["--config", &config, "--format", "json"]);
+    let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let expected = serde_json::json!({
+        "start": 1,
+        "action": "Leave(p = p2)",
+        "bindings": { "p": "p1" },
+        "starved": [{ "line": 15, "bindings": { "p": "p1" } }],
+    });
+    assert_eq!((code, &report["violated"]["loop"]), (1, &expected));
+    assert_eq!((&report["trace"]["loop"], &report["violated"]["confirmed"]), (&1.into(), &true.into()));
 }

@@ -68,6 +68,8 @@ pub struct ModelCheck {
     pub n_states: u64,
     /// The violation or the evaluation error with its trace, and warnings.
     pub diagnostics: Vec<Diagnostic>,
+    /// The names of the configured properties that have a liveness part.
+    pub liveness: Vec<String>,
     /// The trace of a violation, in the ITF format.
     pub itf: Option<serde_json::Value>,
 }
@@ -91,7 +93,13 @@ pub enum CheckEnd {
 
 impl ModelCheck {
     fn not_checked(reason: String) -> Self {
-        Self { end: CheckEnd::NotChecked(reason), n_states: 0, diagnostics: Vec::new(), itf: None }
+        Self {
+            end: CheckEnd::NotChecked(reason),
+            n_states: 0,
+            diagnostics: Vec::new(),
+            liveness: Vec::new(),
+            itf: None,
+        }
     }
 
     /// Whether states were explored and none violates anything.
@@ -104,14 +112,18 @@ impl ModelCheck {
         matches!(self.end, CheckEnd::NotChecked(_))
     }
 
+    /// The number of states, with its noun.
+    fn states(&self) -> String {
+        if self.n_states == 1 { counted(1, "state") } else { format!("{} states", grouped(self.n_states)) }
+    }
+
     /// The result as a clause.
     pub fn summary(&self) -> String {
-        let states = if self.n_states == 1 {
-            counted(1, "state")
-        } else {
-            format!("{} states", grouped(self.n_states))
-        };
+        let states = self.states();
         match &self.end {
+            CheckEnd::Complete if !self.liveness.is_empty() => {
+                format!("every configured invariant and property holds in all {states} of the model")
+            }
             CheckEnd::Complete => format!("every configured invariant holds in all {states} of the model"),
             CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
             CheckEnd::Violated(message) => message.clone(),

@@ -1,7 +1,13 @@
-//! Compiles actions and initial predicates to continuations that assign the variables of one state.
+//! Compiles actions and initial predicates to code that generates states.
 //!
 //! The rules are TLC's. Conjuncts run from left to right; disjunctions and `\E` branch; `x' = e` and
-//! `x' \in S` assign `x'` if it has no value yet, and test it otherwise. Every other formula is a guard.
+//! `x' \in S` assign `x'` if it has no value yet, and test it otherwise. Every other formula is a *guard*,
+//! which is only tested.
+//!
+//! The code of a formula is given the code of the conjuncts after it, its continuation ([`Rest`]), and calls
+//! that once for each way to satisfy the formula. For `x' \in {1, 2} /\ y' = x'`, the first conjunct sets the
+//! register of `x'` to 1 and calls the second, and does the same with 2. The last continuation copies the
+//! registers of the primed variables to [`Machine::produced`]. Each assignment is undone on the way back.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -22,6 +28,8 @@ use crate::stack::with_stack;
 pub(crate) enum Target {
     Initial,
     Next,
+    /// The next values of the variables of an instance, under its `ENABLED`: a range of registers.
+    Instance(Reg, Reg),
 }
 
 /// The rest of an action; it returns true to stop the enumeration.
@@ -61,9 +69,11 @@ impl Compiler<'_> {
         )
     }
 
-    pub(super) fn enabled(&mut self, action: NodeId) -> Form {
-        let (code, next) =
-            (self.step(action, Target::Next, Arc::new(|_| Ok(true))), self.registers(Target::Next));
+    /// `ENABLED action`: it assigns the registers `next` afresh, and stops at its first solution.
+    pub(super) fn enabled(&mut self, action: NodeId, next: Range<Reg>) -> Form {
+        let is_own = next == self.registers(Target::Next);
+        let target = if is_own { Target::Next } else { Target::Instance(next.start, next.end) };
+        let code = self.step(action, target, Arc::new(|_| Ok(true)));
         Form::test(move |m| {
             let saved = m.registers[next.clone()].to_vec();
             m.registers[next.clone()].fill(Id::UNSET);
@@ -75,7 +85,11 @@ impl Compiler<'_> {
 
     fn registers(&self, target: Target) -> Range<Reg> {
         let n = self.graph.n_variables;
-        if target == Target::Initial { 0..n } else { n..2 * n }
+        match target {
+            Target::Initial => 0..n,
+            Target::Next => n..2 * n,
+            Target::Instance(start, end) => start..end,
+        }
     }
 
     fn produce(&self, target: Target) -> Rest {
@@ -97,6 +111,7 @@ impl Compiler<'_> {
         self.graph[id].inputs.iter().any(|input| self.registers(target).contains(input))
     }
 
+    /// Code that runs `rest` once for each way to satisfy the formula.
     fn step(&mut self, id: NodeId, target: Target, rest: Rest) -> Rest {
         let mut conjuncts = Vec::new();
         self.flatten(id, target, &mut conjuncts);
@@ -145,7 +160,8 @@ impl Compiler<'_> {
             }
             Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
             Op::Compose => target == Target::Next,
-            Op::Or | Op::If | Op::Action(_) | Op::Call(_) => true,
+            Op::Call(_) => !matches!(target, Target::Instance(..)),
+            Op::Or | Op::If | Op::Action(_) => true,
             Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
             _ => false,
         };
@@ -197,7 +213,7 @@ impl Compiler<'_> {
             Op::Compose => self.composition(node, rest),
             Op::Action(action) => self.named(node, action, target, rest),
             Op::Call(routine) => {
-                let slot = target as usize;
+                let slot = usize::from(target == Target::Next);
                 if let (false, Some(body)) =
                     (self.stepped.contains(&(routine, target)), self.graph.routines[routine].body)
                 {
@@ -374,7 +390,8 @@ impl Compiler<'_> {
     }
 }
 
-/// Continues from partial states that were collected in [`Machine::produced`].
+/// Continues from partial states that were collected in [`Machine::produced`]. A formula whose code is shared
+/// or repeated cannot have the continuation built in, so it collects its solutions there first.
 struct Staged {
     registers: Range<Reg>,
     rest: Rest,

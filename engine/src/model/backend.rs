@@ -91,7 +91,13 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         Outcome::Complete => CheckEnd::Complete,
         Outcome::Stopped(_) => CheckEnd::Stopped,
     };
-    ModelCheck { end, n_states: report.n_states as u64, diagnostics, itf }
+    ModelCheck {
+        end,
+        n_states: report.n_states as u64,
+        diagnostics,
+        liveness: model.task().liveness_names(),
+        itf,
+    }
 }
 
 /// The violation of a property or an assumption, with its trace, if a brief check finds one. A false `Assert`

@@ -245,7 +245,14 @@ impl ModelOutcome {
             if is_refuted && !self.is_wider && !is_checked {
                 continue;
             }
-            let has_failed = is_refuted || matches!(verdict.status, TheoremStatus::NotProved(_));
+            if is_checked
+                && verdict.status == TheoremStatus::NoProof
+                && self.check.liveness.contains(&plan.name)
+            {
+                self.report_unproved_liveness(plan);
+            }
+            let has_failed =
+                is_refuted || matches!(verdict.status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof);
             if has_failed
                 && !is_configured
                 && (self.check.has_passed() || (self.check.is_unchecked() && model.is_original))
@@ -274,6 +281,17 @@ impl ModelOutcome {
                 }
             }
         }
+    }
+
+    /// Reports a liveness property that the complete model check has confirmed, and that has no proof rule.
+    fn report_unproved_liveness(&mut self, plan: &TheoremPlan) {
+        let message = format!("`{}` holds in all {} of the model; no proof", plan.name, self.check.states());
+        let error = Diagnostic::error(Code("not-honored"), message, plan.span, "checked on the model only");
+        self.fail(
+            error.help(
+                "check it with `paxprove model-check`, and remove it from the configuration of the proof",
+            ),
+        );
     }
 
     /// The warning that a theorem is false of another member of the family.
