@@ -17,7 +17,7 @@ pub(crate) fn type_invariants(module: &Module) -> Vec<String> {
 }
 
 fn has_sort(module: &Module, value: &str, sort: &Sort, depth: usize) -> Option<String> {
-    if depth > MAX_DEPTH {
+    if depth > MAX_DEPTH || module.sorts.is_union(sort) {
         return None;
     }
     let inner = |value: &str, sort: &Sort| has_sort(module, value, sort, depth + 1);

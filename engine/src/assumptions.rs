@@ -72,7 +72,7 @@ fn dependents(
             names.extend([assumption.statement.as_str()]);
         }
         ImplicitAssumptionKind::Constant
-        | ImplicitAssumptionKind::Choice
+        
         | ImplicitAssumptionKind::Variable => {
             for fact_idx in &assumption.theorems {
                 match facts[*fact_idx].kind {

@@ -207,7 +207,8 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     // Each stage continues with the parts that have no error, so that one run reports all errors.
     let options =
         resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
-    let resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
+    let mut resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
+model::outline_constants(model.as_ref(), &mut resolved.value);
     diagnostics.extend(resolved.diagnostics);
     let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {

@@ -18,6 +18,7 @@ use lang::typed::{self, FactKind};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, Source};
 
+use crate::assumptions::consistency::any_reachable;
 use crate::attempt::{Attempt, Finding, Solving};
 use crate::driver::{self, Front, Until};
 use crate::load::LoadedModule;
@@ -30,8 +31,8 @@ use crate::verdict::TheoremStatus;
 pub struct ImportedModule {
     /// The names of the proved theorems.
     pub proved: BTreeSet<String>,
-    /// The spans of the proved theorems.
-    theorem_spans: BTreeSet<Span>,
+    /// The span of each proved theorem, with the conversions in its statement.
+theorems: BTreeMap<Span, Conversions>,
     /// The spans of the module's assumptions and axioms.
     assumptions: BTreeSet<Span>,
     /// The shapes of each of its record sorts.
@@ -119,7 +120,7 @@ fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> 
     let rlimit = needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|attempt| attempt.rlimit).sum();
     Ok(ImportedModule {
         proved: proved.clone().map(|(plan, _)| plan.name.clone()).collect(),
-        theorem_spans: proved.map(|(plan, _)| plan.span).collect(),
+        theorems: proved.map(|(plan, _)| (plan.span, conversions(typed, &typed.facts[plan.fact].statement))).collect(),
         assumptions: typed.facts.iter().filter(|fact| is_assumed(fact.kind)).map(|fact| fact.span).collect(),
         records: record_shapes(typed),
         internal: Vec::new(),
@@ -136,7 +137,7 @@ fn is_assumed(kind: FactKind) -> bool {
 }
 
 /// The indices of the imported theorems that cannot be used: their module does not prove them, has not been
-/// run, or differs from the instance in its assumptions or record shapes.
+/// run, or differs from the instance in its assumptions, record shapes or conversions.
 pub fn unproved_theorems(module: &typed::Module, imported_modules: &ImportedModules) -> BTreeSet<usize> {
     let inherited = module.inherited.iter().enumerate();
     let local_shapes = record_shapes(module);
@@ -145,11 +146,28 @@ pub fn unproved_theorems(module: &typed::Module, imported_modules: &ImportedModu
         let of_instance = module.inherited.iter().filter(|known| known.prefix == theorem.prefix);
         let assumed: BTreeSet<Span> =
             of_instance.filter(|known| is_assumed(known.kind)).map(|known| known.span).collect();
-        !imported.theorem_spans.contains(&theorem.span)
+        let statement = &module.operators[theorem.operator].body;
+imported.theorems.get(&theorem.span).is_none_or(|proved| *proved != conversions(module, statement))
             || !imported.assumptions.is_subset(&assumed)
             || !have_same_shapes(&imported.records, &local_shapes)
     });
     unproved.map(|(position, _)| position).collect()
+}
+
+/// Where a formula converts values to or from the union sort, and whether each conversion is a
+/// projection. A proof shows a sorted reading, which is only the same if these are.
+type Conversions = BTreeSet<(Span, bool)>;
+
+fn conversions(module: &typed::Module, formula: &typed::Expr) -> Conversions {
+    let mut found = Conversions::new();
+    if module.sorts.union().is_some() {
+        any_reachable(module, formula, &mut |node| {
+            let operand = node.as_conversion(&module.sorts);
+            found.extend(operand.map(|operand| (node.span, module.sorts.is_union(&operand.sort))));
+            false
+        });
+    }
+    found
 }
 
 fn record_shapes(module: &typed::Module) -> Vec<RecordShapes> {
@@ -163,7 +181,7 @@ fn record_shapes(module: &typed::Module) -> Vec<RecordShapes> {
         shapes.sort_unstable();
         shapes
     };
-    module.sorts.records.iter().map(shapes).collect()
+    module.sorts.records.iter().filter(|record| !record.is_union()).map(shapes).collect()
 }
 
 /// Whether each record sort of the imported module has exactly the same shapes in the importing module. See

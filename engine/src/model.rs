@@ -21,6 +21,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
+use lang::resolved;
 use lang::source::{SourceMap, Span};
 
 use self::assumptions::Strength;
@@ -166,6 +167,16 @@ pub fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
     model.map_or(&[], |model| &model.family().bindings)
 }
 
+/// Tells sort inference the structure of each configured value, above all which constants are model values.
+pub fn outline_constants(model: Option<&ConfiguredModel>, module: &mut resolved::Module) {
+    let Some(model) = model else { return };
+    for (id, constant) in module.constants.iter_enumerated().filter(|(_, it)| it.arity == 0) {
+        let is_unique = module.constants.iter().filter(|other| other.name.text == constant.name.text).count() == 1;
+        let value = model.family().values.get(&constant.name.text).filter(|_| is_unique);
+        module.outlines.extend(value.and_then(family::outline).map(|outline| (id, outline)));
+    }
+}
+
 impl ConfiguredModel {
     /// The configuration, with `--invariant` applied.
     pub fn configuration(&self) -> &Configuration {
@@ -213,6 +224,11 @@ impl ConfiguredModel {
             truths.extend(new.into_iter().zip(values));
         }
         formulas.iter().map(|text| truths.get(text).copied().flatten()).collect()
+    }
+
+    /// Records a formula that is true of the model by the meaning of model values, but that cannot be evaluated.
+    fn record_truth(&self, formula: &str) {
+        self.shared.truths.lock().unwrap_or_else(PoisonError::into_inner).insert(formula.to_owned(), Some(true));
     }
 
     fn span(&self) -> Span {

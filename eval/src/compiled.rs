@@ -14,7 +14,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use checker::{Choice, ErrorKind, EvaluationError, Fallback, Limit, Model, Options, Report, Settings, Step};
 use lang::source::Span;
 
-pub use self::convert::{Converter, configured_instance};
+pub use self::convert::{Converter, configured_instance, without_variants};
 pub use self::generator::Generator;
 use crate::evaluate::{Bounds, Evaluator, Moment, Stuck};
 use crate::search::SearchTask;

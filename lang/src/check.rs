@@ -1,21 +1,25 @@
 //! Sort inference: gives every expression a sort, and monomorphizes each operator for the sorts it is used
 //! at.
 //!
+//! Unification decides the sorts if it can ([`infer`]). Where values of different kinds meet, [`unions`] does.
+//!
 //! Only the definitions that facts depend on must be well sorted. Any other definition without parameters is
 //! kept if it is well sorted, and dropped otherwise.
 
-mod booleans;
+
 mod conjuncts;
 mod degenerate_sorts;
 mod emit;
 mod errors;
 mod fields;
-mod functions;
+
 mod infer;
 mod isolate;
+mod misfits;
 mod proof_steps;
 mod sort_assumptions;
 mod unify;
+mod unions;
 mod unsupported;
 
 use std::collections::BTreeSet;
@@ -23,41 +27,23 @@ use std::collections::BTreeSet;
 use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
 pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors};
+use self::proof_steps::StepInstances;
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
-use crate::ids::{Id, IdVec};
+use crate::ids::Id;
 use crate::resolved;
 use crate::resolved::{DefId, Expr, ExprKind, Level};
-use crate::typed;
+use crate::typed::{self, ImplicitAssumption};
 
 /// Infers the sorts of a module. An erroneous expression fits any sort. A fact of another module that depends
 /// on an unsupported construct is dropped.
 pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
-    let unsupported::FactSelection { mut diagnostics, kept, has_errors: broken } =
-        unsupported::select_facts(module);
+    let unsupported::FactSelection { mut diagnostics, kept, has_errors } = unsupported::select_facts(module);
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
-    let mut infer = Infer::new(module, broken);
-    let mut reached = vec![false; module.defs.len()];
-    for fact in kept_facts() {
-        mark_mentioned(&fact.statement, &mut reached);
-    }
-    mark_dependencies(module, &mut reached);
-    define_all(&mut infer, &reached);
-    let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
-    infer.solve_constraints();
-    if infer.has_errors() {
-        // An unresolved sort may be a consequence of an earlier error, so it is not reported.
-        let errors = infer.errors.drain(..).filter(|error| !(broken && error.is_underconstrained()));
-        diagnostics.extend(errors.map(Diagnostic::from));
-        diagnostics.sort_by_key(Diagnostic::sort_key);
-        return Checked { value: Emit::new(infer).finish(Vec::new()), diagnostics };
-    }
-    let (assumed_sorts, errors) = sort_assumptions::implicit_assumptions(&infer, &kept);
-    diagnostics.extend(errors);
-    let theorem_sorts = sort_assumptions::theorem_sorts(&infer, &kept);
-    let (infer, extra) = add_unused_definitions(infer, &theorem_sorts, &mut reached);
-    let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
-    let (infer, walks) = proof_steps::add_steps(infer, &proofs, reached);
+    let Solution { infer, facts, extra, steps: walks, assumptions: assumed_sorts, diagnostics: more } =
+        solve(module, &kept, has_errors);
+    diagnostics.extend(more);
+    diagnostics.sort_by_key(Diagnostic::sort_key);
     let mut emit = Emit::new(infer);
     let statements: Vec<typed::Expr> =
         kept_facts().zip(facts).map(|(fact, id)| emit.body(&fact.statement, id)).collect();
@@ -82,6 +68,64 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         value: typed::Module { inherited, implicit_assumptions: assumed_sorts, ..emit.finish(facts) },
         diagnostics,
     }
+}
+
+/// The inferred sorts of a module, from which the typed trees are built.
+struct Solution<'a> {
+    infer: Infer<'a>,
+    /// The instance of each kept fact; none if there is an error.
+    facts: Vec<InstanceId>,
+    /// The definitions that no fact depends on.
+    extra: Vec<(DefId, InstanceId)>,
+    steps: StepInstances,
+    assumptions: Vec<ImplicitAssumption>,
+    diagnostics: Vec<Diagnostic>,
+}
+
+impl<'a> Solution<'a> {
+    fn failed(infer: Infer<'a>, diagnostics: Vec<Diagnostic>) -> Self {
+        let (facts, extra, assumptions) = (Vec::new(), Vec::new(), Vec::new());
+        Self { infer, facts, extra, steps: StepInstances::new(), assumptions, diagnostics }
+    }
+}
+
+/// Infers the sorts of the facts at the positions `kept`. `is_partial` says that some fact has an error.
+fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> Solution<'a> {
+    let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
+    let mut infer = Infer::new(module, is_partial);
+    let mut reached = vec![false; module.defs.len()];
+    for fact in kept_facts() {
+        mark_mentioned(&fact.statement, &mut reached);
+    }
+    mark_dependencies(module, &mut reached);
+    define_all(&mut infer, &reached);
+    let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
+    infer.solve_constraints();
+    let with_unions = || kept_facts().next().map(|fact| unions::infer(module, kept, fact.span));
+    if infer.errors.is_empty()
+        && (infer.has_conflicts() || misfits::has_misfit(&infer, kept, &reached))
+        && let Some(solution) = with_unions()
+    {
+        return solution;
+    }
+    if infer.has_errors() {
+        let errors = infer.errors.drain(..).map(Diagnostic::from).collect();
+        return Solution::failed(infer, errors);
+    }
+    let (assumptions, diagnostics) = sort_assumptions::implicit_assumptions(&infer, kept);
+    let doubtful = misfits::doubtful_assumptions(&infer, &assumptions);
+    if !doubtful.is_empty()
+        && let Some(solution) = with_unions()
+        && !solution.facts.is_empty()
+        && doubtful.iter().any(|name| solution.assumptions.iter().all(|it| it.name != *name))
+    {
+        return solution;
+    }
+    let theorem_sorts = sort_assumptions::theorem_sorts(&infer, kept);
+    let (infer, extra) = add_unused_definitions(infer, &theorem_sorts, &mut reached);
+    let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
+    let (infer, steps) = proof_steps::add_steps(infer, &proofs, reached);
+    Solution { infer, facts, extra, steps, assumptions, diagnostics }
 }
 
 /// The typed form of a fact of an instantiated module, if it is well sorted.
@@ -118,6 +162,15 @@ fn define_all(infer: &mut Infer<'_>, reached: &[bool]) {
     }
 }
 
+/// The definitions without parameters that are not marked as reached.
+fn unused_definitions<'a>(module: &'a resolved::Module, reached: &'a [bool]) -> impl Iterator<Item = DefId> + 'a {
+    module.defs.ids().filter(|def| {
+        let definition = &module.defs[*def];
+        let has_body = !matches!(definition.body.kind, ExprKind::Error);
+        definition.params.is_empty() && has_body && !reached[def.index()] && !module.of_steps.contains(def)
+    })
+}
+
 /// Adds the well-sorted definitions without parameters that no fact depends on.
 ///
 /// None may narrow a sort that theorems mention to a finite sort built from Booleans. Constant-level
@@ -129,20 +182,9 @@ fn add_unused_definitions<'a>(
     theorem_sorts: &[SortVar],
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
-    let defs: &IdVec<DefId, resolved::Def> = &infer.module.defs;
-    let unneeded: Vec<DefId> = defs
-        .iter_enumerated()
-        .filter(|(def, definition)| {
-            let has_body = !matches!(definition.body.kind, ExprKind::Error);
-            definition.params.is_empty()
-                && has_body
-                && !reached[def.index()]
-                && !infer.module.of_steps.contains(def)
-        })
-        .map(|(def, _)| def)
-        .collect();
-    let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
-    let (of_constants, others): (Vec<DefId>, Vec<DefId>) = unneeded.into_iter().partition(is_constant);
+    let defs = &infer.module.defs;
+let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
+    let (of_constants, others): (Vec<DefId>, Vec<DefId>) = unused_definitions(infer.module, reached).partition(is_constant);
     let (infer, mut all) = add_well_sorted(infer, &others, theorem_sorts, true, reached);
     let (infer, more) = add_well_sorted(infer, &of_constants, theorem_sorts, false, reached);
     all.extend(more);

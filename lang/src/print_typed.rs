@@ -66,7 +66,8 @@ pub fn sort(sorts: &SortTable, s: &Sort) -> String {
             let parts: Vec<String> = parts.iter().map(|part| sort(sorts, part)).collect();
             format!("<<{}>>", parts.join(", "))
         }
-        Sort::Record(id) => format!("Record{}", id.index() + 1),
+        Sort::Record(_) if sorts.is_union(s) => "Union".to_owned(),
+Sort::Record(id) => format!("Record{}", id.index() + 1),
     }
 }
 
@@ -83,7 +84,11 @@ pub fn module(module: &Module) -> String {
             let fields: Vec<String> = fields
                 .map(|field| format!("{} : {}", field.name, sort(&module.sorts, &field.sort)))
                 .collect();
-            let _ = writeln!(out, "  [{}]", fields.join(", "));
+            let _ = if record.is_union() {
+                writeln!(out, "  {}", sort(&module.sorts, &record.fields[shape[0]].sort))
+            } else {
+                writeln!(out, "  [{}]", fields.join(", "))
+            };
         }
     }
     for constant in &module.constants {
@@ -115,6 +120,13 @@ pub fn module(module: &Module) -> String {
 }
 
 fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
+    if let Some(test) = variant_test(names, e) {
+let _ = if around >= Precedence::Relation { write!(out, "({test})") } else { write!(out, "{test}") };
+        return;
+    }
+    if let Some(operand) = e.as_conversion(&names.module.sorts) {
+        return write(names, operand, around, out);
+    }
     let strength = strength(&e.kind);
     // A junction inside a junction is of the other kind, for which TLA+ requires parentheses.
     let parens =
@@ -125,6 +137,45 @@ fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
     write_kind(names, e, out);
     if parens {
         out.push(')');
+    }
+}
+
+/// The text of a formula that says that a value of the union sort lies in the sort of a variant.
+fn variant_test(names: &Names<'_>, e: &Expr) -> Option<String> {
+    let (values, variant) = e.as_variant_test(&names.module.sorts)?;
+    let [value, other] = values.map(|value| {
+        let mut text = String::new();
+        write(names, value, Precedence::Atom, &mut text);
+        text
+    });
+    (value == other).then(|| format!("{value} \\in {}", sort_as_set(&names.module.sorts, variant, &value)))
+}
+
+/// A set that contains `value` if that has the outer structure of a sort.
+fn sort_as_set(sorts: &SortTable, sort: &Sort, value: &str) -> String {
+    match sort {
+        Sort::Bool => "BOOLEAN".to_owned(),
+        Sort::Int => "Int".to_owned(),
+        Sort::Str => "STRING".to_owned(),
+        Sort::Set(element) if matches!(**element, Sort::Bool | Sort::Int | Sort::Str) => {
+            format!("SUBSET {}", sort_as_set(sorts, element, value))
+        }
+        Sort::Set(_) => format!("SUBSET {value}"),
+        Sort::Uninterpreted(_) => format!("{{{value}}}"),
+        Sort::Function(..) => format!("{{[x_ \\in DOMAIN {value} |-> {value}[x_]]}}"),
+        Sort::Tuple(parts) => {
+            let parts: Vec<String> = (1..=parts.len()).map(|at| format!("{value}[{at}]")).collect();
+            format!("{{<<{}>>}}", parts.join(", "))
+        }
+        Sort::Record(id) => {
+            let record = &sorts.records[*id];
+            let shape = |shape: &Vec<usize>| {
+                let names = shape.iter().map(|field| &record.fields[*field].name);
+                let fields: Vec<String> = names.map(|name| format!("{name} |-> {value}.{name}")).collect();
+                format!("[{}]", fields.join(", "))
+            };
+            format!("{{{}}}", record.shapes.iter().map(shape).collect::<Vec<_>>().join(", "))
+        }
     }
 }
 
@@ -265,7 +316,7 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             {
                 write(names, value, Precedence::Prefix, out);
             }
-            ExprKind::In(a, b) => infix(names, a, "\\notin", b, Precedence::Relation, out),
+            ExprKind::In(a, b) if variant_test(names, inner).is_none() => infix(names, a, "\\notin", b, Precedence::Relation, out),
             _ => {
                 out.push('~');
                 write(names, inner, Precedence::Prefix, out);

@@ -187,7 +187,7 @@ impl<'a> Resolver<'a> {
                 facts: Vec::new(),
                 inherited: Vec::new(),
                 of_steps: BTreeSet::new(),
-                model_values: BTreeSet::new(),
+                model_values: BTreeSet::new(), outlines: BTreeMap::new(),
                 declared_constants: BTreeSet::new(),
                 names: BTreeMap::new(),
             },

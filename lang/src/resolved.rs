@@ -54,7 +54,9 @@ pub struct Module {
     pub of_steps: BTreeSet<DefId>,
     /// The constants that represent the model values of a TLC configuration.
     pub model_values: BTreeSet<ConstantId>,
-    /// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
+    /// The structure of the value that a TLC configuration gives to a constant.
+pub outlines: BTreeMap<ConstantId, Outline>,
+/// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
     pub declared_constants: BTreeSet<ConstantId>,
     /// For model checking: the value of each name without parameters that is visible in the root module.
     pub names: BTreeMap<String, Expr>,
@@ -93,6 +95,27 @@ pub struct Inherited {
     pub def: DefId,
     /// The span of its name in that module.
     pub span: Span,
+}
+
+/// The structure of a value. It guides sort inference, and no proof depends on it.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Outline {
+    /// A model value.
+    Atom,
+    /// A Boolean.
+    Bool,
+    /// An integer.
+    Int,
+    /// A string.
+    Str,
+    /// A set, with the structures of its members.
+    Set(BTreeSet<Outline>),
+    /// A nonempty tuple.
+    Tuple(Vec<Outline>),
+    /// A record.
+    Record(Vec<(String, Outline)>),
+    /// Any other function, with the structures of its arguments and of its values.
+    Function(BTreeSet<Outline>, BTreeSet<Outline>),
 }
 
 /// A name as written.

@@ -49,7 +49,20 @@ pub struct RecordSort {
 /// The name of the pseudo-field that represents all fields of a record that the module does not mention.
 pub const FURTHER: &str = "...";
 
+/// The name of the one field that each shape of the union sort has.
+pub const VARIANT: &str = "|";
+
 impl RecordSort {
+    /// Whether this is the union sort, which holds all values of TLA+.
+    ///
+    /// It is represented as a record sort with one shape for each *variant*, a sort whose values it holds.
+    /// Shape `k` has only field `k`. A record literal then injects a value, a field access projects it, and a
+    /// set of records converts a set; in TLA+ all three are the identity. The fields share their name, so as
+    /// for other records, nothing says that values of different variants differ.
+    pub fn is_union(&self) -> bool {
+        self.fields.first().is_some_and(|field| field.name == VARIANT)
+    }
+
     /// The position of [`FURTHER`], if the sort includes values whose set of fields is unknown.
     pub fn unnamed_field(&self) -> Option<usize> {
         self.fields.iter().position(|field| field.name == FURTHER)
@@ -81,6 +94,16 @@ pub struct SortTable {
 }
 
 impl SortTable {
+    /// The union sort, if the module has one.
+    pub fn union(&self) -> Option<RecordId> {
+        self.records.ids().find(|id| self.records[*id].is_union())
+    }
+
+    /// Whether a sort is the union sort.
+    pub fn is_union(&self, sort: &Sort) -> bool {
+        matches!(sort, Sort::Record(id) if self.records[*id].is_union())
+    }
+
     /// Visits a sort and, recursively, its component sorts. Record sorts may be recursive, so each is entered
     /// only once.
     pub fn visit(&self, sort: &Sort, visitor: &mut dyn FnMut(&Sort)) {

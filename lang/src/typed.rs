@@ -6,10 +6,12 @@
 //! - primes are pushed to the leaves: only variables and applications carry a [`Time`];
 //! - `#`, `\notin`, `>`, `>=` are negations and swapped comparisons; junctions are flat lists;
 //! - `EXCEPT` has one step, with `@` replaced; tuple patterns are components of a fresh local;
-//! - `\A x, y \in S` has one [`Binder`] for each name.
+//! - `\A x, y \in S` has one [`Binder`] for each name;
+//! - a value enters and leaves the union sort explicitly: see [`crate::sort::RecordSort::is_union`].
 
 mod model_values;
 mod summary;
+mod unions;
 mod walk;
 
 use std::collections::BTreeSet;
@@ -69,13 +71,15 @@ pub struct Module {
     /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be
     /// enabled.
     pub may_disable_actions: bool,
+/// Model values that an implicit assumption states to be distinct, so that they tell record shapes apart.
+pub distinct_tags: BTreeSet<ConstantId>,
 }
 
 /// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma
 /// mentions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImplicitAssumption {
-    /// The name of the constant or variable, or of the definition that contains the `CHOOSE`.
+    /// The name of the constant or variable.
     pub name: String,
     /// The kind of assumption.
     pub about: ImplicitAssumptionKind,
@@ -97,8 +101,7 @@ pub enum ImplicitAssumptionKind {
     Size,
     /// A relation that is true of the model of the TLC configuration.
     Value,
-    /// `CHOOSE v : v \notin S` belongs to the sort of the members of `S`.
-    Choice,
+    
 }
 
 /// A conjunct of an assumption that proofs cannot use: it is ill sorted, or contains an unsupported

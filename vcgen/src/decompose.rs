@@ -30,7 +30,7 @@ mod step_context;
 mod structured_proof;
 mod tree_builder;
 mod type_invariants;
-mod unbounded_choice;
+
 mod unfolding;
 mod vacuity;
 mod well_definedness;
@@ -63,7 +63,7 @@ pub(crate) use recursion::sums::{Sum, SumDefinition, recognize_primed_sum};
 pub(crate) use specification::Specification;
 pub use structured_proof::{BY_STEPS, may_follow_steps};
 use tree_builder::TreeBuilder;
-pub(crate) use unbounded_choice::can_assume_choice_sort;
+
 pub(crate) use unfolding::match_recursive_equation;
 pub use vacuity::branch_source_hypotheses;
 
@@ -173,17 +173,6 @@ fn decompose_all(
                 let plan = plan_theorem(&program, &mut out, &mut library, index, guidance);
                 out.tree.theorems.push(plan);
             }
-        }
-    }
-    if out.specifications.needs_choice_sorts
-        && !module
-            .implicit_assumptions
-            .iter()
-            .any(|implicit| implicit.about == ImplicitAssumptionKind::Choice)
-    {
-        let mut with_assumptions = module.clone();
-        if unbounded_choice::assume_choice_sorts(&program, &mut with_assumptions) {
-            return decompose_all(&with_assumptions, program.budget().renewed(), extras, guidance);
         }
     }
     diagnostics.append(&mut out.specifications.warnings);

@@ -35,7 +35,7 @@ use self::type_facts::TypeFact;
 use crate::expr;
 use crate::program::Program;
 pub(crate) use branches::BranchWalk;
-pub(crate) use choices::{excluded_sets, is_choose_outside};
+pub(crate) use choices::is_choose_outside;
 pub(crate) use condition::Condition;
 pub(crate) use lemmas::LemmaConditions;
 pub(crate) use recursion::terminations;
@@ -233,7 +233,7 @@ impl Walk<'_> {
     fn operands(&mut self, e: &Expr, demand: Demand) -> Vec<Condition> {
         use ExprKind as K;
         match &e.kind {
-            K::Choose(binder, body) => self.candidates(e, binder, body),
+            K::Choose(binder, body) => self.candidates(binder, body),
             K::Quantifier(_, _, body) | K::SetFilter(_, body) | K::Function(_, body) | K::SetMap(body, _) => {
                 self.bind(e.binders(), Range::ALL_VALUES, |walk| walk.visit(body, Demand::Defined))
             }
@@ -277,13 +277,16 @@ impl Walk<'_> {
             }
             K::Index(function, argument) => Some(self.is_in_domain(function, argument)),
             K::Field(record, field) => match record.sort {
+                Sort::Record(id) if self.program.module.sorts.records[id].is_union() => {
+                    Some(record.has_variant(&self.program.module.sorts, id, *field))
+                }
                 Sort::Record(id) => shapes::has_field(self.program, record, id, *field),
                 _ => unless(false),
             },
             K::Len(sequence) => Some(expr::formula(K::IsSequence(sequence.clone()), e.span)),
             K::Cardinality(set) => Some(is_finite(set, e.span)),
             K::Arithmetic(operation, _, right) => second_operand(*operation, right),
-            K::Choose(binder, body) => self.has_witness(e, binder, body),
+            K::Choose(binder, body) => Some(self.has_witness(e, binder, body)),
             K::Apply(operator, ..) if self.program.is_recursive(*operator) => self.terminates(e),
             K::Always(_) | K::Temporal(..) => unless(false),
             K::Bool(_)

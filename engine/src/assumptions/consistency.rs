@@ -1,7 +1,7 @@
 //! Checks that an implicit assumption does not contradict the module.
 //!
 //! The solver cannot be relied on to find such a contradiction, so the burden of proof is reversed. That a
-//! set is finite, or leaves a number or string free, is accepted if no connected formula has a form that can
+//! set is finite is accepted if no connected formula has a form that can
 //! force a set to be large, or if the evaluator finds a finite instance of all connected formulas. Formulas
 //! are connected if they share a constant.
 
@@ -38,15 +38,7 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
             return left_out_mentioning(module, &named.map(|(id, _)| id).collect());
         }
         ImplicitAssumptionKind::Size => named.map(|(id, _)| id).collect(),
-        ImplicitAssumptionKind::Choice => {
-            let definitions = module.operators.iter().filter(|operator| operator.name == assumption.name);
-            let mut formulas: Vec<&Expr> = definitions.map(|operator| &operator.body).collect();
-            if formulas.is_empty() {
-                formulas.extend(assumption.theorems.iter().map(|idx| &module.facts[*idx].statement));
-            }
-            formulas.into_iter().flat_map(|formula| constants_of(module, formula)).collect()
-        }
-    };
+        };
     let mut formulas = assumed_conjuncts(module);
     for fact_idx in &assumption.theorems {
         collect_premises(module, &module.facts[*fact_idx].statement, &mut formulas);
@@ -55,13 +47,8 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
     if let Some(span) = left_out_mentioning(module, &constants) {
         return Some(span);
     }
-    // `Nat` is infinite, but leaves the negative numbers free.
-    let mut scan = LargeSetScan {
-        module,
-        is_nat_large: assumption.about == ImplicitAssumptionKind::Size,
-        seen: BTreeSet::new(),
-    };
-    let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
+    let mut scan = LargeSetScan { module, seen: BTreeSet::new() };
+let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
     (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
 }
 
@@ -164,7 +151,7 @@ fn connected_to(
 /// The syntactic test for formulas that may hold only if some set is infinite.
 struct LargeSetScan<'m> {
     module: &'m Module,
-    is_nat_large: bool,
+    
     /// The definitions that were already scanned as upper bounds.
     seen: BTreeSet<OperatorId>,
 }
@@ -184,8 +171,7 @@ impl LargeSetScan<'_> {
     /// of records count too, since they may be recursive: `[next : S] \subseteq S`.
     fn has_large_part(&self, expr: &Expr) -> bool {
         any_reachable(self.module, expr, &mut |node| match &node.kind {
-            ExprKind::Builtin(BuiltinSet::Nat) => self.is_nat_large,
-            ExprKind::Builtin(BuiltinSet::Int | BuiltinSet::String)
+            ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int | BuiltinSet::String)
             | ExprKind::SequenceSet(_)
             | ExprKind::RecordSet(..)
             | ExprKind::IsFinite(_) => true,

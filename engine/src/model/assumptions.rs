@@ -7,6 +7,8 @@
 //! still includes that model. The rules below therefore decide only how much is proved. Theorems depend on
 //! these assumptions by name.
 
+mod atoms;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -84,8 +86,10 @@ pub(crate) fn add_model_assumptions(
     strength: Strength,
 ) -> bool {
     let constants = generalized_constants(module, model);
+    atoms::assume_distinct_tags(module, &constants);
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
+    constants.iter().for_each(|constant| generator.outside_variants(constant, &constants, model));
     let mut candidates = generator.candidates;
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();
@@ -409,12 +413,19 @@ impl CandidateGenerator<'_> {
         Some(self.enumeration(strings.collect(), sort))
     }
 
-    /// A new bound variable that ranges over a set, with its binder.
-    fn bind(&mut self, name: &str, sort: &Sort, domain: &Expr) -> (Binder, Expr) {
-        let mut name = name.to_owned();
-        while self.module.constants.iter().any(|constant| constant.name == name) {
+    /// `wanted`, extended until the module does not declare it.
+    fn unused_name(&self, wanted: &str) -> String {
+        let mut name = wanted.to_owned();
+        let symbols = || self.module.constants.iter().chain(&self.module.variables).map(|symbol| &symbol.name);
+        let operators = || self.module.operators.iter().map(|operator| &operator.name);
+        while symbols().chain(operators()).any(|known| *known == name) {
             name.push('_');
         }
+        name
+    }
+
+    /// A new bound variable that ranges over a set, with its binder.
+    fn bind(&mut self, name: &str, sort: &Sort, domain: &Expr) -> (Binder, Expr) { let name = self.unused_name(name);
         let local = self.module.locals.push(Symbol { name, sort: sort.clone(), span: self.span });
         (Binder { local, domain: Some(domain.clone()) }, expr::local(local, sort.clone(), self.span))
     }

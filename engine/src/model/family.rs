@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::ast::{self, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
 use lang::resolve::{UnparsedNames, resolve};
-use lang::resolved::{self, ExprKind};
+use lang::resolved::{self, ExprKind, Outline};
 
 use super::ParsedSpec;
 use super::backend::{self, Value};
@@ -195,6 +195,34 @@ fn convert_value(value: &config::Value) -> Option<Value> {
         config::Value::Str(text) => Value::Str(text.clone()),
         config::Value::Model(name) => Value::Model(name.clone()),
         config::Value::Set(items) => Value::Set(items.iter().map(convert_value).collect::<Option<_>>()?),
+    })
+}
+
+/// The structure of a finite value.
+pub(super) fn outline(value: &Value) -> Option<Outline> {
+    Some(match value {
+        Value::Model(_) => Outline::Atom,
+        Value::Bool(_) => Outline::Bool,
+        Value::Int(_) => Outline::Int,
+        Value::Str(_) => Outline::Str,
+        Value::Set(items) => Outline::Set(items.iter().map(outline).collect::<Option<_>>()?),
+        Value::Function(pairs) => {
+            let field = |(key, value): &(Value, Value)| {
+                let Value::Str(name) = key else { return None };
+                Some((name.clone(), outline(value)?))
+            };
+            let is_empty = pairs.is_empty();
+            if let Some(items) = value.as_sequence().filter(|_| !is_empty) {
+                Outline::Tuple(items.into_iter().map(outline).collect::<Option<_>>()?)
+            } else if let Some(fields) = pairs.iter().map(field).collect::<Option<_>>().filter(|_| !is_empty) {
+                Outline::Record(fields)
+            } else {
+                let outlines = pairs.iter().map(|(key, value)| outline(key).zip(outline(value)));
+                let (arguments, values) = outlines.collect::<Option<_>>()?;
+                Outline::Function(arguments, values)
+            }
+        }
+        Value::Symbolic(_) => return None,
     })
 }
 

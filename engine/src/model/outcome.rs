@@ -219,7 +219,8 @@ impl ModelOutcome {
         });
         let used: Vec<&ImplicitAssumption> = used.collect();
         let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
-        self.assumptions = needed.map(|it| it.statement.clone()).collect();
+        let mut seen = BTreeSet::new();
+self.assumptions = needed.map(|it| it.statement.clone()).filter(|text| seen.insert(text.clone())).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
         decomposition.program.module.implicit_assumptions = listed;
     }
@@ -333,7 +334,8 @@ fn implies(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
         }
 }
 
-/// Whether an assumption says only that a constant is a string, in a module that never mentions `STRING`.
+/// Whether an assumption says only that a constant is a string, in a module that has no union and never
+/// mentions `STRING`.
 ///
 /// Sound: such a module only compares strings, and there are infinitely many, so any other value can be
 /// mapped to a string that the module does not mention. This allows a model value to be mixed with strings.
@@ -345,7 +347,7 @@ fn is_needless(module: &Module, assumed: &ImplicitAssumption) -> bool {
     visit_reachable(module, statements(module), |expr| {
         has_all_strings |= matches!(expr.kind, ExprKind::Builtin(BuiltinSet::String));
     });
-    assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings
+    assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings && module.sorts.union().is_none()
 }
 
 /// The first `Assert` that a theorem depends on. Those of the assumptions are evaluated before any state.

@@ -99,7 +99,8 @@ fn with_steps(
 ) -> Option<Module> {
     let options =
         Options { followed: theorems, bindings: model::bindings(front.model.as_ref()), ..Options::default() };
-    let resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
+    let mut resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
+model::outline_constants(front.model.as_ref(), &mut resolved.value);
     let checked = check_isolating_errors(&resolved.value).checked;
     if resolved.has_errors() || checked.has_errors() {
         return None;

@@ -1,4 +1,6 @@
 //! Conversion between typed values and the checker's. An element of a sort is the model value with its name.
+//!
+//! A value of the union sort stays a record for the checker, because `{}` alone does not show its variant.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -6,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use checker::Value as Plain;
 use lang::ids::IdVec;
-use lang::sort::{Sort, SortId};
+use lang::sort::{RecordSort, Sort, SortId, VARIANT};
 use lang::typed::Module;
 
 use crate::instance::{Choices, Constant, Instance};
@@ -56,8 +58,8 @@ impl<'m> Converter<'m> {
             Value::Tuple(items) => Plain::sequence(items.iter().map(|item| self.plain(item))),
             Value::Record(sort, shape, items) => {
                 let record = &self.names.module().sorts.records[*sort];
-                let names = record.shapes[*shape].iter().map(|field| record.fields[*field].name.as_str());
-                Plain::record(names.zip(items.iter().map(|item| self.plain(item))))
+                let names: Vec<String> = record.shapes[*shape].iter().map(|field| field_name(record, *field)).collect();
+Plain::record(names.iter().map(String::as_str).zip(items.iter().map(|item| self.plain(item))))
             }
             Value::Infinite(_) | Value::Families(_) | Value::Sparse(_) => {
                 let text = self.names.value(value);
@@ -122,6 +124,30 @@ impl<'m> Converter<'m> {
     }
 }
 
+/// The checker's name for a field. The variants of the union sort get different names.
+pub(super) fn field_name(record: &RecordSort, position: usize) -> String {
+    if record.is_union() { format!("{VARIANT}{position}") } else { record.fields[position].name.clone() }
+}
+
+/// The value that a record of the checker stands for, if it is a value of the union sort.
+fn variant_value(value: &Plain) -> Option<&Plain> {
+    let Plain::Function(pairs) = value else { return None };
+    let (Plain::Str(name), value) = pairs.iter().next()? else { return None };
+    (pairs.len() == 1 && name.strip_prefix(VARIANT)?.parse::<usize>().is_ok()).then_some(value)
+}
+
+/// A value of the checker as the user writes it, without the variants of the union sort.
+pub fn without_variants(value: &Plain) -> Plain {
+    match value {
+        Plain::Set(items) => Plain::Set(items.iter().map(without_variants).collect()),
+        Plain::Function(pairs) => variant_value(value).map_or_else(
+            || Plain::Function(pairs.iter().map(|(key, value)| (without_variants(key), without_variants(value))).collect()),
+            without_variants,
+        ),
+        Plain::Bool(_) | Plain::Int(_) | Plain::Str(_) | Plain::Model(_) | Plain::Symbolic(_) => value.clone(),
+    }
+}
+
 /// The value at a sort; `atom` converts model values and symbolic values.
 fn typed(
     module: &Module,
@@ -129,6 +155,16 @@ fn typed(
     sort: &Sort,
     atom: &mut dyn FnMut(&Plain, &Sort) -> Option<Value>,
 ) -> Option<Value> {
+    if let Sort::Record(id) = sort
+        && module.sorts.is_union(sort)
+        && variant_value(value).is_none()
+    {
+        // A configured value, which takes the first variant that fits.
+        let mut variants = module.sorts.records[*id].fields.iter().enumerate();
+        return variants.find_map(|(variant, field)| {
+            Some(Value::Record(*id, variant, [typed(module, value, &field.sort, atom)?].into()))
+        });
+    }
     if matches!(value, Plain::Model(_) | Plain::Symbolic(_)) {
         return atom(value, sort);
     }
@@ -157,10 +193,9 @@ fn typed(
         (Plain::Function(pairs), Sort::Record(id)) => {
             let record = &module.sorts.records[*id];
             let mut field = |position: &usize| {
-                let field = &record.fields[*position];
-                part(
-                    &pairs.iter().find(|(key, _)| matches!(key, Plain::Str(name) if *name == field.name))?.1,
-                    &field.sort,
+                let wanted = field_name(record, *position);
+part(
+                    &pairs.iter().find(|(key, _)| matches!(key, Plain::Str(name) if *name == wanted))?.1, &record.fields[*position].sort,
                 )
             };
             let mut shapes =

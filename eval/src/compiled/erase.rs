@@ -10,6 +10,7 @@ use lang::source::Span;
 use lang::typed::{self, BuiltinSet, ConstantId, ExprKind as T, Time};
 
 use super::Converter;
+use super::convert::field_name;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::instance::Constant;
 use crate::search::SearchTask;
@@ -112,7 +113,7 @@ pub(super) fn erase(
             .collect(),
         facts: Vec::new(),
         inherited: Vec::new(),
-        of_steps: BTreeSet::new(),
+        of_steps: BTreeSet::new(), outlines: BTreeMap::new(),
         declared_constants: BTreeSet::new(),
         names: BTreeMap::new(),
     };
@@ -175,7 +176,7 @@ impl Eraser<'_> {
     fn fields(&self, record: RecordId, shape: usize, items: &[typed::Expr]) -> Vec<(Name, Expr)> {
         let record = &self.typed.sorts.records[record];
         let name = |field: &usize, item: &typed::Expr| Name {
-            text: record.fields[*field].name.clone(),
+            text: field_name(record, *field),
             span: item.span,
         };
         record.shapes[shape]
@@ -187,7 +188,7 @@ impl Eraser<'_> {
 
     fn field(&self, record: &typed::Expr, position: usize) -> Name {
         let Sort::Record(id) = record.sort else { unreachable!("only a record has fields") };
-        Name { text: self.typed.sorts.records[id].fields[position].name.clone(), span: record.span }
+        Name { text: field_name(&self.typed.sorts.records[id], position), span: record.span }
     }
 
     fn expr(&self, expr: &typed::Expr) -> Expr {

@@ -1,7 +1,8 @@
 //! Equality of values.
 //!
 //! Invariant: two values are reported unequal only if they differ in TLA+, which does not specify whether
-//! values of different sorts are equal.
+//! values of different sorts are equal. The exception is the union sort: an instance is one interpretation
+//! of TLA+, and in it values of different kinds differ.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of values and sets are special")]
 
 use std::rc::Rc;
@@ -16,7 +17,7 @@ use crate::value::Value;
 /// Whether some record sort has two shapes with the same field names. Records of those shapes may be equal in
 /// TLA+, because values of different sorts may be.
 pub(super) fn is_confusable(module: &Module) -> bool {
-    module.sorts.records.iter().any(|record| {
+    module.sorts.records.iter().filter(|record| !record.is_union()).any(|record| {
         let names = |shape: &Vec<usize>| -> Vec<&str> {
             let mut names: Vec<&str> = shape
                 .iter()
@@ -78,7 +79,7 @@ impl Evaluation<'_> {
                     names.sort_unstable();
                     names
                 };
-                if fields.len() != others_fields.len() {
+                if fields.len() != others_fields.len() || record.is_union() {
                     return Some(false);
                 }
                 let differs = fields.iter().zip(values.iter()).any(|(field, value)| {

@@ -257,7 +257,7 @@ impl Evaluation<'_> {
             names.sort_unstable();
             names
         };
-        if actual_fields.len() != fields.len() || names(actual_fields) != names(fields) {
+        if record.is_union() || actual_fields.len() != fields.len() || names(actual_fields) != names(fields) {
             return Ok(false);
         }
         for (field, value) in actual_fields.iter().zip(values.iter()) {

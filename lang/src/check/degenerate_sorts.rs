@@ -9,15 +9,11 @@ use super::unify::SortVar;
 use crate::source::Span;
 
 impl Infer<'_> {
-    /// Reports a record sort that has no values.
+    /// Notes a conflict if a record sort has no values.
     pub(super) fn reject_infinite_records(&mut self) {
-        if let Some((record, field, at)) = self.store.find_infinite_record() {
-            let sort = self.render(record);
-            self.report(SortError::Infinite { sort, at, because: field });
-        }
-    }
+        if self.store.has_infinite_record() { self.conflict(); } }
 
-    /// Whether a sort has too many components; if so, reports it.
+/// Whether a sort has too many components; if so, reports it.
     pub(super) fn is_too_large(&mut self, sort: SortVar, at: Span) -> bool {
         let is_too_large = self.store.is_too_large(sort);
         if is_too_large {

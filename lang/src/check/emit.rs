@@ -3,7 +3,10 @@
 //!
 //! Invariant: this walk visits the same nodes as `Infer::infer`, in the same order.
 
-use std::collections::BTreeSet;
+mod conversions;
+mod mappings;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use indexmap::{IndexMap, IndexSet};
@@ -27,7 +30,9 @@ pub(crate) struct Emit<'a> {
     records: IndexMap<ClassId, RecordId>,
     /// The sort shared by all sort variables that remain unconstrained.
     any_sort: Option<SortId>,
-    /// The record classes whose records may have fields that the module does not mention.
+    /// The union sort, once it is needed.
+union: Option<RecordId>,
+/// The record classes whose records may have fields that the module does not mention.
     open: BTreeSet<ClassId>,
     operators: IdVec<OperatorId, typed::Operator>,
     locals: IdVec<LocalId, Symbol>,
@@ -35,11 +40,14 @@ pub(crate) struct Emit<'a> {
     scope: Vec<Option<LocalId>>,
     by_sorts: IndexMap<(DefId, Vec<Sort>), OperatorId>,
     done: IndexMap<InstanceId, OperatorId>,
+/// See [`Emit::conversion_sorts`].
+conversion_sorts: BTreeMap<InstanceId, BTreeSet<Sort>>,
 }
 
 /// The position of the walk in an instance's lists of sorts and calls.
 struct Cursor {
-    sorts: std::vec::IntoIter<SortVar>,
+    sorts: std::iter::Enumerate<std::vec::IntoIter<SortVar>>,
+conversions: BTreeMap<usize, Vec<SortVar>>,
     calls: std::vec::IntoIter<Option<InstanceId>>,
     /// The operator being emitted, which a recursive call applies.
     current_operator: OperatorId,
@@ -55,7 +63,7 @@ impl<'a> Emit<'a> {
             open,
             sorts: SortTable::default(),
             records: IndexMap::new(),
-            any_sort: None,
+            any_sort: None, union: None, conversion_sorts: BTreeMap::new(),
             operators: IdVec::new(),
             locals: IdVec::new(),
             scope,
@@ -132,20 +140,21 @@ impl<'a> Emit<'a> {
                 Sort::Tuple(parts.into_iter().map(|part| self.sort(part)).collect())
             }
             Node::Record(class) => Sort::Record(self.record(class, var)),
+Node::Union => Sort::Record(self.union(self.infer.store.origin(var))),
             Node::Free | Node::Error | Node::Link(_) => {
-                let id = self.any_sort(var);
+                let id = self.any_sort(self.infer.store.origin(var));
                 Sort::Uninterpreted(id)
             }
         }
     }
 
-    /// The sort shared by all unconstrained sort variables. The first `var` supplies its span.
-    fn any_sort(&mut self, var: SortVar) -> SortId {
+    /// The sort shared by all unconstrained sort variables. The first call supplies its span.
+fn any_sort(&mut self, span: Span) -> SortId {
         if let Some(id) = self.any_sort {
             return id;
         }
         let name = self.unused_name("Any");
-        let id = self.sorts.uninterpreted.push((name, self.infer.store.origin(var)));
+        let id = self.sorts.uninterpreted.push((name, span));
         self.any_sort = Some(id);
         id
     }
@@ -184,7 +193,7 @@ impl<'a> Emit<'a> {
     /// with an extra field that TLA+ cannot name.
     fn add_unnamed_field(&mut self, record: &mut RecordSort, var: SortVar) {
         let further = record.fields.len();
-        let sort = Sort::Uninterpreted(self.any_sort(var));
+        let sort = Sort::Uninterpreted(self.any_sort(self.infer.store.origin(var)));
         record.fields.push(RecordField { name: FURTHER.to_owned(), sort });
         let with_more = |shape: &Vec<usize>| shape.iter().copied().chain([further]).collect();
         record.shapes.extend(record.shapes.iter().map(with_more).collect::<Vec<Vec<usize>>>());
@@ -222,6 +231,10 @@ impl<'a> Emit<'a> {
         let mut key: Vec<Sort> = instance.params.iter().map(|param| self.sort(*param)).collect();
         let result = instance.result().map_or(Sort::Bool, |result| self.sort(result));
         key.push(result);
+        // Instances with the same union in their signature may use it at different variants.
+        if key.iter().any(|sort| self.contains_union(sort)) {
+            key.extend(self.conversion_sorts(id));
+        }
         if let Some(operator) = self.by_sorts.get(&(def, key.clone())) {
             self.done.insert(id, *operator);
             return *operator;
@@ -254,7 +267,7 @@ impl<'a> Emit<'a> {
     pub(crate) fn body(&mut self, body: &resolved::Expr, id: InstanceId) -> Expr {
         let instance = &self.infer.instances[id];
         let mut cursor = Cursor {
-            sorts: instance.sorts.clone().into_iter(),
+            sorts: instance.sorts.clone().into_iter().enumerate(), conversions: instance.conversions.clone(),
             calls: instance.calls.clone().into_iter(),
             current_operator: OperatorId::from_index(self.operators.len()),
         };
@@ -262,10 +275,7 @@ impl<'a> Emit<'a> {
     }
 
     fn next_sort(&mut self, cursor: &mut Cursor) -> Sort {
-        match cursor.sorts.next() {
-            Some(var) => self.sort(var),
-            None => Sort::Bool,
-        }
+        cursor.sorts.next().map_or(Sort::Bool, |(_, var)| self.sort(var))
     }
 
     fn exprs(&mut self, exprs: &[resolved::Expr], cursor: &mut Cursor) -> Vec<Expr> {
@@ -295,7 +305,16 @@ impl<'a> Emit<'a> {
     }
 
     fn expr(&mut self, expr: &resolved::Expr, cursor: &mut Cursor) -> Expr {
-        let sort = self.next_sort(cursor);
+        let (position, sort) = cursor.sorts.next().map_or((usize::MAX, Sort::Bool), |(at, var)| (at, self.sort(var)));
+        let built = self.unconverted(expr, sort, cursor);
+        cursor.conversions.remove(&position).into_iter().flatten().fold(built, |value, var| {
+            let sort = self.sort(var);
+            self.convert(value, &sort)
+        })
+    }
+
+    fn unconverted(&mut self, expr: &resolved::Expr, sort: Sort, cursor: &mut Cursor) -> Expr {
+        let span = expr.span;
         let kind = match &expr.kind {
             // Unreachable in practice: only error-free expressions are emitted.
             From::Error | From::Unsupported(_) => ExprKind::Bool(true),
@@ -369,10 +388,7 @@ impl<'a> Emit<'a> {
                 let sorts: Vec<Sort> = values.iter().map(|value| element_sort(&value.sort)).collect();
                 if let Sort::Record(record) = element_sort(&sort) {
                     let (shape, values) = self.order_fields(record, fields, values, &sorts);
-                    ExprKind::RecordSet(record, shape, values)
-                } else {
-                    ExprKind::SetEnum(Vec::new())
-                }
+                    ExprKind::RecordSet(record, shape, values) } else { return self.record_set_as_functions(fields, values, &sort, span); }
             }
             From::Record(fields) => {
                 let values = self.values(fields, cursor);
@@ -380,36 +396,30 @@ impl<'a> Emit<'a> {
                 if let Sort::Record(record) = sort {
                     let (shape, values) = self.order_fields(record, fields, values, &sorts);
                     ExprKind::Record(record, shape, values)
-                } else {
-                    ExprKind::Tuple(values)
-                }
+                } else { return self.record_as_function(fields, values, &sort, span); }
             }
             From::FunctionSet(a, b) => ExprKind::FunctionSet(self.expr(a, cursor), self.expr(b, cursor)),
-            From::Product(items) => ExprKind::Product(self.exprs(items, cursor)),
+            From::Product(items) => {
+                let sets = self.exprs(items, cursor);
+                return self.product(sets, &sort, span);
+            }
             From::Field(record, name) => {
                 let record = self.expr(record, cursor);
-                let position = self.position_in_record(&record, name, &sort);
-                ExprKind::Field(record, position)
+                if let Sort::Record(id) = record.sort { ExprKind::Field(record, self.field_position(id, &name.text, &sort)) } else { self.index(record, mappings::field_name(name), &sort) }
             }
             From::FieldUpdate(record, name, value) => {
-                let record = self.expr(record, cursor);
-                let value = self.expr(value, cursor);
-                let position = self.position_in_record(&record, name, &value.sort);
-                ExprKind::FieldUpdate(record, position, value)
+                let (record, value) = (self.expr(record, cursor), self.expr(value, cursor));
+                if let Sort::Record(id) = record.sort { ExprKind::FieldUpdate(record, self.field_position(id, &name.text, &value.sort), value) } else { self.except(record, mappings::field_name(name), value) }
             }
             From::Tuple(items) => {
                 let items = self.exprs(items, cursor);
-                if let Sort::Function(from, to) = &sort {
-                    if **from == Sort::Int {
-                        ExprKind::Sequence(items)
-                    } else {
-                        self.empty_function(from, to, expr.span)
-                    }
-                } else {
-                    ExprKind::Tuple(items)
-                }
+                return self.tuple(items, &sort, span);
             }
-            From::Component(tuple, index, _) => ExprKind::Component(self.expr(tuple, cursor), *index),
+            From::Component(tuple, index, _) => {
+                let tuple = self.expr(tuple, cursor);
+                let number = ExprKind::Int(i128::try_from(*index).unwrap_or_default() + 1);
+                self.index(tuple, Expr::new(number, Sort::Int, span), &sort)
+            }
             From::Function(binder, body) => {
                 let binder = self.binder(binder, cursor);
                 ExprKind::Function(binder, self.expr(body, cursor))
@@ -417,27 +427,28 @@ impl<'a> Emit<'a> {
             From::Index(function, argument) => {
                 let function = self.expr(function, cursor);
                 let argument = self.expr(argument, cursor);
-                match (&function.sort, &argument.kind) {
-                    (Sort::Tuple(_), ExprKind::Int(index)) => {
-                        let index = usize::try_from(*index - 1).unwrap_or_default();
-                        ExprKind::Component(function, index)
-                    }
-                    (Sort::Record(id), _) => self.index_record(&function, *id, argument, &sort),
-                    _ => ExprKind::Index(function, argument),
-                }
+                self.index(function, argument, &sort)
             }
             From::Except(f, x, e) => {
                 let (f, x, e) = (self.expr(f, cursor), self.expr(x, cursor), self.expr(e, cursor));
-                match (&f.sort, &x.kind) {
-                    (Sort::Tuple(parts), ExprKind::Int(index)) => replace_component(&f, parts, *index, &e),
-                    _ => ExprKind::Except(f, x, e),
-                }
+                self.except(f, x, e)
             }
-            From::Domain(f) => ExprKind::Domain(self.expr(f, cursor)),
+            From::Domain(function) => {
+                let function = self.expr(function, cursor);
+                return self.convert(mappings::domain(function, span), &sort);
+            }
             From::IsFinite(set) => ExprKind::IsFinite(self.expr(set, cursor)),
             From::Cardinality(set) => ExprKind::Cardinality(self.expr(set, cursor)),
-            From::Len(a) => ExprKind::Len(self.expr(a, cursor)),
-            From::SequenceSet(a) => ExprKind::SequenceSet(self.expr(a, cursor)),
+            From::Len(sequence) => {
+                let sequence = self.expr(sequence, cursor);
+                let sort = mappings::with_arguments(&sequence.sort, Sort::Int);
+                ExprKind::Len(self.convert(sequence, &sort))
+            }
+            From::SequenceSet(set) => {
+                let kind = ExprKind::SequenceSet(self.expr(set, cursor));
+                let sequences = set_of(mappings::with_arguments(&element_sort(&sort), Sort::Int));
+                return self.convert(Expr::new(kind, sequences, span), &sort);
+            }
             From::Arithmetic(op, a, b) => {
                 ExprKind::Arithmetic(*op, self.expr(a, cursor), self.expr(b, cursor))
             }
@@ -448,53 +459,7 @@ impl<'a> Emit<'a> {
             From::Always(a) => ExprKind::Always(self.expr(a, cursor)),
             From::Temporal(name, operands) => ExprKind::Temporal(name, self.exprs(operands, cursor)),
         };
-        Expr::new(kind, sort, expr.span)
-    }
-
-    /// `<<>>` as a function whose argument sort is not `Int`.
-    fn empty_function(&mut self, from: &Sort, to: &Sort, span: Span) -> ExprKind {
-        let mut local =
-            |sort: &Sort| self.locals.push(Symbol { name: "none".to_owned(), sort: sort.clone(), span });
-        let (argument, value) = (local(from), local(to));
-        let never = Expr::new(ExprKind::Bool(false), Sort::Bool, span);
-        let body = ExprKind::Choose(Binder { local: value, domain: None }, never);
-        let domain = Expr::new(ExprKind::SetEnum(Vec::new()), Sort::Set(from.clone().into()), span);
-        let binder = Binder { local: argument, domain: Some(domain) };
-        ExprKind::Function(binder, Expr::new(body, to.clone(), span))
-    }
-
-    /// `r[name]`: applies the record as a function, whose value is unspecified if `name` is not one of its
-    /// fields.
-    fn index_record(&mut self, record: &Expr, id: RecordId, name: Expr, sort: &Sort) -> ExprKind {
-        let span = record.span;
-        let fields = &self.sorts.records[id].fields;
-        let known = fields.iter().filter(|field| field.name != FURTHER);
-        let names: Vec<Arc<str>> = known.map(|field| field.name.as_str().into()).collect();
-        if let ExprKind::Str(text) = &name.kind
-            && let Some(position) = names.iter().position(|argument| argument == text)
-        {
-            return ExprKind::Field(record.clone(), position);
-        }
-        let string = |text: &Arc<str>| Expr::new(ExprKind::Str(Arc::clone(text)), Sort::Str, span);
-        let local = self.locals.push(Symbol { name: "field".to_owned(), sort: Sort::Str, span });
-        let argument = Expr::new(ExprKind::Local(local), Sort::Str, span);
-        let value =
-            |position: usize| Expr::new(ExprKind::Field(record.clone(), position), sort.clone(), span);
-        let last = names.len().saturating_sub(1);
-        let body = names[..last].iter().enumerate().rev().fold(value(last), |otherwise, (position, text)| {
-            let is_this_field = Expr::new(ExprKind::Equal(argument.clone(), string(text)), Sort::Bool, span);
-            Expr::new(ExprKind::If(is_this_field, value(position), otherwise), sort.clone(), span)
-        });
-        let domain = ExprKind::SetEnum(names.iter().map(string).collect());
-        let domain = Expr::new(domain, Sort::Set(Sort::Str.into()), span);
-        let binder = Binder { local, domain: Some(domain) };
-        let function = Sort::Function(Sort::Str.into(), sort.clone().into());
-        ExprKind::Index(Expr::new(ExprKind::Function(binder, body), function, span), name)
-    }
-
-    fn position_in_record(&self, record: &Expr, name: &resolved::Name, sort: &Sort) -> usize {
-        if let Sort::Record(id) = record.sort { self.field_position(id, &name.text, sort) } else { 0 }
-    }
+        Expr::new(kind, sort, span) }
 
     /// Assembles the typed module from the constants, variables, emitted operators and `facts`.
     pub(crate) fn finish(mut self, facts: Vec<typed::Fact>) -> typed::Module {
@@ -519,7 +484,7 @@ impl<'a> Emit<'a> {
             inherited: Vec::new(),
             implicit_assumptions: Vec::new(),
             left_out: Vec::new(),
-            may_disable_actions: false,
+            may_disable_actions: false, distinct_tags: BTreeSet::new(),
         };
         for (name, sort, span) in constants {
             let sort = self.sort(sort);
@@ -554,17 +519,7 @@ fn element_sort(sort: &Sort) -> Sort {
     }
 }
 
-/// `[tuple EXCEPT ![index] = value]`, as a tuple literal with one component replaced.
-fn replace_component(tuple: &Expr, parts: &[Sort], index: i128, value: &Expr) -> ExprKind {
-    let part = |(position, sort): (usize, &Sort)| {
-        if i128::try_from(position + 1) == Ok(index) {
-            value.clone()
-        } else {
-            Expr::new(ExprKind::Component(tuple.clone(), position), sort.clone(), tuple.span)
-        }
-    };
-    ExprKind::Tuple(parts.iter().enumerate().map(part).collect())
-}
+fn set_of(element: Sort) -> Sort { Sort::Set(Arc::new(element)) }
 
 /// An operand of a written `<=>`, as a formula rather than a value.
 ///

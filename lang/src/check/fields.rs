@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::errors::SortError;
+
 use super::infer::{Deferred, Infer};
 use super::unify::{ClassId, Node, Shape, SortVar, Store};
 use crate::resolved::Name;
@@ -30,7 +30,7 @@ fn component_sort(parts: &[SortVar], index: i128) -> Option<SortVar> {
 }
 
 impl Infer<'_> {
-    /// Solves all deferred constraints, and reports those that remain.
+    /// Solves all deferred constraints, and notes a conflict if some remain.
     pub(crate) fn solve_constraints(&mut self) {
         self.solve_deferred();
         // A field that is only given `{}` and never read has no constraint, but gets the sort that it has
@@ -71,14 +71,15 @@ impl Infer<'_> {
                 break;
             }
         }
-        for constraint in std::mem::take(&mut self.deferred) {
-            self.report_unsolved(&constraint);
+                let is_field = |constraint: &Deferred| matches!(constraint, Deferred::Field { .. });
+        if std::mem::take(&mut self.deferred).iter().any(is_field) {
+            self.conflict();
         }
     }
 
     fn try_solve(&mut self, constraint: &Deferred, rigid: &IndexSet<SortVar>) -> Progress {
         match constraint {
-            Deferred::Field { record, field, tags, result, at } => match self.store.node(*record).clone() {
+            Deferred::Field { record, field, tags, result, .. } => match self.store.node(*record).clone() {
                 Node::Free => Progress::Open,
                 Node::Error => Progress::Solved,
                 Node::Record(class) => {
@@ -91,18 +92,18 @@ impl Infer<'_> {
                     match (versions.as_slice(), fitting.as_slice()) {
                         ([], _) => Progress::Open,
                         ([(only, _)], _) | (_, [only]) => {
-                            self.require(*result, *only, *at);
+                            self.require(*result, *only);
                             Progress::Solved
                         }
                         ([(first, _), ..], []) => {
-                            self.require(*result, *first, *at);
+                            self.require(*result, *first);
                             Progress::Solved
                         }
                         (_, [first, rest @ ..]) => {
                             if !rest.iter().all(|version| self.store.same(*first, *version)) {
                                 return Progress::Open;
                             }
-                            self.require(*result, *first, *at);
+                            self.require(*result, *first);
                             Progress::Solved
                         }
                     }
@@ -111,16 +112,13 @@ impl Infer<'_> {
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
                 | Node::Literal(_) => {
-                    let found = self.render(*record);
-                    let because = self.store.origin(*record);
-                    let expected = format!("a record with `{field}`");
-                    self.report(SortError::Mismatch { expected, found, at: *at, because });
-                    Progress::Solved
+                    self.conflict();
+Progress::Solved
                 }
             },
             Deferred::Empty { from } if *self.store.node(*from) == Node::Free => Progress::Open,
@@ -136,26 +134,26 @@ impl Infer<'_> {
                 self.unify_if_same(*chosen, *elements, rigid);
                 Progress::Solved
             }
-            Deferred::Domain { function, result, at, why } => match self.store.node(*function).clone() {
+            Deferred::Domain { function, result, why } => match self.store.node(*function).clone() {
                 Node::Free => Progress::Open,
                 Node::Error => Progress::Solved,
                 Node::Record(_) => {
                     let name = self.store.add(Node::Str, *why);
-                    self.require(name, *result, *why);
+                    self.require(name, *result);
                     Progress::Solved
                 }
                 Node::Link(_)
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
                 | Node::Literal(_) => {
                     let to = self.store.free(*why);
                     let expected = self.store.add(Node::Function(*result, to), *why);
-                    self.require(expected, *function, *at);
+                    self.require(expected, *function);
                     Progress::Solved
                 }
             },
@@ -165,33 +163,30 @@ impl Infer<'_> {
                 // A component of a literal has the same sort whether the literal is a tuple or a sequence.
                 Node::Literal(parts) if component_sort(&parts, *index).is_some() => {
                     if let Some(part) = component_sort(&parts, *index) {
-                        self.require(*result, part, *at);
+                        self.require(*result, part);
                     }
                     Progress::Solved
                 }
                 Node::Tuple(parts) => {
                     if let Some(part) = component_sort(&parts, *index) {
-                        self.require(*result, part, *at);
+                        self.require(*result, part);
                     } else {
-                        let found = self.render(*function);
-                        let because = self.store.origin(*function);
-                        let expected = format!("a tuple of at least {index} components");
-                        self.report(SortError::Mismatch { expected, found, at: *at, because });
-                    }
+                        self.conflict();
+}
                     Progress::Solved
                 }
                 Node::Link(_)
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Literal(_)
                 | Node::Record(_) => {
                     let from = self.store.add(Node::Int, *at);
                     let expected = self.store.add(Node::Function(from, *result), *at);
-                    self.require(expected, *function, *at);
+                    self.require(expected, *function);
                     Progress::Solved
                 }
             },
@@ -332,7 +327,7 @@ impl Infer<'_> {
         }
         fields.sort_by(|(one, _), (other, _)| one.text.cmp(&other.text));
         let made = self.store.record(Shape { fields, tags: BTreeMap::new() }, *at);
-        self.require(made, *record, *at);
+        self.require(made, *record);
         true
     }
 
@@ -341,10 +336,10 @@ impl Infer<'_> {
         let is_open = |infer: &Self, function: SortVar| *infer.store.node(function) == Node::Free;
         let open = self.deferred.iter().find_map(|constraint| match constraint {
             Deferred::Index { function, result, at, .. } if is_open(self, *function) => {
-                Some((*function, None, Some(*result), *at, *at))
+                Some((*function, None, Some(*result), *at))
             }
-            Deferred::Domain { function, result, at, why } if is_open(self, *function) => {
-                Some((*function, Some(*result), None, *at, *why))
+            Deferred::Domain { function, result, why } if is_open(self, *function) => {
+                Some((*function, Some(*result), None, *why))
             }
             Deferred::Index { .. }
             | Deferred::Field { .. }
@@ -352,11 +347,11 @@ impl Infer<'_> {
             | Deferred::Empty { .. }
             | Deferred::ChooseOutside { .. } => None,
         });
-        let Some((function, from, to, at, why)) = open else { return false };
+        let Some((function, from, to, why)) = open else { return false };
         let from = from.unwrap_or_else(|| self.store.add(Node::Int, why));
         let to = to.unwrap_or_else(|| self.store.free(why));
         let expected = self.store.add(Node::Function(from, to), why);
-        self.require(expected, function, at);
+        self.require(expected, function);
         true
     }
 
@@ -400,36 +395,4 @@ impl Infer<'_> {
         }
     }
 
-    fn report_unsolved(&mut self, constraint: &Deferred) {
-        let Deferred::Field { record, field, tags, at, .. } = constraint else { return };
-        let error = match self.store.node(*record) {
-            Node::Record(class) => {
-                let versions = self.versions(*class, field, tags);
-                if versions.is_empty() {
-                    let mut names: IndexSet<String> = IndexSet::new();
-                    for shape in self.store.shapes(*class) {
-                        names.extend(shape.fields.iter().map(|(name, _)| format!("`{}`", name.text)));
-                    }
-                    let fields = names.into_iter().collect();
-                    SortError::UnknownField { field: field.clone(), fields, at: *at }
-                } else {
-                    let versions =
-                        versions.into_iter().map(|(version, span)| (self.render(version), span)).collect();
-                    SortError::AmbiguousField { field: field.clone(), versions, at: *at }
-                }
-            }
-            Node::Link(_)
-            | Node::Free
-            | Node::Error
-            | Node::Bool
-            | Node::Int
-            | Node::Str
-            | Node::Uninterpreted(_)
-            | Node::Set(_)
-            | Node::Function(..)
-            | Node::Tuple(_)
-            | Node::Literal(_) => SortError::UnknownRecord { field: field.clone(), at: *at },
-        };
-        self.report(error);
     }
-}

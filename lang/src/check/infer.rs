@@ -1,24 +1,25 @@
-//! Constraint generation: the walk that gives every expression a sort variable and unifies them.
+//! Constraint generation: the walk that gives every expression a sort variable and unifies them. It only
+//! notes that unification fails; [`super::unions`] then takes over.
 //!
 //! Each definition is first inferred in isolation. If its sorts depend only on those of constants and
 //! variables, all its uses share that instance; otherwise each use at new sorts walks the body again. An
 //! [`Instance`] lists one sort variable for each expression and binder, and the called instances, in visiting
 //! order. Emission relies on that order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::{IndexMap, IndexSet};
 
 use super::errors::SortError;
-use super::unify::{Clash, Node, Shape, SortVar, Store};
+use super::unify::{Node, Shape, SortVar, Store};
 use crate::ids::{Id, IdVec, define_id};
-use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
+use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name, Outline};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
 use crate::typed::BuiltinSet;
 
 /// The limit on instances, beyond which inference reports an error.
-const MAX_INSTANCES: usize = 20_000;
+pub(super) const MAX_INSTANCES: usize = 20_000;
 
 define_id! {
     /// A definition at certain sorts, or the statement of a fact.
@@ -34,6 +35,8 @@ pub(crate) struct Instance {
     pub(crate) sorts: Vec<SortVar>,
     /// The called instances in visiting order; `None` is a recursive call.
     pub(crate) calls: Vec<Option<InstanceId>>,
+    /// By position in `sorts`, the sorts that the value of an expression is converted to, in order.
+    pub(crate) conversions: BTreeMap<usize, Vec<SortVar>>,
     /// The recursive definition being walked, and the result sort of its recursive calls.
     recursion: Option<(DefId, SortVar)>,
     /// Whether it contains a sort error.
@@ -43,7 +46,7 @@ pub(crate) struct Instance {
 impl Instance {
     /// The sort of the body.
     pub(crate) fn result(&self) -> Option<SortVar> {
-        self.sorts.first().copied()
+        self.conversions.get(&0).and_then(|sorts| sorts.last()).or(self.sorts.first()).copied()
     }
 }
 
@@ -64,7 +67,7 @@ pub(crate) enum Deferred {
     /// `function[n]` with a literal `n`: a function application, or a component of a tuple.
     Index { function: SortVar, index: i128, result: SortVar, at: Span },
     /// `DOMAIN function` has elements of the sort `result`: arguments of a function, or names of fields.
-    Domain { function: SortVar, result: SortVar, at: Span, why: Span },
+    Domain { function: SortVar, result: SortVar, why: Span },
     /// `<<>>` is a function with the argument sort `from`, which defaults to `Int`.
     Empty { from: SortVar },
     /// `CHOOSE v : v \notin S`. Such a value exists for any `S`, but need not have the sort `elements`.
@@ -90,6 +93,12 @@ pub(crate) struct Infer<'a> {
     pub(crate) instances: IdVec<InstanceId, Instance>,
     pub(crate) deferred: Vec<Deferred>,
     pub(crate) errors: Vec<SortError>,
+    /// How often unification has failed.
+    n_conflicts: usize,
+    /// The sort of each `CHOOSE v : v \notin S`.
+    pub(super) chosen_outside: Vec<SortVar>,
+    /// If the sorts come from [`super::unions`], the expressions whose values are converted.
+    pub(super) converted: Option<BTreeSet<Span>>,
     schemes: Vec<Option<Scheme>>,
     shared: IndexMap<(DefId, Vec<usize>), InstanceId>,
     locals: Vec<Option<SortVar>>,
@@ -120,7 +129,7 @@ impl<'a> Infer<'a> {
             variables,
             instances: IdVec::new(),
             deferred: Vec::new(),
-            errors: Vec::new(),
+            errors: Vec::new(), n_conflicts: 0, chosen_outside: Vec::new(), converted: None,
             schemes: vec![None; module.defs.len()],
             shared: IndexMap::new(),
             locals: vec![None; module.locals.len()],
@@ -154,7 +163,12 @@ impl<'a> Infer<'a> {
 
     /// Whether there is a sort error or an erroneous expression.
     pub(crate) fn has_errors(&self) -> bool {
-        !self.errors.is_empty() || self.instances.iter().any(|instance| instance.has_errors)
+        !self.errors.is_empty() || self.has_conflicts() || self.instances.iter().any(|instance| instance.has_errors)
+    }
+
+    /// Whether unification has failed.
+    pub(crate) fn has_conflicts(&self) -> bool {
+        self.n_conflicts > 0
     }
 
     /// Infers a definition in isolation. Its dependencies must already be inferred.
@@ -194,11 +208,9 @@ impl<'a> Infer<'a> {
 
     fn walk(&mut self, body: impl FnOnce(&mut Self)) -> Instance {
         let outer = std::mem::take(&mut self.current);
-        let errors = self.errors.len();
+        
         body(self);
-        let mut instance = std::mem::replace(&mut self.current, outer);
-        instance.has_errors |= self.errors.len() > errors;
-        instance
+        std::mem::replace(&mut self.current, outer)
     }
 
     /// Whether the sorts of an instance depend on constants and variables alone.
@@ -245,76 +257,17 @@ impl<'a> Infer<'a> {
         self.current.has_errors = true;
     }
 
-    /// Unifies `found`, the sort of the expression at `at`, with `expected`, and reports a failure.
-    pub(crate) fn require(&mut self, expected: SortVar, found: SortVar, at: Span) {
-        // Rendered before unification, which may leave both half unified.
-        let because = self.store.origin(expected);
-        let before = (self.store.node(expected).clone(), self.store.node(found).clone());
-        if matches!(before, (Node::Free, Node::Free)) || before.0 == before.1 {
-            // Cannot fail, and is the common case.
-            if self.store.unify(expected, found).is_ok() {
-                return;
-            }
-        }
-        let (expected_text, found_text) = if self.may_clash(expected, found) {
-            (self.render(expected), self.render(found))
-        } else {
-            (String::new(), String::new())
-        };
-        match self.store.unify(expected, found) {
-            Ok(()) => {}
-            Err(Clash::Different) => {
-                let (expected, found) = if expected_text.is_empty() {
-                    (self.render(expected), self.render(found))
-                } else {
-                    (expected_text, found_text)
-                };
-                self.report(SortError::Mismatch { expected, found, at, because });
-            }
-            Err(Clash::Infinite) => {
-                let structured = if *self.store.node(expected) == Node::Free { found } else { expected };
-                let sort = self.render(structured);
-                self.report(SortError::Infinite { sort, at, because });
-            }
-        }
+    /// Notes that the module needs more than unification.
+    pub(crate) fn conflict(&mut self) {
+        self.n_conflicts += 1;
+        self.current.has_errors = true;
     }
 
-    fn may_clash(&self, a: SortVar, b: SortVar) -> bool {
-        !self.store.compatible(a, b, &IndexSet::new())
-    }
-
-    /// Renders a sort for a diagnostic.
-    pub(crate) fn render(&self, var: SortVar) -> String {
-        match self.store.node(var) {
-            Node::Link(_) | Node::Error | Node::Free | Node::Uninterpreted(_) => self.render_unknown(var),
-            Node::Bool => "Bool".to_owned(),
-            Node::Int => "Int".to_owned(),
-            Node::Str => "Str".to_owned(),
-            Node::Set(element) => format!("Set({})", self.render(*element)),
-            Node::Function(from, to) => format!("[{} -> {}]", self.render(*from), self.render(*to)),
-            Node::Tuple(parts) | Node::Literal(parts) => {
-                let parts: Vec<String> = parts.iter().map(|part| self.render(*part)).collect();
-                format!("<<{}>>", parts.join(", "))
-            }
-            Node::Record(class) => {
-                let mut names: IndexSet<&str> = IndexSet::new();
-                for shape in self.store.shapes(*class) {
-                    names.extend(shape.fields.iter().map(|(name, _)| name.text.as_str()));
-                }
-                let names: Vec<&str> = names.into_iter().collect();
-                format!("[{}]", names.join(", "))
-            }
+    /// Unifies two sorts, and notes a failure.
+    pub(crate) fn require(&mut self, expected: SortVar, found: SortVar) {
+        if self.store.unify(expected, found).is_err() {
+            self.conflict();
         }
-    }
-
-    /// The name of the constant after which an unknown sort will be named, or `_`.
-    fn render_unknown(&self, var: SortVar) -> String {
-        let root = self.store.root(var);
-        let named = self.constants.iter().zip(&self.module.constants).find(|((_, sort), _)| {
-            let element = if let Node::Set(element) = self.store.node(*sort) { *element } else { *sort };
-            self.store.root(element) == root
-        });
-        named.map_or_else(|| "_".to_owned(), |(_, constant)| constant.name.text.clone())
     }
 
     // ---- the walk ----
@@ -327,8 +280,6 @@ impl<'a> Infer<'a> {
 
     /// Walks an expression that must have a certain sort.
     fn expect(&mut self, expr: &Expr, expected: SortVar) {
-        // Both branches of an `IF` are checked against `expected`, so that an error points at the wrong
-        // branch.
         if let ExprKind::If(condition, then, otherwise) = &expr.kind {
             self.current.sorts.push(expected);
             self.expect_bool(condition);
@@ -336,7 +287,7 @@ impl<'a> Infer<'a> {
             self.expect(otherwise, expected);
         } else {
             let found = self.infer(expr);
-            self.require(expected, found, expr.span);
+            self.require(expected, found);
         }
     }
 
@@ -384,7 +335,7 @@ impl<'a> Infer<'a> {
                 let span = self.module.locals[binder.local].span;
                 let parts = (0..arity).map(|_| self.store.free(span)).collect();
                 let tuple = self.store.add(Node::Tuple(parts), span);
-                self.require(*sort, tuple, span);
+                self.require(*sort, tuple);
             }
             self.inherit_tags(binder);
             self.locals[binder.local.index()] = Some(*sort);
@@ -477,7 +428,8 @@ impl<'a> Infer<'a> {
             {
                 let chosen = self.infer(a);
                 let elements = self.elements(set);
-                self.deferred.push(Deferred::ChooseOutside { chosen, elements });
+                self.chosen_outside.push(chosen);
+self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 self.store.add(Node::Bool, span)
             }
             ExprKind::In(a, set) => {
@@ -524,7 +476,7 @@ impl<'a> Infer<'a> {
                 let set = self.elements(a);
                 let element = self.store.free(a.span);
                 let expected = self.set_of(element, a.span);
-                self.require(expected, set, a.span);
+                self.require(expected, set);
                 expected
             }
             ExprKind::Range(a, b) => {
@@ -598,7 +550,7 @@ impl<'a> Infer<'a> {
                 let from = self.store.free(argument.span);
                 let to = self.store.free(value.span);
                 let expected = self.store.add(Node::Function(from, to), function.span);
-                self.require(expected, sort, function.span);
+                self.require(expected, sort);
                 self.expect(argument, from);
                 self.expect(value, to);
                 sort
@@ -606,7 +558,7 @@ impl<'a> Infer<'a> {
             ExprKind::Domain(function) => {
                 let sort = self.infer(function);
                 let result = self.store.free(span);
-                self.deferred.push(Deferred::Domain { function: sort, result, at: function.span, why: span });
+                self.deferred.push(Deferred::Domain { function: sort, result, why: span });
                 self.set_of(result, span)
             }
             ExprKind::IsFinite(set) => {
@@ -686,12 +638,12 @@ impl<'a> Infer<'a> {
         &mut self,
         fields: &[(Name, Expr)],
         mut walk: impl FnMut(&mut Self, &Expr) -> SortVar,
-        tags: impl Fn(&Expr) -> Option<Vec<String>>,
+        tags: impl Fn(&Module, &Expr) -> Option<Vec<String>>,
         span: Span,
     ) -> SortVar {
         let mut shape = Shape { fields: Vec::with_capacity(fields.len()), tags: BTreeMap::new() };
         for (name, value) in fields {
-            if let Some(values) = tags(value) {
+            if let Some(values) = tags(self.module, value) {
                 shape.tags.insert(name.text.clone(), values.into_iter().collect());
             }
             let sort = walk(self, value);
@@ -716,7 +668,7 @@ impl<'a> Infer<'a> {
         let Some(domain) = &binder.domain else { return };
         let ExprKind::SetFilter(filtered, condition) = &domain.kind else { return };
         let mark = self.tags_in_scope.len();
-        collect_tags(condition, &mut self.tags_in_scope);
+        collect_tags(self.module, condition, &mut self.tags_in_scope);
         let collected = self.tags_in_scope.split_off(mark);
         let about = collected.into_iter().filter(|tag| tag.local == filtered.local);
         self.tags_in_scope.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
@@ -732,7 +684,7 @@ impl<'a> Infer<'a> {
     /// Runs `walk` with the tags of `condition` in scope.
     fn with_tags_of<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
         let mark = self.tags_in_scope.len();
-        collect_tags(condition, &mut self.tags_in_scope);
+        collect_tags(self.module, condition, &mut self.tags_in_scope);
         let result = walk(self);
         self.tags_in_scope.truncate(mark);
         result
@@ -752,7 +704,7 @@ impl<'a> Infer<'a> {
             // A record is applied as a function on its field names, so all fields must have one sort.
             let fields: Vec<SortVar> = shape.fields.iter().map(|(_, field)| *field).collect();
             for field in fields {
-                self.require(result, field, span);
+                self.require(result, field);
             }
             let name = self.store.add(Node::Str, span);
             self.expect(argument, name);
@@ -760,7 +712,7 @@ impl<'a> Infer<'a> {
         }
         let from = self.store.free(argument.span);
         let expected = self.store.add(Node::Function(from, result), span);
-        self.require(expected, sort, function.span);
+        self.require(expected, sort);
         self.expect(argument, from);
         result
     }
@@ -817,7 +769,7 @@ impl<'a> Infer<'a> {
         }
         let instance = with_stack_growth(|| self.walk_def(def));
         for ((param, sort), arg) in instance.params.iter().zip(&sorts).zip(args) {
-            self.require(*param, *sort, arg.span);
+            self.require(*param, *sort);
         }
         let result = instance.result().unwrap_or_else(|| self.store.free(span));
         let broken = instance.has_errors || self.is_too_large(result, span);
@@ -849,7 +801,7 @@ impl<'a> Infer<'a> {
 }
 
 /// Whether a `CHOOSE` has the form `CHOOSE v : v \notin S /\ v \notin T /\ ...`.
-fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
+pub(super) fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
     let is_non_membership = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return false };
         let ExprKind::In(element, _) = &inner.kind else { return false };
@@ -861,26 +813,34 @@ fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
 }
 
 /// Collects the tags that a formula fixes.
-fn collect_tags(condition: &Expr, known: &mut Vec<Tag>) {
+fn collect_tags(module: &Module, condition: &Expr, known: &mut Vec<Tag>) {
     if let ExprKind::And(items) = &condition.kind {
         for item in items {
-            collect_tags(item, known);
+            collect_tags(module, item, known);
         }
     }
     let ExprKind::Equal(a, b) = &condition.kind else { return };
-    let (ExprKind::Field(record, name), ExprKind::Str(text)) = (&a.kind, &b.kind) else { return };
+    let (ExprKind::Field(record, name), Some(value)) = (&a.kind, tag_text(module, b)) else { return };
     let ExprKind::Local(local, _) = record.kind else { return };
-    known.push(Tag { local, field: name.text.clone(), value: text.to_string() });
+    known.push(Tag { local, field: name.text.clone(), value });
 }
 
-/// The tag of a field in a record literal, if its value is a string literal.
-fn literal_tag(value: &Expr) -> Option<Vec<String>> {
-    if let ExprKind::Str(text) = &value.kind { Some(vec![text.to_string()]) } else { None }
+/// A text that identifies a string literal or a model value.
+fn tag_text(module: &Module, value: &Expr) -> Option<String> {
+    if let ExprKind::Str(text) = &value.kind {
+        return Some(format!("\"{text}\""));
+    }
+    let ExprKind::Constant(id, _) = value.kind else { return None };
+    (module.outlines.get(&id) == Some(&Outline::Atom)).then(|| module.constants[id].name.text.clone())
 }
 
-/// The tags of a field in a set of records, if its set consists of string literals.
-fn set_tags(value: &Expr) -> Option<Vec<String>> {
+/// The tag of a field in a record literal, if its value is one.
+fn literal_tag(module: &Module, value: &Expr) -> Option<Vec<String>> {
+    tag_text(module, value).map(|text| vec![text])
+}
+
+/// The tags of a field in a set of records, if its set lists only tags.
+fn set_tags(module: &Module, value: &Expr) -> Option<Vec<String>> {
     let ExprKind::SetEnum(items) = &value.kind else { return None };
-    let tags: Vec<Vec<String>> = items.iter().filter_map(literal_tag).collect();
-    (!items.is_empty() && tags.len() == items.len()).then(|| tags.into_iter().flatten().collect())
+    items.iter().map(|item| tag_text(module, item)).collect::<Option<Vec<_>>>().filter(|tags| !tags.is_empty())
 }

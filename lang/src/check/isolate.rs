@@ -8,8 +8,8 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use super::{booleans, check_sorts, conjuncts, functions, unsupported};
-use crate::diag::{Checked, Code, Diagnostic, Severity};
+use super::{check_sorts, conjuncts, unsupported};
+use crate::diag::{Checked, Diagnostic, Severity};
 use crate::ids::Id;
 use crate::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use crate::source::Span;
@@ -38,60 +38,6 @@ pub struct RejectedFact {
 /// Infers the sorts of a module, dropping the facts that prevent it. If no theorem of the root module
 /// remains, or no single fact is at fault, the errors concern the whole module.
 pub fn check_isolating_errors(module: &Module) -> PartiallyChecked {
-    let plain = check_with_boolean_fallback(module);
-    let spans = mismatch_spans(&plain);
-    if spans.is_empty() {
-        return plain;
-    }
-    let other = functions::as_functions(module, &spans).map(|module| check_with_boolean_fallback(&module));
-    other.filter(|other| other.is_better(&plain, 0)).unwrap_or(plain)
-}
-
-impl PartiallyChecked {
-    /// Whether this result has fewer problems than `other`, which is charged with `n_more` additional ones.
-    fn is_better(&self, other: &Self, n_more: usize) -> bool {
-        !self.checked.has_errors()
-            && (other.checked.has_errors() || self.rejected.len() < other.rejected.len() + n_more)
-    }
-}
-
-/// The spans of all sort mismatches.
-fn mismatch_spans(result: &PartiallyChecked) -> Vec<Span> {
-    let refused = result.rejected.iter().flat_map(|refused| &refused.diagnostics);
-    let all = result
-        .checked
-        .diagnostics
-        .iter()
-        .chain(refused)
-        .filter(|diagnostic| diagnostic.code == Code("sort-mismatch"));
-    all.flat_map(|diagnostic| diagnostic.secondary.iter().chain([&diagnostic.primary]))
-        .map(|label| label.span)
-        .collect()
-}
-
-fn check_with_boolean_fallback(module: &Module) -> PartiallyChecked {
-    let mut plain = check_usable_facts(module);
-    let mistaken = booleans::accidental_booleans(module, &plain.checked.value);
-    if mistaken.is_empty() && mismatch_spans(&plain).is_empty() {
-        return plain;
-    }
-    let encoded = booleans::encode_as_strings(module).map(|module| check_usable_facts(&module));
-    if let Some(encoded) = encoded.filter(|encoded| encoded.is_better(&plain, mistaken.len())) {
-        return encoded;
-    }
-    let errors = mistaken.iter().map(|name| {
-        let constant = module.constants.iter().find(|constant| constant.name.text == *name);
-        let span = constant.map_or_else(|| module.facts[0].span, |constant| constant.name.span);
-        let message = format!("`{name}` is mixed with Booleans, but is never used as a Boolean");
-        Diagnostic::error(Code("borrowed-sort"), message, span, "this would be limited to two values")
-            .help("use strings, such as \"yes\" and \"no\", where Booleans are mixed with other values")
-    });
-    plain.checked.diagnostics.extend(errors);
-    plain
-}
-
-/// Checks a module without its rejected theorems and without the unusable conjuncts of its assumptions.
-fn check_usable_facts(module: &Module) -> PartiallyChecked {
     let mut module = Cow::Borrowed(module);
     let (mut refused, mut left_out) = (Vec::new(), Vec::new());
     trim_extended_assumptions(&mut module, &mut refused, &mut left_out);

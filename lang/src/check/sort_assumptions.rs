@@ -12,6 +12,7 @@
 mod indirect;
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use indexmap::IndexSet;
 
@@ -21,6 +22,7 @@ use super::{define_all, mark_dependencies, mark_mentioned};
 use crate::diag::{Code, Diagnostic};
 use crate::ids::Id;
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
+use crate::source::Span;
 use crate::typed::{
     ConstantId, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Quantifier, VariableId,
 };
@@ -39,7 +41,8 @@ fn is_theorem(fact: &Fact) -> bool {
 /// one of them.
 fn typed_symbols(infer: &Infer<'_>) -> Symbols {
     let module = infer.module;
-    let mut typed = Symbols::default();
+    let converted = Rc::new(infer.converted.clone().unwrap_or_default());
+let mut typed = Symbols { converted, ..Symbols::default() };
     for (id, constant) in module.constants.iter_enumerated() {
         let (args, result) = &infer.constants[id.index()];
         let has_formula = constant_sort_formula(infer, &constant.name.text, args.len(), *result).is_some();
@@ -187,8 +190,7 @@ fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into:
             }
         }
         ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
-            if let ExprKind::Local(id, _) = element.kind {
-                into.push(id);
+            if let ExprKind::Local(id, _) = element.kind && !typed.converted.contains(&element.span) { into.push(id);
             }
         }
         _ => {}
@@ -204,6 +206,9 @@ struct Symbols {
     unbounded: BTreeSet<LocalId>,
     /// The bound variables whose domain is missing or untyped.
     untyped: BTreeSet<LocalId>,
+/// The expressions that are converted to another sort. A formula about such a value does not show that it
+/// lies in its own sort.
+converted: Rc<BTreeSet<Span>>,
 }
 
 impl Symbols {
@@ -243,7 +248,8 @@ impl Symbols {
     /// Marks a symbol as typed. `F(1)` does not type the operator `F`, but `F(x)` does if `x` is unbounded.
     fn mark_typed(&mut self, expr: &Expr) {
         let is_any = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id));
-        if !matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any)) {
+        let is_instance = matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any));
+if !is_instance && !self.converted.contains(&expr.span) {
             self.add(expr);
         }
     }
@@ -300,7 +306,7 @@ fn is_boolean_sort_within(store: &Store, sort: SortVar, depth: usize) -> bool {
             Node::Record(class) => {
                 store.shapes(*class).iter().flat_map(|shape| &shape.fields).all(|(_, field)| inner(field))
             }
-            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) => {
+            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {
                 false
             }
         }
@@ -359,7 +365,7 @@ fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
             Node::Record(class) => {
                 store.shapes(*class).iter().flat_map(|shape| &shape.fields).any(|(_, field)| inner(field))
             }
-            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) => {
+            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {
                 false
             }
         }
@@ -367,6 +373,10 @@ fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
 
 /// Infers sorts from only one theorem, the assumptions and the facts that its proof cites.
 fn infer_in_isolation<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> Option<Infer<'a>> {
+    // Beside a union, a theorem can observe the sort of a value that it only compares: `c \in Int`.
+    if infer.converted.is_some() {
+        return None;
+    }
     let module = infer.module;
     let cited: &[usize] = match &module.facts[theorem].proof {
         Proof::By(hints) => &hints.facts,
@@ -386,7 +396,7 @@ fn infer_in_isolation<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> 
     }
     infer.solve_constraints();
     // A theorem that is ambiguous in isolation keeps the sorts of the whole module.
-    infer.errors.is_empty().then_some(infer)
+    (infer.errors.is_empty() && !infer.has_conflicts()).then_some(infer)
 }
 
 /// The implicit assumptions about sorts, each with the theorems that depend on it, and an error for each
@@ -494,7 +504,7 @@ pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
         | Node::Bool
         | Node::Int
         | Node::Str
-        | Node::Uninterpreted(_)
+        | Node::Uninterpreted(_) | Node::Union
         | Node::Set(_)
         | Node::Function(..)
         | Node::Tuple(_)
@@ -572,7 +582,7 @@ fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> 
         Node::Link(_)
         | Node::Free
         | Node::Error
-        | Node::Uninterpreted(_)
+        | Node::Uninterpreted(_) | Node::Union
         | Node::Bool
         | Node::Int
         | Node::Str
@@ -614,7 +624,7 @@ fn set_of_sort(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
         Node::Link(_)
         | Node::Free
         | Node::Error
-        | Node::Uninterpreted(_)
+        | Node::Uninterpreted(_) | Node::Union
         | Node::Function(..)
         | Node::Tuple(_)
         | Node::Literal(_)

@@ -1,7 +1,8 @@
 //! Unification: a union-find structure over sort variables, each with the span that determined its sort.
 //!
 //! A record sort is a class of shapes. Two shapes of a class are merged if they have the same field names and
-//! no tag distinguishes them. A tag is a field whose value is a string literal, or ranges over a set of them.
+//! no tag distinguishes them. A tag is a field whose value is a string literal or a model value, or ranges over
+//! a set of them.
 //! The fields of distinct shapes have independent sorts.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,6 +43,8 @@ pub(crate) enum Node {
     /// `<<a, b>>`: a tuple of these, or a sequence if they can have one sort. Never empty.
     Literal(Vec<SortVar>),
     Record(ClassId),
+/// The union sort, which only [`super::unions`] introduces.
+Union,
 }
 
 #[derive(Clone, Debug)]
@@ -93,14 +96,9 @@ struct ComparisonMemo {
     different: IndexSet<(ClassId, ClassId)>,
 }
 
-/// The reason why unification failed.
+/// A failure of unification: the sort constructors differ, or the occurs check fails.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Clash {
-    /// The sort constructors differ.
-    Different,
-    /// The occurs check failed.
-    Infinite,
-}
+pub(crate) struct Clash;
 
 /// The limit on the number of components of a sort.
 const MAX_PARTS: usize = 10_000;
@@ -127,10 +125,22 @@ impl Store {
 
     /// A new record sort of one shape.
     pub(crate) fn record(&mut self, shape: Shape, why: Span) -> SortVar {
-        let class = self.classes.push(vec![shape]);
+        self.records(vec![shape], why)
+    }
+
+    /// A new record sort.
+    pub(crate) fn records(&mut self, shapes: Vec<Shape>, why: Span) -> SortVar {
+        let class = self.classes.push(shapes);
         let sort = self.add(Node::Record(class), why);
         self.records.push(sort);
         sort
+    }
+
+    /// Replaces the shapes of a record sort.
+    pub(crate) fn set_shapes(&mut self, record: SortVar, shapes: Vec<Shape>) {
+        if let Node::Record(class) = *self.node(record) {
+            self.classes[class] = shapes;
+        }
     }
 
     /// The representative.
@@ -200,7 +210,7 @@ impl Store {
             | (_, Node::Error)
             | (Node::Bool, Node::Bool)
             | (Node::Int, Node::Int)
-            | (Node::Str, Node::Str) => Ok(()),
+            | (Node::Str, Node::Str) | (Node::Union, Node::Union) => Ok(()),
             // The older variable stays: constants and variables come first.
             (Node::Free, Node::Free) => {
                 let (old, young) = if a < b { (a, b) } else { (b, a) };
@@ -251,7 +261,7 @@ impl Store {
                 Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
@@ -259,7 +269,7 @@ impl Store {
                 | Node::Record(_)
                 | Node::Link(_),
                 _,
-            ) => Err(Clash::Different),
+            ) => Err(Clash),
         }
     }
 
@@ -284,7 +294,7 @@ impl Store {
 
     fn bind(&mut self, free: SortVar, to: SortVar) -> Result<(), Clash> {
         if self.occurs(free, to) {
-            return Err(Clash::Infinite);
+            return Err(Clash);
         }
         self.link(free, to);
         Ok(())
@@ -306,7 +316,7 @@ impl Store {
             | Node::Bool
             | Node::Int
             | Node::Str
-            | Node::Uninterpreted(_)
+            | Node::Uninterpreted(_) | Node::Union
             | Node::Record(_) => false,
         }
     }
@@ -319,7 +329,7 @@ impl Store {
         let mut result = Ok(());
         for shape in std::mem::take(&mut self.classes[from]) {
             // Unifying fields may have merged the class into another.
-            let Node::Record(class) = *self.node(var) else { return Err(Clash::Different) };
+            let Node::Record(class) = *self.node(var) else { return Err(Clash) };
             let Some(known) = self.classes[class].iter_mut().find(|known| known.agrees(&shape)) else {
                 self.classes[class].push(shape);
                 continue;
@@ -352,7 +362,7 @@ impl Store {
             | (_, Node::Error)
             | (Node::Bool, Node::Bool)
             | (Node::Int, Node::Int)
-            | (Node::Str, Node::Str)
+            | (Node::Str, Node::Str) | (Node::Union, Node::Union)
             | (Node::Record(_), Node::Record(_)) => true,
             (Node::Free, Node::Free) => !(rigid.contains(&a) && rigid.contains(&b)),
             (Node::Free, _) => !rigid.contains(&a),
@@ -383,7 +393,7 @@ impl Store {
                 Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
@@ -436,7 +446,7 @@ impl Store {
                     }
                 }
             }
-            Node::Link(_) | Node::Error | Node::Bool | Node::Int | Node::Str | Node::Uninterpreted(_) => {}
+            Node::Link(_) | Node::Error | Node::Bool | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {}
         }
     }
 
@@ -459,47 +469,33 @@ impl Store {
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_)
+                | Node::Uninterpreted(_) | Node::Union
                 | Node::Record(_) => {}
             }
         }
         false
     }
 
-    /// Finds a record sort with one shape that directly contains itself. Returns the sort, the span of the
-    /// recursive field, and the span that determined the sort.
-    pub(crate) fn find_infinite_record(&self) -> Option<(SortVar, Span, Span)> {
+    /// Whether a record sort with one shape directly contains itself.
+    pub(crate) fn has_infinite_record(&self) -> bool {
         let mut done = IndexSet::new();
-        self.classes.ids().find_map(|class| self.find_infinite_record_from(class, &mut Vec::new(), &mut done))
+        self.classes.ids().any(|class| self.reaches_cycle(class, &mut Vec::new(), &mut done))
     }
 
-    /// Searches depth first from `class`; `around` is the path of classes and fields that leads to it.
-    fn find_infinite_record_from(
-        &self,
-        class: ClassId,
-        around: &mut Vec<(ClassId, Span)>,
-        done: &mut IndexSet<ClassId>,
-    ) -> Option<(SortVar, Span, Span)> {
-        if let Some((_, field)) = around.iter().find(|(ancestor, _)| *ancestor == class) {
-            let record = self.records[class];
-            return Some((record, *field, self.origin(record)));
+    /// Searches depth first from `class`; `around` is the path of classes that leads to it.
+    fn reaches_cycle(&self, class: ClassId, around: &mut Vec<ClassId>, done: &mut IndexSet<ClassId>) -> bool {
+        if around.contains(&class) {
+            return true;
         }
-        let [shape] = self.classes[class].as_slice() else { return None };
+        let [shape] = self.classes[class].as_slice() else { return false };
         if !done.insert(class) {
-            return None;
+            return false;
         }
-        for (name, sort) in &shape.fields {
-            around.push((class, name.span));
-            let found = self
-                .contained_records(*sort)
-                .into_iter()
-                .find_map(|part| self.find_infinite_record_from(part, around, done));
-            around.pop();
-            if found.is_some() {
-                return found;
-            }
-        }
-        None
+        around.push(class);
+        let mut parts = shape.fields.iter().flat_map(|(_, sort)| self.contained_records(*sort));
+        let found = parts.any(|part| self.reaches_cycle(part, around, done));
+        around.pop();
+        found
     }
 
     /// The record classes that every value of a sort contains directly or in a tuple.
@@ -515,7 +511,7 @@ impl Store {
             | Node::Bool
             | Node::Int
             | Node::Str
-            | Node::Uninterpreted(_)
+            | Node::Uninterpreted(_) | Node::Union
             | Node::Set(_)
             | Node::Function(..) => Vec::new(),
         }
@@ -536,7 +532,7 @@ impl Store {
             Node::Link(_) | Node::Free | Node::Error => into.extend([0, root.index()]),
             Node::Bool => into.push(1),
             Node::Int => into.push(2),
-            Node::Str => into.push(3),
+            Node::Str => into.push(3), Node::Union => into.push(10),
             Node::Uninterpreted(id) => into.extend([4, id.index()]),
             Node::Set(element) => {
                 into.push(5);

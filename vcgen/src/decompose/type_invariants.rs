@@ -160,8 +160,8 @@ impl AbstractEvaluator<'_> {
         if depth > MAX_DEPTH {
             return AbstractValue::Top;
         }
-        let next = depth + 1;
-        match &e.kind {
+        let next = depth + usize::from(e.as_conversion(&self.program.module.sorts).is_none());
+match &e.kind {
             K::Bool(_) => AbstractValue::in_set(&builtin(BuiltinSet::Boolean, &Sort::Bool, e.span)),
             _ if e.sort == Sort::Bool => {
                 AbstractValue::in_set(&builtin(BuiltinSet::Boolean, &Sort::Bool, e.span))
@@ -268,8 +268,8 @@ impl AbstractEvaluator<'_> {
         if depth > MAX_DEPTH {
             return AbstractValue::Top;
         }
-        let next = depth + 1;
-        match &set.kind {
+        let next = depth + usize::from(set.as_conversion(&self.program.module.sorts).is_none());
+match &set.kind {
             K::SetEnum(items) => {
                 let items = items.iter().map(|item| self.evaluate(item, next));
                 items.fold(AbstractValue::Bottom, AbstractValue::join)

@@ -12,6 +12,7 @@ mod names;
 mod records;
 mod sequences;
 mod symbols;
+mod unions;
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,19 +1,16 @@
 //! The conditions of `CHOOSE`: both readings have the same candidates, and there is one.
 
-use lang::typed::{Binder, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
+use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
 use super::{Condition, Demand, Range, Walk, holds_anything, is_plain};
-use crate::decompose::can_assume_choice_sort;
+use crate::program::Program;
 use crate::{expr, extremes};
 
 impl Walk<'_> {
     /// The conditions under which the predicate of a choice means the same in both readings.
-    pub(super) fn candidates(&mut self, choice: &Expr, binder: &Binder, body: &Expr) -> Vec<Condition> {
-        let has_spare_value = is_plain(&choice.sort)
-            || holds_anything(self.program, &choice.sort)
-            || self.is_assumed_typed(choice);
-        if let Some(sets) = excluded_sets(binder, body).filter(|_| has_spare_value) {
-            return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
+    pub(super) fn candidates(&mut self, binder: &Binder, body: &Expr) -> Vec<Condition> {
+        if let Some(sets) = excluded_sets(self.program, binder, body) {
+return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
         }
         let is_sorted = binder.domain.is_none() && is_confined(binder.local, body);
         self.bind(std::slice::from_ref(binder), Range { is_sorted, is_single: false }, |walk| {
@@ -28,23 +25,12 @@ impl Walk<'_> {
         })
     }
 
-    /// The formula that a `CHOOSE` has a witness and that all witnesses lie in its sort; `None` if that is
-    /// assumed.
-    pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Option<Expr> {
-        if self.is_assumed_typed(choice) {
-            None
-        } else if binder.domain.is_some() || is_confined(binder.local, body) {
-            Some(extremes::exists(self.program, binder, body))
+    /// The formula that a `CHOOSE` has a witness and that all witnesses lie in its sort.
+    pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Expr { if binder.domain.is_some() || is_confined(binder.local, body) {
+            extremes::exists(self.program, binder, body)
         } else {
-            Some(expr::bool(false, choice.span))
+            expr::bool(false, choice.span)
         }
-    }
-
-    /// Whether an implicit assumption gives the type of a choice: see `decompose/unbounded_choice.rs`.
-    fn is_assumed_typed(&self, choice: &Expr) -> bool {
-        let module = &self.program.module;
-        module.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Choice)
-            && can_assume_choice_sort(module, choice)
     }
 }
 
@@ -63,17 +49,23 @@ fn is_confined(name: LocalId, formula: &Expr) -> bool {
     }
 }
 
-/// Whether a `CHOOSE` asks for a value outside some sets. There is one, since no set contains all values.
-pub(crate) fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
-    excluded_sets(binder, body).is_some()
+/// Whether a `CHOOSE` asks for a value outside some sets, in a sort that may be taken to contain all values.
+/// There is one, since no set contains all values.
+pub(crate) fn is_choose_outside(program: &Program, binder: &Binder, body: &Expr) -> bool {
+    excluded_sets(program, binder, body).is_some()
 }
 
-/// The sets, if a `CHOOSE` asks only for a value outside them.
-pub(crate) fn excluded_sets(binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+/// The sets of such a `CHOOSE`.
+fn excluded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
+    let sort = program.sort_of(binder.local);
+    if !is_plain(&sort) && !holds_anything(program, &sort) {
+        return None;
+    }
     let excluded_set = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return None };
         let ExprKind::In(element, set) = &inner.kind else { return None };
-        let is_about_choice = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
+        let element = element.as_injection(&program.module.sorts).unwrap_or(element);
+let is_about_choice = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
             && !expr::mentions_free(set, binder.local);
         is_about_choice.then(|| set.clone())
     };

@@ -19,7 +19,7 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
 use super::condition::{Scope, within};
 use super::type_facts::TypeFact;
-use super::{Condition, Demand, Range, Walk, holds_anything, is_choose_outside, is_plain, shapes};
+use super::{Condition, Demand, Range, Walk,  is_choose_outside, is_plain, shapes};
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
@@ -41,6 +41,13 @@ impl Walk<'_> {
         // EMPTY DOMAIN. The body is never evaluated; a choice still needs a witness.
         if has_empty_domain(e.binders()) && !matches!(e.kind, K::Choose(..)) {
             return Some(Vec::new());
+        }
+        // VARIANT TEST. That a value lies in the sort of a variant is a statement about any value.
+        if let Some(([value, same], _)) = e.as_variant_test(&self.program.module.sorts)
+            && is_alpha_equivalent(value, same)
+            && value.span == e.span
+        {
+            return Some(self.visit(value, Demand::Defined));
         }
         // PLAIN SORTS. Every value lies in such a sort, so its projection is the identity.
         if (demand == Demand::Projected || is_plain(&e.sort))
@@ -85,9 +92,9 @@ impl Walk<'_> {
             K::Unchanged(_) | K::ActionBox(..) => self.operands(e, demand),
             // OPEN RECORDS. Such a sort may be taken to contain a value outside any given set.
             K::Choose(binder, body)
-                if holds_anything(self.program, &e.sort) && is_choose_outside(binder, body) =>
+                if is_choose_outside(self.program, binder, body) =>
             {
-                self.candidates(e, binder, body)
+                self.candidates(binder, body)
             }
             _ => return None,
         })

@@ -1,4 +1,5 @@
-//! Determines the fields of a record from its tags: the string fields that identify its kind.
+//! Determines the fields of a record from its tags: the fields whose strings or model values identify its
+//! kind.
 //!
 //! Every record of a sort comes from a record literal or a set of records in the module, each of which has
 //! one shape. So if all shapes written with `type |-> "1b"` have a field, then so does any `m` with
@@ -10,14 +11,22 @@ use std::sync::Arc;
 
 use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
-use lang::typed::{Expr, ExprKind, Module, Quantifier};
+use lang::typed::{ConstantId, Expr, ExprKind, Module, Quantifier};
 
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 
-/// The strings that a field may hold; `None` if it may hold any.
-type TagValues = Option<BTreeSet<Arc<str>>>;
+/// A value that differs from all others of this type.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Literal {
+    Str(Arc<str>),
+    /// One of [`Module::distinct_tags`]. Those have uninterpreted sorts, so none meets a string.
+    ModelValue(ConstantId),
+}
+
+/// The literals that a field may hold; `None` if it may hold any value.
+type TagValues = Option<BTreeSet<Literal>>;
 
 /// For each shape of each record sort, the strings that its fields may have.
 pub(crate) struct Shapes {
@@ -75,11 +84,13 @@ fn match_has_field(formula: &Expr) -> Option<(&Expr, RecordId, Vec<usize>)> {
     }
 }
 
-/// The fact that a field of a record is one of some strings.
+/// The fact that a field of a record is one of some literals.
 struct Tag {
     record: Expr,
     field: usize,
-    texts: BTreeSet<Arc<str>>,
+    texts: BTreeSet<Literal>,
+/// Whether the field is instead none of them.
+is_negated: bool,
 }
 
 impl Shapes {
@@ -108,7 +119,7 @@ impl Shapes {
         shape: usize,
         position: usize,
     ) -> Option<impl Iterator<Item = &str>> {
-        Some(self.texts[id.index()][shape][position].as_ref()?.iter().map(|text| &**text))
+        Some(self.texts[id.index()][shape][position].as_ref()?.iter().filter_map(|literal| match literal { Literal::Str(text) => Some(&**text), Literal::ModelValue(_) => None, }))
     }
 
     fn read(&mut self, program: &Program, e: &Expr) {
@@ -116,19 +127,19 @@ impl Shapes {
         match &e.kind {
             ExprKind::Record(id, shape, values) => {
                 for (position, value) in values.iter().enumerate() {
-                    self.add(*id, *shape, position, text(value));
+                    self.add(*id, *shape, position, text(module, value));
                 }
             }
             ExprKind::RecordSet(id, shape, sets) => {
                 for (position, set) in sets.iter().enumerate() {
-                    self.add(*id, *shape, position, texts(set));
+                    self.add(*id, *shape, position, texts(module, set));
                 }
             }
             ExprKind::FieldUpdate(record, field, value) => {
                 if let Sort::Record(id) = record.sort {
                     for (shape, fields) in module.sorts.records[id].shapes.iter().enumerate() {
                         if let Some(position) = fields.iter().position(|shape_field| shape_field == field) {
-                            self.add(id, shape, position, text(value));
+                            self.add(id, shape, position, text(module, value));
                         }
                     }
                 }
@@ -193,7 +204,7 @@ impl Shapes {
     fn answer(&self, program: &Program, need: &Expr, tags: &mut Vec<Tag>) -> Expr {
         if let Some((record, id, shapes)) = match_has_field(need) {
             let sort = &program.module.sorts.records[id];
-            let is_answered = !sort.holds_anything()
+            let is_answered = !sort.holds_anything() && !sort.is_union()
                 && (0..sort.shapes.len())
                     .all(|shape| shapes.contains(&shape) || !self.may_have(program, record, id, shape, tags));
             return if is_answered { expr::bool(true, need.span) } else { need.clone() };
@@ -238,27 +249,45 @@ impl Shapes {
                 return true;
             };
             let texts = &self.texts[id.index()][shape][position];
-            texts.as_ref().is_none_or(|texts| !texts.is_disjoint(&tag.texts))
+            texts.as_ref().is_none_or(|texts| texts.iter().any(|text| tag.texts.contains(text) != tag.is_negated))
         })
     }
 }
 
 /// Collects the tags that a true formula implies.
 fn collect_tags(program: &Program, formula: &Expr, tags: &mut Vec<Tag>) {
+    collect_tags_of(program, formula, false, tags);
+}
+
+/// Collects the tags that a formula implies, or its negation.
+fn collect_tags_of(program: &Program, formula: &Expr, is_negated: bool, tags: &mut Vec<Tag>) {
+    let module = &program.module;
     let mut add = |field: &Expr, texts: TagValues| {
         if let (ExprKind::Field(record, field), Some(texts)) = (&field.kind, texts) {
-            tags.push(Tag { record: record.clone(), field: *field, texts });
+            tags.push(Tag { record: record.clone(), field: *field, texts, is_negated });
         }
     };
-    match &formula.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| collect_tags(program, item, tags)),
-        ExprKind::Equal(left, right) => {
-            add(left, text(right));
-            add(right, text(left));
+    match (&formula.kind, is_negated) {
+        (ExprKind::And(items), false) | (ExprKind::Or(items), true) => {
+            items.iter().for_each(|item| collect_tags_of(program, item, is_negated, tags));
         }
-        ExprKind::In(element, set) => {
-            add(element, texts(set));
-            collect_member_tags(program, element, set, tags);
+        (ExprKind::Not(inner), _) => collect_tags_of(program, inner, !is_negated, tags),
+        (ExprKind::Equal(left, right), _) => {
+            add(left, text(module, right));
+            add(right, text(module, left));
+        }
+        (ExprKind::In(element, set), _) => {
+            add(element, texts(module, set));
+            if !is_negated {
+                collect_member_tags(program, element, set, tags);
+            }
+        }
+        (ExprKind::Apply(operator, args, time), _)
+            if args.iter().any(|arg| matches!(arg.sort, Sort::Record(_)))
+                && !program.is_recursive(*operator)
+                && !program.blows_up(*operator) =>
+        {
+            collect_tags_of(program, &program.unfold(*operator, args, *time), is_negated, tags);
         }
         _ => {}
     }
@@ -281,17 +310,19 @@ fn collect_member_tags(program: &Program, element: &Expr, set: &Expr, tags: &mut
     }
 }
 
-/// The value of a string literal.
-fn text(e: &Expr) -> TagValues {
-    match &e.kind {
-        ExprKind::Str(text) => Some(BTreeSet::from([text.clone()])),
-        _ => None,
-    }
+/// The value of a literal.
+fn text(module: &Module, e: &Expr) -> TagValues {
+    let literal = match &e.kind {
+        ExprKind::Str(text) => Literal::Str(text.clone()),
+        ExprKind::Constant(id) if module.distinct_tags.contains(id) => Literal::ModelValue(*id),
+        _ => return None,
+    };
+    Some(BTreeSet::from([literal]))
 }
 
-/// The strings in an enumeration of string literals.
-fn texts(set: &Expr) -> TagValues {
+/// The values in an enumeration of literals.
+fn texts(module: &Module, set: &Expr) -> TagValues {
     let ExprKind::SetEnum(items) = &set.kind else { return None };
-    let all: Option<Vec<BTreeSet<Arc<str>>>> = items.iter().map(text).collect();
+    let all: Option<Vec<BTreeSet<Literal>>> = items.iter().map(|item| text(module, item)).collect();
     all.map(|all| all.into_iter().flatten().collect())
 }

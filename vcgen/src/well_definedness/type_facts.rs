@@ -234,6 +234,8 @@ impl Collector<'_> {
                 binders.clear();
                 domain
             }
+            // Such a record may equal one whose fields have other sorts.
+            K::Record(id, shape, _) if self.program.same_domain(*id, *shape).1 => return,
             K::Tuple(parts) | K::Record(_, _, parts) => {
                 return parts.iter().for_each(|part| self.add(part, source, relation));
             }

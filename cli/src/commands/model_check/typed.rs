@@ -114,10 +114,16 @@ pub(super) fn check_instance(
         checked.hints.extend(overlap_hint(module, &instance));
     }
     draw(front, &instance, &converter, checked.report.trace(), args)?;
-    for step in
-        checked.report.trace().into_iter().chain(&checked.report.deadlock).flat_map(|trace| &trace.steps)
-    {
-        let Some(state) = converter.typed_state(&step.state) else { continue };
+    let trace = match &mut checked.report.outcome {
+        Outcome::Violation(violation) => Some(&mut violation.trace),
+        Outcome::EvaluationError(_, trace) => Some(trace),
+        Outcome::Complete | Outcome::Stopped(_) => None,
+    };
+    for step in trace.into_iter().chain(&mut checked.report.deadlock).flat_map(|trace| &mut trace.steps) {
+        let state = converter.typed_state(&step.state);
+        let arguments = step.label.args.iter_mut().chain(&mut step.label.witnesses).map(|(_, value)| value);
+        step.state.iter_mut().chain(arguments).for_each(|value| *value = compiled::without_variants(value));
+        let Some(state) = state else { continue };
         let values = state.iter().map(|value| report::itf::value(module, converter.names(), value));
         checked.sorted_itf.insert(step.state.clone(), values.collect());
     }

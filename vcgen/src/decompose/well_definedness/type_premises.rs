@@ -39,7 +39,8 @@ pub(super) fn extract(
         let left = given_premises(program, shapes, known, &formula);
         let is_selection =
             matches!(condition.term.kind, ExprKind::Index(..) | ExprKind::Field(..) | ExprKind::Len(_));
-        if is_selection && !condition.is_untyped() && asks_for_type(&left) {
+        let is_projection = condition.term.as_conversion(&program.module.sorts).is_some();
+if is_selection && !is_projection && !condition.is_untyped() && asks_for_type(&left) {
             premises.push(condition.clone());
             return false;
         }

@@ -28,9 +28,6 @@ use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
 #[derive(Default)]
 pub(crate) struct VariableTypesCache {
     known: Vec<(Key, Rc<VariableTypes>)>,
-    /// Whether a theorem is rejected while some variable holds an unbounded `CHOOSE`, so that an implicit
-    /// assumption about its sort may help.
-    pub(crate) needs_choice_sorts: bool,
     /// Warnings about actions that leave a variable unspecified.
     pub(crate) warnings: Vec<Diagnostic>,
 }
@@ -71,7 +68,7 @@ impl VariableTypesCache {
         conditions.extend(relevant.flat_map(|branch| analysis.branch(branch).guard_conditions().0));
         let mut needed = conditions.iter().filter_map(Condition::untyped_variable);
         let (variable, _) = needed.find(|(id, _)| types.untyped.contains_key(id))?;
-        self.needs_choice_sorts |= types.untyped.values().any(|cause| cause.is_out_of_sort);
+        
         let fact = &program.module.facts[index];
         types.untyped_variable_error(program, &fact.name, fact.span, variable)
     }

@@ -27,6 +27,9 @@ impl Lowering<'_> {
     }
 
     pub(super) fn has_domain(&mut self, id: RecordId, shape: usize, record: &[Term]) -> Term {
+        if self.program.module.sorts.records[id].is_union() {
+            return self.has_variant(id, shape, record);
+        }
         let domain = self.domain_is(id, shape, record);
         if !self.shares_names(id, shape) {
             return domain;

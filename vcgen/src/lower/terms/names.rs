@@ -10,7 +10,7 @@ use crate::alpha::key_with;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
 use crate::vc::Term;
-use crate::well_definedness::{holds_anything, is_choose_outside, is_plain};
+use crate::well_definedness::is_choose_outside;
 
 /// A description with its symbol.
 struct NamedDescription {
@@ -193,7 +193,7 @@ impl Lowering<'_> {
             Term::And(parts)
         };
         let chosen = property(self, name_terms, Polarity::Asserted);
-        if (is_plain(&sort) || holds_anything(self.program, &sort)) && is_choose_outside(binder, body) {
+        if is_choose_outside(self.program, binder, body) {
             return chosen;
         }
         if let Sort::Set(_) = sort {

@@ -15,6 +15,9 @@ use crate::vc::{Quant, Term, VarId, VcSort};
 impl Lowering<'_> {
     /// The record of a shape with these values in its fields.
     pub(super) fn record(&mut self, id: RecordId, shape: usize, values: &[Term]) -> Term {
+        if self.program.module.sorts.records[id].is_union() {
+            return self.injection(id, shape, values);
+        }
         let name = format!("record!{}.{shape}", id.index());
         let is_new = !self.symbols.has(&name);
         let made = self.constructed(id, shape, values, &name);
@@ -24,7 +27,7 @@ impl Lowering<'_> {
         made
     }
 
-    fn constructed(&mut self, id: RecordId, shape: usize, values: &[Term], name: &str) -> Term {
+    pub(super) fn constructed(&mut self, id: RecordId, shape: usize, values: &[Term], name: &str) -> Term {
         let record = &self.program.module.sorts.records[id];
         let sorts: Vec<Sort> =
             record.shapes[shape].iter().map(|field| record.fields[*field].sort.clone()).collect();
@@ -49,7 +52,7 @@ impl Lowering<'_> {
             let stored = self.field(id, *field, std::slice::from_ref(&made));
             parts.extend(stored.into_iter().zip(value).map(|(stored, value)| equal(stored, value)));
         }
-        self.add_constructor_axiom(name, vars, made, Term::And(parts));
+        self.add_constructor_axiom(name, vars, vec![made], Term::And(parts));
         // Every record of this shape is the constructor applied to its fields.
         let vars = self.fresh_vars(&Sort::Record(id));
         let any: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
@@ -58,12 +61,11 @@ impl Lowering<'_> {
         let domain = self.domain_of(id, &any);
         let made = self.constructed(id, shape, &values, name);
         let is_it = any.into_iter().map(|components| equal(components, made.clone())).collect();
-        self.add_constructor_axiom(name, vars, domain, implies(has_it, Term::And(is_it)));
+        self.add_constructor_axiom(name, vars, vec![domain], implies(has_it, Term::And(is_it)));
     }
 
     /// Adds an axiom of a constructor, with the given trigger.
-    fn add_constructor_axiom(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Term, body: Term) {
-        let triggers = vec![vec![trigger]];
+    pub(super) fn add_constructor_axiom(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Vec<Term>, body: Term) { let triggers = vec![trigger];
         let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
         self.axioms.push((format!("background:{name}"), Term::Quant(Box::new(quant))));
     }
