@@ -65,6 +65,7 @@ chapters!(
     steps,
     sums,
     temporal,
+    unions,
     vacuity,
     well_definedness
 );

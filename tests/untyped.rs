@@ -10,7 +10,7 @@ use std::path::PathBuf;
 use engine::verdict::TheoremStatus;
 use tests::expectations::{module, parse_expectations};
 use tests::untyped::Untyped;
-use tests::untyped::claims::{RandomModule, constant_theorem, instance, system};
+use tests::untyped::claims::{RandomModule, constant_theorem, instance, system, with_unions};
 use tests::untyped::leaks::leak;
 use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
 
@@ -18,6 +18,7 @@ use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
 const N_THEOREMS: usize = 50;
 const N_SYSTEMS: usize = 20;
 const N_INSTANCES: usize = 10;
+const N_WITH_UNIONS: usize = 30;
 /// The number of random modules with undefined terms: two for each entry of `ROUTES` in `leaks.rs`.
 const N_UNDEFINED_TERMS: usize = 32;
 const RLIMIT: u32 = 30_000;
@@ -195,6 +196,11 @@ fn systems() {
 #[test]
 fn instances() {
     println!("{}", check(instance, N_INSTANCES, 20));
+}
+
+#[test]
+fn unions() {
+ println!("{}", check(with_unions, N_WITH_UNIONS, 1));
 }
 
 #[test]

@@ -45,19 +45,6 @@ THEOREM Counted == Spec => [](IsFiniteSet(free) /\ Cardinality(free) >= 0)"
     )
 }
 
-/// A theorem that needs `None \in Int`.
-fn choose_module(assumption: &str) -> String {
-    format!(
-        r"Integers
-CONSTANT Value, Other
-None == CHOOSE v : v \notin Value
-{assumption}
-VARIABLE x
-Spec == x = None /\ [][x' \in Value]_x
-THEOREM Number == Spec => [](x + 0 = x)"
-    )
-}
-
 #[test]
 fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
     let folder = folder("finiteness");
@@ -71,7 +58,7 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         r"ASSUME Nat \subseteq Name /\ Cardinality(Name) >= 0",
         r"ASSUME Name = Seq({1}) /\ Cardinality(Name) >= 0",
         "ASSUME f \\in [Nat -> Name]\nASSUME \\A i, j \\in Nat : f[i] = f[j] => i = j",
-        // This assumption is ill-sorted, so it is ignored.
+        
         r"ASSUME Name = STRING \cup {1}",
     ] {
         let (code, text) = prove(&folder, &finiteness_module(assumption), NO_SEARCH);
@@ -103,23 +90,14 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
 }
 
 #[test]
-fn choose_is_not_assumed_an_integer_if_it_may_have_no_witness() {
+fn a_value_outside_a_set_is_not_assumed_to_be_a_number() {
     let folder = folder("choice");
-    for assumption in [
-        r"ASSUME Value = Int",
-        r"ASSUME Other = Int /\ Other \subseteq Value /\ Value \subseteq Int",
-        r"ASSUME Value \subseteq Int /\ \A n \in Nat : n \in Value /\ -n \in Value",
-    ] {
-        assert_outcome(
-            &folder,
-            &choose_module(assumption),
-            NO_SEARCH,
-            3,
-            r"`ASSUME None \in Int`, which may contradict",
-        );
-    }
-    for assumption in [r"ASSUME Value = Nat", r"ASSUME Value \subseteq Int /\ \A v \in Value : v > 0"] {
-        assert_outcome(&folder, &choose_module(assumption), NO_SEARCH, 0, r"added `ASSUME None \in Int`");
+    let module = |none: &str, invariant: &str| {
+        format!("Integers\n{none}\nVARIABLE x\nTHEOREM x = None /\\ [][x' \\in Nat]_x => []({invariant})")
+    };
+    for none in [r"None == CHOOSE v : v \notin Nat", "CONSTANT None\nASSUME None \\notin Nat"] {
+        assert_outcome(&folder, &module(none, "x # None => x >= 0"), STRICT, 0, "PROVED: 1 theorem");
+        assert_ne!(prove(&folder, &module(none, "x + 0 = x"), NO_SEARCH).0, 0);
     }
 }
 
@@ -128,7 +106,7 @@ fn a_sort_is_not_assumed_if_it_may_contradict_an_assumption() {
     let folder = folder("sort");
     let module =
         |assumption: &str| format!("Integers\nCONSTANT N, M\nASSUME {assumption}\nTHEOREM T == N + 0 = N");
-    assert_outcome(&folder, &module(r"N \notin Int \cup STRING"), NO_SEARCH, 3, "may contradict the module");
+    assert_outcome(&folder, &module(r"N \notin Int \cup {0.5}"), NO_SEARCH, 3, "may contradict the module");
     assert_outcome(&folder, &module(r"M \notin Int \cup STRING"), NO_SEARCH, 0, r"added `ASSUME N \in Int`");
     assert_outcome(&folder, &module(r"N \notin Int"), NO_SEARCH, 7, r"added `ASSUME N \in Int`");
 }

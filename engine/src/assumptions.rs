@@ -71,9 +71,7 @@ fn dependents(
         ImplicitAssumptionKind::Size | ImplicitAssumptionKind::Value => {
             names.extend([assumption.statement.as_str()]);
         }
-        ImplicitAssumptionKind::Constant
-        
-        | ImplicitAssumptionKind::Variable => {
+        ImplicitAssumptionKind::Constant | ImplicitAssumptionKind::Variable => {
             for fact_idx in &assumption.theorems {
                 match facts[*fact_idx].kind {
                     FactKind::Theorem => theorems.extend([*fact_idx]),

@@ -208,7 +208,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     let options =
         resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
     let mut resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
-model::outline_constants(model.as_ref(), &mut resolved.value);
+    model::outline_constants(model.as_ref(), &mut resolved.value);
     diagnostics.extend(resolved.diagnostics);
     let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {

@@ -32,7 +32,7 @@ pub struct ImportedModule {
     /// The names of the proved theorems.
     pub proved: BTreeSet<String>,
     /// The span of each proved theorem, with the conversions in its statement.
-theorems: BTreeMap<Span, Conversions>,
+    theorems: BTreeMap<Span, Conversions>,
     /// The spans of the module's assumptions and axioms.
     assumptions: BTreeSet<Span>,
     /// The shapes of each of its record sorts.
@@ -120,7 +120,9 @@ fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> 
     let rlimit = needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|attempt| attempt.rlimit).sum();
     Ok(ImportedModule {
         proved: proved.clone().map(|(plan, _)| plan.name.clone()).collect(),
-        theorems: proved.map(|(plan, _)| (plan.span, conversions(typed, &typed.facts[plan.fact].statement))).collect(),
+        theorems: proved
+            .map(|(plan, _)| (plan.span, conversions(typed, &typed.facts[plan.fact].statement)))
+            .collect(),
         assumptions: typed.facts.iter().filter(|fact| is_assumed(fact.kind)).map(|fact| fact.span).collect(),
         records: record_shapes(typed),
         internal: Vec::new(),
@@ -147,7 +149,7 @@ pub fn unproved_theorems(module: &typed::Module, imported_modules: &ImportedModu
         let assumed: BTreeSet<Span> =
             of_instance.filter(|known| is_assumed(known.kind)).map(|known| known.span).collect();
         let statement = &module.operators[theorem.operator].body;
-imported.theorems.get(&theorem.span).is_none_or(|proved| *proved != conversions(module, statement))
+        imported.theorems.get(&theorem.span).is_none_or(|proved| *proved != conversions(module, statement))
             || !imported.assumptions.is_subset(&assumed)
             || !have_same_shapes(&imported.records, &local_shapes)
     });

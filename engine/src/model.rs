@@ -171,7 +171,8 @@ pub fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
 pub fn outline_constants(model: Option<&ConfiguredModel>, module: &mut resolved::Module) {
     let Some(model) = model else { return };
     for (id, constant) in module.constants.iter_enumerated().filter(|(_, it)| it.arity == 0) {
-        let is_unique = module.constants.iter().filter(|other| other.name.text == constant.name.text).count() == 1;
+        let is_unique =
+            module.constants.iter().filter(|other| other.name.text == constant.name.text).count() == 1;
         let value = model.family().values.get(&constant.name.text).filter(|_| is_unique);
         module.outlines.extend(value.and_then(family::outline).map(|outline| (id, outline)));
     }
@@ -228,7 +229,11 @@ impl ConfiguredModel {
 
     /// Records a formula that is true of the model by the meaning of model values, but that cannot be evaluated.
     fn record_truth(&self, formula: &str) {
-        self.shared.truths.lock().unwrap_or_else(PoisonError::into_inner).insert(formula.to_owned(), Some(true));
+        self.shared
+            .truths
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(formula.to_owned(), Some(true));
     }
 
     fn span(&self) -> Span {

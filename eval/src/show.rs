@@ -168,8 +168,11 @@ impl<'m> Names<'m> {
                 }
                 out.push_str(">>");
             }
-            Value::Record(sort, _, values) if self.module.sorts.records[*sort].is_union() => { self.write_with(&values[0], inside(0), out); }
-Value::Record(sort, shape, values) => { out.push('[');
+            Value::Record(sort, _, values) if self.module.sorts.records[*sort].is_union() => {
+                self.write_with(&values[0], inside(0), out);
+            }
+            Value::Record(sort, shape, values) => {
+                out.push('[');
                 let record = &self.module.sorts.records[*sort];
                 let fields = record.shapes.get(*shape).into_iter().flatten();
                 for (position, (field, value)) in fields.zip(values.iter()).enumerate() {

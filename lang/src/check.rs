@@ -6,7 +6,6 @@
 //! Only the definitions that facts depend on must be well sorted. Any other definition without parameters is
 //! kept if it is well sorted, and dropped otherwise.
 
-
 mod conjuncts;
 mod degenerate_sorts;
 mod emit;
@@ -18,6 +17,7 @@ mod isolate;
 mod misfits;
 mod proof_steps;
 mod sort_assumptions;
+mod tags;
 mod unify;
 mod unions;
 mod unsupported;
@@ -163,7 +163,10 @@ fn define_all(infer: &mut Infer<'_>, reached: &[bool]) {
 }
 
 /// The definitions without parameters that are not marked as reached.
-fn unused_definitions<'a>(module: &'a resolved::Module, reached: &'a [bool]) -> impl Iterator<Item = DefId> + 'a {
+fn unused_definitions<'a>(
+    module: &'a resolved::Module,
+    reached: &'a [bool],
+) -> impl Iterator<Item = DefId> + 'a {
     module.defs.ids().filter(|def| {
         let definition = &module.defs[*def];
         let has_body = !matches!(definition.body.kind, ExprKind::Error);
@@ -183,8 +186,9 @@ fn add_unused_definitions<'a>(
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
     let defs = &infer.module.defs;
-let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
-    let (of_constants, others): (Vec<DefId>, Vec<DefId>) = unused_definitions(infer.module, reached).partition(is_constant);
+    let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
+    let (of_constants, others): (Vec<DefId>, Vec<DefId>) =
+        unused_definitions(infer.module, reached).partition(is_constant);
     let (infer, mut all) = add_well_sorted(infer, &others, theorem_sorts, true, reached);
     let (infer, more) = add_well_sorted(infer, &of_constants, theorem_sorts, false, reached);
     all.extend(more);

@@ -67,7 +67,7 @@ pub fn sort(sorts: &SortTable, s: &Sort) -> String {
             format!("<<{}>>", parts.join(", "))
         }
         Sort::Record(_) if sorts.is_union(s) => "Union".to_owned(),
-Sort::Record(id) => format!("Record{}", id.index() + 1),
+        Sort::Record(id) => format!("Record{}", id.index() + 1),
     }
 }
 
@@ -121,7 +121,7 @@ pub fn module(module: &Module) -> String {
 
 fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
     if let Some(test) = variant_test(names, e) {
-let _ = if around >= Precedence::Relation { write!(out, "({test})") } else { write!(out, "{test}") };
+        let _ = if around >= Precedence::Relation { write!(out, "({test})") } else { write!(out, "{test}") };
         return;
     }
     if let Some(operand) = e.as_conversion(&names.module.sorts) {
@@ -316,7 +316,9 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             {
                 write(names, value, Precedence::Prefix, out);
             }
-            ExprKind::In(a, b) if variant_test(names, inner).is_none() => infix(names, a, "\\notin", b, Precedence::Relation, out),
+            ExprKind::In(a, b) if variant_test(names, inner).is_none() => {
+                infix(names, a, "\\notin", b, Precedence::Relation, out)
+            }
             _ => {
                 out.push('~');
                 write(names, inner, Precedence::Prefix, out);

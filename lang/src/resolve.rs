@@ -22,6 +22,7 @@ mod reorder;
 mod scope;
 mod select;
 mod template;
+mod unroll;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -187,7 +188,8 @@ impl<'a> Resolver<'a> {
                 facts: Vec::new(),
                 inherited: Vec::new(),
                 of_steps: BTreeSet::new(),
-                model_values: BTreeSet::new(), outlines: BTreeMap::new(),
+                model_values: BTreeSet::new(),
+                outlines: BTreeMap::new(),
                 declared_constants: BTreeSet::new(),
                 names: BTreeMap::new(),
             },
@@ -395,7 +397,8 @@ impl<'a> Resolver<'a> {
                     self.declare(&def.name, Meaning::Pragma { strategy }, unit.local);
                     return;
                 }
-                let is_stub = modules::is_signature_stub(module, def);
+                let is_stub = modules::is_signature_stub(module, def)
+                    || (self.is_model_checking() && modules::is_random(module, def));
                 if is_stub && (!self.is_model_checking() || def.params.iter().any(|param| param.arity > 0)) {
                     let name = Rc::from(def.name.text.as_str());
                     let (primitive, arity) = (modules::Primitive::Unsupported, def.params.len());

@@ -55,8 +55,8 @@ pub struct Module {
     /// The constants that represent the model values of a TLC configuration.
     pub model_values: BTreeSet<ConstantId>,
     /// The structure of the value that a TLC configuration gives to a constant.
-pub outlines: BTreeMap<ConstantId, Outline>,
-/// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
+    pub outlines: BTreeMap<ConstantId, Outline>,
+    /// For model checking: the constants that `CONSTANT` declares, as opposed to `NEW` in a theorem.
     pub declared_constants: BTreeSet<ConstantId>,
     /// For model checking: the value of each name without parameters that is visible in the root module.
     pub names: BTreeMap<String, Expr>,

@@ -71,8 +71,8 @@ pub struct Module {
     /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be
     /// enabled.
     pub may_disable_actions: bool,
-/// Model values that an implicit assumption states to be distinct, so that they tell record shapes apart.
-pub distinct_tags: BTreeSet<ConstantId>,
+    /// Model values that an implicit assumption states to be distinct, so that they tell record shapes apart.
+    pub distinct_tags: BTreeSet<ConstantId>,
 }
 
 /// An implicit assumption about a constant, or a type premise about a variable in the states that a lemma
@@ -101,7 +101,6 @@ pub enum ImplicitAssumptionKind {
     Size,
     /// A relation that is true of the model of the TLC configuration.
     Value,
-    
 }
 
 /// A conjunct of an assumption that proofs cannot use: it is ill sorted, or contains an unsupported

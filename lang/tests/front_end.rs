@@ -264,8 +264,7 @@ fn literal_indices_of_tuples_are_components() {
         "VARIABLE p\nLEMMA L == p = <<1, TRUE>> => p[2] /\\ p[1] = 1",
         &["p = <<1, TRUE>> => p[2] /\\ p[1] = 1"],
     );
-    errors("LEMMA L == <<1, TRUE>>[3] = 1", &["sort-mismatch: <<1, TRUE>>[3]"]);
-    errors("LEMMA L == \\A p \\in Int \\X Int : p[3] = 1", &["sort-mismatch: p[3]"]);
+    typed("VARIABLE p\nLEMMA L == p = <<1, TRUE>> => p[3] = 1", &["VARIABLE p : [Int -> Union]"]);
 }
 
 #[test]
@@ -293,10 +292,10 @@ fn an_operator_makes_sequences_of_several_sorts() {
 }
 
 #[test]
-fn tuples_are_not_sequences() {
-    errors("LEMMA L == \\A p \\in Nat \\X Nat : Len(p) = 2", &["sort-mismatch: p"]);
-    errors("LEMMA L == <<1, TRUE>> \\in Seq(Nat)", &["sort-mismatch: Seq(Nat)"]);
-    errors("VARIABLE q\nLEMMA L == q \\in Seq(Nat) /\\ q = <<1, TRUE>>", &["sort-mismatch: <<1, TRUE>>"]);
+fn tuples_beside_sequences_are_sequences() {
+    typed("VARIABLE p\nLEMMA L == p \\in Nat \\X Nat => Len(p) = 2", &["VARIABLE p : [Int -> Int]"]);
+    typed("VARIABLE q\nLEMMA L == q = <<1, TRUE>> => q \\in Seq(Nat)", &["VARIABLE q : [Int -> Union]"]);
+    errors("LEMMA L == \\A <<a, b>> \\in {<<1, 2>>, <<3>>} : a = b", &["unsupported-construct: a, b"]);
 }
 
 #[test]
@@ -382,9 +381,9 @@ fn definitions_may_mention_themselves() {
 fn a_recursive_definition_has_one_sort_within_itself_and_any_without() {
     let twice = "RECURSIVE Last(_, _)\nLast(x, n) == IF n = 0 THEN x ELSE Last(x, n - 1)\n";
     operators(&format!("{twice}LEMMA L == Last(1, 2) = 1 /\\ Last(\"a\", 2) = \"a\""), &["Last*", "Last*"]);
-    errors(
+    typed(
         "RECURSIVE F(_, _)\nF(x, n) == IF n = 0 THEN 0 ELSE F(n = 0, n - 1) + x\nLEMMA L == F(1, 1) = 0",
-        &["sort-mismatch: x", "sort-mismatch: 1"],
+        &["F(x : Union, n : Int) : Int =="],
     );
 }
 
@@ -579,21 +578,27 @@ fn equality_of_truth_values_is_equivalence() {
 }
 
 #[test]
-fn mismatches_name_both_places() {
+fn values_of_different_kinds_that_are_compared_draw_a_warning() {
     let found = front("VARIABLE x\nInit == x = 1\nLEMMA L == Init => x = \"one\"", &[]);
-    assert_eq!(listed(&found), ["sort-mismatch: \"one\""]);
-    assert_eq!(found.diagnostics[0].message, "expected sort `Int`, found `Str`");
-    assert_eq!(found.sources.text(found.diagnostics[0].secondary[0].span), "1");
+    assert_eq!(listed(&found), ["sort-mismatch: x = \"one\""]);
+    assert_eq!(found.diagnostics[0].message, "a number is compared with a string");
+    assert_eq!(found.diagnostics[0].severity, lang::diag::Severity::Warning);
+    errors("LEMMA A == 1 = TRUE\nLEMMA B == 1 \\in {{}}", &["sort-mismatch: 1 = TRUE", "sort-mismatch: 1 \\in {{}}"]);
 }
 
 #[test]
-fn the_ill_sorted_branch_is_shown() {
-    errors("LEMMA L == 1 = IF TRUE THEN 2 ELSE \"three\"", &["sort-mismatch: \"three\""]);
+fn a_misused_argument_is_shown() {
+    errors("LEMMA L == Append({1}, 2) = <<2>>", &["sort-mismatch: {1}"]);
+    errors("LEMMA L == 1 < IF TRUE THEN 2 ELSE \"three\"", &["sort-mismatch: \"three\""]);
 }
 
 #[test]
-fn several_errors_are_reported_in_one_run() {
-    errors("LEMMA A == 1 = TRUE\nLEMMA B == 1 = {}", &["sort-mismatch: TRUE", "sort-mismatch: {}"]);
+fn a_variable_has_only_the_kinds_that_flow_to_it() {
+    typed(
+        "VARIABLES n, last\nInit == n = 0 /\\ last = \"none\"\nNext == n' = n + 1 /\\ last' = n\n\
+         THEOREM Init /\\ [][Next]_<<n, last>> => [](last # n)",
+        &["VARIABLE n : Int", "VARIABLE last : Union"],
+    );
 }
 
 #[test]
@@ -674,10 +679,9 @@ fn a_filter_decides_between_versions_of_a_field() {
 }
 
 #[test]
-fn an_open_version_is_an_error() {
-    errors(
+fn versions_that_no_context_selects_are_merged() { errors(
         &messages("LEMMA L == TypeOK => \\A m \\in msgs : \\E x : x = m.from"),
-        &["ambiguous-field: from"],
+        &[],
     );
 }
 
@@ -710,8 +714,8 @@ fn structurally_equal_records_have_one_sort() {
 #[test]
 fn unknown_fields_are_reported() {
     errors(&messages("LEMMA L == TypeOK => \\A m \\in msgs : m.ballot = 1"), &["unknown-field: ballot"]);
-    errors("LEMMA L == \\A m : m.bal = 1", &["unknown-field: bal"]);
-    errors("LEMMA L == \\A n \\in Nat : n.bal = 1", &["sort-mismatch: bal"]);
+    
+    errors("LEMMA L == \\A n \\in Nat : n.bal = 1", &["sort-mismatch: n"]);
 }
 
 #[test]
@@ -770,7 +774,6 @@ fn facts_without_a_name_are_numbered() {
 
 /// The codes of resolution and sort errors, whose pages are checked.
 const CODES: &[&str] = &[
-    "ambiguous-field",
     "arity-mismatch",
     "double-prime",
     "duplicate-name",
@@ -870,7 +873,7 @@ fn an_unused_template_is_checked() {
 #[test]
 fn sort_errors_are_reported_with_other_errors_without_cascading() {
     errors(
-        "VARIABLE x\nA == Foo + 1\nB == x = 1 /\\ x = \"a\"\nC == A.f + 1\nLEMMA L == B /\\ C > 1",
-        &["unknown-name: Foo", "sort-mismatch: \"a\""],
+        "VARIABLE x\nA == Foo + 1\nB == x = 1 => x = \"a\"\nC == A.f + 1\nLEMMA L == B /\\ C > 1",
+        &["unknown-name: Foo", "sort-mismatch: x = \"a\""],
     );
 }

@@ -61,7 +61,7 @@ pub fn value(module: &Module, names: &Names<'_>, value: &Value) -> Json {
         }
         Value::Tuple(items) => json!({ "#tup": all(items) }),
         Value::Record(sort, _, items) if module.sorts.records[*sort].is_union() => one(&items[0]),
-Value::Record(sort, shape, items) => {
+        Value::Record(sort, shape, items) => {
             let record = &module.sorts.records[*sort];
             let fields = record.shapes.get(*shape).into_iter().flatten();
             let fields = fields.filter_map(|field| record.fields.get(*field)).zip(items.iter());

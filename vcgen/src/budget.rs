@@ -53,11 +53,6 @@ pub struct Budget {
 }
 
 impl Budget {
-    /// A fresh budget with the same `stop` flag, for restarting a decomposition.
-    pub(crate) fn renewed(&self) -> Self {
-        Self::new(Arc::clone(&self.stop))
-    }
-
     /// The default budget for each obligation, until `stop` is set.
     pub fn new(stop: Arc<AtomicBool>) -> Self {
         Self {

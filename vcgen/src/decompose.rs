@@ -40,7 +40,7 @@ use std::sync::Arc;
 
 use lang::diag::{Checked, Diagnostic};
 use lang::sort::Sort;
-use lang::typed::{ExprKind, Fact, FactKind, ImplicitAssumptionKind, Module, Proof};
+use lang::typed::{ExprKind, Fact, FactKind, Module, Proof};
 
 use crate::budget::Budget;
 use crate::expr;

@@ -5,7 +5,7 @@
 //! `CHOOSE`, it is replaced by its disjunction with the sufficient condition, which is equivalent.
 //!
 //! Likewise, `\E n \in Nat : n \notin S` and `\E n \in Nat : \A x \in S : e(x) < n` hold for every finite
-//! set: every sufficiently large number is a witness.
+//! set: every sufficiently large number is a witness. And a finite set has a subset of each smaller size.
 
 use lang::sort::Sort;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
@@ -24,9 +24,12 @@ struct Extreme {
     is_least: bool,
 }
 
-/// Two formulas that together imply `\E x \in S : P`, if it asks for a greatest or least element, or for a
-/// large number.
+/// Two formulas that together imply `\E x \in S : P`, if it asks for a greatest or least element, for a
+/// large number, or for a subset of some size.
 pub(crate) fn sufficient_conditions(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+    if let Some(conditions) = subset_of_size(binder, body) {
+        return Some(conditions);
+    }
     if let Some(sets) = exceeded_sets(program, binder, body) {
         let is_finite = |set: &Expr| {
             expr::or(
@@ -71,6 +74,26 @@ fn boundedness(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> 
     let (low, high) = if is_least { (name, number) } else { (number, name) };
     let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
     Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
+}
+
+/// For `\E T \in SUBSET S : IsFiniteSet(T) /\ Cardinality(T) = k`: that `k` lies in `0..Cardinality(S)`.
+fn subset_of_size(binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+    let ExprKind::Powerset(set) = &binder.domain.as_ref()?.kind else { return None };
+    let is_subset = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == binder.local);
+    let mut parts = expr::conjuncts(body);
+    parts.retain(|part| !matches!(&part.kind, ExprKind::IsFinite(of) if is_subset(of)));
+    let [only] = parts.as_slice() else { return None };
+    let ExprKind::Equal(counted, size) = &only.kind else { return None };
+    if !matches!(&counted.kind, ExprKind::Cardinality(of) if is_subset(of))
+        || expr::mentions_free(size, binder.local)
+    {
+        return None;
+    }
+    let number = |kind| Expr::new(kind, Sort::Int, body.span);
+    let at_most = |low, high| expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
+    let fits = at_most(size.clone(), number(ExprKind::Cardinality(set.clone())));
+    let is_finite = expr::formula(ExprKind::IsFinite(set.clone()), body.span);
+    Some([at_most(number(ExprKind::Int(0)), size.clone()), expr::and([is_finite, fits], body.span)])
 }
 
 /// The sets that must be finite, if `\E n \in Nat : P` then holds of every sufficiently large `n`.

@@ -358,6 +358,7 @@ impl Rewriter<'_> {
                 _ => expr.clone(),
             },
             K::Field(record, field) => self.field(record, *field, expr),
+            K::FieldUpdate(record, field, value) => self.field_update(record, *field, value, expr),
             K::Component(tuple, index) => match &tuple.kind {
                 K::Tuple(items) => items[*index].clone(),
                 _ => expr.clone(),

@@ -38,7 +38,7 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
             return left_out_mentioning(module, &named.map(|(id, _)| id).collect());
         }
         ImplicitAssumptionKind::Size => named.map(|(id, _)| id).collect(),
-        };
+    };
     let mut formulas = assumed_conjuncts(module);
     for fact_idx in &assumption.theorems {
         collect_premises(module, &module.facts[*fact_idx].statement, &mut formulas);
@@ -48,7 +48,7 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
         return Some(span);
     }
     let mut scan = LargeSetScan { module, seen: BTreeSet::new() };
-let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
+    let suspect = connected.iter().find(|formula| scan.may_force_large_set(formula))?;
     (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
 }
 
@@ -151,7 +151,7 @@ fn connected_to(
 /// The syntactic test for formulas that may hold only if some set is infinite.
 struct LargeSetScan<'m> {
     module: &'m Module,
-    
+
     /// The definitions that were already scanned as upper bounds.
     seen: BTreeSet<OperatorId>,
 }

@@ -416,7 +416,8 @@ impl CandidateGenerator<'_> {
     /// `wanted`, extended until the module does not declare it.
     fn unused_name(&self, wanted: &str) -> String {
         let mut name = wanted.to_owned();
-        let symbols = || self.module.constants.iter().chain(&self.module.variables).map(|symbol| &symbol.name);
+        let symbols =
+            || self.module.constants.iter().chain(&self.module.variables).map(|symbol| &symbol.name);
         let operators = || self.module.operators.iter().map(|operator| &operator.name);
         while symbols().chain(operators()).any(|known| *known == name) {
             name.push('_');
@@ -425,7 +426,8 @@ impl CandidateGenerator<'_> {
     }
 
     /// A new bound variable that ranges over a set, with its binder.
-    fn bind(&mut self, name: &str, sort: &Sort, domain: &Expr) -> (Binder, Expr) { let name = self.unused_name(name);
+    fn bind(&mut self, name: &str, sort: &Sort, domain: &Expr) -> (Binder, Expr) {
+        let name = self.unused_name(name);
         let local = self.module.locals.push(Symbol { name, sort: sort.clone(), span: self.span });
         (Binder { local, domain: Some(domain.clone()) }, expr::local(local, sort.clone(), self.span))
     }

@@ -214,7 +214,8 @@ pub(super) fn outline(value: &Value) -> Option<Outline> {
             let is_empty = pairs.is_empty();
             if let Some(items) = value.as_sequence().filter(|_| !is_empty) {
                 Outline::Tuple(items.into_iter().map(outline).collect::<Option<_>>()?)
-            } else if let Some(fields) = pairs.iter().map(field).collect::<Option<_>>().filter(|_| !is_empty) {
+            } else if let Some(fields) = pairs.iter().map(field).collect::<Option<_>>().filter(|_| !is_empty)
+            {
                 Outline::Record(fields)
             } else {
                 let outlines = pairs.iter().map(|(key, value)| outline(key).zip(outline(value)));

@@ -100,7 +100,7 @@ fn with_steps(
     let options =
         Options { followed: theorems, bindings: model::bindings(front.model.as_ref()), ..Options::default() };
     let mut resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
-model::outline_constants(front.model.as_ref(), &mut resolved.value);
+    model::outline_constants(front.model.as_ref(), &mut resolved.value);
     let checked = check_isolating_errors(&resolved.value).checked;
     if resolved.has_errors() || checked.has_errors() {
         return None;

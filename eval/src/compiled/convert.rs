@@ -58,8 +58,9 @@ impl<'m> Converter<'m> {
             Value::Tuple(items) => Plain::sequence(items.iter().map(|item| self.plain(item))),
             Value::Record(sort, shape, items) => {
                 let record = &self.names.module().sorts.records[*sort];
-                let names: Vec<String> = record.shapes[*shape].iter().map(|field| field_name(record, *field)).collect();
-Plain::record(names.iter().map(String::as_str).zip(items.iter().map(|item| self.plain(item))))
+                let names: Vec<String> =
+                    record.shapes[*shape].iter().map(|field| field_name(record, *field)).collect();
+                Plain::record(names.iter().map(String::as_str).zip(items.iter().map(|item| self.plain(item))))
             }
             Value::Infinite(_) | Value::Families(_) | Value::Sparse(_) => {
                 let text = self.names.value(value);
@@ -141,10 +142,19 @@ pub fn without_variants(value: &Plain) -> Plain {
     match value {
         Plain::Set(items) => Plain::Set(items.iter().map(without_variants).collect()),
         Plain::Function(pairs) => variant_value(value).map_or_else(
-            || Plain::Function(pairs.iter().map(|(key, value)| (without_variants(key), without_variants(value))).collect()),
+            || {
+                Plain::Function(
+                    pairs
+                        .iter()
+                        .map(|(key, value)| (without_variants(key), without_variants(value)))
+                        .collect(),
+                )
+            },
             without_variants,
         ),
-        Plain::Bool(_) | Plain::Int(_) | Plain::Str(_) | Plain::Model(_) | Plain::Symbolic(_) => value.clone(),
+        Plain::Bool(_) | Plain::Int(_) | Plain::Str(_) | Plain::Model(_) | Plain::Symbolic(_) => {
+            value.clone()
+        }
     }
 }
 
@@ -194,8 +204,9 @@ fn typed(
             let record = &module.sorts.records[*id];
             let mut field = |position: &usize| {
                 let wanted = field_name(record, *position);
-part(
-                    &pairs.iter().find(|(key, _)| matches!(key, Plain::Str(name) if *name == wanted))?.1, &record.fields[*position].sort,
+                part(
+                    &pairs.iter().find(|(key, _)| matches!(key, Plain::Str(name) if *name == wanted))?.1,
+                    &record.fields[*position].sort,
                 )
             };
             let mut shapes =

@@ -113,7 +113,8 @@ pub(super) fn erase(
             .collect(),
         facts: Vec::new(),
         inherited: Vec::new(),
-        of_steps: BTreeSet::new(), outlines: BTreeMap::new(),
+        of_steps: BTreeSet::new(),
+        outlines: BTreeMap::new(),
         declared_constants: BTreeSet::new(),
         names: BTreeMap::new(),
     };
@@ -175,10 +176,8 @@ impl Eraser<'_> {
 
     fn fields(&self, record: RecordId, shape: usize, items: &[typed::Expr]) -> Vec<(Name, Expr)> {
         let record = &self.typed.sorts.records[record];
-        let name = |field: &usize, item: &typed::Expr| Name {
-            text: field_name(record, *field),
-            span: item.span,
-        };
+        let name =
+            |field: &usize, item: &typed::Expr| Name { text: field_name(record, *field), span: item.span };
         record.shapes[shape]
             .iter()
             .zip(items)

@@ -11,9 +11,12 @@ use crate::source::Span;
 impl Infer<'_> {
     /// Notes a conflict if a record sort has no values.
     pub(super) fn reject_infinite_records(&mut self) {
-        if self.store.has_infinite_record() { self.conflict(); } }
+        if self.store.has_infinite_record() {
+            self.conflict();
+        }
+    }
 
-/// Whether a sort has too many components; if so, reports it.
+    /// Whether a sort has too many components; if so, reports it.
     pub(super) fn is_too_large(&mut self, sort: SortVar, at: Span) -> bool {
         let is_too_large = self.store.is_too_large(sort);
         if is_too_large {

@@ -31,8 +31,8 @@ pub(crate) struct Emit<'a> {
     /// The sort shared by all sort variables that remain unconstrained.
     any_sort: Option<SortId>,
     /// The union sort, once it is needed.
-union: Option<RecordId>,
-/// The record classes whose records may have fields that the module does not mention.
+    union: Option<RecordId>,
+    /// The record classes whose records may have fields that the module does not mention.
     open: BTreeSet<ClassId>,
     operators: IdVec<OperatorId, typed::Operator>,
     locals: IdVec<LocalId, Symbol>,
@@ -40,14 +40,14 @@ union: Option<RecordId>,
     scope: Vec<Option<LocalId>>,
     by_sorts: IndexMap<(DefId, Vec<Sort>), OperatorId>,
     done: IndexMap<InstanceId, OperatorId>,
-/// See [`Emit::conversion_sorts`].
-conversion_sorts: BTreeMap<InstanceId, BTreeSet<Sort>>,
+    /// See [`Emit::conversion_sorts`].
+    conversion_sorts: BTreeMap<InstanceId, BTreeSet<Sort>>,
 }
 
 /// The position of the walk in an instance's lists of sorts and calls.
 struct Cursor {
     sorts: std::iter::Enumerate<std::vec::IntoIter<SortVar>>,
-conversions: BTreeMap<usize, Vec<SortVar>>,
+    conversions: BTreeMap<usize, Vec<SortVar>>,
     calls: std::vec::IntoIter<Option<InstanceId>>,
     /// The operator being emitted, which a recursive call applies.
     current_operator: OperatorId,
@@ -63,7 +63,9 @@ impl<'a> Emit<'a> {
             open,
             sorts: SortTable::default(),
             records: IndexMap::new(),
-            any_sort: None, union: None, conversion_sorts: BTreeMap::new(),
+            any_sort: None,
+            union: None,
+            conversion_sorts: BTreeMap::new(),
             operators: IdVec::new(),
             locals: IdVec::new(),
             scope,
@@ -140,7 +142,7 @@ impl<'a> Emit<'a> {
                 Sort::Tuple(parts.into_iter().map(|part| self.sort(part)).collect())
             }
             Node::Record(class) => Sort::Record(self.record(class, var)),
-Node::Union => Sort::Record(self.union(self.infer.store.origin(var))),
+            Node::Union => Sort::Record(self.union(self.infer.store.origin(var))),
             Node::Free | Node::Error | Node::Link(_) => {
                 let id = self.any_sort(self.infer.store.origin(var));
                 Sort::Uninterpreted(id)
@@ -149,7 +151,7 @@ Node::Union => Sort::Record(self.union(self.infer.store.origin(var))),
     }
 
     /// The sort shared by all unconstrained sort variables. The first call supplies its span.
-fn any_sort(&mut self, span: Span) -> SortId {
+    fn any_sort(&mut self, span: Span) -> SortId {
         if let Some(id) = self.any_sort {
             return id;
         }
@@ -267,7 +269,8 @@ fn any_sort(&mut self, span: Span) -> SortId {
     pub(crate) fn body(&mut self, body: &resolved::Expr, id: InstanceId) -> Expr {
         let instance = &self.infer.instances[id];
         let mut cursor = Cursor {
-            sorts: instance.sorts.clone().into_iter().enumerate(), conversions: instance.conversions.clone(),
+            sorts: instance.sorts.clone().into_iter().enumerate(),
+            conversions: instance.conversions.clone(),
             calls: instance.calls.clone().into_iter(),
             current_operator: OperatorId::from_index(self.operators.len()),
         };
@@ -305,7 +308,8 @@ fn any_sort(&mut self, span: Span) -> SortId {
     }
 
     fn expr(&mut self, expr: &resolved::Expr, cursor: &mut Cursor) -> Expr {
-        let (position, sort) = cursor.sorts.next().map_or((usize::MAX, Sort::Bool), |(at, var)| (at, self.sort(var)));
+        let (position, sort) =
+            cursor.sorts.next().map_or((usize::MAX, Sort::Bool), |(at, var)| (at, self.sort(var)));
         let built = self.unconverted(expr, sort, cursor);
         cursor.conversions.remove(&position).into_iter().flatten().fold(built, |value, var| {
             let sort = self.sort(var);
@@ -388,7 +392,10 @@ fn any_sort(&mut self, span: Span) -> SortId {
                 let sorts: Vec<Sort> = values.iter().map(|value| element_sort(&value.sort)).collect();
                 if let Sort::Record(record) = element_sort(&sort) {
                     let (shape, values) = self.order_fields(record, fields, values, &sorts);
-                    ExprKind::RecordSet(record, shape, values) } else { return self.record_set_as_functions(fields, values, &sort, span); }
+                    ExprKind::RecordSet(record, shape, values)
+                } else {
+                    return self.record_set_as_functions(fields, values, &sort, span);
+                }
             }
             From::Record(fields) => {
                 let values = self.values(fields, cursor);
@@ -396,7 +403,9 @@ fn any_sort(&mut self, span: Span) -> SortId {
                 if let Sort::Record(record) = sort {
                     let (shape, values) = self.order_fields(record, fields, values, &sorts);
                     ExprKind::Record(record, shape, values)
-                } else { return self.record_as_function(fields, values, &sort, span); }
+                } else {
+                    return self.record_as_function(fields, values, &sort, span);
+                }
             }
             From::FunctionSet(a, b) => ExprKind::FunctionSet(self.expr(a, cursor), self.expr(b, cursor)),
             From::Product(items) => {
@@ -405,11 +414,19 @@ fn any_sort(&mut self, span: Span) -> SortId {
             }
             From::Field(record, name) => {
                 let record = self.expr(record, cursor);
-                if let Sort::Record(id) = record.sort { ExprKind::Field(record, self.field_position(id, &name.text, &sort)) } else { self.index(record, mappings::field_name(name), &sort) }
+                if let Sort::Record(id) = record.sort {
+                    ExprKind::Field(record, self.field_position(id, &name.text, &sort))
+                } else {
+                    self.index(record, mappings::field_name(name), &sort)
+                }
             }
             From::FieldUpdate(record, name, value) => {
                 let (record, value) = (self.expr(record, cursor), self.expr(value, cursor));
-                if let Sort::Record(id) = record.sort { ExprKind::FieldUpdate(record, self.field_position(id, &name.text, &value.sort), value) } else { self.except(record, mappings::field_name(name), value) }
+                if let Sort::Record(id) = record.sort {
+                    ExprKind::FieldUpdate(record, self.field_position(id, &name.text, &value.sort), value)
+                } else {
+                    self.except(record, mappings::field_name(name), value)
+                }
             }
             From::Tuple(items) => {
                 let items = self.exprs(items, cursor);
@@ -459,7 +476,8 @@ fn any_sort(&mut self, span: Span) -> SortId {
             From::Always(a) => ExprKind::Always(self.expr(a, cursor)),
             From::Temporal(name, operands) => ExprKind::Temporal(name, self.exprs(operands, cursor)),
         };
-        Expr::new(kind, sort, span) }
+        Expr::new(kind, sort, span)
+    }
 
     /// Assembles the typed module from the constants, variables, emitted operators and `facts`.
     pub(crate) fn finish(mut self, facts: Vec<typed::Fact>) -> typed::Module {
@@ -484,7 +502,8 @@ fn any_sort(&mut self, span: Span) -> SortId {
             inherited: Vec::new(),
             implicit_assumptions: Vec::new(),
             left_out: Vec::new(),
-            may_disable_actions: false, distinct_tags: BTreeSet::new(),
+            may_disable_actions: false,
+            distinct_tags: BTreeSet::new(),
         };
         for (name, sort, span) in constants {
             let sort = self.sort(sort);
@@ -519,7 +538,9 @@ fn element_sort(sort: &Sort) -> Sort {
     }
 }
 
-fn set_of(element: Sort) -> Sort { Sort::Set(Arc::new(element)) }
+fn set_of(element: Sort) -> Sort {
+    Sort::Set(Arc::new(element))
+}
 
 /// An operand of a written `<=>`, as a formula rather than a value.
 ///

@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 
 use indexmap::{IndexMap, IndexSet};
 
-
 use super::infer::{Deferred, Infer};
 use super::unify::{ClassId, Node, Shape, SortVar, Store};
 use crate::resolved::Name;
@@ -71,7 +70,7 @@ impl Infer<'_> {
                 break;
             }
         }
-                let is_field = |constraint: &Deferred| matches!(constraint, Deferred::Field { .. });
+        let is_field = |constraint: &Deferred| matches!(constraint, Deferred::Field { .. });
         if std::mem::take(&mut self.deferred).iter().any(is_field) {
             self.conflict();
         }
@@ -112,13 +111,14 @@ impl Infer<'_> {
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
                 | Node::Literal(_) => {
                     self.conflict();
-Progress::Solved
+                    Progress::Solved
                 }
             },
             Deferred::Empty { from } if *self.store.node(*from) == Node::Free => Progress::Open,
@@ -146,7 +146,8 @@ Progress::Solved
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
@@ -172,14 +173,15 @@ Progress::Solved
                         self.require(*result, part);
                     } else {
                         self.conflict();
-}
+                    }
                     Progress::Solved
                 }
                 Node::Link(_)
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Literal(_)
@@ -394,5 +396,4 @@ Progress::Solved
             self.store = attempt;
         }
     }
-
-    }
+}

@@ -11,9 +11,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use indexmap::{IndexMap, IndexSet};
 
 use super::errors::SortError;
+use super::tags::{Tag, Tags};
 use super::unify::{Node, Shape, SortVar, Store};
 use crate::ids::{Id, IdVec, define_id};
-use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name, Outline};
+use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
 use crate::typed::BuiltinSet;
@@ -74,14 +75,6 @@ pub(crate) enum Deferred {
     ChooseOutside { chosen: SortVar, elements: SortVar },
 }
 
-/// An equation `local.field = "value"` that holds in the subformula being walked.
-#[derive(Clone, Debug)]
-struct Tag {
-    local: LocalId,
-    field: String,
-    value: String,
-}
-
 /// The state of sort inference. Callers clone it to backtrack.
 #[derive(Clone)]
 pub(crate) struct Infer<'a> {
@@ -102,6 +95,11 @@ pub(crate) struct Infer<'a> {
     schemes: Vec<Option<Scheme>>,
     shared: IndexMap<(DefId, Vec<usize>), InstanceId>,
     locals: Vec<Option<SortVar>>,
+    tags: Tags<'a>,
+    /// The sort of the model values in each field that they are the tags of.
+    tag_sorts: BTreeMap<String, SortVar>,
+    /// The record and the field of each `EXCEPT` on a field.
+    pub(super) updates: Vec<(SortVar, String)>,
     /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
     tags_in_scope: Vec<Tag>,
     /// The instance being walked.
@@ -129,10 +127,16 @@ impl<'a> Infer<'a> {
             variables,
             instances: IdVec::new(),
             deferred: Vec::new(),
-            errors: Vec::new(), n_conflicts: 0, chosen_outside: Vec::new(), converted: None,
+            errors: Vec::new(),
+            n_conflicts: 0,
+            chosen_outside: Vec::new(),
+            converted: None,
             schemes: vec![None; module.defs.len()],
             shared: IndexMap::new(),
             locals: vec![None; module.locals.len()],
+            tags: Tags::of(module),
+            tag_sorts: BTreeMap::new(),
+            updates: Vec::new(),
             tags_in_scope: Vec::new(),
             current: Instance::default(),
             gave_up: false,
@@ -163,7 +167,9 @@ impl<'a> Infer<'a> {
 
     /// Whether there is a sort error or an erroneous expression.
     pub(crate) fn has_errors(&self) -> bool {
-        !self.errors.is_empty() || self.has_conflicts() || self.instances.iter().any(|instance| instance.has_errors)
+        !self.errors.is_empty()
+            || self.has_conflicts()
+            || self.instances.iter().any(|instance| instance.has_errors)
     }
 
     /// Whether unification has failed.
@@ -208,7 +214,7 @@ impl<'a> Infer<'a> {
 
     fn walk(&mut self, body: impl FnOnce(&mut Self)) -> Instance {
         let outer = std::mem::take(&mut self.current);
-        
+
         body(self);
         std::mem::replace(&mut self.current, outer)
     }
@@ -429,7 +435,7 @@ impl<'a> Infer<'a> {
                 let chosen = self.infer(a);
                 let elements = self.elements(set);
                 self.chosen_outside.push(chosen);
-self.deferred.push(Deferred::ChooseOutside { chosen, elements });
+                self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 self.store.add(Node::Bool, span)
             }
             ExprKind::In(a, set) => {
@@ -486,10 +492,10 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 self.set_of(element, span)
             }
             ExprKind::RecordSet(fields) => {
-                let record = self.record(fields, Self::elements, set_tags, span);
+                let record = self.record(fields, Self::elements, Tags::of_set, span);
                 self.set_of(record, span)
             }
-            ExprKind::Record(fields) => self.record(fields, Self::infer, literal_tag, span),
+            ExprKind::Record(fields) => self.record(fields, Self::infer, Tags::of_value, span),
             ExprKind::FunctionSet(a, b) => {
                 let from = self.elements(a);
                 let to = self.elements(b);
@@ -512,6 +518,7 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 let tags = self.known_tags(record);
                 let record = self.infer(record);
                 let value = self.infer(value);
+                self.updates.push((record, field.text.clone()));
                 self.defer_field(record, field, tags, value);
                 record
             }
@@ -638,15 +645,19 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
         &mut self,
         fields: &[(Name, Expr)],
         mut walk: impl FnMut(&mut Self, &Expr) -> SortVar,
-        tags: impl Fn(&Module, &Expr) -> Option<Vec<String>>,
+        tags: fn(&Tags<'a>, &Name, &Expr) -> Option<Vec<String>>,
         span: Span,
     ) -> SortVar {
         let mut shape = Shape { fields: Vec::with_capacity(fields.len()), tags: BTreeMap::new() };
         for (name, value) in fields {
-            if let Some(values) = tags(self.module, value) {
+            if let Some(values) = tags(&self.tags, name, value) {
                 shape.tags.insert(name.text.clone(), values.into_iter().collect());
             }
             let sort = walk(self, value);
+            if self.tags.has_model_values(name) {
+                let common = *self.tag_sorts.entry(name.text.clone()).or_insert(sort);
+                self.require(common, sort);
+            }
             shape.fields.push((name.clone(), sort));
         }
         self.store.record(shape, span)
@@ -668,7 +679,7 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
         let Some(domain) = &binder.domain else { return };
         let ExprKind::SetFilter(filtered, condition) = &domain.kind else { return };
         let mark = self.tags_in_scope.len();
-        collect_tags(self.module, condition, &mut self.tags_in_scope);
+        self.tags.collect(condition, &mut self.tags_in_scope);
         let collected = self.tags_in_scope.split_off(mark);
         let about = collected.into_iter().filter(|tag| tag.local == filtered.local);
         self.tags_in_scope.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
@@ -684,7 +695,7 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
     /// Runs `walk` with the tags of `condition` in scope.
     fn with_tags_of<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
         let mark = self.tags_in_scope.len();
-        collect_tags(self.module, condition, &mut self.tags_in_scope);
+        self.tags.collect(condition, &mut self.tags_in_scope);
         let result = walk(self);
         self.tags_in_scope.truncate(mark);
         result
@@ -768,7 +779,7 @@ self.deferred.push(Deferred::ChooseOutside { chosen, elements });
             return self.store.add(Node::Error, span);
         }
         let instance = with_stack_growth(|| self.walk_def(def));
-        for ((param, sort), arg) in instance.params.iter().zip(&sorts).zip(args) {
+        for (param, sort) in instance.params.iter().zip(&sorts) {
             self.require(*param, *sort);
         }
         let result = instance.result().unwrap_or_else(|| self.store.free(span));
@@ -810,37 +821,4 @@ pub(super) fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
     let parts =
         if let ExprKind::And(items) = &body.kind { items.as_slice() } else { std::slice::from_ref(body) };
     binder.domain.is_none() && parts.iter().all(is_non_membership)
-}
-
-/// Collects the tags that a formula fixes.
-fn collect_tags(module: &Module, condition: &Expr, known: &mut Vec<Tag>) {
-    if let ExprKind::And(items) = &condition.kind {
-        for item in items {
-            collect_tags(module, item, known);
-        }
-    }
-    let ExprKind::Equal(a, b) = &condition.kind else { return };
-    let (ExprKind::Field(record, name), Some(value)) = (&a.kind, tag_text(module, b)) else { return };
-    let ExprKind::Local(local, _) = record.kind else { return };
-    known.push(Tag { local, field: name.text.clone(), value });
-}
-
-/// A text that identifies a string literal or a model value.
-fn tag_text(module: &Module, value: &Expr) -> Option<String> {
-    if let ExprKind::Str(text) = &value.kind {
-        return Some(format!("\"{text}\""));
-    }
-    let ExprKind::Constant(id, _) = value.kind else { return None };
-    (module.outlines.get(&id) == Some(&Outline::Atom)).then(|| module.constants[id].name.text.clone())
-}
-
-/// The tag of a field in a record literal, if its value is one.
-fn literal_tag(module: &Module, value: &Expr) -> Option<Vec<String>> {
-    tag_text(module, value).map(|text| vec![text])
-}
-
-/// The tags of a field in a set of records, if its set lists only tags.
-fn set_tags(module: &Module, value: &Expr) -> Option<Vec<String>> {
-    let ExprKind::SetEnum(items) = &value.kind else { return None };
-    items.iter().map(|item| tag_text(module, item)).collect::<Option<Vec<_>>>().filter(|tags| !tags.is_empty())
 }

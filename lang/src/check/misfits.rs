@@ -15,12 +15,28 @@ use crate::typed::{BuiltinSet, FactKind, ImplicitAssumption, ImplicitAssumptionK
 /// the definitions that the facts at the positions `kept` depend on.
 pub(super) fn has_misfit(infer: &Infer<'_>, kept: &[usize], reached: &[bool]) -> bool {
     let (module, store) = (infer.module, &infer.store);
-    let bodies = module.defs.iter_enumerated().filter(|(def, _)| reached[def.index()]).map(|(_, def)| &def.body);
+    let bodies =
+        module.defs.iter_enumerated().filter(|(def, _)| reached[def.index()]).map(|(_, def)| &def.body);
     let mut formulas = bodies.chain(kept.iter().map(|position| &module.facts[*position].statement));
     // A module that only compares strings cannot tell them from model values.
     let may_be_strings = !module.outlines.is_empty() && !formulas.any(mentions_all_strings);
     infer.chosen_outside.iter().any(|sort| !is_plain(store, *sort))
-        || module.outlines.iter().any(|(id, outline)| !fits(store, outline, infer.constants[id.index()].1, may_be_strings))
+        || infer.updates.iter().any(|(record, field)| replaces_model_value(infer, *record, field))
+        || module
+            .outlines
+            .iter()
+            .any(|(id, outline)| !fits(store, outline, infer.constants[id.index()].1, may_be_strings))
+}
+
+/// Whether an updated field holds a model value in one shape, and a value of another sort in another.
+fn replaces_model_value(infer: &Infer<'_>, record: SortVar, field: &str) -> bool {
+    let store = &infer.store;
+    let Node::Record(class) = *store.node(record) else { return false };
+    let versions = store.versions(class, field, &[]);
+    let mut atoms = infer.module.outlines.iter().filter(|(_, outline)| **outline == Outline::Atom);
+    versions.iter().any(|(sort, _)| !store.same(*sort, versions[0].0))
+        && atoms
+            .any(|(id, _)| versions.iter().any(|(sort, _)| store.same(*sort, infer.constants[id.index()].1)))
 }
 
 fn mentions_all_strings(expr: &Expr) -> bool {
@@ -32,7 +48,8 @@ fn mentions_all_strings(expr: &Expr) -> bool {
 /// Whether a sort may be taken to contain all values.
 fn is_plain(store: &Store, sort: SortVar) -> bool {
     let node = store.node(sort);
-    matches!(node, Node::Free | Node::Error) || matches!(node, Node::Set(element) if is_plain(store, *element))
+    matches!(node, Node::Free | Node::Error)
+        || matches!(node, Node::Set(element) if is_plain(store, *element))
 }
 
 /// Whether a configured value lies in a sort.
@@ -66,7 +83,10 @@ fn fits(store: &Store, outline: &Outline, sort: SortVar, may_be_strings: bool) -
 
 /// The constants whose assumed sort is likely not meant: it has only two values, or an assumption excludes
 /// the constant from a set of that sort.
-pub(super) fn doubtful_assumptions(infer: &Infer<'_>, assumptions: &[ImplicitAssumption]) -> BTreeSet<String> {
+pub(super) fn doubtful_assumptions(
+    infer: &Infer<'_>,
+    assumptions: &[ImplicitAssumption],
+) -> BTreeSet<String> {
     let module = infer.module;
     let mut doubtful = BTreeSet::new();
     for fact in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem) {
@@ -75,7 +95,9 @@ pub(super) fn doubtful_assumptions(infer: &Infer<'_>, assumptions: &[ImplicitAss
     let constants = module.constants.iter().zip(&infer.constants);
     let booleans = constants.filter(|(_, (_, sort))| has_boolean_part(&infer.store, *sort));
     doubtful.extend(booleans.map(|(constant, _)| constant.name.text.clone()));
-    doubtful.retain(|name| assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Constant && it.name == *name));
+    doubtful.retain(|name| {
+        assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Constant && it.name == *name)
+    });
     doubtful
 }
 

@@ -42,7 +42,7 @@ fn is_theorem(fact: &Fact) -> bool {
 fn typed_symbols(infer: &Infer<'_>) -> Symbols {
     let module = infer.module;
     let converted = Rc::new(infer.converted.clone().unwrap_or_default());
-let mut typed = Symbols { converted, ..Symbols::default() };
+    let mut typed = Symbols { converted, ..Symbols::default() };
     for (id, constant) in module.constants.iter_enumerated() {
         let (args, result) = &infer.constants[id.index()];
         let has_formula = constant_sort_formula(infer, &constant.name.text, args.len(), *result).is_some();
@@ -190,7 +190,10 @@ fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into:
             }
         }
         ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
-            if let ExprKind::Local(id, _) = element.kind && !typed.converted.contains(&element.span) { into.push(id);
+            if let ExprKind::Local(id, _) = element.kind
+                && !typed.converted.contains(&element.span)
+            {
+                into.push(id);
             }
         }
         _ => {}
@@ -206,9 +209,9 @@ struct Symbols {
     unbounded: BTreeSet<LocalId>,
     /// The bound variables whose domain is missing or untyped.
     untyped: BTreeSet<LocalId>,
-/// The expressions that are converted to another sort. A formula about such a value does not show that it
-/// lies in its own sort.
-converted: Rc<BTreeSet<Span>>,
+    /// The expressions that are converted to another sort. A formula about such a value does not show that it
+    /// lies in its own sort.
+    converted: Rc<BTreeSet<Span>>,
 }
 
 impl Symbols {
@@ -249,7 +252,7 @@ impl Symbols {
     fn mark_typed(&mut self, expr: &Expr) {
         let is_any = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id));
         let is_instance = matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any));
-if !is_instance && !self.converted.contains(&expr.span) {
+        if !is_instance && !self.converted.contains(&expr.span) {
             self.add(expr);
         }
     }
@@ -306,9 +309,13 @@ fn is_boolean_sort_within(store: &Store, sort: SortVar, depth: usize) -> bool {
             Node::Record(class) => {
                 store.shapes(*class).iter().flat_map(|shape| &shape.fields).all(|(_, field)| inner(field))
             }
-            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {
-                false
-            }
+            Node::Link(_)
+            | Node::Free
+            | Node::Error
+            | Node::Int
+            | Node::Str
+            | Node::Uninterpreted(_)
+            | Node::Union => false,
         }
 }
 
@@ -365,9 +372,13 @@ fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
             Node::Record(class) => {
                 store.shapes(*class).iter().flat_map(|shape| &shape.fields).any(|(_, field)| inner(field))
             }
-            Node::Link(_) | Node::Free | Node::Error | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {
-                false
-            }
+            Node::Link(_)
+            | Node::Free
+            | Node::Error
+            | Node::Int
+            | Node::Str
+            | Node::Uninterpreted(_)
+            | Node::Union => false,
         }
 }
 
@@ -504,7 +515,8 @@ pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
         | Node::Bool
         | Node::Int
         | Node::Str
-        | Node::Uninterpreted(_) | Node::Union
+        | Node::Uninterpreted(_)
+        | Node::Union
         | Node::Set(_)
         | Node::Function(..)
         | Node::Tuple(_)
@@ -582,7 +594,8 @@ fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> 
         Node::Link(_)
         | Node::Free
         | Node::Error
-        | Node::Uninterpreted(_) | Node::Union
+        | Node::Uninterpreted(_)
+        | Node::Union
         | Node::Bool
         | Node::Int
         | Node::Str
@@ -624,7 +637,8 @@ fn set_of_sort(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
         Node::Link(_)
         | Node::Free
         | Node::Error
-        | Node::Uninterpreted(_) | Node::Union
+        | Node::Uninterpreted(_)
+        | Node::Union
         | Node::Function(..)
         | Node::Tuple(_)
         | Node::Literal(_)

@@ -43,8 +43,8 @@ pub(crate) enum Node {
     /// `<<a, b>>`: a tuple of these, or a sequence if they can have one sort. Never empty.
     Literal(Vec<SortVar>),
     Record(ClassId),
-/// The union sort, which only [`super::unions`] introduces.
-Union,
+    /// The union sort, which only [`super::unions`] introduces.
+    Union,
 }
 
 #[derive(Clone, Debug)]
@@ -210,7 +210,8 @@ impl Store {
             | (_, Node::Error)
             | (Node::Bool, Node::Bool)
             | (Node::Int, Node::Int)
-            | (Node::Str, Node::Str) | (Node::Union, Node::Union) => Ok(()),
+            | (Node::Str, Node::Str)
+            | (Node::Union, Node::Union) => Ok(()),
             // The older variable stays: constants and variables come first.
             (Node::Free, Node::Free) => {
                 let (old, young) = if a < b { (a, b) } else { (b, a) };
@@ -261,7 +262,8 @@ impl Store {
                 Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
@@ -316,7 +318,8 @@ impl Store {
             | Node::Bool
             | Node::Int
             | Node::Str
-            | Node::Uninterpreted(_) | Node::Union
+            | Node::Uninterpreted(_)
+            | Node::Union
             | Node::Record(_) => false,
         }
     }
@@ -362,7 +365,8 @@ impl Store {
             | (_, Node::Error)
             | (Node::Bool, Node::Bool)
             | (Node::Int, Node::Int)
-            | (Node::Str, Node::Str) | (Node::Union, Node::Union)
+            | (Node::Str, Node::Str)
+            | (Node::Union, Node::Union)
             | (Node::Record(_), Node::Record(_)) => true,
             (Node::Free, Node::Free) => !(rigid.contains(&a) && rigid.contains(&b)),
             (Node::Free, _) => !rigid.contains(&a),
@@ -393,7 +397,8 @@ impl Store {
                 Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Set(_)
                 | Node::Function(..)
                 | Node::Tuple(_)
@@ -446,7 +451,13 @@ impl Store {
                     }
                 }
             }
-            Node::Link(_) | Node::Error | Node::Bool | Node::Int | Node::Str | Node::Uninterpreted(_) | Node::Union => {}
+            Node::Link(_)
+            | Node::Error
+            | Node::Bool
+            | Node::Int
+            | Node::Str
+            | Node::Uninterpreted(_)
+            | Node::Union => {}
         }
     }
 
@@ -469,7 +480,8 @@ impl Store {
                 | Node::Bool
                 | Node::Int
                 | Node::Str
-                | Node::Uninterpreted(_) | Node::Union
+                | Node::Uninterpreted(_)
+                | Node::Union
                 | Node::Record(_) => {}
             }
         }
@@ -511,7 +523,8 @@ impl Store {
             | Node::Bool
             | Node::Int
             | Node::Str
-            | Node::Uninterpreted(_) | Node::Union
+            | Node::Uninterpreted(_)
+            | Node::Union
             | Node::Set(_)
             | Node::Function(..) => Vec::new(),
         }
@@ -532,7 +545,8 @@ impl Store {
             Node::Link(_) | Node::Free | Node::Error => into.extend([0, root.index()]),
             Node::Bool => into.push(1),
             Node::Int => into.push(2),
-            Node::Str => into.push(3), Node::Union => into.push(10),
+            Node::Str => into.push(3),
+            Node::Union => into.push(10),
             Node::Uninterpreted(id) => into.extend([4, id.index()]),
             Node::Set(element) => {
                 into.push(5);

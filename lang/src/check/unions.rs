@@ -30,7 +30,8 @@ pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solut
     let context = |kind| if kind == FactKind::Theorem { Context::Conclusion } else { Context::Assumption };
     let mut walk = Walk::new(module, span);
     let facts = kept_facts().map(|fact| walk.statement(&fact.statement, context(fact.kind))).collect();
-    let mut warnings: Vec<SortWarning> = walk.solve().into_iter().take(1).map(|at| SortWarning::Infinite { at }).collect();
+    let mut warnings: Vec<SortWarning> =
+        walk.solve().into_iter().take(1).map(|at| SortWarning::Infinite { at }).collect();
     warnings.extend(mistakes::find_mistakes(&walk));
 
     // The constants have their kinds now, so other definitions and steps can only add unions.
@@ -61,7 +62,8 @@ pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solut
     }
 
     let mut diagnostics: Vec<Diagnostic> = warnings.into_iter().map(Diagnostic::from).collect();
-    let is_complete = infer.errors.is_empty() && !kept_facts().any(|fact| has_error(&fact.statement, &is_broken));
+    let is_complete =
+        infer.errors.is_empty() && !kept_facts().any(|fact| has_error(&fact.statement, &is_broken));
     diagnostics.extend(infer.errors.drain(..).map(Diagnostic::from));
     if !is_complete {
         return Solution::failed(infer, diagnostics);

@@ -5,6 +5,7 @@
 //! - `[f EXCEPT ![a].b = e, ...]` is a sequence of nested single-step updates;
 //! - `CASE` is a nested `IF` if its guards are mutually exclusive. Otherwise it is defined as in *Specifying
 //!   Systems*, `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, which leaves the choice of arm unspecified.
+//!   If its arms are actions, that choice is written as a disjunction.
 
 use super::Resolver;
 use super::errors::ResolveError;
@@ -16,7 +17,7 @@ use crate::ast;
 use crate::ids::Id;
 use crate::resolved::{Binder, Expr, ExprKind, Level, LocalId};
 use crate::source::{FileId, Span};
-use crate::typed::Time;
+use crate::typed::{BuiltinSet, Time};
 
 impl<'a> Resolver<'a> {
     /// Binds the variables of a list of bounds. The domains are resolved first, so they cannot see these
@@ -223,18 +224,12 @@ impl<'a> Resolver<'a> {
 
     /// `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, with `OTHER` guarded by the negation of all guards.
     fn case_by_choice(&mut self, mut arms: Vec<(Expr, Expr)>, other: Option<Expr>, span: Span) -> Expr {
+        let has_other = other.is_some();
         if let Some(other) = other {
-            let mut none = Vec::new();
-            for (guard, _) in &arms {
-                none.push(self.make(ExprKind::Not(guard.clone()), guard.span));
-            }
-            let guard = self.junction(true, none, other.span);
-            arms.push((guard, other));
+            arms.push((self.no_guard(&arms, other.span), other));
         }
-        if let Some((guard, value)) = arms.iter().find(|(p, v)| p.level.max(v.level) > Level::State) {
-            let at = if value.level > Level::State { value.span } else { guard.span };
-            let help = "make the guards exclude each other, or use `IF`";
-            return unsupported("an action in a `CASE` whose guards may overlap", at, help);
+        if arms.iter().any(|(_, value)| value.level > Level::State && self.is_formula(value)) {
+            return self.case_of_actions(&arms, has_other, span);
         }
         let local = self.fresh(&ast::Name { text: "case".to_owned(), span }, false);
         let mut cases = Vec::new();
@@ -246,6 +241,72 @@ impl<'a> Resolver<'a> {
         }
         let body = self.junction(false, cases, span);
         self.make(ExprKind::Choose(Binder { local, domain: None, arity: None }, body), span)
+    }
+
+    /// The formula that no guard of these arms holds.
+    fn no_guard(&mut self, arms: &[(Expr, Expr)], span: Span) -> Expr {
+        let none =
+            arms.iter().map(|(guard, _)| self.make(ExprKind::Not(guard.clone()), guard.span)).collect();
+        self.junction(true, none, span)
+    }
+
+    /// Whether an expression is a formula by its form.
+    fn is_formula(&self, expr: &Expr) -> bool {
+        use ExprKind as K;
+        if let K::Apply(def, ..) = &expr.kind {
+            let def = &self.out.defs[*def];
+            return !def.recursive && self.is_formula(&def.body);
+        }
+        if let K::If(_, then, otherwise) = &expr.kind {
+            return self.is_formula(then) || self.is_formula(otherwise);
+        }
+        matches!(
+            expr.kind,
+            K::Not(_)
+                | K::And(_)
+                | K::Or(_)
+                | K::Implies(..)
+                | K::Iff(..)
+                | K::Equal(..)
+                | K::Quantifier(..)
+                | K::In(..)
+                | K::SubsetEq(..)
+                | K::Compare(..)
+                | K::Unchanged(_)
+                | K::ActionBox(..)
+        )
+    }
+
+    /// A `CASE` of actions, as a disjunction. The last arm is `OTHER` if `has_other`.
+    ///
+    /// The choice `CHOOSE v : (p /\ v = A) \/ (q /\ v = B)` is among Booleans. It is true if some arm whose
+    /// guard holds is true, and either all such arms are, or `CHOOSE v \in BOOLEAN : TRUE` is.
+    fn case_of_actions(&mut self, arms: &[(Expr, Expr)], has_other: bool, span: Span) -> Expr {
+        let local = self.fresh(&ast::Name { text: "tie".to_owned(), span }, false);
+        let constant = |kind| Expr::new(kind, Level::Constant, span);
+        let binder =
+            Binder { local, domain: Some(constant(ExprKind::Builtin(BuiltinSet::Boolean))), arity: None };
+        let tie_is_false =
+            constant(ExprKind::Not(constant(ExprKind::Choose(binder, constant(ExprKind::Bool(true))))));
+        let written = &arms[..arms.len() - usize::from(has_other)];
+        let mut cases = Vec::new();
+        for (position, (guard, action)) in arms.iter().enumerate() {
+            let mut parts = vec![guard.clone(), action.clone()];
+            for (other, (rival, its_action)) in
+                written.iter().enumerate().filter(|_| position < written.len())
+            {
+                if other != position && !are_exclusive(guard, rival) {
+                    let premise = self.junction(true, vec![rival.clone(), tie_is_false.clone()], rival.span);
+                    parts.push(self.make(ExprKind::Implies(premise, its_action.clone()), its_action.span));
+                }
+            }
+            cases.push(self.junction(true, parts, guard.span.to(action.span)));
+        }
+        if !has_other {
+            let parts = vec![self.no_guard(arms, span), self.unspecified(span)];
+            cases.push(self.junction(true, parts, span));
+        }
+        self.junction(false, cases, span)
     }
 
     /// `LET defs IN body`.

@@ -136,6 +136,12 @@ pub(crate) fn is_signature_stub(module: &ast::Module, def: &ast::OperatorDef) ->
     module.standard && MODULES_WITH_STUBS.contains(&module.name.text.as_str()) && is_empty(&def.body)
 }
 
+/// Whether a standard module defines an operator by `CHOOSE` that a model checker evaluates at random.
+pub(crate) fn is_random(module: &ast::Module, def: &ast::OperatorDef) -> bool {
+    let (module_name, name) = (module.name.text.as_str(), def.name.text.as_str());
+    module.standard && (module_name == "Randomization" || (module_name, name) == ("TLC", "RandomElement"))
+}
+
 /// Theorem libraries: each definition `Theorem == TRUE` in them names a theorem that a proof may cite.
 const THEOREMS: &[&str] = &[
     "BagsTheorems",

@@ -150,6 +150,9 @@ impl Resolver<'_> {
         if self.is_open(id) {
             return self.inline_open_definition(id, args, time, span);
         }
+        if let Some(unrolled) = self.unroll(id, &args, time) {
+            return unrolled;
+        }
         let def = &self.out.defs[id];
         for (arg, _) in args.iter_mut().zip(&def.unused).filter(|(_, unused)| **unused) {
             *arg = Expr::new(ExprKind::Bool(true), Level::Constant, arg.span);
@@ -181,6 +184,15 @@ impl Resolver<'_> {
             ExprKind::Apply(id, args, time) => {
                 let args = args.iter().map(|arg| self.substitute(arg, map)).collect();
                 self.apply(*id, args, *time, expr.span)
+            }
+            ExprKind::If(condition, then, otherwise) if self.recursion.actions.is_active() => {
+                let condition = self.substitute(condition, map);
+                if let Some(truth) = self.numeric_truth(&condition) {
+                    return self.substitute(if truth { then } else { otherwise }, map);
+                }
+                let kind =
+                    ExprKind::If(condition, self.substitute(then, map), self.substitute(otherwise, map));
+                self.make(kind, expr.span)
             }
             kind if kind.binders().is_empty() => {
                 let kind = kind.map_children(|child| self.substitute(child, map));

@@ -17,6 +17,7 @@ use super::Resolver;
 use super::errors::ResolveError;
 use super::prime::{error, free_locals, unsupported};
 use super::scope::{Entry, Meaning};
+use super::unroll::Unrolling;
 use crate::ast;
 use crate::resolved::{Def, DefId, Expr, ExprKind, Level, LocalId};
 use crate::source::Span;
@@ -43,6 +44,8 @@ pub(super) struct Recursion {
     pending: IndexMap<DefId, ForwardDeclaration>,
     /// Open definitions, which are inlined at their uses.
     open: IndexMap<DefId, ()>,
+    /// The recursive actions, and the state of unrolling one.
+    pub(super) actions: Unrolling,
 }
 
 impl Resolver<'_> {
@@ -324,16 +327,22 @@ impl Resolver<'_> {
         let def = &self.out.defs[id];
         let span = def.span;
         let (body, params) = (def.body.clone(), def.params.clone());
-        if (body.level > Level::State && !self.is_model_checking()) || def.primed.contains(&true) {
-            let construct = format!("`{}`, a recursive action,", def.name);
-            let help = "define the values recursively, and prime them where the action uses them";
-            self.out.defs[id].body = unsupported(construct, span, help);
-            return;
-        }
+        let is_action = body.level > Level::State && !self.is_model_checking();
+        let primes_parameter = def.primed.contains(&true);
+        let construct = format!("`{}`, a recursive action whose depth is not a numeral,", def.name);
         let captured_args =
             params[..n_captured].iter().copied().map(|param| local(param, span)).collect::<Vec<Expr>>();
-        self.out.defs[id].recursive = true;
-        self.out.defs[id].body = self.redirect_calls(&body, placeholder, id, &captured_args);
+        self.out.defs[id].recursive = !is_action && !primes_parameter;
+        let body = self.redirect_calls(&body, placeholder, id, &captured_args);
+        if self.out.defs[id].recursive {
+            self.out.defs[id].body = body;
+            return;
+        }
+        let help = "define the values recursively, and prime them where the action uses them";
+        self.out.defs[id].body = unsupported(construct, span, help);
+        if !primes_parameter {
+            self.recursion.actions.bodies.insert(id, body);
+        }
     }
 
     /// Updates the open definitions that mention `placeholder`. At module level, where nothing is captured,

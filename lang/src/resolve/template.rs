@@ -146,7 +146,7 @@ impl<'a> Resolver<'a> {
             scope: self.scope.id,
             bound: self.scope.bound().clone(),
         };
-        if let (Some(placeholder), true) = (announced, self.is_model_checking() && self.captures_nothing()) {
+        if let (Some(placeholder), true) = (announced, self.captures_nothing()) {
             self.mark_unsupported(
                 placeholder,
                 unsupported("an operator that is used before its definition", def.name.span, ""),
@@ -160,7 +160,10 @@ impl<'a> Resolver<'a> {
             return meaning;
         }
         if let Some(placeholder) = announced {
-            let construct = format!("`{}`, which is recursive and takes an operator,", def.name.text);
+            let construct = format!(
+                "`{}`, which is recursive, takes an operator and is local to a definition with parameters,",
+                def.name.text
+            );
             let help = "write a recursive definition for each operator that is passed";
             let refused = unsupported(construct, def.name.span, help);
             let meaning = meaning_of(&refused);
@@ -301,7 +304,12 @@ impl<'a> Resolver<'a> {
         let names: Vec<String> = key.1.iter().map(|passed| self.argument_name(passed)).collect();
         let name = format!("{}[{}]", source.name, names.join(", "));
         let placeholder = self.templates.recursive.contains(&template).then(|| {
-            let id = self.stub(&ast::Name { text: name.clone(), span: source.span }, 0, Level::Constant);
+            let name = ast::Name { text: name.clone(), span: source.span };
+            let id = if self.is_model_checking() {
+                self.stub(&name, 0, Level::Constant)
+            } else {
+                self.placeholder(&name)
+            };
             self.templates.made.insert(key.clone(), Specialization { id, captured: Vec::new() });
             id
         });
@@ -324,11 +332,18 @@ impl<'a> Resolver<'a> {
                 }
             }
             let body = ctx.expr(source.body);
-            ctx.define(name, capture_params, body, source.span, first, None)
+            ctx.define(
+                name,
+                capture_params,
+                body,
+                source.span,
+                first,
+                placeholder.filter(|_| !ctx.is_model_checking()),
+            )
         });
         self.templates.open.pop();
         let Meaning::Def { id, captured, .. } = meaning else { return None };
-        if let Some(placeholder) = placeholder {
+        if let Some(placeholder) = placeholder.filter(|_| self.is_model_checking()) {
             self.forward(placeholder, id);
         }
         self.templates.mark_free_standing(id.index(), id.index() + 1);

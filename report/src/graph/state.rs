@@ -111,8 +111,10 @@ impl<'m> StateDrawer<'m> {
     fn fields(&self, value: &Value) -> Option<Vec<(String, Value)>> {
         let Value::Record(sort, shape, items) = value else { return None };
         let record = &self.module.sorts.records[*sort];
-        if record.is_union() { return self.fields(items.first()?); }
-let fields = record.shapes.get(*shape)?.iter().filter_map(|field| record.fields.get(*field));
+        if record.is_union() {
+            return self.fields(items.first()?);
+        }
+        let fields = record.shapes.get(*shape)?.iter().filter_map(|field| record.fields.get(*field));
         Some(fields.zip(items.iter()).map(|(field, value)| (field.name.clone(), value.clone())).collect())
     }
 

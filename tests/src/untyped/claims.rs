@@ -21,6 +21,10 @@ enum Ty {
     Record(Vec<(&'static str, Ty)>),
     Function(Box<Ty>, Box<Ty>),
     Sequence(Box<Ty>),
+/// The value `None`, which is no integer.
+None,
+/// A value of either sort.
+Either(Box<Ty>, Box<Ty>),
 }
 
 /// A module with a theorem `Goal`.
@@ -44,6 +48,8 @@ impl Ty {
             Self::Text => if small { "{\"a\", \"b\", \"c\"}" } else { "STRING" }.to_owned(),
             Self::Bool => "BOOLEAN".to_owned(),
             Self::Element => "T".to_owned(),
+Self::None => "{None}".to_owned(),
+Self::Either(a, b) => format!("({} \\cup {})", a.all(small), b.all(small)),
             Self::Set(of) => format!("(SUBSET {})", of.all(small)),
             Self::Pair(a, b) => format!("({} \\X {})", a.all(small), b.all(small)),
             Self::Record(fields) => {
@@ -67,17 +73,29 @@ type Name = (String, Ty);
 struct Generator {
     random: Random,
     next: usize,
+/// Whether values of different kinds are mixed.
+has_unions: bool,
 }
 
 /// Generates a module with a theorem about constants.
 pub fn constant_theorem(seed: u64) -> RandomModule {
-    let mut generator = Generator { random: Random::new(seed), next: 0 };
+    generate_theorem(Generator::new(seed, false))
+}
+
+/// Generates a theorem about constants or a system, in which values of different kinds are mixed.
+pub fn with_unions(seed: u64) -> RandomModule {
+    let generator = Generator::new(seed, true);
+    if seed.is_multiple_of(3) { system_module(generator) } else { generate_theorem(generator) }
+}
+
+fn generate_theorem(mut generator: Generator) -> RandomModule {
     let names = generator.names(&["c", "d", "e", "f"]);
     let mut head = "EXTENDS Integers, Sequences, FiniteSets\nCONSTANTS T".to_owned();
     for (name, _) in &names {
         let _ = write!(head, ", {name}");
     }
     head.push('\n');
+head.push_str(generator.definitions());
     let mut sorted = head.clone();
     for (name, ty) in &names {
         let _ = writeln!(sorted, "ASSUME {name} \\in {}", ty.all(true));
@@ -106,14 +124,18 @@ pub fn constant_theorem(seed: u64) -> RandomModule {
 
 /// Generates a transition system with an invariance theorem.
 pub fn system(seed: u64) -> RandomModule {
-    let (_, text, sorted) = generate_system(seed);
+    system_module(Generator::new(seed, false))
+}
+
+fn system_module(generator: Generator) -> RandomModule {
+    let (_, text, sorted) = generate_system(generator);
     let goal = "THEOREM Goal == Spec => []Inv\n";
     RandomModule { text: module(&text, goal), sorted: module(&sorted, goal), inner: None }
 }
 
 /// Generates a module that imports a system's theorem through `INSTANCE`, with substitutions.
 pub fn instance(seed: u64) -> RandomModule {
-    let (names, text, sorted) = generate_system(seed);
+    let (names, text, sorted) = generate_system(Generator::new(seed, false));
     let inner = format!("---- MODULE Inner ----\n{text}THEOREM Goal == Spec => []Inv\n====\n");
     let renamed: Vec<String> = names.iter().map(|(name, _)| format!("own_{name}")).collect();
     let with: Vec<String> =
@@ -134,13 +156,13 @@ pub fn instance(seed: u64) -> RandomModule {
 }
 
 /// Generates a system and returns its variables, its text, and its text with all sorts stated.
-fn generate_system(seed: u64) -> (Vec<Name>, String, String) {
-    let mut generator = Generator { random: Random::new(seed), next: 0 };
+fn generate_system(mut generator: Generator) -> (Vec<Name>, String, String) {
+let definitions = generator.definitions();
     let names = generator.names(&["x", "y", "z"]);
     let variables: Vec<&str> = names.iter().map(|(name, _)| name.as_str()).collect();
     let variables = variables.join(", ");
     let head = format!(
-        "EXTENDS Integers, Sequences, FiniteSets\nCONSTANTS T\nVARIABLES {variables}\nvars == <<{variables}>>\nInit ==\n"
+        "EXTENDS Integers, Sequences, FiniteSets\nCONSTANTS T\nVARIABLES {variables}\n{definitions}vars == <<{variables}>>\nInit ==\n"
     );
     let (mut text, mut sorted) = (head.clone(), head);
     let mut both = |plain: &str, full: &str| {
@@ -191,6 +213,14 @@ fn with(scope: &[Name], name: &str, ty: &Ty) -> Vec<Name> {
 }
 
 impl Generator {
+    fn new(seed: u64, has_unions: bool) -> Self {
+        Self { random: Random::new(seed), next: 0, has_unions }
+    }
+
+    fn definitions(&self) -> &'static str {
+        if self.has_unions { "None == CHOOSE v : v \\notin Int\n" } else { "" }
+    }
+
     fn names(&mut self, names: &[&str]) -> Vec<Name> {
         let n = 1 + self.random.below(names.len());
         names.iter().take(n).map(|name| ((*name).to_owned(), self.ty(2))).collect()
@@ -202,6 +232,10 @@ impl Generator {
     }
 
     fn ty(&mut self, depth: usize) -> Ty {
+        if self.has_unions && depth > 0 && self.random.chance(5) {
+            let other = if self.random.chance(4) { Ty::None } else { self.ty(0) };
+            return Ty::Either(self.ty(depth - 1).into(), other.into());
+        }
         match self.random.below(if depth == 0 { 4 } else { 11 }) {
             0 => Ty::Number,
             1 => Ty::Text,
@@ -270,9 +304,9 @@ impl Generator {
             return ty;
         }
         match ty {
-            Ty::Set(of) | Ty::Sequence(of) | Ty::Function(_, of) | Ty::Pair(_, of) => *of,
+            Ty::Set(of) | Ty::Sequence(of) | Ty::Function(_, of) | Ty::Pair(_, of) | Ty::Either(of, _) => *of,
             Ty::Record(fields) => self.random.pick(&fields).map_or(Ty::Number, |(_, ty)| ty.clone()),
-            Ty::Number | Ty::Text | Ty::Bool | Ty::Element => self.ty(1),
+            Ty::Number | Ty::Text | Ty::Bool | Ty::Element | Ty::None => self.ty(1),
         }
     }
 
@@ -301,7 +335,9 @@ impl Generator {
                     };
                     found.push(format!("{name}[{argument}]"));
                 }
-                Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
+                // This may be a value of the other kind, which no proof may overlook.
+Ty::Either(a, b) if **a == *wanted || **b == *wanted => found.push(name.clone()),
+Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
                 Ty::Set(of) if **of == *wanted && self.random.chance(4) => {
                     let x = self.fresh();
                     found.push(format!("(CHOOSE {x} \\in {name} : TRUE)"));
@@ -310,8 +346,7 @@ impl Generator {
                 | Ty::Number
                 | Ty::Text
                 | Ty::Bool
-                | Ty::Element
-                | Ty::Function(..)
+                | Ty::Element | Ty::None | Ty::Either(..) | Ty::Function(..)
                 | Ty::Sequence(_) => {}
             }
         }
@@ -340,7 +375,9 @@ impl Generator {
                 }
             },
             Ty::Text => format!("\"{}\"", ["a", "b"][self.random.below(2)]),
-            Ty::Bool if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
+            Ty::None => "None".to_owned(),
+Ty::Either(a, b) => { let side = if self.random.chance(5) { a } else { b }; self.expr(side, depth, scope) }
+Ty::Bool if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
             Ty::Bool => format!("({})", self.formula(less, scope)),
             Ty::Element => {
                 let x = self.fresh();

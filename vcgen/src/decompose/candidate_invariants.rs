@@ -26,7 +26,7 @@ use super::specification::Specification;
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::type_invariants::infer_type_invariants;
-use super::well_definedness::add_to_property;
+use super::well_definedness::{add_to_property, variant_invariants};
 use super::{Decomposition, Guidance};
 use crate::action::branches;
 use crate::alpha::{Key, key};
@@ -299,15 +299,18 @@ fn candidate_conjuncts(program: &Program, specification: &Specification) -> Vec<
         .filter(|(id, operator)| !initial(*id) && is_state_predicate(program, *id, operator))
         .map(|(id, _)| program.applied(id, Time::Now))
         .collect();
+    let mut claimed = Vec::new();
     for fact in module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem) {
         match classify_theorem(program, &fact.statement) {
             Ok(Property::Invariant { specification: other, invariant }) if other.key == specification.key => {
+                claimed.push(invariant.clone());
                 formulas.push(invariant);
             }
             Ok(Property::Formula(formula)) => formulas.extend(pre_state_premises(program, &formula)),
             Ok(_) | Err(_) => {}
         }
     }
+    let of_unions = variant_invariants(program, specification, &claimed);
     let mut all = match formulas.first().map(|formula| formula.span) {
         Some(span) => split_into_leaves(program, &expr::and(formulas, span)),
         None => Vec::new(),
@@ -320,6 +323,7 @@ fn candidate_conjuncts(program: &Program, specification: &Specification) -> Vec<
             None => typed.push((name.clone(), formula)),
         }
     }
+    typed.extend(of_unions.map(|formula| ("defined".to_owned(), formula)));
     for (variable, formula) in typed {
         let parts = split_into_leaves(program, &formula).into_iter().enumerate();
         all.extend(

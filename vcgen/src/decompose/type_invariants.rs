@@ -161,7 +161,7 @@ impl AbstractEvaluator<'_> {
             return AbstractValue::Top;
         }
         let next = depth + usize::from(e.as_conversion(&self.program.module.sorts).is_none());
-match &e.kind {
+        match &e.kind {
             K::Bool(_) => AbstractValue::in_set(&builtin(BuiltinSet::Boolean, &Sort::Bool, e.span)),
             _ if e.sort == Sort::Bool => {
                 AbstractValue::in_set(&builtin(BuiltinSet::Boolean, &Sort::Bool, e.span))
@@ -269,7 +269,7 @@ match &e.kind {
             return AbstractValue::Top;
         }
         let next = depth + usize::from(set.as_conversion(&self.program.module.sorts).is_none());
-match &set.kind {
+        match &set.kind {
             K::SetEnum(items) => {
                 let items = items.iter().map(|item| self.evaluate(item, next));
                 items.fold(AbstractValue::Bottom, AbstractValue::join)

@@ -18,6 +18,7 @@ mod open_conditions;
 mod restated_invariant;
 mod type_premises;
 mod typed_variables;
+mod variants;
 
 use lang::typed::Expr;
 
@@ -40,6 +41,7 @@ pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
 pub(super) use restated_invariant::add_to_restated;
 pub(super) use typed_variables::VariableTypesCache;
+pub(super) use variants::variant_invariants;
 
 /// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.
 pub(super) struct DefinedCone {

@@ -44,6 +44,17 @@ impl Rewriter<'_> {
         }
     }
 
+    /// An update of a record literal. In a sort with one shape, the rule for fields suffices.
+    pub(super) fn field_update(&self, record: &Expr, field: usize, value: &Expr, expr: &Expr) -> Expr {
+        let ExprKind::Record(id, shape, values) = &record.kind else { return expr.clone() };
+        let shapes = &self.program.module.sorts.records[*id].shapes;
+        let position = shapes[*shape].iter().position(|known| *known == field).filter(|_| shapes.len() > 1);
+        let Some(position) = position else { return expr.clone() };
+        let mut values = values.clone();
+        values[position] = value.clone();
+        Expr::new(ExprKind::Record(*id, *shape, values), expr.sort.clone(), expr.span)
+    }
+
     pub(super) fn application(&mut self, function: &Expr, argument: &Expr, expr: &Expr) -> Expr {
         use ExprKind as K;
         match &function.kind {

@@ -10,7 +10,7 @@ impl Walk<'_> {
     /// The conditions under which the predicate of a choice means the same in both readings.
     pub(super) fn candidates(&mut self, binder: &Binder, body: &Expr) -> Vec<Condition> {
         if let Some(sets) = excluded_sets(self.program, binder, body) {
-return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
+            return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
         }
         let is_sorted = binder.domain.is_none() && is_confined(binder.local, body);
         self.bind(std::slice::from_ref(binder), Range { is_sorted, is_single: false }, |walk| {
@@ -26,7 +26,8 @@ return sets.iter().flat_map(|set| self.visit(set, Demand::Defined)).collect();
     }
 
     /// The formula that a `CHOOSE` has a witness and that all witnesses lie in its sort.
-    pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Expr { if binder.domain.is_some() || is_confined(binder.local, body) {
+    pub(super) fn has_witness(&self, choice: &Expr, binder: &Binder, body: &Expr) -> Expr {
+        if binder.domain.is_some() || is_confined(binder.local, body) {
             extremes::exists(self.program, binder, body)
         } else {
             expr::bool(false, choice.span)
@@ -65,7 +66,7 @@ fn excluded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<
         let ExprKind::Not(inner) = &part.kind else { return None };
         let ExprKind::In(element, set) = &inner.kind else { return None };
         let element = element.as_injection(&program.module.sorts).unwrap_or(element);
-let is_about_choice = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
+        let is_about_choice = matches!(element.kind, ExprKind::Local(id) if id == binder.local)
             && !expr::mentions_free(set, binder.local);
         is_about_choice.then(|| set.clone())
     };

@@ -19,7 +19,7 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 
 use super::condition::{Scope, within};
 use super::type_facts::TypeFact;
-use super::{Condition, Demand, Range, Walk,  is_choose_outside, is_plain, shapes};
+use super::{Condition, Demand, Range, Walk, is_choose_outside, is_plain, shapes};
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 
@@ -91,9 +91,7 @@ impl Walk<'_> {
             }
             K::Unchanged(_) | K::ActionBox(..) => self.operands(e, demand),
             // OPEN RECORDS. Such a sort may be taken to contain a value outside any given set.
-            K::Choose(binder, body)
-                if is_choose_outside(self.program, binder, body) =>
-            {
+            K::Choose(binder, body) if is_choose_outside(self.program, binder, body) => {
                 self.candidates(binder, body)
             }
             _ => return None,

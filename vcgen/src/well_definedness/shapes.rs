@@ -89,8 +89,8 @@ struct Tag {
     record: Expr,
     field: usize,
     texts: BTreeSet<Literal>,
-/// Whether the field is instead none of them.
-is_negated: bool,
+    /// Whether the field is instead none of them.
+    is_negated: bool,
 }
 
 impl Shapes {
@@ -119,7 +119,10 @@ impl Shapes {
         shape: usize,
         position: usize,
     ) -> Option<impl Iterator<Item = &str>> {
-        Some(self.texts[id.index()][shape][position].as_ref()?.iter().filter_map(|literal| match literal { Literal::Str(text) => Some(&**text), Literal::ModelValue(_) => None, }))
+        Some(self.texts[id.index()][shape][position].as_ref()?.iter().filter_map(|literal| match literal {
+            Literal::Str(text) => Some(&**text),
+            Literal::ModelValue(_) => None,
+        }))
     }
 
     fn read(&mut self, program: &Program, e: &Expr) {
@@ -204,7 +207,8 @@ impl Shapes {
     fn answer(&self, program: &Program, need: &Expr, tags: &mut Vec<Tag>) -> Expr {
         if let Some((record, id, shapes)) = match_has_field(need) {
             let sort = &program.module.sorts.records[id];
-            let is_answered = !sort.holds_anything() && !sort.is_union()
+            let is_answered = !sort.holds_anything()
+                && !sort.is_union()
                 && (0..sort.shapes.len())
                     .all(|shape| shapes.contains(&shape) || !self.may_have(program, record, id, shape, tags));
             return if is_answered { expr::bool(true, need.span) } else { need.clone() };
@@ -249,7 +253,9 @@ impl Shapes {
                 return true;
             };
             let texts = &self.texts[id.index()][shape][position];
-            texts.as_ref().is_none_or(|texts| texts.iter().any(|text| tag.texts.contains(text) != tag.is_negated))
+            texts
+                .as_ref()
+                .is_none_or(|texts| texts.iter().any(|text| tag.texts.contains(text) != tag.is_negated))
         })
     }
 }

@@ -155,6 +155,7 @@ impl Collector<'_> {
                 self.collect(body, true);
                 self.binders.truncate(n_binders);
             }
+            (K::Quantifier(Quantifier::Exists, binders, body), true) => self.collect_witnessed(binders, body),
             (K::Apply(operator, args, time), _) if self.is_worth_unfolding(formula) => {
                 self.collect(&self.program.unfold(*operator, args, *time), is_true);
             }
@@ -176,17 +177,39 @@ impl Collector<'_> {
 
     /// An opaque predicate may give a type to a state variable, or to an argument as in `\E v : IsValue(v)`.
     fn is_worth_unfolding(&self, application: &Expr) -> bool {
-        let K::Apply(operator, args, _) = &application.kind else { return false };
+        let K::Apply(operator, args, time) = &application.kind else { return false };
         let is_variable =
             |arg: &Expr| matches!(arg.kind, K::Local(_) | K::Variable(..)) && !is_plain(&arg.sort);
         let program = self.program;
-        let is_state_conjunction = matches!(program.module.operators[*operator].body.kind, K::And(_))
+        let body = &program.module.operators[*operator].body;
+        let is_primed_witness =
+            *time == Time::Next && matches!(body.kind, K::Quantifier(Quantifier::Exists, ..));
+        let is_state_conjunction = (matches!(body.kind, K::And(_)) || is_primed_witness)
             && !program.support(*operator, Time::Now).is_empty();
         !program.is_opaque(*operator)
             || (self.binders.is_empty()
                 && !program.is_recursive(*operator)
                 && !program.blows_up(*operator)
                 && (args.iter().any(is_variable) || is_state_conjunction))
+    }
+
+    /// The next values that `\E t \in S : x' = t` puts into sets that do not depend on the witnesses.
+    fn collect_witnessed(&mut self, binders: &[Binder], body: &Expr) {
+        let is_closed = |e: &Expr| binders.iter().all(|binder| !expr::mentions_free(e, binder.local));
+        let closed = |source: &Expr| {
+            let binder = binders.iter().find(|it| matches!(source.kind, K::Local(id) if id == it.local));
+            binder.map_or(Some(source), |binder| binder.domain.as_ref()).filter(|it| is_closed(it)).cloned()
+        };
+        for fact in TypeFact::all_of(self.program, body) {
+            if fact.is_unguarded()
+                && matches!(fact.subject.kind, K::Variable(_, Time::Next))
+                && let Some(sources) = fact.sources.iter().map(closed).collect()
+            {
+                let (binders, guards, subject) =
+                    (self.binders.clone(), self.guards.clone(), fact.subject.clone());
+                self.facts.push(TypeFact { binders, guards, subject, sources, relation: fact.relation });
+            }
+        }
     }
 
     /// The terms to which every disjunct gives a type.

@@ -7,7 +7,7 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::expr::{self, is_in, not};
 
-use super::{ CandidateGenerator, GeneralizedConstant, MAX_PAIRWISE, Strength};
+use super::{CandidateGenerator, GeneralizedConstant, MAX_PAIRWISE, Strength};
 use crate::model::ConfiguredModel;
 use crate::model::backend::Value;
 use crate::model::sizes::{statements, visit_reachable};
@@ -43,14 +43,17 @@ impl CandidateGenerator<'_> {
         let injected = atom.injected(union, own);
         let mut by_exclusion: BTreeMap<Exclusion, Vec<Expr>> = BTreeMap::new();
         for (variant, field) in self.module.sorts.records[union].fields.iter().enumerate() {
-            if let Some(exclusion) = exclusion(&field.sort).filter(|_| variant != own && !is_open(self.module, &field.sort)) {
+            if let Some(exclusion) =
+                exclusion(&field.sort).filter(|_| variant != own && !is_open(self.module, &field.sort))
+            {
                 let outside = not(&injected.has_variant(&self.module.sorts, union, variant));
                 by_exclusion.entry(exclusion).or_default().push(outside);
             }
         }
         for set in constants.iter().filter(|it| it.element_sort().is_some()) {
             let Some(variant) = self.variant(union, &set.expr.sort) else { continue };
-            let subsets = self.make(ExprKind::Powerset(set.expr.clone()), Sort::Set(set.expr.sort.clone().into()));
+            let subsets =
+                self.make(ExprKind::Powerset(set.expr.clone()), Sort::Set(set.expr.sort.clone().into()));
             let outside = not(&is_in(&injected, &subsets.members_injected(union, variant)));
             by_exclusion.entry(Exclusion::Set(format!("SUBSET {}", set.name))).or_default().push(outside);
         }
@@ -59,7 +62,9 @@ impl CandidateGenerator<'_> {
         for (exclusion, parts) in by_exclusion {
             let text = match (exclusion, &binder) {
                 (Exclusion::Set(set), None) => format!("{name} \\notin {set}"),
-                (Exclusion::Set(set), Some(_)) => format!("\\A {name} \\in {} : {name} \\notin {set}", constant.name),
+                (Exclusion::Set(set), Some(_)) => {
+                    format!("\\A {name} \\in {} : {name} \\notin {set}", constant.name)
+                }
                 (Exclusion::Function, _) => {
                     let scope = binder.as_ref().map(|_| format!("\\A {name} \\in {} : ", constant.name));
                     let function = format!("[{argument} \\in DOMAIN {name} |-> {name}[{argument}]]");
@@ -70,7 +75,7 @@ impl CandidateGenerator<'_> {
             };
             let formula = expr::for_all(binder.as_slice(), expr::and(parts, self.span));
             self.propose_as(Strength::Basic, constant, text, formula);
-}
+        }
     }
 
     fn variant(&self, union: RecordId, sort: &Sort) -> Option<usize> {
@@ -107,8 +112,11 @@ pub(super) fn assume_distinct_tags(module: &mut Module, constants: &[Generalized
     let mut fields: BTreeMap<(RecordId, usize), Option<BTreeSet<usize>>> = BTreeMap::new();
     let position = |value: &Expr| {
         let ExprKind::Constant(id) = value.kind else { return None };
-        let is_it = |it: &GeneralizedConstant<'_>| matches!(it.expr.kind, ExprKind::Constant(own) if own == id);
-        constants.iter().position(|it| is_it(it) && it.is_model_value() && matches!(value.sort, Sort::Uninterpreted(_)))
+        let is_it =
+            |it: &GeneralizedConstant<'_>| matches!(it.expr.kind, ExprKind::Constant(own) if own == id);
+        constants
+            .iter()
+            .position(|it| is_it(it) && it.is_model_value() && matches!(value.sort, Sort::Uninterpreted(_)))
     };
     visit_reachable(module, statements(module), |expr| {
         let ExprKind::Record(id, shape, values) = &expr.kind else { return };
@@ -118,10 +126,12 @@ pub(super) fn assume_distinct_tags(module: &mut Module, constants: &[Generalized
         }
         for (field, value) in record.shapes[*shape].iter().zip(values) {
             let known = fields.entry((*id, *field)).or_insert(Some(BTreeSet::new()));
-            *known = known.take().zip(position(value)).map(|(tags, tag)| tags.into_iter().chain([tag]).collect());
+            *known =
+                known.take().zip(position(value)).map(|(tags, tag)| tags.into_iter().chain([tag]).collect());
         }
     });
-    let positions: BTreeSet<usize> = fields.into_values().flatten().filter(|tags| tags.len() > 1).flatten().collect();
+    let positions: BTreeSet<usize> =
+        fields.into_values().flatten().filter(|tags| tags.len() > 1).flatten().collect();
     let mut tags: Vec<&GeneralizedConstant<'_>> = Vec::new();
     for tag in positions.into_iter().map(|position| &constants[position]) {
         if tags.iter().all(|known| known.value != tag.value) {
@@ -136,11 +146,19 @@ pub(super) fn assume_distinct_tags(module: &mut Module, constants: &[Generalized
         pairs.map(|(left, right)| format!("{} # {}", names[left], names[right])).collect()
     };
     let facts = module.facts.iter().enumerate();
-    let theorems: Vec<usize> = facts.filter(|(_, fact)| fact.kind == FactKind::Theorem).map(|(idx, _)| idx).collect();
+    let theorems: Vec<usize> =
+        facts.filter(|(_, fact)| fact.kind == FactKind::Theorem).map(|(idx, _)| idx).collect();
     for statement in statements {
         let (name, about) = (names[0].to_owned(), ImplicitAssumptionKind::Constant);
-        module.implicit_assumptions.push(ImplicitAssumption { name, about, statement, theorems: theorems.clone() });
-        let ids = tags.iter().filter_map(|tag| if let ExprKind::Constant(id) = tag.expr.kind { Some(id) } else { None });
+        module.implicit_assumptions.push(ImplicitAssumption {
+            name,
+            about,
+            statement,
+            theorems: theorems.clone(),
+        });
+        let ids = tags
+            .iter()
+            .filter_map(|tag| if let ExprKind::Constant(id) = tag.expr.kind { Some(id) } else { None });
         module.distinct_tags.extend(ids);
     }
 }

@@ -31,7 +31,9 @@ impl Emit<'_> {
     /// `[function EXCEPT ![argument] = value]`.
     pub(super) fn except(&mut self, function: Expr, argument: Expr, value: Expr) -> ExprKind {
         match (function.sort.clone(), &argument.kind) {
-            (Sort::Tuple(parts), ExprKind::Int(index)) => replace_component(&function, &parts, *index, &value),
+            (Sort::Tuple(parts), ExprKind::Int(index)) => {
+                replace_component(&function, &parts, *index, &value)
+            }
             (Sort::Function(from, _), _) => ExprKind::Except(function, self.convert(argument, &from), value),
             _ => ExprKind::Except(function, argument, value),
         }
@@ -39,7 +41,9 @@ impl Emit<'_> {
 
     /// `<<a, b>>`, as a tuple or as a function.
     pub(super) fn tuple(&mut self, items: Vec<Expr>, sort: &Sort, span: Span) -> Expr {
-        let Sort::Function(from, to) = sort else { return Expr::new(ExprKind::Tuple(items), sort.clone(), span) };
+        let Sort::Function(from, to) = sort else {
+            return Expr::new(ExprKind::Tuple(items), sort.clone(), span);
+        };
         if items.is_empty() && **from != Sort::Int {
             return Expr::new(self.empty_function(from, to, span), sort.clone(), span);
         }
@@ -57,19 +61,35 @@ impl Emit<'_> {
     }
 
     /// `[x \in {"a", "b"} |-> IF x = "a" THEN d ELSE e]`
-    pub(super) fn record_as_function(&mut self, fields: &Fields, values: Vec<Expr>, sort: &Sort, span: Span) -> Expr {
+    pub(super) fn record_as_function(
+        &mut self,
+        fields: &Fields,
+        values: Vec<Expr>,
+        sort: &Sort,
+        span: Span,
+    ) -> Expr {
         let names = fields.iter().map(|(name, _)| field_name(name)).collect();
         let function = self.function_on_names("x", names, values, span);
         self.convert(function, sort)
     }
 
     /// `{f \in [{"a", "b"} -> S \cup T] : f["a"] \in S /\ f["b"] \in T}`
-    pub(super) fn record_set_as_functions(&mut self, fields: &Fields, sets: Vec<Expr>, sort: &Sort, span: Span) -> Expr {
+    pub(super) fn record_set_as_functions(
+        &mut self,
+        fields: &Fields,
+        sets: Vec<Expr>,
+        sort: &Sort,
+        span: Span,
+    ) -> Expr {
         let names: Vec<Expr> = fields.iter().map(|(name, _)| field_name(name)).collect();
-        let join = |some: Expr, more: Expr| Expr::new(ExprKind::Union(some, more.clone()), more.sort.clone(), span);
+        let join =
+            |some: Expr, more: Expr| Expr::new(ExprKind::Union(some, more.clone()), more.sort.clone(), span);
         let values = sets.iter().cloned().reduce(join).expect("a set of records has a field");
         let functions = set_of(with_arguments(&element_sort(sort), Sort::Str));
-        let all = ExprKind::FunctionSet(Expr::new(ExprKind::SetEnum(names.clone()), set_of(Sort::Str), span), values);
+        let all = ExprKind::FunctionSet(
+            Expr::new(ExprKind::SetEnum(names.clone()), set_of(Sort::Str), span),
+            values,
+        );
         let mut all = Expr::new(all, functions.clone(), span);
         if names.len() > 1 {
             let (binder, function) = self.new_binder(all);
@@ -101,7 +121,8 @@ impl Emit<'_> {
 
     /// `<<>>` as a function whose argument sort is not `Int`.
     fn empty_function(&mut self, from: &Sort, to: &Sort, span: Span) -> ExprKind {
-        let mut local = |sort: &Sort| self.locals.push(Symbol { name: "none".to_owned(), sort: sort.clone(), span });
+        let mut local =
+            |sort: &Sort| self.locals.push(Symbol { name: "none".to_owned(), sort: sort.clone(), span });
         let (argument, value) = (local(from), local(to));
         let never = Expr::new(ExprKind::Bool(false), Sort::Bool, span);
         let body = ExprKind::Choose(Binder { local: value, domain: None }, never);

@@ -21,7 +21,8 @@ pub(super) fn export<'a>(walk: &Walk<'a>) -> Infer<'a> {
         of_kinds: BTreeMap::new(),
         converted: BTreeSet::new(),
     };
-    infer.constants = walk.constants.iter().map(|(args, value)| (export.all(args), export.place(*value))).collect();
+    infer.constants =
+        walk.constants.iter().map(|(args, value)| (export.all(args), export.place(*value))).collect();
     infer.variables = export.all(&walk.variables);
     infer.instances = walk.bodies.iter().map(|body| export.instance(body)).collect();
     infer.errors.clone_from(&walk.errors);
@@ -87,7 +88,11 @@ impl Export<'_> {
             return *sort;
         }
         let kind = self.graph.kind(id);
-        let sort = if let Kind::Record(_) = kind { self.store.records(Vec::new(), span) } else { self.store.free(span) };
+        let sort = if let Kind::Record(_) = kind {
+            self.store.records(Vec::new(), span)
+        } else {
+            self.store.free(span)
+        };
         self.of_kinds.insert(id, sort);
         let node = match kind {
             Kind::Bool => Node::Bool,

@@ -15,9 +15,11 @@ pub(super) fn find_mistakes(walk: &Walk<'_>) -> Vec<SortWarning> {
         let [left, right] = comparison.sides;
         let mismatch = mismatch(graph, left, right).filter(|(left, right)| {
             // `<<>>` differs from every record, and often stands for none.
-            BTreeSet::from([left.as_str(), right]) != BTreeSet::from([noun(Family::Function), noun(Family::Record)])
+            BTreeSet::from([left.as_str(), right])
+                != BTreeSet::from([noun(Family::Function), noun(Family::Record)])
         });
-        let warning = mismatch.map(|(left, right)| SortWarning::Compared { left, right, at: comparison.span });
+        let warning =
+            mismatch.map(|(left, right)| SortWarning::Compared { left, right, at: comparison.span });
         (comparison.span, warning)
     });
     let used = graph.edges.iter().filter(|edge| edge.relation != Relation::Flow).map(|edge| {
@@ -56,7 +58,8 @@ fn mismatch(graph: &Graph, left: Place, right: Place) -> Option<(String, String)
     let families = |place| graph.kinds(place).iter().map(|kind| graph.family(*kind)).collect::<BTreeSet<_>>();
     let (left, right) = (families(left), families(right));
     let is_known = |families: &BTreeSet<Family>| families.iter().any(|family| *family != Family::Atom);
-    let text = |families: &BTreeSet<Family>| families.iter().map(|it| noun(*it)).collect::<Vec<_>>().join(" or ");
+    let text =
+        |families: &BTreeSet<Family>| families.iter().map(|it| noun(*it)).collect::<Vec<_>>().join(" or ");
     (is_known(&left) && is_known(&right) && left.is_disjoint(&right)).then(|| (text(&left), text(&right)))
 }
 

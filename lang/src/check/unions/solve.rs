@@ -39,16 +39,17 @@ impl Walk<'_> {
         let n_open = self.domains.len();
         self.domains.retain(|Domain { operand, chosen, keys }| {
             let span = graph.origin(*chosen);
-            let (from, to) = match (graph.find(*operand, Family::Function), graph.find(*operand, Family::Record)) {
-                (None, Some(records)) if is_forced => {
-                    let names = graph.new_kind(Kind::Str);
-                    graph.add(*chosen, records);
-                    graph.add(*keys, names);
-                    return false;
-                }
-                (None, _) if !is_forced => return true,
-                _ => (graph.place(span), graph.place(span)),
-            };
+            let (from, to) =
+                match (graph.find(*operand, Family::Function), graph.find(*operand, Family::Record)) {
+                    (None, Some(records)) if is_forced => {
+                        let names = graph.new_kind(Kind::Str);
+                        graph.add(*chosen, records);
+                        graph.add(*keys, names);
+                        return false;
+                    }
+                    (None, _) if !is_forced => return true,
+                    _ => (graph.place(span), graph.place(span)),
+                };
             let function = graph.new_kind(Kind::Function(from, to));
             graph.add(*chosen, function);
             graph.connect(Edge { source: *operand, target: *chosen, relation: Relation::Use, span });
@@ -106,7 +107,8 @@ fn adopt_used_kinds(graph: &mut Graph) -> bool {
     }
     // An argument shows less about a value than an operation does.
     let is_used = |edge: &Edge| edge.relation == Relation::Use && graph.is_unknown(edge.source);
-    let used: BTreeSet<Place> = graph.edges.iter().filter(|edge| is_used(edge)).map(|edge| edge.source).collect();
+    let used: BTreeSet<Place> =
+        graph.edges.iter().filter(|edge| is_used(edge)).map(|edge| edge.source).collect();
     if !used.is_empty() {
         pending.retain(|(place, _)| used.contains(place));
     }
@@ -177,7 +179,8 @@ fn default_indexed(graph: &mut Graph) -> bool {
 
 /// Connected places that remain unknown get the same uninterpreted sort.
 fn unify_unknown_ends(graph: &mut Graph) -> bool {
-    let is_open = |edge: &&Edge| graph.is_unknown(edge.source) && graph.root(edge.source) != graph.root(edge.target);
+    let is_open =
+        |edge: &&Edge| graph.is_unknown(edge.source) && graph.root(edge.source) != graph.root(edge.target);
     let edges: Vec<Edge> = graph.edges.iter().filter(is_open).copied().collect();
     edges.iter().for_each(|edge| graph.unify_places(edge.source, edge.target));
     !edges.is_empty()
@@ -190,7 +193,13 @@ fn break_cycles(graph: &mut Graph, spans: &mut Vec<Span>) -> bool {
     let is_product = |kind: &Kind| match kind {
         Kind::Record(records) => records.shapes.len() <= 1,
         Kind::Tuple(_) => true,
-        Kind::Bool | Kind::Int | Kind::Str | Kind::Atom | Kind::Set(_) | Kind::Function(..) | Kind::Indexed(_) => false,
+        Kind::Bool
+        | Kind::Int
+        | Kind::Str
+        | Kind::Atom
+        | Kind::Set(_)
+        | Kind::Function(..)
+        | Kind::Indexed(_) => false,
     };
     let mut cyclic = BTreeSet::new();
     for is_followed in [is_structural, is_product] {

@@ -119,7 +119,8 @@ impl<'a> Walk<'a> {
     /// A graph with the module's constants and variables. `span` is any span of the module.
     pub(super) fn new(module: &'a Module, span: Span) -> Self {
         let mut graph = Graph::default();
-        let [boolean, number, string] = [Kind::Bool, Kind::Int, Kind::Str].map(|kind| graph.place_of(kind, span));
+        let [boolean, number, string] =
+            [Kind::Bool, Kind::Int, Kind::Str].map(|kind| graph.place_of(kind, span));
         let mut constants = Vec::new();
         for (id, constant) in module.constants.iter_enumerated() {
             let span = constant.name.span;
@@ -457,7 +458,8 @@ impl<'a> Walk<'a> {
                 self.comparisons.push(Comparison { sides: [operand.place, members], span: expr.span });
             }
             K::SubsetEq(part, whole) => {
-                let is_described = matches!(part.kind, K::Constant(..)) && self.context == Context::Assumption;
+                let is_described =
+                    matches!(part.kind, K::Constant(..)) && self.context == Context::Assumption;
                 let common = if is_described { self.elements(part) } else { self.element_parts(part) };
                 self.elements_into(whole, common);
             }
@@ -724,7 +726,9 @@ fn outlined<'o>(graph: &mut Graph, outlines: impl IntoIterator<Item = &'o Outlin
                 fields.iter().map(|(text, value)| (Name { text: text.clone(), span }, part(value))).collect(),
             ),
             Outline::Set(members) => Kind::Set(outlined(graph, members, span)),
-            Outline::Function(from, to) => Kind::Function(outlined(graph, from, span), outlined(graph, to, span)),
+            Outline::Function(from, to) => {
+                Kind::Function(outlined(graph, from, span), outlined(graph, to, span))
+            }
         };
         let kind = graph.new_kind(kind);
         graph.add(place, kind);

@@ -40,7 +40,7 @@ pub(super) fn extract(
         let is_selection =
             matches!(condition.term.kind, ExprKind::Index(..) | ExprKind::Field(..) | ExprKind::Len(_));
         let is_projection = condition.term.as_conversion(&program.module.sorts).is_some();
-if is_selection && !is_projection && !condition.is_untyped() && asks_for_type(&left) {
+        if is_selection && !is_projection && !condition.is_untyped() && asks_for_type(&left) {
             premises.push(condition.clone());
             return false;
         }

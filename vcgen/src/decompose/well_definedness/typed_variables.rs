@@ -68,7 +68,7 @@ impl VariableTypesCache {
         conditions.extend(relevant.flat_map(|branch| analysis.branch(branch).guard_conditions().0));
         let mut needed = conditions.iter().filter_map(Condition::untyped_variable);
         let (variable, _) = needed.find(|(id, _)| types.untyped.contains_key(id))?;
-        
+
         let fact = &program.module.facts[index];
         types.untyped_variable_error(program, &fact.name, fact.span, variable)
     }

@@ -116,8 +116,8 @@ impl Lowering<'_> {
                 Self::quant(true, vars, Term::And(vec![same_domain, implies(inside, same)]))
             }
             // Two values of the union sort are compared part by part only if one is an injection.
-Sort::Record(_) if self.program.module.sorts.is_union(sort) => return plain,
-Sort::Record(id) => self.same_contents(*id, left, right),
+            Sort::Record(_) if self.program.module.sorts.is_union(sort) => return plain,
+            Sort::Record(id) => self.same_contents(*id, left, right),
             Sort::Bool | Sort::Int | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) => return plain,
         };
         Term::Or(vec![plain, contents])

@@ -65,7 +65,14 @@ impl Lowering<'_> {
     }
 
     /// Adds an axiom of a constructor, with the given trigger.
-    pub(super) fn add_constructor_axiom(&mut self, name: &str, vars: Vec<(VarId, VcSort)>, trigger: Vec<Term>, body: Term) { let triggers = vec![trigger];
+    pub(super) fn add_constructor_axiom(
+        &mut self,
+        name: &str,
+        vars: Vec<(VarId, VcSort)>,
+        trigger: Vec<Term>,
+        body: Term,
+    ) {
+        let triggers = vec![trigger];
         let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
         self.axioms.push((format!("background:{name}"), Term::Quant(Box::new(quant))));
     }

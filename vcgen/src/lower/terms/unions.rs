@@ -32,7 +32,11 @@ impl Lowering<'_> {
     }
 
     fn variant_test(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
-        self.predicate(&format!("variant!{}.{variant}", union.index()), &[Sort::Record(union)], value.to_vec())
+        self.predicate(
+            &format!("variant!{}.{variant}", union.index()),
+            &[Sort::Record(union)],
+            value.to_vec(),
+        )
     }
 
     /// Adds the axioms of a variant at its first use.
@@ -68,7 +72,9 @@ impl Lowering<'_> {
     fn add_record_is_not_empty(&mut self, union: RecordId, functions: usize, records: usize) {
         let sorts = &self.program.module.sorts;
         let variants = &sorts.records[union].fields;
-        let (Sort::Function(from, to), Sort::Record(id)) = (&variants[functions].sort, &variants[records].sort) else {
+        let (Sort::Function(from, to), Sort::Record(id)) =
+            (&variants[functions].sort, &variants[records].sort)
+        else {
             return;
         };
         if sorts.records[*id].unnamed_field().is_some() {
