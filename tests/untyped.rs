@@ -200,7 +200,7 @@ fn instances() {
 
 #[test]
 fn unions() {
- println!("{}", check(with_unions, N_WITH_UNIONS, 1));
+    println!("{}", check(with_unions, N_WITH_UNIONS, 1));
 }
 
 #[test]

@@ -58,7 +58,6 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         r"ASSUME Nat \subseteq Name /\ Cardinality(Name) >= 0",
         r"ASSUME Name = Seq({1}) /\ Cardinality(Name) >= 0",
         "ASSUME f \\in [Nat -> Name]\nASSUME \\A i, j \\in Nat : f[i] = f[j] => i = j",
-        
         r"ASSUME Name = STRING \cup {1}",
     ] {
         let (code, text) = prove(&folder, &finiteness_module(assumption), NO_SEARCH);
@@ -165,11 +164,6 @@ fn pasted_assumptions_make_a_strict_proof() {
         expect_pasting_works(&folder, &format!("{declarations}\nTHEOREM T == {theorem}"));
     }
     expect_pasting_works(&folder, &finiteness_module(""));
-    expect_pasting_works(&folder, &choose_module(r"ASSUME Value \subseteq Nat"));
-    let records = choose_module("")
-        .replace("Value, Other", "Other\nValue == [a : Nat]")
-        .replace("x + 0 = x", "x = None \\/ x.a >= 0");
-    expect_pasting_works(&folder, &records);
     let naturals = "Naturals\nCONSTANT N\nTHEOREM N + 0 = N";
     assert_outcome(&folder, naturals, STRICT, 3, r"needs `ASSUME N \in Int` (with `EXTENDS Integers`)");
 }

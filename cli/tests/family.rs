@@ -181,10 +181,35 @@ fn the_example_of_the_page_is_proved_as_shown() {
 }
 
 #[test]
+fn model_values_differ_from_values_of_other_kinds() {
+    let module = |value: &str| {
+        format!(
+            "CONSTANT Nil\nVARIABLES x, on\nInit == x = Nil /\\ on = FALSE\n\
+             Next == x' = {value} /\\ on' = TRUE\nInv == on => x # Nil"
+        )
+    };
+    assert_proved_only_for_good("atom-number", &module("1"), ["Nil = Nil", "Nil = 1"], "`Nil \\notin Int`");
+    let record = format!("{}\nOther == [a |-> 1]", module("[a |-> 1]"));
+    assert_proved_only_for_good("atom-record", &record, ["Nil = Nil", "Nil <- Other"], "DOMAIN Nil");
+}
+
+#[test]
+fn model_values_tell_record_shapes_apart() {
+    let tagged = "CONSTANTS Ask, Tell\nVARIABLE m\nInit == m = [kind |-> Ask]\n\
+                  Next == m' = [kind |-> Tell, n |-> 1]\nInv == m.kind = Tell => m.n \\in Int";
+    assert_proved_only_for_good(
+        "tags",
+        tagged,
+        ["Ask = Ask Tell = Tell", "Ask = a Tell = a"],
+        "`Ask # Tell`",
+    );
+}
+
+#[test]
 fn each_row_of_the_outcome_table() {
     let counter = "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..N\nInv == x < 3\nSmall == x < 1";
     let constrained = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x < 5\nSmall == x < 2";
-    let unsorted = "VARIABLE x\nInit == x = <<1, \"a\">>\nNext == x' = <<1>>\nInv == x[1] = 1";
+    let composed = "VARIABLE x\nInit == x = 0\nNext == (x' = 2) \\cdot (x' = 1)\nInv == x < 2";
     let asserting = "VARIABLE x\nInit == x = 0\nNext == Assert(x = 0, \"moved\") /\\ x' = 1\nInv == TRUE";
     let stated = format!("{counter}\nTHEOREM Init /\\ [][Next]_x => [](x < 2)");
     let constant = format!("{counter}\nTHEOREM Large == N > 2");
@@ -196,7 +221,7 @@ fn each_row_of_the_outcome_table() {
         (counter, "CONSTANT N = 2", 3, "holds in all 3 states"),
         (&stated, "CONSTANT N = 2", 1, "REFUTED"),
         (constrained, "CONSTRAINT Small", 3, "beyond the constraint `Small`"),
-        (unsorted, "", 3, "holds in all 2 states"),
+        (composed, "", 3, "holds in all 2 states"),
         (asserting, "", 1, "moved"),
         (&constant, "CONSTANT N = 2", 1, "theorem `Large` is violated in the configured model"),
         (&live, "CONSTANT N = 0 PROPERTY Live", 3, "liveness part of property `Live`"),

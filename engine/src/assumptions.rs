@@ -55,6 +55,10 @@ pub(crate) fn retain_used_assumptions(decomposition: &mut Decomposition, verdict
         };
     }
     assumed.retain(|it| !it.theorems.is_empty());
+    // That tags differ is assumed for all theorems, and may be a fact for the solver as well.
+    let of_sorts = assumed.iter().filter(|it| it.about == ImplicitAssumptionKind::Constant);
+    let of_sorts: BTreeSet<String> = of_sorts.map(|it| it.statement.clone()).collect();
+    assumed.retain(|it| it.about != ImplicitAssumptionKind::Value || !of_sorts.contains(&it.statement));
     decomposition.program.module.implicit_assumptions = assumed;
 }
 

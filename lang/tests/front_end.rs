@@ -583,7 +583,10 @@ fn values_of_different_kinds_that_are_compared_draw_a_warning() {
     assert_eq!(listed(&found), ["sort-mismatch: x = \"one\""]);
     assert_eq!(found.diagnostics[0].message, "a number is compared with a string");
     assert_eq!(found.diagnostics[0].severity, lang::diag::Severity::Warning);
-    errors("LEMMA A == 1 = TRUE\nLEMMA B == 1 \\in {{}}", &["sort-mismatch: 1 = TRUE", "sort-mismatch: 1 \\in {{}}"]);
+    errors(
+        "LEMMA A == 1 = TRUE\nLEMMA B == 1 \\in {{}}",
+        &["sort-mismatch: 1 = TRUE", "sort-mismatch: 1 \\in {{}}"],
+    );
 }
 
 #[test]
@@ -679,10 +682,8 @@ fn a_filter_decides_between_versions_of_a_field() {
 }
 
 #[test]
-fn versions_that_no_context_selects_are_merged() { errors(
-        &messages("LEMMA L == TypeOK => \\A m \\in msgs : \\E x : x = m.from"),
-        &[],
-    );
+fn versions_that_no_context_selects_are_merged() {
+    errors(&messages("LEMMA L == TypeOK => \\A m \\in msgs : \\E x : x = m.from"), &[]);
 }
 
 #[test]
@@ -714,7 +715,7 @@ fn structurally_equal_records_have_one_sort() {
 #[test]
 fn unknown_fields_are_reported() {
     errors(&messages("LEMMA L == TypeOK => \\A m \\in msgs : m.ballot = 1"), &["unknown-field: ballot"]);
-    
+
     errors("LEMMA L == \\A n \\in Nat : n.bal = 1", &["sort-mismatch: n"]);
 }
 
@@ -873,7 +874,7 @@ fn an_unused_template_is_checked() {
 #[test]
 fn sort_errors_are_reported_with_other_errors_without_cascading() {
     errors(
-        "VARIABLE x\nA == Foo + 1\nB == x = 1 => x = \"a\"\nC == A.f + 1\nLEMMA L == B /\\ C > 1",
+        "VARIABLE x\nA == Foo + 1\nB == x = 1 => x = \"a\"\nC == Foo.f + 1\nLEMMA L == B /\\ C > 1",
         &["unknown-name: Foo", "sort-mismatch: x = \"a\""],
     );
 }

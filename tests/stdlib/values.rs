@@ -72,6 +72,7 @@ const TABLES: &[Table] = &[
                 "6",
             ),
             ("FoldBag(LAMBDA a, b : a + b, 0, [x \\in {5} |-> 2])", "10"),
+            ("FoldBag(LAMBDA all, x : all \\cup {x}, {0}, [x \\in {5, 6} |-> 2])", "{0, 5, 6}"),
             ("SumBag([x \\in {5, 6} |-> 2])", "22"),
             ("ProductBag([x \\in {5, 6} |-> 2])", "900"),
         ],
@@ -328,9 +329,11 @@ const TABLES: &[Table] = &[
             ("Zip([i \\in 1..3 |-> i], [i \\in 1..2 |-> TRUE])", "[i \\in 1..2 |-> <<i, TRUE>>]"),
         ],
     ),
+    ("Randomization", &[("RandomSubset(2, {1, 2})", "{1, 2}"), ("RandomSetOfSubsets(0, 1, {1})", "{}")]),
     (
         "TLC",
         &[
+            ("RandomElement({7})", "7"),
             ("(1 :> 2 @@ 1 :> 3)[1]", "2"),
             ("DOMAIN (1 :> 2 @@ 5 :> 3)", "{1, 5}"),
             ("Print(\"x\", 3)", "3"),

@@ -219,9 +219,7 @@ impl ModelOutcome {
         });
         let used: Vec<&ImplicitAssumption> = used.collect();
         let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
-        let mut seen = BTreeSet::new();
-        self.assumptions =
-            needed.map(|it| it.statement.clone()).filter(|text| seen.insert(text.clone())).collect();
+        self.assumptions = needed.map(|it| it.statement.clone()).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
         decomposition.program.module.implicit_assumptions = listed;
     }

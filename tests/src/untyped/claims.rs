@@ -21,10 +21,10 @@ enum Ty {
     Record(Vec<(&'static str, Ty)>),
     Function(Box<Ty>, Box<Ty>),
     Sequence(Box<Ty>),
-/// The value `None`, which is no integer.
-None,
-/// A value of either sort.
-Either(Box<Ty>, Box<Ty>),
+    /// The value `None`, which is no integer.
+    None,
+    /// A value of either sort.
+    Either(Box<Ty>, Box<Ty>),
 }
 
 /// A module with a theorem `Goal`.
@@ -48,8 +48,8 @@ impl Ty {
             Self::Text => if small { "{\"a\", \"b\", \"c\"}" } else { "STRING" }.to_owned(),
             Self::Bool => "BOOLEAN".to_owned(),
             Self::Element => "T".to_owned(),
-Self::None => "{None}".to_owned(),
-Self::Either(a, b) => format!("({} \\cup {})", a.all(small), b.all(small)),
+            Self::None => "{None}".to_owned(),
+            Self::Either(a, b) => format!("({} \\cup {})", a.all(small), b.all(small)),
             Self::Set(of) => format!("(SUBSET {})", of.all(small)),
             Self::Pair(a, b) => format!("({} \\X {})", a.all(small), b.all(small)),
             Self::Record(fields) => {
@@ -73,8 +73,8 @@ type Name = (String, Ty);
 struct Generator {
     random: Random,
     next: usize,
-/// Whether values of different kinds are mixed.
-has_unions: bool,
+    /// Whether values of different kinds are mixed.
+    has_unions: bool,
 }
 
 /// Generates a module with a theorem about constants.
@@ -95,7 +95,7 @@ fn generate_theorem(mut generator: Generator) -> RandomModule {
         let _ = write!(head, ", {name}");
     }
     head.push('\n');
-head.push_str(generator.definitions());
+    head.push_str(generator.definitions());
     let mut sorted = head.clone();
     for (name, ty) in &names {
         let _ = writeln!(sorted, "ASSUME {name} \\in {}", ty.all(true));
@@ -157,7 +157,7 @@ pub fn instance(seed: u64) -> RandomModule {
 
 /// Generates a system and returns its variables, its text, and its text with all sorts stated.
 fn generate_system(mut generator: Generator) -> (Vec<Name>, String, String) {
-let definitions = generator.definitions();
+    let definitions = generator.definitions();
     let names = generator.names(&["x", "y", "z"]);
     let variables: Vec<&str> = names.iter().map(|(name, _)| name.as_str()).collect();
     let variables = variables.join(", ");
@@ -336,8 +336,8 @@ impl Generator {
                     found.push(format!("{name}[{argument}]"));
                 }
                 // This may be a value of the other kind, which no proof may overlook.
-Ty::Either(a, b) if **a == *wanted || **b == *wanted => found.push(name.clone()),
-Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
+                Ty::Either(a, b) if **a == *wanted || **b == *wanted => found.push(name.clone()),
+                Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
                 Ty::Set(of) if **of == *wanted && self.random.chance(4) => {
                     let x = self.fresh();
                     found.push(format!("(CHOOSE {x} \\in {name} : TRUE)"));
@@ -346,7 +346,10 @@ Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
                 | Ty::Number
                 | Ty::Text
                 | Ty::Bool
-                | Ty::Element | Ty::None | Ty::Either(..) | Ty::Function(..)
+                | Ty::Element
+                | Ty::None
+                | Ty::Either(..)
+                | Ty::Function(..)
                 | Ty::Sequence(_) => {}
             }
         }
@@ -376,8 +379,11 @@ Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
             },
             Ty::Text => format!("\"{}\"", ["a", "b"][self.random.below(2)]),
             Ty::None => "None".to_owned(),
-Ty::Either(a, b) => { let side = if self.random.chance(5) { a } else { b }; self.expr(side, depth, scope) }
-Ty::Bool if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
+            Ty::Either(a, b) => {
+                let side = if self.random.chance(5) { a } else { b };
+                self.expr(side, depth, scope)
+            }
+            Ty::Bool if depth == 0 => ["TRUE", "FALSE"][self.random.below(2)].to_owned(),
             Ty::Bool => format!("({})", self.formula(less, scope)),
             Ty::Element => {
                 let x = self.fresh();

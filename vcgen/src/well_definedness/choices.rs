@@ -42,7 +42,8 @@ fn is_confined(name: LocalId, formula: &Expr) -> bool {
         ExprKind::And(items) => items.iter().any(|item| is_confined(name, item)),
         ExprKind::Or(items) => !items.is_empty() && items.iter().all(|item| is_confined(name, item)),
         ExprKind::In(element, _) | ExprKind::SubsetEq(element, _) => is_name(element),
-        ExprKind::Equal(left, right) => {
+        // A written `<=>` has no plain variable as an operand, so this is `=` on Booleans.
+        ExprKind::Equal(left, right) | ExprKind::Iff(left, right) => {
             (is_name(left) && !expr::mentions_free(right, name))
                 || (is_name(right) && !expr::mentions_free(left, name))
         }

@@ -42,7 +42,7 @@ impl Body {
 /// The part of a fact that a formula belongs to. It decides whether `x = e` gives `x` a value or tests it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Context {
-    /// An assumption, which describes constants.
+    /// An assumption or a constant premise, which describes constants.
     Assumption,
     /// A theorem, outside its premises.
     Conclusion,
@@ -56,7 +56,8 @@ pub(super) enum Context {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum Assignable {
     Never,
-    In(Context),
+    InAssumptions,
+    InPremises,
     Always,
 }
 
@@ -175,7 +176,11 @@ impl<'a> Walk<'a> {
     fn value(&mut self, expr: &Expr) -> Place {
         let position = self.current.places.len();
         self.current.places.push(self.boolean);
-        let context = if expr.level == Level::Action { Context::Other } else { self.context };
+        let context = match (expr.level, self.context) {
+            (Level::Action, _) => Context::Other,
+            (Level::Constant, Context::Premise) => Context::Assumption,
+            (_, context) => context,
+        };
         self.current.places[position] = self.within(context, |walk| walk.build(expr, position));
         self.current.converted(position)
     }
@@ -188,17 +193,21 @@ impl<'a> Walk<'a> {
                 None => Assignable::Never,
             },
             ExprKind::Variable(_, Time::Next) => Assignable::Always,
-            ExprKind::Variable(_, Time::Now) => Assignable::In(Context::Premise),
-            ExprKind::Constant(id, _) if !self.module.outlines.contains_key(&id) => {
-                Assignable::In(Context::Assumption)
-            }
+            ExprKind::Variable(_, Time::Now) => Assignable::InPremises,
+            ExprKind::Constant(id, _) if !self.module.outlines.contains_key(&id) => Assignable::InAssumptions,
             _ => Assignable::Never,
         };
         Operand { place, assignable, argument: None }
     }
 
     fn is_assigned(&self, operand: Operand) -> bool {
-        [Assignable::Always, Assignable::In(self.context)].contains(&operand.assignable)
+        match operand.assignable {
+            Assignable::Never => false,
+            Assignable::InAssumptions => self.context == Context::Assumption,
+            // A formula about a parameter has constant level, although the argument may be a variable.
+            Assignable::InPremises => matches!(self.context, Context::Premise | Context::Assumption),
+            Assignable::Always => true,
+        }
     }
 
     /// Converts the value of the expression at `position` to a place.

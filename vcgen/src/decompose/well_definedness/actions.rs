@@ -15,7 +15,7 @@ use lang::typed::{Binder, Expr, LocalId, Time, VariableId};
 
 use super::cone::{Cone, with_always};
 use super::open_conditions::OpenConditions;
-use super::typed_variables::{VariableTypes, is_never};
+use super::typed_variables::{VariableTypes, is_never_taken};
 use crate::action::{Branch, Step};
 use crate::alpha::Key;
 use crate::decompose::specification::Specification;
@@ -156,7 +156,7 @@ impl<'p> StepConditions<'p> {
         for id in self.cone.0.iter().copied().filter(|id| !branch.keeps(*id)) {
             let defined = self.types.is_typed(id).then(|| walk.value_conditions(id, Demand::Defined));
             // `VariableTypes` found that another `[][A]_v` gives the type, or that the branch is never taken.
-            let may_be_untyped = self.specification.next.len() > 1 || branch.guards.iter().any(is_never);
+            let may_be_untyped = self.specification.next.len() > 1 || is_never_taken(self.program, branch);
             let is_untyped = |it: &Condition| it.is_impossible() || it.untyped_variable().is_some();
             let defined = defined.filter(|defined| !(may_be_untyped && defined.iter().any(is_untyped)));
             conditions.extend(defined.unwrap_or_else(|| walk.value_conditions(id, Demand::Projected)));

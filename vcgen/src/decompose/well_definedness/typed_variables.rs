@@ -22,6 +22,7 @@ use crate::decompose::property::Property;
 use crate::decompose::specification::Specification;
 use crate::expr;
 use crate::program::Program;
+use crate::rewrite::rewrite_closed;
 use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
 
 /// A cache of the variable types of each specification.
@@ -160,7 +161,7 @@ impl VariableTypes {
     ) -> BTreeMap<VariableId, UntypedCause> {
         let causes = |branches: &Vec<NamedBranch>| {
             let mut causes = BTreeMap::new();
-            for named in branches.iter().filter(|named| !named.branch.guards.iter().any(is_never)) {
+            for named in branches.iter().filter(|named| !is_never_taken(program, &named.branch)) {
                 let mut walk = analysis.branch(&named.branch);
                 for id in
                     program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id))
@@ -265,9 +266,16 @@ fn untyped_cause(
     }
 }
 
-/// Whether a guard is `FALSE`, or is the value of a `CASE` without a true guard. The well-definedness
-/// obligations of the guards show that the latter is never reached.
-pub(super) fn is_never(guard: &Expr) -> bool {
-    expr::is_bool(guard, false)
-        || matches!(&guard.kind, ExprKind::Choose(binder, body) if binder.domain.is_none() && expr::is_bool(body, false))
+/// Whether a guard is `FALSE`, a failed `Assert`, or the value of a `CASE` without a true guard. The
+/// well-definedness obligations of the guards show that the last two are never reached.
+pub(super) fn is_never_taken(program: &Program, branch: &Branch) -> bool {
+    let has_no_witness =
+        |e: &Expr| matches!(&e.kind, ExprKind::Choose(_, body) if expr::is_bool(body, false));
+    let is_failure = |e: &Expr| {
+        matches!(&e.kind, ExprKind::Apply(_, args, _) if args.first().is_some_and(|arg| expr::is_bool(arg, false)))
+            && has_no_witness(&rewrite_closed(program, e))
+    };
+    let mut conjuncts = branch.guards.iter().flat_map(expr::conjuncts);
+    branch.guards.iter().any(|guard| expr::is_bool(guard, false))
+        || conjuncts.any(|part| has_no_witness(&part) || is_failure(&part))
 }
