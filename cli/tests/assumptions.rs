@@ -96,7 +96,7 @@ fn a_value_outside_a_set_is_not_assumed_to_be_a_number() {
     };
     for none in [r"None == CHOOSE v : v \notin Nat", "CONSTANT None\nASSUME None \\notin Nat"] {
         assert_outcome(&folder, &module(none, "x # None => x >= 0"), STRICT, 0, "PROVED: 1 theorem");
-        assert_ne!(prove(&folder, &module(none, "x + 0 = x"), NO_SEARCH).0, 0);
+        assert_ne!(prove(&folder, &module(none, r"x \in Int"), &[]).0, 0);
     }
 }
 
@@ -236,9 +236,8 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
     let folder = folder("conjuncts");
     let theorem = |bound: u32| format!("VARIABLE x\nTHEOREM x = N /\\ [][x' = x + 1]_x => [](x > {bound})");
     for assumption in [
-        r#"ASSUME N \in Nat /\ N > 1 /\ {N, "none"} # {}"#,
-        "Given == {N, \"none\"} # {} /\\ N > 1\nASSUME N \\in Nat /\\ Given",
-        r#"ASSUME N \in Nat /\ \A k \in 0..1 : N # k /\ {k, "none"} # {}"#,
+        "Given == {N, 0.5} # {} /\\ N > 1\nASSUME N \\in Nat /\\ Given",
+        r"ASSUME N \in Nat /\ \A k \in 0..1 : N # k /\ {k, 0.5} # {}",
         r"ASSUME N \in Nat /\ N > 1 /\ 1.5 # 2.5",
     ] {
         write_module(&folder, "Base", &format!("Integers\nCONSTANT N\n{assumption}"));
@@ -254,7 +253,7 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
         }
     }
     // The theorem is true, but only because of the ignored conjunct.
-    let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, \"none\"} = {}";
+    let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, 0.5} = {}";
     assert_outcome(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is ignored");
     assert_outcome(
         &folder,

@@ -317,7 +317,7 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
                 write(names, value, Precedence::Prefix, out);
             }
             ExprKind::In(a, b) if variant_test(names, inner).is_none() => {
-                infix(names, a, "\\notin", b, Precedence::Relation, out)
+                infix(names, a, "\\notin", b, Precedence::Relation, out);
             }
             _ => {
                 out.push('~');

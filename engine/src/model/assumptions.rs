@@ -89,7 +89,9 @@ pub(crate) fn add_model_assumptions(
     atoms::assume_distinct_tags(module, &constants);
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
-    constants.iter().for_each(|constant| generator.outside_variants(constant, &constants, model));
+    for constant in &constants {
+        generator.outside_variants(constant, &constants, model);
+    }
     let mut candidates = generator.candidates;
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();

@@ -1,5 +1,5 @@
-//! Isolates the facts that are ill sorted or contain an unsupported construct, so that the rest can be
-//! proved.
+//! Isolates the facts that contain an unsupported construct or exceed a limit of sort inference, so that the
+//! rest can be proved.
 //!
 //! Such a theorem is rejected, and such a conjunct of an assumption is dropped. This is sound for proofs:
 //! there are fewer hypotheses, and the sorts are at least as general. It is not sound for counterexamples,

@@ -104,7 +104,9 @@ pub(super) fn doubtful_assumptions(
 /// Collects each constant `c` of a conjunct `c \notin S`.
 fn collect_excluded(module: &Module, formula: &Expr, names: &mut BTreeSet<String>) {
     if let ExprKind::And(items) = &formula.kind {
-        items.iter().for_each(|item| collect_excluded(module, item, names));
+        for item in items {
+            collect_excluded(module, item, names);
+        }
     } else if let ExprKind::Not(inner) = &formula.kind
         && let ExprKind::In(element, _) = &inner.kind
         && let ExprKind::Constant(id, _) = element.kind

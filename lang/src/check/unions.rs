@@ -30,9 +30,10 @@ pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solut
     let context = |kind| if kind == FactKind::Theorem { Context::Conclusion } else { Context::Assumption };
     let mut walk = Walk::new(module, span);
     let facts = kept_facts().map(|fact| walk.statement(&fact.statement, context(fact.kind))).collect();
-    let mut warnings: Vec<SortWarning> =
-        walk.solve().into_iter().take(1).map(|at| SortWarning::Infinite { at }).collect();
-    warnings.extend(mistakes::find_mistakes(&walk));
+    // The kinds that only later defaults give are no evidence of a mistake.
+    walk.solve_by_uses();
+    let mut warnings = mistakes::find_mistakes(&walk);
+    warnings.extend(walk.solve().first().map(|at| SortWarning::Infinite { at: *at }));
 
     // The constants have their kinds now, so other definitions and steps can only add unions.
     let is_broken = broken_definitions(module);

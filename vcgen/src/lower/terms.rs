@@ -90,6 +90,8 @@ pub(super) struct Lowering<'p> {
     strings: IndexSet<SymbolId>,
     /// Defining axioms of names, not yet labeled.
     axioms: Vec<(String, Term)>,
+    /// The axioms of the union sort that are stated for all values.
+    stated_axioms: BTreeSet<String>,
     /// The set and function sorts over which some formula quantifies universally, after accounting for
     /// polarity.
     quantified_sorts: BTreeSet<Sort>,
@@ -128,6 +130,7 @@ impl<'p> Lowering<'p> {
             repeated,
             strings: IndexSet::new(),
             axioms: Vec::new(),
+            stated_axioms: BTreeSet::new(),
             quantified_sorts: BTreeSet::new(),
             measured: MeasuredSets::default(),
             has_lengths: contains_form(obligation, Form::Length),

@@ -275,7 +275,9 @@ fn collect_tags_of(program: &Program, formula: &Expr, is_negated: bool, tags: &m
     };
     match (&formula.kind, is_negated) {
         (ExprKind::And(items), false) | (ExprKind::Or(items), true) => {
-            items.iter().for_each(|item| collect_tags_of(program, item, is_negated, tags));
+            for item in items {
+                collect_tags_of(program, item, is_negated, tags);
+            }
         }
         (ExprKind::Not(inner), _) => collect_tags_of(program, inner, !is_negated, tags),
         (ExprKind::Equal(left, right), _) => {

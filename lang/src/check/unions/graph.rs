@@ -351,7 +351,9 @@ impl Graph {
         }
         let parts = kind.parts();
         let to = *parts.first().expect("a tuple has a component, and a record a field");
-        parts.into_iter().for_each(|part| self.unify_places(to, part));
+        for part in parts {
+            self.unify_places(to, part);
+        }
         let key = if kind.family() == Family::Record { Kind::Str } else { Kind::Int };
         Kind::Function(self.place_of(key, self.origin(to)), to)
     }

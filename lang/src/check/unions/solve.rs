@@ -11,9 +11,8 @@ use crate::source::Span;
 use crate::stack::with_stack_growth;
 
 impl Walk<'_> {
-    /// Solves the graph. Returns the spans of the values that contain themselves without any other kind.
-    pub(super) fn solve(&mut self) -> Vec<Span> {
-        let mut cycles = Vec::new();
+    /// Gives places the kinds that flow to them, or that their uses show.
+    pub(super) fn solve_by_uses(&mut self) {
         loop {
             self.graph.propagate();
             let has_changed = self.choose_domain_kinds(false)
@@ -21,8 +20,19 @@ impl Walk<'_> {
                 || fold_records(&mut self.graph)
                 || self.choose_domain_kinds(true)
                 || widen_unknown_keys(&mut self.graph)
-                || self.default_constants()
-                || adopt_target_kinds(&mut self.graph)
+                || self.default_constants();
+            if !has_changed {
+                return;
+            }
+        }
+    }
+
+    /// Solves the graph. Returns the spans of the values that contain themselves without any other kind.
+    pub(super) fn solve(&mut self) -> Vec<Span> {
+        let mut cycles = Vec::new();
+        loop {
+            self.solve_by_uses();
+            let has_changed = adopt_target_kinds(&mut self.graph)
                 || default_indexed(&mut self.graph)
                 || self.default_empty_domains()
                 || unify_unknown_ends(&mut self.graph)
@@ -80,7 +90,9 @@ impl Walk<'_> {
     fn default_empty_domains(&mut self) -> bool {
         let mut unknown = std::mem::take(&mut self.empty_domains);
         unknown.retain(|from| self.graph.is_unknown(*from));
-        unknown.iter().for_each(|from| add_new(&mut self.graph, *from, Kind::Int));
+        for from in &unknown {
+            add_new(&mut self.graph, *from, Kind::Int);
+        }
         !unknown.is_empty()
     }
 }
@@ -136,7 +148,9 @@ fn fold_records(graph: &mut Graph) -> bool {
     if pairs.is_empty() {
         return false;
     }
-    pairs.into_iter().for_each(|(records, function)| graph.unify_kinds(records, function));
+    for (records, function) in pairs {
+        graph.unify_kinds(records, function);
+    }
     graph.regroup();
     true
 }
@@ -147,7 +161,9 @@ fn widen_unknown_keys(graph: &mut Graph) -> bool {
         edge.relation == Relation::Key && graph.is_unknown(edge.target) && !graph.is_unknown(edge.source)
     };
     let edges: Vec<Edge> = graph.edges.iter().filter(is_first).copied().collect();
-    edges.iter().for_each(|edge| copy_kinds(graph, edge.source, edge.target));
+    for edge in &edges {
+        copy_kinds(graph, edge.source, edge.target);
+    }
     !edges.is_empty()
 }
 
@@ -182,7 +198,9 @@ fn unify_unknown_ends(graph: &mut Graph) -> bool {
     let is_open =
         |edge: &&Edge| graph.is_unknown(edge.source) && graph.root(edge.source) != graph.root(edge.target);
     let edges: Vec<Edge> = graph.edges.iter().filter(is_open).copied().collect();
-    edges.iter().for_each(|edge| graph.unify_places(edge.source, edge.target));
+    for edge in &edges {
+        graph.unify_places(edge.source, edge.target);
+    }
     !edges.is_empty()
 }
 

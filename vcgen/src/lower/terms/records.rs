@@ -64,7 +64,7 @@ impl Lowering<'_> {
         self.add_constructor_axiom(name, vars, vec![domain], implies(has_it, Term::And(is_it)));
     }
 
-    /// Adds an axiom of a constructor, with the given trigger.
+    /// Adds an axiom of a constructor, with the given trigger if it has variables.
     pub(super) fn add_constructor_axiom(
         &mut self,
         name: &str,
@@ -73,8 +73,12 @@ impl Lowering<'_> {
         body: Term,
     ) {
         let triggers = vec![trigger];
+        let label = format!("background:{name}");
+        if vars.is_empty() {
+            return self.axioms.push((label, body));
+        }
         let quant = Quant { forall: true, vars, triggers, body, name: String::new() };
-        self.axioms.push((format!("background:{name}"), Term::Quant(Box::new(quant))));
+        self.axioms.push((label, Term::Quant(Box::new(quant))));
     }
 
     /// `[r EXCEPT !.f = e]`. If the shape of `r` has a field of that name, the record is rebuilt with the new

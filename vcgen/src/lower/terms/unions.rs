@@ -3,69 +3,94 @@
 //! A model of the module interprets the sort as all values, an injection as the identity, and a test as
 //! membership in the variant's sort; a projection is the identity where the test holds. The axioms below are
 //! then true. None says that variants are disjoint, which TLA+ leaves open.
+//!
+//! An axiom is stated only at a ground term where that suffices. A solver finds no model of a quantified
+//! injection from an infinite sort, and would spend its budget on every false obligation.
 
-use lang::ids::Id;
 use lang::sort::{RecordId, Sort};
 
 use super::{Lowering, equal, implies};
 use crate::vc::{Term, VarId, VcSort};
 
-fn injection_name(variant: usize) -> String {
-    format!("inject!{variant}")
-}
-
 fn terms(vars: &[(VarId, VcSort)]) -> Vec<Term> {
     vars.iter().map(|(id, _)| Term::Var(*id)).collect()
+}
+
+/// Whether a term is plainly without variables.
+fn is_ground(term: &Term) -> bool {
+    if let Term::Arith(_, left, right) = term {
+        return is_ground(left) && is_ground(right);
+    }
+    matches!(term, Term::Bool(_) | Term::Int(_))
+        || matches!(term, Term::App(_, args) if args.iter().all(is_ground))
+}
+
+fn test_name(variant: usize) -> String {
+    format!("variant!{variant}")
 }
 
 impl Lowering<'_> {
     /// A value of a variant's sort, as a value of the union sort.
     pub(super) fn injection(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
-        self.declare_variant(union, variant);
-        self.constructed(union, variant, value, &injection_name(variant))
+        let name = format!("injection!{variant}");
+        if !self.stated_axioms.contains(&name) {
+            let sort = &self.program.module.sorts.records[union].fields[variant].sort;
+            let (vars, value) = self.instance_or_all(&name, sort, value);
+            // An injected value passes the test, and is its own projection.
+            let injected = [self.inject(union, variant, &value)];
+            let projected = self.field(union, variant, &injected).into_iter();
+            let mut parts: Vec<Term> = projected.zip(value).map(|(part, value)| equal(part, value)).collect();
+            parts.push(self.variant_test(union, variant, &injected));
+            self.add_constructor_axiom(&name, vars, injected.into(), Term::And(parts));
+        }
+        self.symbols.cancel_recording();
+        self.inject(union, variant, value)
     }
 
     /// The formula that a value of the union sort lies in the sort of a variant.
     pub(super) fn has_variant(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
-        self.declare_variant(union, variant);
+        let name = test_name(variant);
+        if !self.stated_axioms.contains(&name) {
+            let (vars, value) = self.instance_or_all(&name, &Sort::Record(union), value);
+            // A value that passes the test is the injection of its projection.
+            let test = self.variant_test(union, variant, &value);
+            let projected = self.field(union, variant, &value);
+            let is_injected = equal(value[0].clone(), self.inject(union, variant, &projected));
+            self.add_constructor_axiom(&name, vars, vec![test.clone()], implies(test, is_injected));
+        }
         self.variant_test(union, variant, value)
     }
 
-    fn variant_test(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
-        self.predicate(
-            &format!("variant!{}.{variant}", union.index()),
-            &[Sort::Record(union)],
-            value.to_vec(),
-        )
+    /// The variables and the subject of an axiom: a ground value, or else all values of its sort.
+    fn instance_or_all(
+        &mut self,
+        axiom: &str,
+        sort: &Sort,
+        value: &[Term],
+    ) -> (Vec<(VarId, VcSort)>, Vec<Term>) {
+        if value.iter().all(is_ground) {
+            return (Vec::new(), value.to_vec());
+        }
+        self.stated_axioms.insert(axiom.to_owned());
+        let vars = self.fresh_vars(sort);
+        let all = terms(&vars);
+        (vars, all)
     }
 
-    /// Adds the axioms of a variant at its first use.
-    fn declare_variant(&mut self, union: RecordId, variant: usize) {
-        let name = injection_name(variant);
-        if self.symbols.has(&name) {
-            return;
-        }
-        let variants = &self.program.module.sorts.records[union].fields;
-        // An injected value passes the test, and is its own projection.
-        let vars = self.fresh_vars(&variants[variant].sort);
-        let injected = [self.constructed(union, variant, &terms(&vars), &name)];
-        let projected = self.field(union, variant, &injected).into_iter();
-        let mut parts: Vec<Term> = projected.zip(terms(&vars)).map(|(part, var)| equal(part, var)).collect();
-        parts.push(self.variant_test(union, variant, &injected));
-        self.add_constructor_axiom(&name, vars, injected.into(), Term::And(parts));
-        // A value that passes the test is the injection of its projection.
-        let vars = self.fresh_vars(&Sort::Record(union));
-        let value = terms(&vars);
-        let test = self.variant_test(union, variant, &value);
-        let projected = self.field(union, variant, &value);
-        let is_injected = equal(value[0].clone(), self.constructed(union, variant, &projected, &name));
-        self.add_constructor_axiom(&name, vars, vec![test.clone()], implies(test, is_injected));
-        for other in (0..variants.len()).filter(|other| *other != variant) {
-            if self.symbols.has(&injection_name(other)) {
+    fn inject(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
+        self.constructed(union, variant, value, &format!("inject!{variant}"))
+    }
+
+    fn variant_test(&mut self, union: RecordId, variant: usize, value: &[Term]) -> Term {
+        let is_new = !self.symbols.has(&test_name(variant));
+        let test = self.predicate(&test_name(variant), &[Sort::Record(union)], value.to_vec());
+        for other in 0..self.program.module.sorts.records[union].fields.len() {
+            if is_new && other != variant && self.symbols.has(&test_name(other)) {
                 self.add_record_is_not_empty(union, variant, other);
                 self.add_record_is_not_empty(union, other, variant);
             }
         }
+        test
     }
 
     /// A function that is also a record has an argument, so `<<>>` differs from every record.
