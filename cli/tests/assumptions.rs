@@ -46,19 +46,6 @@ THEOREM Counted == Spec => [](IsFiniteSet(free) /\ Cardinality(free) >= 0)"
     )
 }
 
-/// A theorem that needs `None \in Int`.
-fn choose_module(assumption: &str) -> String {
-    format!(
-        r"Integers
-CONSTANT Value, Other
-None == CHOOSE v : v \notin Value
-{assumption}
-VARIABLE x
-Spec == x = None /\ [][x' \in Value]_x
-THEOREM Number == Spec => [](x + 0 = x)"
-    )
-}
-
 #[test]
 fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
     let folder = folder("finiteness");
@@ -72,7 +59,6 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
         r"ASSUME Nat \subseteq Name /\ Cardinality(Name) >= 0",
         r"ASSUME Name = Seq({1}) /\ Cardinality(Name) >= 0",
         "ASSUME f \\in [Nat -> Name]\nASSUME \\A i, j \\in Nat : f[i] = f[j] => i = j",
-        // This assumption is ill-sorted, so it is ignored.
         r"ASSUME Name = STRING \cup {1}",
     ] {
         let (code, text) = prove(&folder, &finiteness_module(assumption), NO_SEARCH);
@@ -104,23 +90,14 @@ fn finiteness_is_not_assumed_of_a_set_that_may_have_to_be_infinite() {
 }
 
 #[test]
-fn choose_is_not_assumed_an_integer_if_it_may_have_no_witness() {
+fn a_value_outside_a_set_is_not_assumed_to_be_a_number() {
     let folder = folder("choice");
-    for assumption in [
-        r"ASSUME Value = Int",
-        r"ASSUME Other = Int /\ Other \subseteq Value /\ Value \subseteq Int",
-        r"ASSUME Value \subseteq Int /\ \A n \in Nat : n \in Value /\ -n \in Value",
-    ] {
-        assert_outcome(
-            &folder,
-            &choose_module(assumption),
-            NO_SEARCH,
-            3,
-            r"`ASSUME None \in Int`, which may contradict",
-        );
-    }
-    for assumption in [r"ASSUME Value = Nat", r"ASSUME Value \subseteq Int /\ \A v \in Value : v > 0"] {
-        assert_outcome(&folder, &choose_module(assumption), NO_SEARCH, 0, r"added `ASSUME None \in Int`");
+    let module = |none: &str, invariant: &str| {
+        format!("Integers\n{none}\nVARIABLE x\nTHEOREM x = None /\\ [][x' \\in Nat]_x => []({invariant})")
+    };
+    for none in [r"None == CHOOSE v : v \notin Nat", "CONSTANT None\nASSUME None \\notin Nat"] {
+        assert_outcome(&folder, &module(none, "x # None => x >= 0"), STRICT, 0, "PROVED: 1 theorem");
+        assert_ne!(prove(&folder, &module(none, r"x \in Int"), &[]).0, 0);
     }
 }
 
@@ -129,7 +106,7 @@ fn a_sort_is_not_assumed_if_it_may_contradict_an_assumption() {
     let folder = folder("sort");
     let module =
         |assumption: &str| format!("Integers\nCONSTANT N, M\nASSUME {assumption}\nTHEOREM T == N + 0 = N");
-    assert_outcome(&folder, &module(r"N \notin Int \cup STRING"), NO_SEARCH, 3, "may contradict the module");
+    assert_outcome(&folder, &module(r"N \notin Int \cup {0.5}"), NO_SEARCH, 3, "may contradict the module");
     assert_outcome(&folder, &module(r"M \notin Int \cup STRING"), NO_SEARCH, 0, r"added `ASSUME N \in Int`");
     assert_outcome(&folder, &module(r"N \notin Int"), NO_SEARCH, 7, r"added `ASSUME N \in Int`");
 }
@@ -188,11 +165,6 @@ fn pasted_assumptions_make_a_strict_proof() {
         expect_pasting_works(&folder, &format!("{declarations}\nTHEOREM T == {theorem}"));
     }
     expect_pasting_works(&folder, &finiteness_module(""));
-    expect_pasting_works(&folder, &choose_module(r"ASSUME Value \subseteq Nat"));
-    let records = choose_module("")
-        .replace("Value, Other", "Other\nValue == [a : Nat]")
-        .replace("x + 0 = x", "x = None \\/ x.a >= 0");
-    expect_pasting_works(&folder, &records);
     let naturals = "Naturals\nCONSTANT N\nTHEOREM N + 0 = N";
     assert_outcome(&folder, naturals, STRICT, 3, r"needs `ASSUME N \in Int` (with `EXTENDS Integers`)");
 }
@@ -265,9 +237,8 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
     let folder = folder("conjuncts");
     let theorem = |bound: u32| format!("VARIABLE x\nTHEOREM x = N /\\ [][x' = x + 1]_x => [](x > {bound})");
     for assumption in [
-        r#"ASSUME N \in Nat /\ N > 1 /\ {N, "none"} # {}"#,
-        "Given == {N, \"none\"} # {} /\\ N > 1\nASSUME N \\in Nat /\\ Given",
-        r#"ASSUME N \in Nat /\ \A k \in 0..1 : N # k /\ {k, "none"} # {}"#,
+        "Given == {N, 0.5} # {} /\\ N > 1\nASSUME N \\in Nat /\\ Given",
+        r"ASSUME N \in Nat /\ \A k \in 0..1 : N # k /\ {k, 0.5} # {}",
         r"ASSUME N \in Nat /\ N > 1 /\ 1.5 # 2.5",
     ] {
         write_module(&folder, "Base", &format!("Integers\nCONSTANT N\n{assumption}"));
@@ -283,7 +254,7 @@ fn only_the_unusable_conjuncts_of_an_assumption_are_ignored() {
         }
     }
     // The theorem is true, but only because of the ignored conjunct.
-    let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, \"none\"} = {}";
+    let needed = "Integers\nCONSTANT N\nASSUME N \\in Nat\nASSUME N > 1 \\/ {N, 0.5} = {}";
     assert_outcome(&folder, &format!("{needed}\n{}", theorem(1)), &[], 3, "is ignored");
     assert_outcome(
         &folder,

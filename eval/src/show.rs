@@ -168,6 +168,9 @@ impl<'m> Names<'m> {
                 }
                 out.push_str(">>");
             }
+            Value::Record(sort, _, values) if self.module.sorts.records[*sort].is_union() => {
+                self.write_with(&values[0], inside(0), out);
+            }
             Value::Record(sort, shape, values) => {
                 out.push('[');
                 let record = &self.module.sorts.records[*sort];

@@ -351,7 +351,8 @@ fn implies(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
         }
 }
 
-/// Whether an assumption says only that a constant is a string, in a module that never mentions `STRING`.
+/// Whether an assumption says only that a constant is a string, in a module that has no union and never
+/// mentions `STRING`.
 ///
 /// Sound: such a module only compares strings, and there are infinitely many, so any other value can be
 /// mapped to a string that the module does not mention. This allows a model value to be mixed with strings.
@@ -363,7 +364,7 @@ fn is_needless(module: &Module, assumed: &ImplicitAssumption) -> bool {
     visit_reachable(module, statements(module), |expr| {
         has_all_strings |= matches!(expr.kind, ExprKind::Builtin(BuiltinSet::String));
     });
-    assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings
+    assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings && module.sorts.union().is_none()
 }
 
 /// The first `Assert` that a theorem depends on. Those of the assumptions are evaluated before any state.

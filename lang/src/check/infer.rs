@@ -1,16 +1,18 @@
-//! Constraint generation: the walk that gives every expression a sort variable and unifies them.
+//! Constraint generation: the walk that gives every expression a sort variable and unifies them. It only
+//! notes that unification fails; [`super::unions`] then takes over.
 //!
 //! Each definition is first inferred in isolation. If its sorts depend only on those of constants and
 //! variables, all its uses share that instance; otherwise each use at new sorts walks the body again. An
 //! [`Instance`] lists one sort variable for each expression and binder, and the called instances, in visiting
 //! order. Emission relies on that order.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::{IndexMap, IndexSet};
 
 use super::errors::SortError;
-use super::unify::{Clash, Node, Shape, SortVar, Store};
+use super::tags::{Tag, Tags};
+use super::unify::{Node, Shape, SortVar, Store};
 use crate::ids::{Id, IdVec, define_id};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
 use crate::source::Span;
@@ -18,7 +20,7 @@ use crate::stack::with_stack_growth;
 use crate::typed::BuiltinSet;
 
 /// The limit on instances, beyond which inference reports an error.
-const MAX_INSTANCES: usize = 20_000;
+pub(super) const MAX_INSTANCES: usize = 20_000;
 
 define_id! {
     /// A definition at certain sorts, or the statement of a fact.
@@ -34,6 +36,8 @@ pub(crate) struct Instance {
     pub(crate) sorts: Vec<SortVar>,
     /// The called instances in visiting order; `None` is a recursive call.
     pub(crate) calls: Vec<Option<InstanceId>>,
+    /// By position in `sorts`, the sorts that the value of an expression is converted to, in order.
+    pub(crate) conversions: BTreeMap<usize, Vec<SortVar>>,
     /// The recursive definition being walked, and the result sort of its recursive calls.
     recursion: Option<(DefId, SortVar)>,
     /// Whether it contains a sort error.
@@ -43,7 +47,7 @@ pub(crate) struct Instance {
 impl Instance {
     /// The sort of the body.
     pub(crate) fn result(&self) -> Option<SortVar> {
-        self.sorts.first().copied()
+        self.conversions.get(&0).and_then(|sorts| sorts.last()).or(self.sorts.first()).copied()
     }
 }
 
@@ -64,19 +68,11 @@ pub(crate) enum Deferred {
     /// `function[n]` with a literal `n`: a function application, or a component of a tuple.
     Index { function: SortVar, index: i128, result: SortVar, at: Span },
     /// `DOMAIN function` has elements of the sort `result`: arguments of a function, or names of fields.
-    Domain { function: SortVar, result: SortVar, at: Span, why: Span },
+    Domain { function: SortVar, result: SortVar, why: Span },
     /// `<<>>` is a function with the argument sort `from`, which defaults to `Int`.
     Empty { from: SortVar },
     /// `CHOOSE v : v \notin S`. Such a value exists for any `S`, but need not have the sort `elements`.
     ChooseOutside { chosen: SortVar, elements: SortVar },
-}
-
-/// An equation `local.field = "value"` that holds in the subformula being walked.
-#[derive(Clone, Debug)]
-struct Tag {
-    local: LocalId,
-    field: String,
-    value: String,
 }
 
 /// The state of sort inference. Callers clone it to backtrack.
@@ -90,9 +86,20 @@ pub(crate) struct Infer<'a> {
     pub(crate) instances: IdVec<InstanceId, Instance>,
     pub(crate) deferred: Vec<Deferred>,
     pub(crate) errors: Vec<SortError>,
+    /// How often unification has failed.
+    n_conflicts: usize,
+    /// The sort of each `CHOOSE v : v \notin S`.
+    pub(super) chosen_outside: Vec<SortVar>,
+    /// If the sorts come from [`super::unions`], the expressions whose values are converted.
+    pub(super) converted: Option<BTreeSet<Span>>,
     schemes: Vec<Option<Scheme>>,
     shared: IndexMap<(DefId, Vec<usize>), InstanceId>,
     locals: Vec<Option<SortVar>>,
+    tags: Tags<'a>,
+    /// The sort of the model values in each field that they are the tags of.
+    tag_sorts: BTreeMap<String, SortVar>,
+    /// The record and the field of each `EXCEPT` on a field.
+    pub(super) updates: Vec<(SortVar, String)>,
     /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
     tags_in_scope: Vec<Tag>,
     /// The instance being walked.
@@ -121,9 +128,15 @@ impl<'a> Infer<'a> {
             instances: IdVec::new(),
             deferred: Vec::new(),
             errors: Vec::new(),
+            n_conflicts: 0,
+            chosen_outside: Vec::new(),
+            converted: None,
             schemes: vec![None; module.defs.len()],
             shared: IndexMap::new(),
             locals: vec![None; module.locals.len()],
+            tags: Tags::of(module),
+            tag_sorts: BTreeMap::new(),
+            updates: Vec::new(),
             tags_in_scope: Vec::new(),
             current: Instance::default(),
             gave_up: false,
@@ -154,7 +167,14 @@ impl<'a> Infer<'a> {
 
     /// Whether there is a sort error or an erroneous expression.
     pub(crate) fn has_errors(&self) -> bool {
-        !self.errors.is_empty() || self.instances.iter().any(|instance| instance.has_errors)
+        !self.errors.is_empty()
+            || self.has_conflicts()
+            || self.instances.iter().any(|instance| instance.has_errors)
+    }
+
+    /// Whether unification has failed.
+    pub(crate) fn has_conflicts(&self) -> bool {
+        self.n_conflicts > 0
     }
 
     /// Infers a definition in isolation. Its dependencies must already be inferred.
@@ -194,11 +214,9 @@ impl<'a> Infer<'a> {
 
     fn walk(&mut self, body: impl FnOnce(&mut Self)) -> Instance {
         let outer = std::mem::take(&mut self.current);
-        let errors = self.errors.len();
+
         body(self);
-        let mut instance = std::mem::replace(&mut self.current, outer);
-        instance.has_errors |= self.errors.len() > errors;
-        instance
+        std::mem::replace(&mut self.current, outer)
     }
 
     /// Whether the sorts of an instance depend on constants and variables alone.
@@ -245,76 +263,17 @@ impl<'a> Infer<'a> {
         self.current.has_errors = true;
     }
 
-    /// Unifies `found`, the sort of the expression at `at`, with `expected`, and reports a failure.
-    pub(crate) fn require(&mut self, expected: SortVar, found: SortVar, at: Span) {
-        // Rendered before unification, which may leave both half unified.
-        let because = self.store.origin(expected);
-        let before = (self.store.node(expected).clone(), self.store.node(found).clone());
-        if matches!(before, (Node::Free, Node::Free)) || before.0 == before.1 {
-            // Cannot fail, and is the common case.
-            if self.store.unify(expected, found).is_ok() {
-                return;
-            }
-        }
-        let (expected_text, found_text) = if self.may_clash(expected, found) {
-            (self.render(expected), self.render(found))
-        } else {
-            (String::new(), String::new())
-        };
-        match self.store.unify(expected, found) {
-            Ok(()) => {}
-            Err(Clash::Different) => {
-                let (expected, found) = if expected_text.is_empty() {
-                    (self.render(expected), self.render(found))
-                } else {
-                    (expected_text, found_text)
-                };
-                self.report(SortError::Mismatch { expected, found, at, because });
-            }
-            Err(Clash::Infinite) => {
-                let structured = if *self.store.node(expected) == Node::Free { found } else { expected };
-                let sort = self.render(structured);
-                self.report(SortError::Infinite { sort, at, because });
-            }
-        }
+    /// Notes that the module needs more than unification.
+    pub(crate) fn conflict(&mut self) {
+        self.n_conflicts += 1;
+        self.current.has_errors = true;
     }
 
-    fn may_clash(&self, a: SortVar, b: SortVar) -> bool {
-        !self.store.compatible(a, b, &IndexSet::new())
-    }
-
-    /// Renders a sort for a diagnostic.
-    pub(crate) fn render(&self, var: SortVar) -> String {
-        match self.store.node(var) {
-            Node::Link(_) | Node::Error | Node::Free | Node::Uninterpreted(_) => self.render_unknown(var),
-            Node::Bool => "Bool".to_owned(),
-            Node::Int => "Int".to_owned(),
-            Node::Str => "Str".to_owned(),
-            Node::Set(element) => format!("Set({})", self.render(*element)),
-            Node::Function(from, to) => format!("[{} -> {}]", self.render(*from), self.render(*to)),
-            Node::Tuple(parts) | Node::Literal(parts) => {
-                let parts: Vec<String> = parts.iter().map(|part| self.render(*part)).collect();
-                format!("<<{}>>", parts.join(", "))
-            }
-            Node::Record(class) => {
-                let mut names: IndexSet<&str> = IndexSet::new();
-                for shape in self.store.shapes(*class) {
-                    names.extend(shape.fields.iter().map(|(name, _)| name.text.as_str()));
-                }
-                let names: Vec<&str> = names.into_iter().collect();
-                format!("[{}]", names.join(", "))
-            }
+    /// Unifies two sorts, and notes a failure.
+    pub(crate) fn require(&mut self, expected: SortVar, found: SortVar) {
+        if self.store.unify(expected, found).is_err() {
+            self.conflict();
         }
-    }
-
-    /// The name of the constant after which an unknown sort will be named, or `_`.
-    fn render_unknown(&self, var: SortVar) -> String {
-        let root = self.store.root(var);
-        let named = self.constants.iter().zip(&self.module.constants).find(|((_, sort), _)| {
-            let element = if let Node::Set(element) = self.store.node(*sort) { *element } else { *sort };
-            self.store.root(element) == root
-        });
-        named.map_or_else(|| "_".to_owned(), |(_, constant)| constant.name.text.clone())
     }
 
     // ---- the walk ----
@@ -327,8 +286,6 @@ impl<'a> Infer<'a> {
 
     /// Walks an expression that must have a certain sort.
     fn expect(&mut self, expr: &Expr, expected: SortVar) {
-        // Both branches of an `IF` are checked against `expected`, so that an error points at the wrong
-        // branch.
         if let ExprKind::If(condition, then, otherwise) = &expr.kind {
             self.current.sorts.push(expected);
             self.expect_bool(condition);
@@ -336,7 +293,7 @@ impl<'a> Infer<'a> {
             self.expect(otherwise, expected);
         } else {
             let found = self.infer(expr);
-            self.require(expected, found, expr.span);
+            self.require(expected, found);
         }
     }
 
@@ -384,7 +341,7 @@ impl<'a> Infer<'a> {
                 let span = self.module.locals[binder.local].span;
                 let parts = (0..arity).map(|_| self.store.free(span)).collect();
                 let tuple = self.store.add(Node::Tuple(parts), span);
-                self.require(*sort, tuple, span);
+                self.require(*sort, tuple);
             }
             self.inherit_tags(binder);
             self.locals[binder.local.index()] = Some(*sort);
@@ -477,6 +434,7 @@ impl<'a> Infer<'a> {
             {
                 let chosen = self.infer(a);
                 let elements = self.elements(set);
+                self.chosen_outside.push(chosen);
                 self.deferred.push(Deferred::ChooseOutside { chosen, elements });
                 self.store.add(Node::Bool, span)
             }
@@ -524,7 +482,7 @@ impl<'a> Infer<'a> {
                 let set = self.elements(a);
                 let element = self.store.free(a.span);
                 let expected = self.set_of(element, a.span);
-                self.require(expected, set, a.span);
+                self.require(expected, set);
                 expected
             }
             ExprKind::Range(a, b) => {
@@ -534,10 +492,10 @@ impl<'a> Infer<'a> {
                 self.set_of(element, span)
             }
             ExprKind::RecordSet(fields) => {
-                let record = self.record(fields, Self::elements, set_tags, span);
+                let record = self.record(fields, Self::elements, Tags::of_set, span);
                 self.set_of(record, span)
             }
-            ExprKind::Record(fields) => self.record(fields, Self::infer, literal_tag, span),
+            ExprKind::Record(fields) => self.record(fields, Self::infer, Tags::of_value, span),
             ExprKind::FunctionSet(a, b) => {
                 let from = self.elements(a);
                 let to = self.elements(b);
@@ -560,6 +518,7 @@ impl<'a> Infer<'a> {
                 let tags = self.known_tags(record);
                 let record = self.infer(record);
                 let value = self.infer(value);
+                self.updates.push((record, field.text.clone()));
                 self.defer_field(record, field, tags, value);
                 record
             }
@@ -598,7 +557,7 @@ impl<'a> Infer<'a> {
                 let from = self.store.free(argument.span);
                 let to = self.store.free(value.span);
                 let expected = self.store.add(Node::Function(from, to), function.span);
-                self.require(expected, sort, function.span);
+                self.require(expected, sort);
                 self.expect(argument, from);
                 self.expect(value, to);
                 sort
@@ -606,7 +565,7 @@ impl<'a> Infer<'a> {
             ExprKind::Domain(function) => {
                 let sort = self.infer(function);
                 let result = self.store.free(span);
-                self.deferred.push(Deferred::Domain { function: sort, result, at: function.span, why: span });
+                self.deferred.push(Deferred::Domain { function: sort, result, why: span });
                 self.set_of(result, span)
             }
             ExprKind::IsFinite(set) => {
@@ -686,15 +645,19 @@ impl<'a> Infer<'a> {
         &mut self,
         fields: &[(Name, Expr)],
         mut walk: impl FnMut(&mut Self, &Expr) -> SortVar,
-        tags: impl Fn(&Expr) -> Option<Vec<String>>,
+        tags: fn(&Tags<'a>, &Name, &Expr) -> Option<Vec<String>>,
         span: Span,
     ) -> SortVar {
         let mut shape = Shape { fields: Vec::with_capacity(fields.len()), tags: BTreeMap::new() };
         for (name, value) in fields {
-            if let Some(values) = tags(value) {
+            if let Some(values) = tags(&self.tags, name, value) {
                 shape.tags.insert(name.text.clone(), values.into_iter().collect());
             }
             let sort = walk(self, value);
+            if self.tags.has_model_values(name) {
+                let common = *self.tag_sorts.entry(name.text.clone()).or_insert(sort);
+                self.require(common, sort);
+            }
             shape.fields.push((name.clone(), sort));
         }
         self.store.record(shape, span)
@@ -716,7 +679,7 @@ impl<'a> Infer<'a> {
         let Some(domain) = &binder.domain else { return };
         let ExprKind::SetFilter(filtered, condition) = &domain.kind else { return };
         let mark = self.tags_in_scope.len();
-        collect_tags(condition, &mut self.tags_in_scope);
+        self.tags.collect(condition, &mut self.tags_in_scope);
         let collected = self.tags_in_scope.split_off(mark);
         let about = collected.into_iter().filter(|tag| tag.local == filtered.local);
         self.tags_in_scope.extend(about.map(|tag| Tag { local: binder.local, ..tag }));
@@ -732,7 +695,7 @@ impl<'a> Infer<'a> {
     /// Runs `walk` with the tags of `condition` in scope.
     fn with_tags_of<R>(&mut self, condition: &Expr, walk: impl FnOnce(&mut Self) -> R) -> R {
         let mark = self.tags_in_scope.len();
-        collect_tags(condition, &mut self.tags_in_scope);
+        self.tags.collect(condition, &mut self.tags_in_scope);
         let result = walk(self);
         self.tags_in_scope.truncate(mark);
         result
@@ -752,7 +715,7 @@ impl<'a> Infer<'a> {
             // A record is applied as a function on its field names, so all fields must have one sort.
             let fields: Vec<SortVar> = shape.fields.iter().map(|(_, field)| *field).collect();
             for field in fields {
-                self.require(result, field, span);
+                self.require(result, field);
             }
             let name = self.store.add(Node::Str, span);
             self.expect(argument, name);
@@ -760,7 +723,7 @@ impl<'a> Infer<'a> {
         }
         let from = self.store.free(argument.span);
         let expected = self.store.add(Node::Function(from, result), span);
-        self.require(expected, sort, function.span);
+        self.require(expected, sort);
         self.expect(argument, from);
         result
     }
@@ -816,8 +779,8 @@ impl<'a> Infer<'a> {
             return self.store.add(Node::Error, span);
         }
         let instance = with_stack_growth(|| self.walk_def(def));
-        for ((param, sort), arg) in instance.params.iter().zip(&sorts).zip(args) {
-            self.require(*param, *sort, arg.span);
+        for (param, sort) in instance.params.iter().zip(&sorts) {
+            self.require(*param, *sort);
         }
         let result = instance.result().unwrap_or_else(|| self.store.free(span));
         let broken = instance.has_errors || self.is_too_large(result, span);
@@ -849,7 +812,7 @@ impl<'a> Infer<'a> {
 }
 
 /// Whether a `CHOOSE` has the form `CHOOSE v : v \notin S /\ v \notin T /\ ...`.
-fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
+pub(super) fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
     let is_non_membership = |part: &Expr| {
         let ExprKind::Not(inner) = &part.kind else { return false };
         let ExprKind::In(element, _) = &inner.kind else { return false };
@@ -858,29 +821,4 @@ fn is_choose_outside(binder: &Binder, body: &Expr) -> bool {
     let parts =
         if let ExprKind::And(items) = &body.kind { items.as_slice() } else { std::slice::from_ref(body) };
     binder.domain.is_none() && parts.iter().all(is_non_membership)
-}
-
-/// Collects the tags that a formula fixes.
-fn collect_tags(condition: &Expr, known: &mut Vec<Tag>) {
-    if let ExprKind::And(items) = &condition.kind {
-        for item in items {
-            collect_tags(item, known);
-        }
-    }
-    let ExprKind::Equal(a, b) = &condition.kind else { return };
-    let (ExprKind::Field(record, name), ExprKind::Str(text)) = (&a.kind, &b.kind) else { return };
-    let ExprKind::Local(local, _) = record.kind else { return };
-    known.push(Tag { local, field: name.text.clone(), value: text.to_string() });
-}
-
-/// The tag of a field in a record literal, if its value is a string literal.
-fn literal_tag(value: &Expr) -> Option<Vec<String>> {
-    if let ExprKind::Str(text) = &value.kind { Some(vec![text.to_string()]) } else { None }
-}
-
-/// The tags of a field in a set of records, if its set consists of string literals.
-fn set_tags(value: &Expr) -> Option<Vec<String>> {
-    let ExprKind::SetEnum(items) = &value.kind else { return None };
-    let tags: Vec<Vec<String>> = items.iter().filter_map(literal_tag).collect();
-    (!items.is_empty() && tags.len() == items.len()).then(|| tags.into_iter().flatten().collect())
 }

@@ -160,7 +160,7 @@ impl AbstractEvaluator<'_> {
         if depth > MAX_DEPTH {
             return AbstractValue::Top;
         }
-        let next = depth + 1;
+        let next = depth + usize::from(e.as_conversion(&self.program.module.sorts).is_none());
         match &e.kind {
             K::Bool(_) => AbstractValue::in_set(&builtin(BuiltinSet::Boolean, &Sort::Bool, e.span)),
             _ if e.sort == Sort::Bool => {
@@ -268,7 +268,7 @@ impl AbstractEvaluator<'_> {
         if depth > MAX_DEPTH {
             return AbstractValue::Top;
         }
-        let next = depth + 1;
+        let next = depth + usize::from(set.as_conversion(&self.program.module.sorts).is_none());
         match &set.kind {
             K::SetEnum(items) => {
                 let items = items.iter().map(|item| self.evaluate(item, next));
