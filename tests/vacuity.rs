@@ -125,7 +125,7 @@ fn a_dead_action_with_the_conjuncts_that_forbid_it() {
         ))
     };
     check(&module("x < 0"), 7, &[("dead-action", &["x < 0", "x >= 0"])]);
-    assert_eq!(theorem_statuses(&module("x < 0")), [TheoremStatus::Vacuous]);
+    assert_eq!(theorem_statuses(&module("x < 0")), [TheoremStatus::Proved]);
     check(&module("x > 0"), 0, &[]);
     assert_eq!(theorem_statuses(&module("x > 0")), [TheoremStatus::Proved]);
 }
@@ -141,7 +141,7 @@ fn an_action_that_a_definition_forbids() {
         ))
     };
     check(&module(1), 7, &[("dead-action", &["m", "m < 5", "m + 1 >= y", "m < y", "Seen(m)"])]);
-    assert_eq!(theorem_statuses(&module(1)), [TheoremStatus::Vacuous]);
+    assert_eq!(theorem_statuses(&module(1)), [TheoremStatus::Proved]);
     check(&module(2), 0, &[]);
     assert_eq!(theorem_statuses(&module(2)), [TheoremStatus::Proved]);
 }

@@ -93,5 +93,5 @@ fn an_invariant_is_refuted_even_if_others_are_violated_first() {
     let report = paxprove(&["specs/broken/timeout_lock_slow_clock.pax"]).stdout;
     let report = String::from_utf8(report).expect("text");
     assert!(report.contains("\nExclusion: refuted ("), "{report}");
-    assert!(report.contains("`Exclusion` is violated after 5 steps"), "{report}");
+    assert!(report.contains("`Exclusion` is violated after 4 steps"), "{report}");
 }

@@ -153,14 +153,13 @@ fn the_seed_is_part_of_the_cache_key() {
 }
 
 #[test]
-fn undecided_results_are_not_cached() {
+fn an_exhausted_budget_is_cached_but_does_not_hide_a_proof() {
     let fixture = Fixture::new("undecided");
-    let n_before = fixture.files().len();
     let first = fixture.prove(&["--rlimit", "1", "--only", "One"]);
     assert_eq!(first.code, 3, "{first:?}");
-    let (_, solved) = fixture.prove(&["--rlimit", "1", "--only", "One"]).counts();
-    assert_eq!(solved, 1, "the lemma is solved again, but the vacuity check is cached");
-    assert_eq!(n_before, 0);
+    let second = fixture.prove(&["--rlimit", "1", "--only", "One"]);
+    assert_eq!((second.code, second.counts().1), (3, 0), "{second:?}");
+    assert_eq!(fixture.prove(&["--only", "One"]).code, 0);
 }
 
 #[test]

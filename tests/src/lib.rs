@@ -74,7 +74,6 @@ impl Default for Setup<'_> {
 }
 
 /// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
-/// Obligations that are not proved are not cached and are queried each time.
 pub fn shared_cache() -> &'static Cache {
     static ANSWERS: LazyLock<Cache> = LazyLock::new(|| {
         let program = std::env::current_exe().expect("a program");

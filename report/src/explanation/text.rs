@@ -204,10 +204,10 @@ impl ExplanationWriter {
         let ProofResult { means, how, stage, tier, rlimit, time_s, core, uses_goal } = closing;
         self.heading("RESULT");
         self.line(2, how);
-        if let Some([stage, n_stages]) = stage {
+        if let Some([n_calls, _]) = stage {
             let tier = tier.map(|tier| format!(", with hypotheses up to tier {tier}")).unwrap_or_default();
             let time = std::time::Duration::try_from_secs_f64(*time_s).unwrap_or_default();
-            self.line(2, &format!("stage {stage} of {n_stages}{tier}"));
+            self.line(2, &format!("solver call {n_calls}{tier}"));
             self.line(2, &format!("cost: {}, {}", format_resource_units(*rlimit), format_seconds(time)));
         }
         if means.is_some() {

@@ -52,9 +52,9 @@ fn cheap_then_costly() -> Job {
 }
 
 #[test]
-fn an_exhausted_probe_is_followed_by_a_shallow_one_and_is_not_counted() {
-    let exhausted = Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let done = scripted(cheap_then_costly(), &[Ok(unknown("cheap")), exhausted, Ok(unsat())]);
+fn exhausted_probes_are_followed_by_a_shallow_one_and_are_not_counted() {
+    let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
+    let done = scripted(cheap_then_costly(), &[Ok(unknown("cheap")), exhausted(), exhausted(), Ok(unsat())]);
     assert!(matches!(done.outcome, Outcome::Proved { .. }));
     assert_eq!((done.stages.len(), done.rlimit_total), (2, 2));
 }
@@ -62,7 +62,7 @@ fn an_exhausted_probe_is_followed_by_a_shallow_one_and_is_not_counted() {
 #[test]
 fn a_dropped_job_is_undecided_and_is_not_solved_further() {
     let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
+    let answers = [exhausted(), exhausted(), exhausted(), exhausted(), exhausted(), Ok(unsat())];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
     for is_dropped in [true, false] {
         let triage = |_: Option<Round>, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
@@ -314,9 +314,9 @@ fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usiz
 fn cheap_stages_of_all_come_before_costly_ones() {
     let (asked, n_proved) = record_queries(3, &[1, 3]);
     let budgets: Vec<u32> = asked.iter().map(|(_, rlimit)| *rlimit).collect();
-    // Each job has a cheap stage and two probes; then come the moderate probes, and last the costly stages.
-    let first_round = [CHEAP, solver::discharge::CHEAP_BUDGET, solver::discharge::CHEAP_BUDGET].repeat(4);
-    assert_eq!(budgets, [first_round, vec![1_000_000; 4], vec![COSTLY; 4]].concat());
+    // Each job has a cheap stage and three probes; then come two moderate probes, and last the costly stages.
+    let first_round = [[CHEAP].as_slice(), &[solver::discharge::CHEAP_BUDGET; 3]].concat().repeat(4);
+    assert_eq!(budgets, [first_round, [500_000, 1_000_000].repeat(4), vec![COSTLY; 4]].concat());
     assert_eq!(n_proved, 2);
 }
 
