@@ -11,7 +11,7 @@ use engine::verdict::TheoremStatus;
 use crate::{Setup, prove, read, render_run, root, shared_cache};
 
 /// A small budget for runs with theorems that must not be proved. The other runs use the default budget.
-const RLIMIT: u32 = 400_000;
+const RLIMIT: u32 = 200_000;
 
 /// The expected results of an example.
 pub struct Expectations {

@@ -245,7 +245,7 @@ fn stages(job: &Job) -> Vec<Stage> {
 /// matching loops.
 fn unsticking_probes(job: &Job, largest: u32) -> Vec<Tactic> {
     let Some(widest) = job.vc.widest_stage().filter(|it| it.depth.is_none()) else { return Vec::new() };
-    let largest = largest.min(job.max_budget);
+    let largest = largest.min(job.max_budget).min(widest.rlimit);
     let close = Stage { rlimit: largest.min(CLOSE_BUDGET), is_close: true, ..widest.clone() };
     let close = job.vc.hypotheses.iter().any(|it| !it.is_close).then_some(close);
     let stages = close.into_iter().chain([widest.breadth_first(largest.min(BREADTH_FIRST_BUDGET))]);
