@@ -15,6 +15,7 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
 use super::facts::{FactLibrary, definitions};
 use super::goal::skolemize;
 use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::well_definedness::is_error_branch;
 use crate::action::Branch;
 use crate::expr;
 use crate::obligation::{
@@ -53,7 +54,8 @@ pub(crate) fn check_action(
 ) {
     // A stuttering disjunct, such as PlusCal's `Terminating`, adds no behavior, so it may be dead.
     let is_stuttering = program.module.variables.ids().all(|variable| branch.keeps(variable));
-    if is_stuttering || is_fallback_branch(&branch.name) || program.module.may_disable_actions {
+    let is_fallback = is_fallback_branch(&branch.name) || is_error_branch(program, branch);
+    if is_stuttering || is_fallback || program.module.may_disable_actions {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };

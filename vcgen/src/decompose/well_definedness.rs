@@ -40,7 +40,7 @@ pub(super) use actions::{DefinedGuards, StepConditions};
 pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
 pub(super) use restated_invariant::add_to_restated;
-pub(super) use typed_variables::VariableTypesCache;
+pub(super) use typed_variables::{VariableTypesCache, is_error_branch};
 pub(super) use variants::variant_invariants;
 
 /// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.

@@ -266,9 +266,14 @@ fn untyped_cause(
     }
 }
 
-/// Whether a guard is `FALSE`, a failed `Assert`, or the value of a `CASE` without a true guard. The
-/// well-definedness obligations of the guards show that the last two are never reached.
+/// Whether a guard is `FALSE` or an error.
 pub(super) fn is_never_taken(program: &Program, branch: &Branch) -> bool {
+    branch.guards.iter().any(|guard| expr::is_bool(guard, false)) || is_error_branch(program, branch)
+}
+
+/// Whether a guard is a failed `Assert`, or the value of a `CASE` without a true guard. The well-definedness
+/// obligations of the guards show that such a branch is never reached.
+pub(in crate::decompose) fn is_error_branch(program: &Program, branch: &Branch) -> bool {
     let has_no_witness =
         |e: &Expr| matches!(&e.kind, ExprKind::Choose(_, body) if expr::is_bool(body, false));
     let is_failure = |e: &Expr| {
@@ -276,6 +281,5 @@ pub(super) fn is_never_taken(program: &Program, branch: &Branch) -> bool {
             && has_no_witness(&rewrite_closed(program, e))
     };
     let mut conjuncts = branch.guards.iter().flat_map(expr::conjuncts);
-    branch.guards.iter().any(|guard| expr::is_bool(guard, false))
-        || conjuncts.any(|part| has_no_witness(&part) || is_failure(&part))
+    conjuncts.any(|part| has_no_witness(&part) || is_failure(&part))
 }
