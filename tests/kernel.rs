@@ -149,10 +149,6 @@ fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
     // An omitted theorem may be false, and vacuous theorems are true.
     let is_usable = |block: &String| !block.contains("OMITTED") && !block.contains("\\* vacuous");
     for block in blocks.filter(is_usable).step_by(if long_run().is_some() { 1 } else { 16 }) {
-        // These assumptions contradict each other, so that every theorem follows.
-        if block.contains("ASSUME One == n = 1\nASSUME Two == n = 2") {
-            continue;
-        }
         let found = confirmed(&example(&block), &block);
         let proved = expectations::parse_expectations(&block).proved;
         n_true += proved.len();

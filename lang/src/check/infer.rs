@@ -503,8 +503,11 @@ impl<'a> Infer<'a> {
                 self.set_of(function, span)
             }
             ExprKind::Product(items) => {
-                let parts = items.iter().map(|item| self.elements(item)).collect();
-                let tuple = self.store.add(Node::Tuple(parts), span);
+                let parts: Vec<SortVar> = items.iter().map(|item| self.elements(item)).collect();
+                // The elements of `S \X S` may be used as sequences.
+                let is_uniform = parts.iter().all(|part| self.store.same(*part, parts[0]));
+                let tuple = if is_uniform { Node::Literal(parts) } else { Node::Tuple(parts) };
+                let tuple = self.store.add(tuple, span);
                 self.set_of(tuple, span)
             }
             ExprKind::Field(record, field) => {

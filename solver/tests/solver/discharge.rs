@@ -54,7 +54,7 @@ fn cheap_then_costly() -> Job {
 #[test]
 fn exhausted_probes_are_followed_by_a_shallow_one_and_are_not_counted() {
     let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let done = scripted(cheap_then_costly(), &[Ok(unknown("cheap")), exhausted(), exhausted(), Ok(unsat())]);
+    let done = scripted(cheap_then_costly(), &[exhausted(), exhausted(), exhausted(), Ok(unsat())]);
     assert!(matches!(done.outcome, Outcome::Proved { .. }));
     assert_eq!((done.stages.len(), done.rlimit_total), (2, 2));
 }

@@ -297,7 +297,9 @@ impl Rewriter<'_> {
                 let mut values = Vec::new();
                 for (field, set) in fields.iter().zip(sets) {
                     let field = &sorts.fields[*field];
-                    let local = self.program.fresh(&field.name, field.sort.clone(), span);
+                    let bound = self.program.local(binder.local);
+                    let name = if sorts.is_union() { &bound.name } else { &field.name };
+                    let local = self.program.fresh(name, field.sort.clone(), span);
                     values.push(expr::local(local, field.sort.clone(), span));
                     fresh.push(Binder { local, domain: Some(set.clone()) });
                 }
