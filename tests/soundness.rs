@@ -42,6 +42,7 @@ chapters!(
     choice,
     composites,
     continuity,
+    draws,
     equality,
     exemptions,
     extremes,

@@ -28,6 +28,7 @@ use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
 pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors};
 use self::proof_steps::StepInstances;
+use self::sort_assumptions::AssumedSorts;
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
 use crate::ids::Id;
@@ -100,7 +101,10 @@ fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> 
     define_all(&mut infer, &reached);
     let facts: Vec<InstanceId> = kept_facts().map(|fact| infer.fact(&fact.statement)).collect();
     infer.solve_constraints();
-    let with_unions = || kept_facts().next().map(|fact| unions::infer(module, kept, fact.span));
+    let widening = |names: &BTreeSet<String>| {
+        kept_facts().next().map(|fact| unions::infer(module, kept, names, fact.span))
+    };
+    let with_unions = || widening(&BTreeSet::new());
     if infer.errors.is_empty()
         && (infer.has_conflicts() || misfits::has_misfit(&infer, kept, &reached))
         && let Some(solution) = with_unions()
@@ -111,7 +115,16 @@ fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> 
         let errors = infer.errors.drain(..).map(Diagnostic::from).collect();
         return Solution::failed(infer, errors);
     }
-    let (assumptions, diagnostics) = sort_assumptions::implicit_assumptions(&infer, kept);
+    let AssumedSorts { assumptions, errors: diagnostics, borrowed } =
+        sort_assumptions::implicit_assumptions(&infer, kept);
+    // In the union sort, the Booleans that one theorem mentions do not restrict the values in another.
+    if !borrowed.is_empty()
+        && let Some(solution) = widening(&borrowed)
+        && !solution.facts.is_empty()
+        && borrowed.iter().all(|name| is_constant_without_booleans(&solution.infer, name))
+    {
+        return solution;
+    }
     let doubtful = misfits::doubtful_assumptions(&infer, &assumptions);
     if !doubtful.is_empty()
         && let Some(solution) = with_unions()
@@ -125,6 +138,13 @@ fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> 
     let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
     let (infer, steps) = proof_steps::add_steps(infer, &proofs, reached);
     Solution { infer, facts, extra, steps, assumptions, diagnostics }
+}
+
+fn is_constant_without_booleans(infer: &Infer<'_>, name: &str) -> bool {
+    let constants = infer.module.constants.iter().zip(&infer.constants);
+    let mut sorts = constants.filter(|(constant, _)| constant.name.text == name).peekable();
+    sorts.peek().is_some()
+        && sorts.all(|(_, (_, sort))| !sort_assumptions::mentions_boolean(&infer.store, *sort, 0))
 }
 
 /// The typed forms of the well-sorted facts of instantiated modules.

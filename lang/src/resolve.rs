@@ -6,6 +6,7 @@
 //! which is reported only if a fact (an assumption or theorem) depends on it.
 
 mod desugar;
+mod draws;
 mod errors;
 mod exclusive;
 mod expr;
@@ -223,6 +224,8 @@ impl<'a> Resolver<'a> {
     fn finish(mut self, mut diagnostics: Vec<Diagnostic>) -> Checked<Module> {
         if self.is_model_checking() {
             self.export_names();
+        } else {
+            self.quantify_draws();
         }
         diagnostics.extend(self.errors.into_iter().map(Diagnostic::from));
         diagnostics.sort_by_key(Diagnostic::sort_key);
@@ -409,9 +412,10 @@ impl<'a> Resolver<'a> {
                 }
                 let prefix = self.scope.prefix.clone();
                 let (meaning, announced) = self.operator(def, &prefix);
-                if let (Meaning::Def { id, .. }, true) =
-                    (&meaning, module.standard && self.is_model_checking())
-                {
+                if let (Meaning::Def { id, .. }, true) = (
+                    &meaning,
+                    (module.standard && self.is_model_checking()) || modules::is_random(module, def),
+                ) {
                     let (name, module) = (&def.name.text, &module.name.text);
                     self.out.defs[*id].builtin = Some(format!("{module}!{name}"));
                     if is_stub {

@@ -159,7 +159,7 @@ pub struct Def {
     pub body: Expr,
     /// Whether the body mentions the definition itself.
     pub recursive: bool,
-    /// For model checking: `Module!Name`, if this is a definition of a standard module.
+    /// `Module!Name`, if this is a definition of a standard module. For proofs, only random draws have it.
     pub builtin: Option<String>,
     /// The name in its definition.
     pub span: Span,

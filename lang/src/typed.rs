@@ -111,9 +111,6 @@ pub struct DroppedConjunct {
     pub fact: String,
     /// The constants that the conjunct mentions, through definitions.
     pub constants: BTreeSet<ConstantId>,
-    /// Whether it is `c # d` or `c \notin D` for constants and literals, which is compatible with any sorts
-    /// and sizes.
-    pub is_disequality: bool,
     /// The conjunct.
     pub span: Span,
 }

@@ -426,7 +426,24 @@ fn final_alternative(
                 _ => inheritance::AbstractInvariants::default(),
             };
             let goal = refinement::RefinementGoal { specification, init, simulated };
-            Some(refinement::prove_by_simulation(program, out, library, index, node, goal, image))
+            let is_retried = guidance.use_abstract_invariants.contains(&index) && image.hypotheses.is_empty();
+            let lemma = is_retried.then(|| refinement::singletons::at_most_one_member(program, simulated));
+            let (checkpoint, mut of_lemma) = (library.checkpoint(), Vec::new());
+            if let Some(lemma) = lemma.flatten() {
+                of_lemma =
+                    lemma::prove_from_invariants(program, out, library, index, node, specification, &lemma)
+                        .obligations;
+                // A state that falsifies the lemma does not refute the theorem.
+                for idx in &of_lemma {
+                    out.tree.obligations[*idx].original = None;
+                }
+                let sources = of_lemma.iter().copied().map(Source::Obligation).collect();
+                library.add_invariant_with_sources(program, "singleton", sources, &specification.key, &lemma);
+            }
+            let mut proof = refinement::prove_by_simulation(program, out, library, index, node, goal, image);
+            library.roll_back(checkpoint);
+            proof.obligations.extend(of_lemma);
+            Some(proof)
         }
         Property::Formula(_) | Property::Several(_) => None,
     }

@@ -250,6 +250,14 @@ pub fn substitute_one(program: &Program, expr: &Expr, id: LocalId, value: &Expr)
     substitute(program, expr, &BTreeMap::from([(id, value.clone())]))
 }
 
+/// Replaces each occurrence of a term. No binder of `expr` may bind a variable of the term or the replacement.
+pub(crate) fn replace(expr: &Expr, term: &Expr, replacement: &Expr) -> Expr {
+    if expr.sort == term.sort && crate::alpha::is_alpha_equivalent(expr, term) {
+        return replacement.clone();
+    }
+    map_children(expr, &mut |child| replace(child, term, replacement))
+}
+
 /// Collects the operands of a nested union, in order.
 pub(crate) fn flatten_union(set: &Expr, parts: &mut Vec<Expr>) {
     if let ExprKind::Union(left, right) = &set.kind {

@@ -8,7 +8,7 @@
 //! set: every sufficiently large number is a witness. And a finite set has a subset of each smaller size.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, Quantifier};
+use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
@@ -29,6 +29,9 @@ struct Extreme {
 pub(crate) fn sufficient_conditions(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
     if let Some(conditions) = subset_of_size(binder, body) {
         return Some(conditions);
+    }
+    if let Some(condition) = crate::function_witnesses::sufficient_condition(program, binder, body) {
+        return Some([expr::bool(true, body.span), condition]);
     }
     if let Some(sets) = exceeded_sets(program, binder, body) {
         let is_finite = |set: &Expr| {
@@ -74,6 +77,17 @@ fn boundedness(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> 
     let (low, high) = if is_least { (name, number) } else { (number, name) };
     let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
     Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
+}
+
+/// For a greatest element: a new variable, and the formula that the maximized expression exceeds it somewhere.
+pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> Option<(LocalId, Expr)> {
+    let Extreme { element, number, .. } = match_extreme(program, binder, body)
+        .or_else(|| match_rewritten_extreme(program, binder, body))
+        .filter(|extreme| !extreme.is_least)?;
+    let bound = program.fresh("bound", Sort::Int, body.span);
+    let exceeds =
+        expr::formula(ExprKind::Compare(Comparison::Less, program.local_expr(bound), number), body.span);
+    Some((bound, expr::quantifier(Quantifier::Exists, vec![element], exceeds)))
 }
 
 /// For `\E T \in SUBSET S : IsFiniteSet(T) /\ Cardinality(T) = k`: that `k` lies in `0..Cardinality(S)`.

@@ -14,6 +14,7 @@ mod enabled;
 mod equivalence;
 pub mod expr;
 mod extremes;
+mod function_witnesses;
 pub mod graph;
 mod growth;
 pub mod lower;

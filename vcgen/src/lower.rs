@@ -150,6 +150,7 @@ fn lower_formulas<'p>(
         labelled.push((label, tier, stated));
         lowering.flush(tier, &mut labelled);
     }
+    lowering.state_bounds(obligation, &mut labelled);
     lowering.state_sizes(last_tier, &mut labelled);
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);

@@ -16,6 +16,8 @@
 //! mentions them. A *mask* is an uninterpreted synonym of any operator, marked as recursive so that nothing
 //! unfolds it (`decompose/structured_proof/masks.rs`).
 
+mod conjunctions;
+
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -92,6 +94,8 @@ pub struct Recursion {
     pub is_function: bool,
     /// Its description as a sum over a finite set, if it is one.
     pub(crate) adds: Option<SumDefinition>,
+    /// The description of its values in terms of its parameters, if it selects the items of a sequence.
+    pub(crate) selection: Option<Expr>,
     /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
     /// The calls that a call may lead to.
@@ -144,6 +148,7 @@ impl Program {
         };
         // Lifted operators must come before their owner, so ids shift: `ids` maps old to new.
         let mut ids: BTreeMap<OperatorId, OperatorId> = BTreeMap::new();
+        let grouping = conjunctions::grouping_predicates(module);
         for (old, operator) in module.operators.iter_enumerated() {
             if operator.recursive {
                 ids.insert(old, program.module.operators.next_id());
@@ -156,9 +161,10 @@ impl Program {
             }
             let mut next = BTreeSet::new();
             expr::reads(&program, &operator.body, Time::Next, &mut next);
-            let state = next.is_empty() && program.should_be_opaque(&operator);
-            let operator = if state { program.lift(operator) } else { operator };
-            ids.insert(old, program.add(operator));
+            let is_opaque =
+                next.is_empty() && !grouping.contains(&old) && program.should_be_opaque(&operator);
+            let operator = if is_opaque { program.lift(operator) } else { operator };
+            ids.insert(old, program.add(operator, grouping.contains(&old)));
         }
         program.add_twins();
         for inherited in &mut program.module.inherited {
@@ -409,7 +415,7 @@ impl Program {
         }
     }
 
-    fn add(&mut self, operator: Operator) -> OperatorId {
+    fn add(&mut self, operator: Operator, is_grouping: bool) -> OperatorId {
         let mut now = BTreeSet::new();
         let mut next = BTreeSet::new();
         expr::reads(self, &operator.body, Time::Now, &mut now);
@@ -423,7 +429,7 @@ impl Program {
         let temporal = self.is_temporal_expr(&operator.body);
         let size = UnfoldedSize::of(&self.sizes, &operator.params, &operator.body);
         let is_large = !temporal && size.blows_up(&self.sizes);
-        let opaque = next.is_empty() && (is_large || self.should_be_opaque(&operator));
+        let opaque = next.is_empty() && (is_large || (!is_grouping && self.should_be_opaque(&operator)));
         self.support.push([now, next]);
         self.opaque.push(opaque);
         self.temporal.push(temporal);
@@ -538,7 +544,7 @@ impl Program {
             recursive: false,
             span: body.span,
         };
-        let id = self.add(lifted);
+        let id = self.add(lifted, false);
         Expr::new(ExprKind::Apply(id, args, Time::Now), Sort::Bool, body.span)
     }
 }

@@ -110,11 +110,12 @@ pub(crate) fn holds_anything(program: &Program, sort: &Sort) -> bool {
 }
 
 /// Whether every value of TLA+ may be taken to lie in a sort, so that nothing follows from the sort.
-pub(crate) fn is_plain(sort: &Sort) -> bool {
+pub(crate) fn is_plain(program: &Program, sort: &Sort) -> bool {
     match sort {
         Sort::Uninterpreted(_) => true,
-        Sort::Set(element) => is_plain(element),
-        Sort::Bool | Sort::Int | Sort::Str | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => false,
+        Sort::Set(element) => is_plain(program, element),
+        Sort::Record(_) => program.module.sorts.is_union(sort),
+        Sort::Bool | Sort::Int | Sort::Str | Sort::Function(..) | Sort::Tuple(_) => false,
     }
 }
 

@@ -55,7 +55,7 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
 /// Finds an omitted conjunct that may constrain one of these constants.
 fn left_out_mentioning(module: &Module, constants: &BTreeSet<ConstantId>) -> Option<Span> {
     let mut left_out = module.left_out.iter();
-    left_out.find(|it| !it.is_disequality && !it.constants.is_disjoint(constants)).map(|it| it.span)
+    left_out.find(|it| !it.constants.is_disjoint(constants)).map(|it| it.span)
 }
 
 /// The conjuncts of the assumptions and axioms that the user wrote.

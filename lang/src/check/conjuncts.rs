@@ -87,19 +87,5 @@ pub(super) fn describe_dropped(module: &Module, fact: &Fact, conjunct: &Expr) ->
         }
         expr.kind.for_each_child(|child| pending.push(child));
     }
-    DroppedConjunct {
-        fact: fact.name.clone(),
-        constants,
-        is_disequality: is_disequality(conjunct),
-        span: conjunct.span,
-    }
-}
-
-fn is_disequality(formula: &Expr) -> bool {
-    let is_atom = |expr: &Expr| match &expr.kind {
-        ExprKind::Constant(_, args) => args.is_empty(),
-        kind => matches!(kind, ExprKind::Int(_) | ExprKind::Str(_)),
-    };
-    let ExprKind::Not(inner) = &formula.kind else { return false };
-    matches!(&inner.kind, ExprKind::Equal(left, right) | ExprKind::In(left, right) if is_atom(left) && is_atom(right))
+    DroppedConjunct { fact: fact.name.clone(), constants, span: conjunct.span }
 }

@@ -361,7 +361,8 @@ fn fixes_length(all: (&Store, SortVar), isolated: (&Store, SortVar), depth: usiz
         }
 }
 
-fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
+/// Whether a sort has a Boolean part.
+pub(super) fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
     let inner = |sort: &SortVar| mentions_boolean(store, *sort, depth + 1);
     depth < MAX_DEPTH
         && match store.node(sort) {
@@ -410,16 +411,22 @@ fn infer_in_isolation<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> 
     (infer.errors.is_empty() && !infer.has_conflicts()).then_some(infer)
 }
 
-/// The implicit assumptions about sorts, each with the theorems that depend on it, and an error for each
-/// finite sort that a theorem borrows from another.
-pub(super) fn implicit_assumptions(
-    infer: &Infer<'_>,
-    kept: &[usize],
-) -> (Vec<ImplicitAssumption>, Vec<Diagnostic>) {
+/// What the inferred sorts assume beyond the module's text.
+pub(super) struct AssumedSorts {
+    /// The implicit assumptions, each with the theorems that depend on it.
+    pub(super) assumptions: Vec<ImplicitAssumption>,
+    /// An error for each finite sort that a theorem borrows from another.
+    pub(super) errors: Vec<Diagnostic>,
+    /// The names of the symbols that these errors are about.
+    pub(super) borrowed: BTreeSet<String>,
+}
+
+/// Computes the implicit assumptions about sorts.
+pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> AssumedSorts {
     let module = infer.module;
     let typed = typed_symbols(infer);
     let mut found: Vec<ImplicitAssumption> = Vec::new();
-    let mut errors = Vec::new();
+    let (mut errors, mut borrowed) = (Vec::new(), BTreeSet::new());
     let is_theorem_at = |position: &usize| is_theorem(&module.facts[*position]);
     let n_theorems = kept.iter().filter(|position| is_theorem_at(position)).count();
     for (index, theorem) in kept.iter().copied().enumerate().filter(|(_, position)| is_theorem_at(position)) {
@@ -463,6 +470,7 @@ pub(super) fn implicit_assumptions(
         });
         for (name, (all, alone), help, remedy) in constants.chain(variables) {
             if is_narrower((&infer.store, all), (&isolated.store, alone), 0) {
+                borrowed.insert(name.clone());
                 let message = format!("`{}` does not state that `{name}` is Boolean-valued", fact.name);
                 let help = help.unwrap_or_else(|| format!("write {remedy} that states the type of `{name}`"));
                 let error =
@@ -497,7 +505,7 @@ pub(super) fn implicit_assumptions(
         }
     }
     indirect::add_sort_assumptions(infer, kept, &typed, &mut found);
-    (found, errors)
+    AssumedSorts { assumptions: found, errors, borrowed }
 }
 
 /// The record sorts in untyped constants, whose records may have fields that the module does not mention.

@@ -14,6 +14,8 @@ mod mistakes;
 mod solve;
 mod walk;
 
+use std::collections::BTreeSet;
+
 use self::walk::{Context, Walk};
 use super::errors::SortWarning;
 use super::proof_steps::{StepInstances, step_key};
@@ -24,8 +26,14 @@ use crate::resolved::{Expr, ExprKind, Level, Module};
 use crate::source::Span;
 use crate::typed::FactKind;
 
-/// Infers the sorts of the facts at the positions `kept`. `span` is any span of the module.
-pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solution<'a> {
+/// Infers the sorts of the facts at the positions `kept`. The constants in `widened` may hold other values
+/// where they are only compared with Booleans. `span` is any span of the module.
+pub(super) fn infer<'a>(
+    module: &'a Module,
+    kept: &[usize],
+    widened: &BTreeSet<String>,
+    span: Span,
+) -> Solution<'a> {
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
     let context = |kind| if kind == FactKind::Theorem { Context::Conclusion } else { Context::Assumption };
     let mut walk = Walk::new(module, span);
@@ -33,6 +41,8 @@ pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solut
     // The kinds that only later defaults give are no evidence of a mistake.
     walk.solve_by_uses();
     let mut warnings = mistakes::find_mistakes(&walk);
+    walk.widen_booleans(widened);
+    walk.widen_arbitrary_records();
     warnings.extend(walk.solve().first().map(|at| SortWarning::Infinite { at: *at }));
 
     // The constants have their kinds now, so other definitions and steps can only add unions.
@@ -69,7 +79,8 @@ pub(super) fn infer<'a>(module: &'a Module, kept: &[usize], span: Span) -> Solut
     if !is_complete {
         return Solution::failed(infer, diagnostics);
     }
-    let (assumptions, errors) = sort_assumptions::implicit_assumptions(&infer, kept);
+    let sort_assumptions::AssumedSorts { assumptions, errors, .. } =
+        sort_assumptions::implicit_assumptions(&infer, kept);
     diagnostics.extend(errors);
     Solution { infer, facts, extra, steps, assumptions, diagnostics }
 }

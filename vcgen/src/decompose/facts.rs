@@ -14,7 +14,7 @@ use crate::action::{NextValue, Step};
 use crate::alpha::Key;
 use crate::expr;
 use crate::obligation::{Hypothesis, Role, Source};
-use crate::program::Program;
+use crate::program::{Equation, Program};
 use crate::rewrite::{rewrite, rewrite_closed};
 
 /// The label prefix of hypotheses that come from a conjunct `[]P` of the specification.
@@ -495,11 +495,13 @@ pub(crate) fn definitions<'f>(
         let open = found.iter().filter(|(at, _)| !out.contains_key(*at));
         open.min_by_key(|(_, tier)| **tier).map(|(at, tier)| (*at, *tier))
     };
+    let mut selections = Vec::new();
     while let Some(((operator, time), tier_found)) = nearest(&found, &out) {
         let definition = &program.module.operators[operator];
         let current = program.applied(operator, time);
         if definition.recursive {
-            let hypothesis = recursive_definition(program, step, operator, time, tier_found);
+            let (hypothesis, selection) = recursive_definition(program, step, operator, time, tier_found);
+            selections.extend(selection);
             collect_operators(&hypothesis.formula, tier.max(tier_found), &mut found);
             out.insert((operator, time), hypothesis);
             continue;
@@ -533,18 +535,21 @@ pub(crate) fn definitions<'f>(
             },
         );
     }
-    out.into_values().filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true)).collect()
+    out.into_values()
+        .chain(selections)
+        .filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true))
+        .collect()
 }
 
 /// Returns the equations of a recursive operator, which depend on its termination; `TRUE` if it has no
-/// measure.
+/// measure. The second hypothesis describes the values of a function that selects the items of a sequence.
 fn recursive_definition(
     program: &Program,
     step: Option<&Step<'_>>,
     operator: OperatorId,
     time: Time,
     tier: u8,
-) -> Hypothesis {
+) -> (Hypothesis, Option<Hypothesis>) {
     let definition = &program.module.operators[operator];
     let read = |part: &Expr| match (time, step) {
         (Time::Now, _) => part.clone(),
@@ -568,13 +573,29 @@ fn recursive_definition(
     let prime = if time == Time::Next { "'" } else { "" };
     let mut sources = vec![Source::Definition(format!("{}{prime}", definition.name))];
     sources.extend(known.iter().flat_map(|known| known.sources.iter().cloned()));
-    Hypothesis {
-        role: Role::Known,
-        label: definition_label(program, operator, time),
-        formula: expr::and(equations, definition.span),
-        sources,
-        tier,
-    }
+    let label = definition_label(program, operator, time);
+    let selection = known.and_then(|known| {
+        let Equation { binders, guard, .. } = known.equations.first()?;
+        let described = expr::implies(guard, known.selection.as_ref()?);
+        let formula = rewritten(&expr::quantifier(Quantifier::Forall, binders.clone(), described));
+        Some(Hypothesis {
+            role: Role::Known,
+            label: format!("items of {label}"),
+            formula,
+            sources: sources.clone(),
+            tier,
+        })
+    });
+    (
+        Hypothesis {
+            role: Role::Known,
+            label,
+            formula: expr::and(equations, definition.span),
+            sources,
+            tier,
+        },
+        selection,
+    )
 }
 
 /// Returns the hypothesis label of a definition: `definition:` followed by the defined symbol.

@@ -119,7 +119,8 @@ pub(super) fn abstract_hypotheses(
     AbstractInvariants { hypotheses, written }
 }
 
-/// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem.
+/// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem,
+/// or suggests an invariant.
 pub fn refinements_with_abstract_invariants(
     decomposition: &Decomposition,
     theorems: &BTreeSet<usize>,
@@ -135,15 +136,12 @@ pub fn refinements_with_abstract_invariants(
             Property::Refinement { .. } | Property::Formula(_) | Property::Several(_) => None,
         })
         .collect();
-    if known.is_empty() {
-        return BTreeSet::new();
-    }
     let has_image = |property: &Property| match property {
-        Property::Refinement { conclusion: Some(to), .. } => known.contains(to),
-        Property::Refinement { .. }
-        | Property::Invariant { .. }
-        | Property::Formula(_)
-        | Property::Several(_) => false,
+        Property::Refinement { conclusion, simulated, .. } => {
+            conclusion.as_ref().is_some_and(|to| known.contains(to))
+                || super::refinement::singletons::at_most_one_member(program, simulated).is_some()
+        }
+        Property::Invariant { .. } | Property::Formula(_) | Property::Several(_) => false,
     };
     let is_wanted = |index: &usize| match classify_theorem(program, &program.module.facts[*index].statement) {
         Ok(Property::Several(claims)) => claims.iter().any(has_image),

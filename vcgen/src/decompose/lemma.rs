@@ -3,6 +3,7 @@
 //! A lemma that quantifies over natural numbers, finite sets or sequences is also attempted by induction on
 //! them.
 
+mod calls;
 mod induction_variable;
 mod sequences;
 
@@ -91,6 +92,17 @@ pub(crate) fn add_lemma_alternatives(
             Implication { formula, premises: &[], kind: &ObligationKind::Implication, before: &[].into() },
         );
         into.push(Alternative::of("direct", child, obligations));
+    }
+    if let Some(step) = calls::induction_step(program, formula) {
+        let child = out.child(node, "calls", "induction along the recursive calls", fact.span);
+        let step = Implication {
+            formula: &step,
+            premises: &[],
+            kind: &ObligationKind::Induction,
+            before: &[].into(),
+        };
+        let obligations = implication_obligations(program, out, library, index, child, step);
+        into.push(Alternative::of("recursion induction", child, obligations));
     }
     if let Some((binder, body)) = natural {
         let child = out.child(node, "induction", "induction over the naturals", fact.span);

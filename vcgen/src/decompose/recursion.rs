@@ -7,8 +7,10 @@
 //! well-founded recursion, the equation then has a unique solution wherever its guard holds.
 
 mod calls;
+pub(super) mod continuity;
 pub(crate) mod descent;
 mod measures;
+mod selections;
 pub(crate) mod sums;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -173,6 +175,7 @@ fn prove_termination(
         equations: equations(program, &definition, &measure),
         is_function: definition.domain.is_some(),
         adds: sums::recognize_sum(program, operator),
+        selection: definition.domain.as_ref().and_then(|_| selections::describe_selection(program, operator)),
         measured: measure.positions(&definition.arguments),
         descent: descent::call_invariant(program, &definition, &measure),
         sources,

@@ -14,6 +14,7 @@
 //! proves its conjuncts one by one. The last one leaves both choices to the solver. Each proves `[A]_v` by
 //! itself, so a wrong guess costs only time.
 
+pub(super) mod singletons;
 mod witness;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -19,6 +19,7 @@ use super::facts::{AvailableFacts, FactLibrary, definitions};
 use super::goal::{Case, CloseReason, Leaf, conjunct_keys, skolemize, split_into_cases};
 use super::large_updates;
 use super::recheck::{CaseStatements, SplitFormula};
+use super::recursion::continuity::continuity_by_induction;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::action::{Branch, NextValue, Step};
 use crate::alpha::is_alpha_equivalent;
@@ -112,7 +113,8 @@ pub(super) struct StepContext<'a> {
     node: NodeId,
     /// The branch of the action; `None` for the initial predicate.
     action_branch: Option<Arc<Branch>>,
-    continuity: RefCell<BTreeMap<(OperatorId, bool), Hypothesis>>,
+    /// The continuity lemmas; `None` while the obligations of one are added, so that none depends on itself.
+    continuity: RefCell<BTreeMap<(OperatorId, bool), Option<Hypothesis>>>,
 }
 
 /// A formula to be proved in a step, before it is split into obligations.
@@ -492,44 +494,16 @@ impl<'a> StepContext<'a> {
         effort: Effort,
     ) -> Option<Hypothesis> {
         if let Some(found) = self.continuity.borrow().get(&(operator, stays_true)) {
-            out.raise_effort(&found.sources, effort);
-            return Some(found.clone());
+            out.raise_effort(&found.as_ref()?.sources, effort);
+            return found.clone();
         }
         let step = self.step;
-        let NextValue::Opaque { body, premises, is_template } = step.next_value(operator) else {
-            return None;
-        };
-        // If the step only adds conjuncts to the operator, it is unlikely to stay true; if it only adds
-        // disjuncts, it is unlikely to stay false. Its definition suffices in both cases.
-        let is_fragile = match body.kind {
-            ExprKind::And(_) => stays_true,
-            ExprKind::Or(_) => !stays_true,
-            _ => false,
-        };
-        if is_template && is_fragile {
-            return None;
-        }
-        let definition = &self.step.program.module.operators[operator];
-        if definition.recursive || definition.body.sort != lang::sort::Sort::Bool {
-            return None;
-        }
-        let at = |time| self.step.program.applied(operator, time);
-        let binders: Vec<Binder> =
-            definition.params.iter().map(|id| Binder { local: *id, domain: None }).collect();
-        let now_body = rewrite(self.step.program, self.step.known, &definition.body);
-        let premise = expr::and(premises, definition.span);
-        let (before, after, stated) = if stays_true {
-            (expr::and([at(Time::Now), now_body], definition.span), body, (at(Time::Now), at(Time::Next)))
-        } else {
-            (body, now_body, (at(Time::Next), at(Time::Now)))
-        };
-        let goal = expr::quantifier(
-            Quantifier::Forall,
-            binders.clone(),
-            expr::implies(&expr::and([premise.clone(), before], definition.span), &after),
-        );
-        let claimed = expr::implies(&expr::and([premise, stated.0], definition.span), &stated.1);
-        let statement = expr::quantifier(Quantifier::Forall, binders, claimed);
+        let ContinuityGoal { statement, written, goal, first_move } =
+            ContinuityGoal::of(step, operator, stays_true)?;
+        self.continuity.borrow_mut().insert((operator, stays_true), None);
+        let definition = &step.program.module.operators[operator];
+        let mut dependencies = self.typing_dependencies();
+        dependencies.extend(step.program.recursion(operator).into_iter().flat_map(|it| it.sources.clone()));
         let direction = if stays_true { "continuity" } else { "persistence" };
         let name = definition.name.replace('.', "_");
         let kind = ObligationKind::Continuity {
@@ -545,7 +519,7 @@ impl<'a> StepContext<'a> {
                 kind: kind.clone(),
                 hypotheses,
                 goal: case.goal.clone(),
-                dependencies: self.typing_dependencies(),
+                dependencies: dependencies.clone(),
                 closed,
                 span: definition.span,
                 action: Some(self.step.branch.span),
@@ -558,8 +532,7 @@ impl<'a> StepContext<'a> {
                 .collect();
             let idx = out.add_obligation(self.node, &segments.join("."), "continuity lemma", draft);
             out.tree.obligations[idx].effort = effort;
-            let definition = Move::new(Rule::Continuity, &statement, &goal, &[]);
-            out.record_trail(self.step.program, idx, &statement, [&[definition], &case.trail]);
+            out.record_trail(self.step.program, idx, &written, [first_move.as_slice(), &case.trail]);
             added.push((idx, case.statement()));
         }
         let parts: Vec<ObligationIdx> = added.iter().map(|(case, _)| *case).collect();
@@ -575,7 +548,7 @@ impl<'a> StepContext<'a> {
             node: self.node,
             name: format!("{direction}.{name}"),
             kind,
-            goal: hypothesis.formula.clone(),
+            goal: written,
             time: Time::Now,
             branch: Some((self.node, step.branch.clone())),
             templates: step.templates(),
@@ -588,8 +561,72 @@ impl<'a> StepContext<'a> {
             branch: self.step.branch.name.clone(),
             obligations: parts,
         });
-        self.continuity.borrow_mut().insert((operator, stays_true), hypothesis.clone());
+        self.continuity.borrow_mut().insert((operator, stays_true), Some(hypothesis.clone()));
         Some(hypothesis)
+    }
+}
+
+/// A continuity lemma, and the formula that proves it.
+struct ContinuityGoal {
+    statement: Expr,
+    /// The formula to be proved, in source form: the statement, or the step of an induction.
+    written: Expr,
+    /// The same formula with next values substituted.
+    goal: Expr,
+    /// The derivation of `goal` from `written`.
+    first_move: Option<Move>,
+}
+
+impl ContinuityGoal {
+    /// The lemma of an operator in a step, if one is worth attempting.
+    fn of(step: &Step<'_>, operator: OperatorId, stays_true: bool) -> Option<Self> {
+        let NextValue::Opaque { body, premises, is_template } = step.next_value(operator) else {
+            return None;
+        };
+        // If the step only adds conjuncts to the operator, it is unlikely to stay true; if it only adds
+        // disjuncts, it is unlikely to stay false. Its definition suffices in both cases.
+        let is_fragile = match body.kind {
+            ExprKind::And(_) => stays_true,
+            ExprKind::Or(_) => !stays_true,
+            _ => false,
+        };
+        if is_template && is_fragile {
+            return None;
+        }
+        let definition = &step.program.module.operators[operator];
+        if definition.recursive {
+            let (statement, written) =
+                continuity_by_induction(step.program, operator).filter(|_| stays_true)?;
+            let goal = step.substitute_next(&written);
+            return Some(Self {
+                first_move: step.substitution_move(&written, &goal),
+                statement,
+                written,
+                goal,
+            });
+        }
+        if definition.body.sort != lang::sort::Sort::Bool {
+            return None;
+        }
+        let at = |time| step.program.applied(operator, time);
+        let binders: Vec<Binder> =
+            definition.params.iter().map(|id| Binder { local: *id, domain: None }).collect();
+        let now_body = rewrite(step.program, step.known, &definition.body);
+        let premise = expr::and(premises, definition.span);
+        let (before, after, stated) = if stays_true {
+            (expr::and([at(Time::Now), now_body], definition.span), body, (at(Time::Now), at(Time::Next)))
+        } else {
+            (body, now_body, (at(Time::Next), at(Time::Now)))
+        };
+        let goal = expr::quantifier(
+            Quantifier::Forall,
+            binders.clone(),
+            expr::implies(&expr::and([premise.clone(), before], definition.span), &after),
+        );
+        let claimed = expr::implies(&expr::and([premise, stated.0], definition.span), &stated.1);
+        let statement = expr::quantifier(Quantifier::Forall, binders, claimed);
+        let first_move = Some(Move::new(Rule::Continuity, &statement, &goal, &[]));
+        Some(Self { written: statement.clone(), statement, goal, first_move })
     }
 }
 

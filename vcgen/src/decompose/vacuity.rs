@@ -55,7 +55,10 @@ pub(crate) fn check_action(
     // A stuttering disjunct, such as PlusCal's `Terminating`, adds no behavior, so it may be dead.
     let is_stuttering = program.module.variables.ids().all(|variable| branch.keeps(variable));
     let is_fallback = is_fallback_branch(&branch.name) || is_error_branch(program, branch);
-    if is_stuttering || is_fallback || program.module.may_disable_actions {
+    // An argument such as `recovery = FALSE` switches off one arm of an operator that several actions share.
+    let is_switched_off = branch.name.split(['.', '#']).any(|segment| segment == "then")
+        && branch.guards.iter().any(|guard| expr::is_bool(guard, false));
+    if is_stuttering || is_fallback || is_switched_off || program.module.may_disable_actions {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };

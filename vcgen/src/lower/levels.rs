@@ -34,6 +34,8 @@ const MAX_COMPUTED: usize = 200;
 /// Applications to sets and functions are not instantiated if they first appear after more unfoldings than
 /// this.
 const MAX_DEPTH: usize = 1;
+/// A recursion over a literal set of at most this size is computed, for every order of its choices.
+const MAX_LISTED: usize = 4;
 /// If an induction mentions at most this many applications, their arguments are compared pairwise.
 const MAX_COMPARED: usize = 6;
 
@@ -224,6 +226,7 @@ fn ground_instances(
         for (hypothesis, operator, time) in defined {
             for equation in expr::conjuncts(&hypothesis.formula) {
                 let Some(instance) = instance(program, &equation, &value, *operator, *time) else { continue };
+                let instance = split_by_choice(program, instance);
                 n_computed += 1;
                 collect_applications(program, &instance, depth + 1, &mut seen, &mut todo);
                 let same = mentioned.iter().filter_map(|other| same_if_equal(&value, other));
@@ -235,6 +238,37 @@ fn ground_instances(
         mentioned.extend((compares && depth == 0).then_some(value));
     }
     out
+}
+
+/// Splits an instance by the value of a choice from a literal set: `c = a => P(a)` for each item `a`. In each
+/// case the rest `S \ {c}` is a literal set again, so a recursion over it can be computed.
+fn split_by_choice(program: &Program, instance: Expr) -> Expr {
+    let mut found = None;
+    expr::any(&instance, &mut |node| {
+        if let ExprKind::Minus(whole, removed) = &node.kind
+            && let (ExprKind::SetEnum(items), ExprKind::SetEnum(removed)) = (&whole.kind, &removed.kind)
+            && let [chosen] = removed.as_slice()
+            && is_literal(whole)
+            && !is_literal_member(chosen)
+            && is_closed(&instance, chosen)
+        {
+            found = Some((node.clone(), items.clone(), chosen.clone()));
+        }
+        found.is_some()
+    });
+    let Some((rest, items, chosen)) = found else { return instance };
+    let case = |item: &Expr| {
+        let differs =
+            |other: &&Expr| expr::is_bool(&rewrite_closed(program, &expr::equal(other, item)), false);
+        let others: Vec<Expr> = items.iter().filter(differs).cloned().collect();
+        (others.len() + 1 == items.len()).then(|| {
+            let others = Expr::new(ExprKind::SetEnum(others), rest.sort.clone(), rest.span);
+            let body = expr::replace(&expr::replace(&instance, &rest, &others), &chosen, item);
+            expr::implies(&expr::equal(&chosen, item), &rewrite_closed(program, &body))
+        })
+    };
+    let cases: Option<Vec<Expr>> = items.iter().map(case).collect();
+    cases.filter(|cases| !cases.is_empty()).map_or(instance, |cases| expr::and(cases, rest.span))
 }
 
 /// The congruence `s = t => Op(s) = Op(t)`. It is valid anyway, but makes the solver compare two sequences
@@ -310,6 +344,15 @@ fn is_literal(e: &Expr) -> bool {
     match &e.kind {
         ExprKind::Int(_) => true,
         ExprKind::Tuple(items) => items.iter().all(is_literal),
+        ExprKind::SetEnum(items) => items.len() <= MAX_LISTED && items.iter().all(is_literal_member),
+        _ => false,
+    }
+}
+
+fn is_literal_member(e: &Expr) -> bool {
+    match &e.kind {
+        ExprKind::Bool(_) | ExprKind::Int(_) | ExprKind::Str(_) => true,
+        ExprKind::Tuple(items) | ExprKind::Record(_, _, items) => items.iter().all(is_literal_member),
         _ => false,
     }
 }

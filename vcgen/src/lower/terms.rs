@@ -4,6 +4,7 @@
 //! needs it as a value, it is replaced by a fresh symbol, its *name*, with a defining axiom.
 
 mod arithmetic;
+mod bounds;
 mod cardinality;
 mod contents;
 pub(super) mod declared;
@@ -331,7 +332,7 @@ impl<'p> Lowering<'p> {
         }
         let suffices = match (q, binders) {
             (Quantifier::Exists, [binder]) if polarity != Polarity::Asserted => {
-                self.has_extreme(binder, body)
+                self.has_extreme(binder, body, None)
             }
             _ => None,
         };

@@ -61,7 +61,7 @@ pub(crate) fn is_choose_outside(program: &Program, binder: &Binder, body: &Expr)
 /// The sets of such a `CHOOSE`.
 fn excluded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
     let sort = program.sort_of(binder.local);
-    if !is_plain(&sort) && !holds_anything(program, &sort) {
+    if !is_plain(program, &sort) && !holds_anything(program, &sort) {
         return None;
     }
     let excluded_set = |part: &Expr| {

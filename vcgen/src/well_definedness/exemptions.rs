@@ -25,6 +25,7 @@ use super::type_facts::TypeFact;
 use super::{Condition, Demand, Range, Walk, is_choose_outside, is_plain, shapes};
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
+use crate::program::Program;
 
 impl Demand {
     /// The demand on a formula under a negation.
@@ -46,15 +47,16 @@ impl Walk<'_> {
             return Some(Vec::new());
         }
         // VARIANT TEST. That a value lies in the sort of a variant is a statement about any value.
+        // Only a generated test has one span for the value and the set: a written `u \in {u}` is true for all `u`.
         if let Some(([value, same], _)) = e.as_variant_test(&self.program.module.sorts)
             && is_alpha_equivalent(value, same)
-            && value.span == e.span
+            && matches!(&e.kind, K::In(_, set) if set.span == value.span)
         {
             return Some(self.visit(value, Demand::Defined));
         }
-        // PLAIN SORTS: uninterpreted sorts, and sets of them. Such a sort may be taken to contain every
-        // value, so its projection is the identity.
-        if (demand == Demand::Projected || is_plain(&e.sort))
+        // PLAIN SORTS: uninterpreted sorts, the union sort, and sets of them. Such a sort may be taken to
+        // contain every value, so its projection is the identity.
+        if (demand == Demand::Projected || is_plain(self.program, &e.sort))
             && let Some(conditions) = self.projected(e)
         {
             return Some(conditions);
@@ -115,12 +117,14 @@ impl Walk<'_> {
             // the total function with the values `v[x]`, so it commutes with application, but not with
             // `DOMAIN`.
             K::Index(function, _)
-                if has_all_functions(&function.sort) && self.recursive_function(function).is_none() =>
+                if has_all_functions(program, &function.sort)
+                    && self.recursive_function(function).is_none() =>
             {
                 self.children(e, Demand::Projected)
             }
             K::Domain(function)
-                if matches!(function.sort, Sort::Function(..)) && !has_all_functions(&function.sort) =>
+                if matches!(function.sort, Sort::Function(..))
+                    && !has_all_functions(program, &function.sort) =>
             {
                 self.visit(function, Demand::Projected)
             }
@@ -209,8 +213,9 @@ impl Walk<'_> {
         body: &Expr,
         demand: Demand,
     ) -> Vec<Condition> {
-        let is_untyped =
-            |binder: &Binder| binder.domain.is_none() && !is_plain(&self.program.sort_of(binder.local));
+        let is_untyped = |binder: &Binder| {
+            binder.domain.is_none() && !is_plain(self.program, &self.program.sort_of(binder.local))
+        };
         let range = match (quantifier, demand) {
             (Quantifier::Forall, Demand::Hypothesis) | (Quantifier::Exists, Demand::Goal) => {
                 Range { is_sorted: true, is_single: false }
@@ -363,7 +368,11 @@ pub(super) fn has_empty_domain(binders: &[Binder]) -> bool {
     binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty)
 }
 
-/// Whether a sort is one of functions between plain sorts.
-fn has_all_functions(sort: &Sort) -> bool {
-    matches!(sort, Sort::Function(from, to) if is_plain(from) && is_plain(to))
+/// Whether a sort is one of functions between plain sorts. No function is total on the union sort, which is not a
+/// set.
+fn has_all_functions(program: &Program, sort: &Sort) -> bool {
+    let Sort::Function(from, to) = sort else { return false };
+    let mut is_set = true;
+    program.module.sorts.visit(from, &mut |part| is_set &= !program.module.sorts.is_union(part));
+    is_set && is_plain(program, from) && is_plain(program, to)
 }

@@ -178,8 +178,9 @@ impl Collector<'_> {
     /// An opaque predicate may give a type to a state variable, or to an argument as in `\E v : IsValue(v)`.
     fn is_worth_unfolding(&self, application: &Expr) -> bool {
         let K::Apply(operator, args, time) = &application.kind else { return false };
-        let is_variable =
-            |arg: &Expr| matches!(arg.kind, K::Local(_) | K::Variable(..)) && !is_plain(&arg.sort);
+        let is_variable = |arg: &Expr| {
+            matches!(arg.kind, K::Local(_) | K::Variable(..)) && !is_plain(self.program, &arg.sort)
+        };
         let program = self.program;
         let body = &program.module.operators[*operator].body;
         let is_primed_witness =
@@ -244,7 +245,7 @@ impl Collector<'_> {
         let subject = match &subject.kind {
             // Callers ask whether an action constrains a primed variable, whatever its sort.
             K::Variable(_, Time::Next) => subject.clone(),
-            _ if is_plain(&subject.sort) => return,
+            _ if is_plain(self.program, &subject.sort) => return,
             // `\A x \in C : x \in S` is `C \subseteq S`.
             K::Local(id) if binders.iter().any(|binder| binder.local == *id) => {
                 let Some(position) = binders.iter().position(|binder| binder.local == *id) else { return };

@@ -43,7 +43,7 @@ struct Printer<'a> {
 
 impl Printer<'_> {
     fn conjuncts(&self, value: &str, sort: &Sort, depth: usize) -> Option<Vec<String>> {
-        if is_plain(sort) || self.program.module.sorts.is_union(sort) {
+        if is_plain(self.program, sort) {
             return Some(Vec::new());
         }
         let name = *NAMES.get(depth)?;

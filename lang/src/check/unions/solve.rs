@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use indexmap::IndexSet;
+
 use super::graph::{Edge, Family, Graph, Kind, Place, Relation};
 use super::walk::{Domain, Walk};
 use crate::source::Span;
@@ -71,19 +73,47 @@ impl Walk<'_> {
 
     /// The parts of constants that no operation uses are atoms, so that nothing is assumed about them.
     fn default_constants(&mut self) -> bool {
-        let mut pending: Vec<Place> = self.constants.iter().map(|(_, value)| *value).collect();
-        let (mut seen, mut has_changed) = (BTreeSet::new(), false);
-        while let Some(place) = pending.pop() {
-            if !seen.insert(self.graph.root(place)) {
-                continue;
-            }
-            if self.graph.is_unknown(place) {
-                add_new(&mut self.graph, place, Kind::Atom);
-                has_changed = true;
-            }
-            pending.extend(self.graph.kinds(place).iter().flat_map(|kind| self.graph.kind(*kind).parts()));
+        let mut unknown = with_parts(&self.graph, self.constants.iter().map(|(_, value)| *value).collect());
+        unknown.retain(|place| self.graph.is_unknown(*place));
+        for place in &unknown {
+            add_new(&mut self.graph, *place, Kind::Atom);
         }
-        has_changed
+        !unknown.is_empty()
+    }
+
+    /// The Boolean parts of these constants become unions, unless they are used as formulas.
+    pub(super) fn widen_booleans(&mut self, names: &BTreeSet<String>) {
+        let constants = self.module.constants.iter().zip(&self.constants);
+        let values = constants.filter(|(it, _)| names.contains(&it.name.text)).map(|(_, (_, value))| *value);
+        let graph = &mut self.graph;
+        for place in with_parts(graph, values.collect()) {
+            let is_used = |edge: &Edge| edge.relation == Relation::Use && graph.root(edge.source) == place;
+            if graph.find(place, Family::Bool).is_some() && !graph.edges.iter().any(is_used) {
+                add_new(graph, place, Kind::Atom);
+            }
+        }
+    }
+
+    /// A record within an arbitrary value, which only the reading of its fields describes, becomes a union, and so do
+    /// its fields. Nothing could show that they lie in any other sort.
+    pub(super) fn widen_arbitrary_records(&mut self) {
+        let graph = &mut self.graph;
+        for place in with_parts(graph, self.arbitrary.clone()) {
+            let [kind] = graph.kinds(place) else { continue };
+            let kind = graph.kind(*kind);
+            if matches!(kind, Kind::Record(records) if records.shapes.is_empty()) {
+                let is_used = |field: Place| {
+                    graph
+                        .edges
+                        .iter()
+                        .any(|it| it.relation == Relation::Use && graph.root(it.source) == graph.root(field))
+                };
+                let fields = kind.parts();
+                if !fields.iter().copied().any(is_used) {
+                    fields.into_iter().chain([place]).for_each(|part| add_new(graph, part, Kind::Atom));
+                }
+            }
+        }
     }
 
     /// `<<>>` is a sequence unless it is used as another function.
@@ -95,6 +125,17 @@ impl Walk<'_> {
         }
         !unknown.is_empty()
     }
+}
+
+/// The representatives of some places and, recursively, of their parts.
+fn with_parts(graph: &Graph, mut pending: Vec<Place>) -> Vec<Place> {
+    let mut found = IndexSet::new();
+    while let Some(place) = pending.pop() {
+        if found.insert(graph.root(place)) {
+            pending.extend(graph.kinds(place).iter().flat_map(|kind| graph.kind(*kind).parts()));
+        }
+    }
+    found.into_iter().collect()
 }
 
 fn add_new(graph: &mut Graph, place: Place, kind: Kind) {

@@ -17,7 +17,7 @@ use crate::ids::{Id, IdVec};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, Module, Name, Outline};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
-use crate::typed::{BuiltinSet, Time};
+use crate::typed::{BuiltinSet, Quantifier, Time};
 
 /// The result of one walk over a body; see [`crate::check::infer::Instance`].
 #[derive(Clone, Debug, Default)]
@@ -103,6 +103,8 @@ pub(super) struct Walk<'a> {
     pub(super) empty_domains: Vec<Place>,
     /// The variable of each tuple pattern.
     pub(super) patterns: Vec<(Place, Span)>,
+    /// The variables without a domain that the conclusion of a theorem quantifies over.
+    pub(super) arbitrary: Vec<Place>,
     pub(super) comparisons: Vec<Comparison>,
     /// Each field that is read, with the place of its record.
     pub(super) accesses: Vec<(Name, Place)>,
@@ -137,6 +139,7 @@ impl<'a> Walk<'a> {
             domains: Vec::new(),
             empty_domains: Vec::new(),
             patterns: Vec::new(),
+            arbitrary: Vec::new(),
             comparisons: Vec::new(),
             accesses: Vec::new(),
             errors: Vec::new(),
@@ -454,8 +457,15 @@ impl<'a> Walk<'a> {
                 self.within(context, |walk| walk.formula(premise));
                 self.formula(conclusion);
             }
-            K::Quantifier(_, binders, body) => {
-                self.binders(binders, false);
+            K::Quantifier(quantifier, binders, body) => {
+                let places = self.binders(binders, false);
+                if *quantifier == Quantifier::Forall && self.context == Context::Conclusion {
+                    let unbounded = binders
+                        .iter()
+                        .zip(places)
+                        .filter(|(it, _)| it.domain.is_none() && it.arity.is_none());
+                    self.arbitrary.extend(unbounded.map(|(_, place)| place));
+                }
                 self.formula(body);
             }
             K::Equal(left, right) => self.equation(left, right, expr.span),

@@ -21,7 +21,7 @@ pub(super) fn natural_variable(program: &Program, formula: &Expr) -> Option<(Bin
 /// Returns the last variable that a premise states to be finite, or that ranges over the subsets of such a
 /// set, and the induction predicate for it. The predicate holds trivially for infinite sets.
 pub(super) fn finite_set_variable(program: &Program, formula: &Expr) -> Option<(Binder, Expr)> {
-    let (binders, premises) = prefix(formula);
+    let (binders, premises, _) = prefix(formula);
     let is_finite = |set: &Expr| {
         premises.iter().any(|item| matches!(&item.kind, K::IsFinite(of) if is_alpha_equivalent(of, set)))
     };
@@ -32,8 +32,8 @@ pub(super) fn finite_set_variable(program: &Program, formula: &Expr) -> Option<(
     Some((item.clone(), without_binder(program, formula, &item)))
 }
 
-/// Returns the universal binders and the premises that precede the conclusion of a formula.
-fn prefix(mut formula: &Expr) -> (Vec<Binder>, Vec<Expr>) {
+/// Splits a formula into its universal binders, its premises and its conclusion.
+pub(super) fn prefix(mut formula: &Expr) -> (Vec<Binder>, Vec<Expr>, &Expr) {
     let (mut binders, mut premises) = (Vec::new(), Vec::new());
     loop {
         formula = match &formula.kind {
@@ -45,7 +45,7 @@ fn prefix(mut formula: &Expr) -> (Vec<Binder>, Vec<Expr>) {
                 premises.extend(expr::conjuncts(premise));
                 conclusion
             }
-            _ => return (binders, premises),
+            _ => return (binders, premises, formula),
         };
     }
 }

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -223,7 +222,7 @@ fn match_sum_body(
         let span = left.span;
         Expr::new(ExprKind::Arithmetic(Arithmetic::Add, left, right), Sort::Int, span)
     })?;
-    let summand = replace_subterm(&summand, taken, &name);
+    let summand = expr::replace(&summand, taken, &name);
     let calls_itself = |e: &Expr| expr::any(e, &mut |part| call_argument(part).is_some());
     let mentions = |e: &Expr| expr::mentions_free(e, set) || calls_itself(e);
     (!mentions(&summand) && !mentions(base)).then(|| (element, summand, base.clone()))
@@ -262,13 +261,6 @@ fn summands(e: &Expr, into: &mut Vec<Expr>) {
         }
         _ => into.push(e.clone()),
     }
-}
-
-fn replace_subterm(e: &Expr, subterm: &Expr, replacement: &Expr) -> Expr {
-    if is_alpha_equivalent(e, subterm) {
-        return replacement.clone();
-    }
-    expr::map_children(e, &mut |child| replace_subterm(child, subterm, replacement))
 }
 
 impl SumDefinition {

@@ -180,7 +180,13 @@ impl Lowering<'_> {
     }
 
     /// A sufficient condition for `\E x \in S : P`, if that asks for a greatest or least element.
-    pub(super) fn has_extreme(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
+    /// `has_bound` is a further reason for a nonempty set to have one.
+    pub(super) fn has_extreme(
+        &mut self,
+        binder: &Binder,
+        body: &Expr,
+        has_bound: Option<Term>,
+    ) -> Option<Term> {
         let [has_some, is_bounded] = crate::extremes::sufficient_conditions(self.program, binder, body)?;
         let is_made = binder
             .domain
@@ -188,7 +194,12 @@ impl Lowering<'_> {
             .is_some_and(|set| matches!(set.kind, ExprKind::SetMap(..) | ExprKind::Union(..)));
         let has_some = if is_made { rewrite_closed(self.program, &has_some) } else { has_some };
         let parts = [has_some, rewrite_closed(self.program, &is_bounded)];
-        Some(Term::And(parts.map(|part| self.formula(&part, Polarity::Refuted)).into()))
+        let [has_some, is_bounded] = parts.map(|part| self.formula(&part, Polarity::Refuted));
+        let is_bounded = match has_bound {
+            Some(has_bound) => Term::Or(vec![is_bounded, has_bound]),
+            None => is_bounded,
+        };
+        Some(Term::And(vec![has_some, is_bounded]))
     }
 
     /// The axiom of `CHOOSE`: the chosen value satisfies the predicate if any value does. For sets, rewriting
@@ -224,9 +235,15 @@ impl Lowering<'_> {
         let element: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
         let exists = property(self, &element, Polarity::Refuted);
         let exists = Self::quant(false, vars, exists);
-        match self.has_extreme(binder, body) {
+        let boundedness = name_terms.first().and_then(|name| self.boundedness(name, binder, body));
+        let (has_bound, axiom) = boundedness.map(|[has_bound, axiom]| (has_bound, axiom)).unzip();
+        let stated = match self.has_extreme(binder, body, has_bound) {
             Some(suffices) => implies(Term::Or(vec![exists, suffices]), chosen),
             None => implies(exists, chosen),
+        };
+        match axiom {
+            Some(axiom) => Term::And(vec![stated, axiom]),
+            None => stated,
         }
     }
 }
