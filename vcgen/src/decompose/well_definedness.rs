@@ -176,7 +176,12 @@ fn states_tautology(program: &Program, property: &Property) -> bool {
 }
 
 fn add_sources(out: &mut TreeBuilder, idx: ObligationIdx, sources: &[Source]) {
-    let rests_on = &mut out.tree.obligations[idx].dependencies;
+    let obligation = &mut out.tree.obligations[idx];
+    // Termination is proved from the assumptions alone, and must not come to depend on itself.
+    if matches!(obligation.kind, ObligationKind::Termination { .. }) {
+        return;
+    }
+    let rests_on = &mut obligation.dependencies;
     for source in sources {
         if !rests_on.contains(source) {
             rests_on.push(source.clone());

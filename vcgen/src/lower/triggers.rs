@@ -161,6 +161,12 @@ fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSe
     let mut guards = candidates.iter().filter(is_guard).peekable();
     let has_plain_guards = guards.peek().is_some() && guards.all(|guard| is_plain(guard.term));
     let Term::Or(disjuncts) = body else { return None };
+    // With `x \in T => f[x] \in T`, each instance would trigger the next, whatever `T` is.
+    let is_closure = candidates.iter().filter(is_guard).any(|guard| {
+        let Term::App(symbol, args) = guard.term else { return false };
+        let [Term::Var(_), set] = args.as_slice() else { return false };
+        disjuncts.contains(&Term::App(*symbol, vec![value.term.clone(), set.clone()]))
+    });
     let states_type = disjuncts.iter().any(|disjunct| match disjunct {
         Term::App(symbol, args) => {
             vc.symbols[*symbol].result == VcSort::Bool
@@ -169,7 +175,8 @@ fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSe
         }
         _ => false,
     });
-    let fits = value.vars == wanted && is_plain(value.term) && has_plain_guards && states_type;
+    let fits =
+        value.vars == wanted && is_plain(value.term) && (has_plain_guards || is_closure) && states_type;
     fits.then(|| value.term.clone())
 }
 

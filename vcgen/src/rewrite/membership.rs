@@ -130,6 +130,11 @@ impl Rewriter<'_> {
         sets: &[Expr],
         expr: &Expr,
     ) -> Expr {
+        if stores_sequence(element)
+            && let Some(parts) = self.membership_by_parts(element, id, sets, expr)
+        {
+            return self.rewrite_to(expr, &parts);
+        }
         let ExprKind::Record(_, element_shape, values) = &element.kind else { return expr.clone() };
         if *element_shape == shape {
             let parts = values.iter().zip(sets).map(|(value, set)| expr::is_in(value, set));
@@ -139,6 +144,30 @@ impl Rewriter<'_> {
             expr.clone()
         } else {
             expr::bool(false, expr.span)
+        }
+    }
+
+    /// The membership `expr` of a conditional by cases, or that of a record of a sort with one shape by fields.
+    fn membership_by_parts(&self, element: &Expr, id: RecordId, sets: &[Expr], expr: &Expr) -> Option<Expr> {
+        let (sort, span) = (&self.program.module.sorts.records[id], expr.span);
+        match (&element.kind, &expr.kind, sort.shapes.as_slice()) {
+            (ExprKind::If(condition, then, otherwise), ExprKind::In(_, set), _) => {
+                let cases = [(condition.clone(), then), (expr::not(condition), otherwise)];
+                Some(expr::and(
+                    cases.map(|(case, value)| expr::implies(&case, &expr::is_in(value, set))),
+                    span,
+                ))
+            }
+            (ExprKind::FieldUpdate(..), _, [fields]) => {
+                let value = |field: usize| {
+                    Expr::new(ExprKind::Field(element.clone(), field), sort.fields[field].sort.clone(), span)
+                };
+                Some(expr::and(
+                    fields.iter().zip(sets).map(|(field, set)| expr::is_in(&value(*field), set)),
+                    span,
+                ))
+            }
+            _ => None,
         }
     }
 
@@ -391,6 +420,23 @@ impl Rewriter<'_> {
             }
             _ => expr.clone(),
         }
+    }
+}
+
+/// Whether a record may get a new sequence in a field, such as an `Append`. The rules for sequences show its
+/// type, which a solver rarely does. Other updates are left whole, so that hypotheses about them still match.
+fn stores_sequence(record: &Expr) -> bool {
+    let is_sequence = |value: &Expr| match &value.kind {
+        ExprKind::Function(Binder { domain: Some(domain), .. }, _) => {
+            matches!(domain.kind, ExprKind::Range(..))
+        }
+        _ => false,
+    };
+    match &record.kind {
+        ExprKind::If(_, then, otherwise) => stores_sequence(then) || stores_sequence(otherwise),
+        ExprKind::FieldUpdate(base, _, value) => is_sequence(value) || stores_sequence(base),
+        ExprKind::Record(_, _, values) => values.iter().any(is_sequence),
+        _ => false,
     }
 }
 

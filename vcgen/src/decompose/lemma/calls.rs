@@ -46,7 +46,7 @@ impl Call {
 /// A formula that implies the lemma by this induction, if it applies.
 pub(super) fn induction_step(program: &Program, lemma: &Expr) -> Option<Expr> {
     program.recursive().next()?;
-    let (mut binders, premises, conclusion) = prefix(lemma);
+    let (binders, premises, conclusion) = prefix(lemma);
     premises.iter().find(|premise| matches!(premise.kind, K::IsFinite(_)))?;
     let conclusion = expose_calls(program, conclusion, &recursive_users(program));
     let call = calls(program, &conclusion, &binders).into_iter().next()?;
@@ -55,6 +55,16 @@ pub(super) fn induction_step(program: &Program, lemma: &Expr) -> Option<Expr> {
     let local = program.fresh("T", whole.sort.clone(), span);
     let part = program.local_expr(local);
 
+    // A variable that ranges over the set ranges over each subset in turn.
+    let is_member = |binder: &Binder| {
+        let mut sets = binders.iter().filter_map(|other| other.domain.as_ref()).chain(&call.args);
+        binder.domain.as_ref().is_some_and(|set| is_alpha_equivalent(set, whole))
+            && !sets.any(|set| expr::mentions_free(set, binder.local))
+    };
+    let (members, mut binders): (Vec<Binder>, Vec<Binder>) = binders.iter().cloned().partition(is_member);
+    let is_about_member = |premise: &Expr| members.iter().any(|it| expr::mentions_free(premise, it.local));
+    let (of_members, premises): (Vec<Expr>, Vec<Expr>) = premises.into_iter().partition(is_about_member);
+    let conclusion = expr::for_all(&members, expr::implies(&expr::and(of_members, span), &conclusion));
     let is_about_set = |premise: &&Expr| expr::free_locals(premise) == expr::free_locals(whole);
     let of_set = expr::and(premises.iter().filter(is_about_set).cloned(), span);
     let predicate = generalize(program, &expr::implies(&of_set, &conclusion), whole, &part);
