@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use solver::backend::{Limits, SolverError, UnknownReason};
-use solver::discharge::{CHEAP_BUDGET, Discharged, Hooks, Job, NotProved, Outcome, Round, discharge};
+use solver::discharge::{CHEAP_BUDGET, Discharged, Hooks, Job, NotProved, Outcome, Round, Waste, discharge};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
@@ -24,8 +24,10 @@ use crate::cache::Cache;
 use crate::cache::failures::UndecidedCache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
+use crate::driver::Front;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
 use crate::learning::Learner;
+use crate::model::outcome::ModelOutcome;
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -133,8 +135,12 @@ pub struct Solving<'a> {
     pub cache: Option<&'a Cache>,
     /// The queries that stayed undecided in this run, which are not repeated.
     pub failures: Option<&'a UndecidedCache>,
+    /// The units that this run has spent in vain, if they are limited.
+    pub waste: Option<&'a Waste>,
     /// Receives progress events.
     pub on_event: Tell<'a>,
+    /// Receives the result of the configured model's check, before the proof begins.
+    pub on_model_checked: &'a (dyn Fn(&Front, &ModelOutcome) + Sync),
     /// Receives each counterexample as soon as it is confirmed.
     pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
 }
@@ -181,6 +187,8 @@ impl<'a> Solving<'a> {
             dump_smt: None,
             cache: None,
             failures: None,
+            waste: None,
+            on_model_checked: &|_, _| {},
             on_event: &unwatched,
             on_counterexample: &|_| {},
         }
@@ -210,7 +218,7 @@ impl<'a> Solving<'a> {
             dropped.into_iter().map(|position| open[position]).collect()
         };
         let triage = triage.map(|_| &by_index as &solver::discharge::Triage<'_>);
-        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage };
+        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage, waste: self.waste };
         discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
 

@@ -286,6 +286,7 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let mut run = check_model(front, solving);
     let Some(mut outcome) = run.model.take() else { return prove_theorems(run.front, selection, solving) };
+    (solving.on_model_checked)(&run.front, &outcome);
     // A selection asks about particular obligations, whatever the model does.
     let is_settled = selection.is_everything()
         && (outcome.is_violated()

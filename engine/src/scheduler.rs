@@ -20,6 +20,7 @@ use std::sync::Arc;
 use anyhow::Result;
 use lang::source::SourceMap;
 use lang::typed::{ImplicitAssumptionKind, Module};
+use solver::discharge::Waste;
 use vcgen::budget::Budget;
 use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
 
@@ -57,8 +58,8 @@ const STRATEGIES: [Strategy; 12] = [
         apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
     },
     Strategy { name: "Houdini", apply: houdini::strengthen },
-    Strategy { name: "narrower family", apply: assumptions::narrow_family },
     Strategy { name: "clause learning", apply: learning::strengthen },
+    Strategy { name: "narrower family", apply: assumptions::narrow_family },
     Strategy {
         name: "breadth-first SMT",
         apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
@@ -145,7 +146,11 @@ pub(crate) fn prove(
     times: &mut StageTimes,
 ) -> Result<ProofState> {
     let failures = UndecidedCache::default();
-    let solving = &Solving { failures: Some(&failures), ..*solving };
+    // A user who selects obligations or sets their budget wants each to get all of it.
+    let waste = Waste::default();
+    let waste =
+        solving.waste.or(Some(&waste).filter(|_| selection.is_everything() && solving.rlimit.is_none()));
+    let solving = &Solving { failures: Some(&failures), waste, ..*solving };
     let mut prover = Prover { front, selection, solving, times };
     let mut state = prover.first_pass(module, decomposition)?;
     for Strategy { name, apply } in &STRATEGIES {
@@ -153,7 +158,7 @@ pub(crate) fn prove(
         if solving.stop.is_set() || n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len() {
             break;
         }
-        tracing::info!(n_proved, "strategy: {name}");
+        tracing::info!(n_proved, waste = waste.map(Waste::net), "strategy: {name}");
         apply(&mut prover, &mut state)?;
     }
     Ok(state)
@@ -186,8 +191,16 @@ impl Prover<'_> {
         Ok(ProofState { module, strength, sources: None, decomposition, results })
     }
 
-    /// Decomposes a variant of the module. Returns `None` if the run was canceled.
+    /// Whether the run has spent too much in vain to try another variant of the module.
+    fn is_exhausted(&self) -> bool {
+        self.solving.waste.is_some_and(Waste::is_excessive)
+    }
+
+    /// Decomposes a variant of the module. Returns `None` if the run was canceled or is exhausted.
     fn decompose(&mut self, module: &Module, guidance: &Guidance) -> Option<Decomposition> {
+        if self.is_exhausted() {
+            return None;
+        }
         decompose(module, self.front.extras, guidance, self.solving, self.times)
     }
 
@@ -212,7 +225,7 @@ impl Prover<'_> {
         })
     }
 
-    /// Decomposes and solves a variant of the current module. Returns `None` if the run was canceled.
+    /// Decomposes and solves a variant of the current module, unless [`Self::decompose`] declines.
     fn prove_variant(
         &mut self,
         current: &ProofState,

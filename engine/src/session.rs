@@ -88,6 +88,8 @@ impl Session {
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.cache.as_ref(),
             failures: None,
+            waste: None,
+            on_model_checked: &|_, _| {},
             on_event: event_sink,
             on_counterexample: &|_| {},
         }

@@ -10,6 +10,7 @@ use std::ops::Range;
 use engine::driver::Front;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
+use lang::source::Span;
 use lang::typed::{Expr, ExprKind, Fact, Module};
 
 use crate::protocol::Protocol;
@@ -70,6 +71,8 @@ pub(crate) struct EditBuilder<'a> {
     pub(crate) typing: &'a [String],
     /// For each entry of `protocol.written`, whether it consists of type constraints only.
     pub(crate) is_typing: &'a [bool],
+    /// Whether the edit goes to the end of the module and restates the properties, because nobody will read it.
+    pub(crate) is_appended: bool,
 }
 
 impl EditBuilder<'_> {
@@ -82,6 +85,7 @@ impl EditBuilder<'_> {
     ) -> ModuleEdit {
         let Self { module, protocol, .. } = self;
         let theorem_facts = protocol.theorems.iter().map(|position| &module.facts[*position]);
+        let theorem_facts = theorem_facts.filter(|_| !self.is_appended);
         let declared: Vec<(&Fact, &Unit)> =
             theorem_facts.filter_map(|fact| Some((fact, self.theorem_unit(fact)?))).collect();
         // Properties from a TLC configuration or the command line have no theorem in the text.
@@ -126,7 +130,13 @@ impl EditBuilder<'_> {
             let _ = writeln!(text, "THEOREM {name} == {spec} => []({})", claims.join(" /\\ "));
             theorems.push(name);
         }
-        for refinement in protocol.refinements.iter().filter(|_| !is_all) {
+        let is_declared = |span: Span| {
+            let contains =
+                |unit: Span| unit.file == span.file && (unit.start..unit.end).contains(&span.start);
+            declared.iter().any(|(_, unit)| contains(unit.span))
+        };
+        for refinement in protocol.refinements.iter().filter(|it| !is_all && !is_declared(it.conclusion.span))
+        {
             let name = fresh_name(&mut taken, "Refines");
             let _ = writeln!(text, "THEOREM {name} == {spec} => {}", print(module, &refinement.conclusion));
             theorems.push(name);

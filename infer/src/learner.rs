@@ -1,4 +1,4 @@
-//! Inference as a strategy of the prover, which calls it when an invariant has a counterexample to induction.
+//! Inference as a strategy of the prover, which calls it when an invariant or a refinement is not proved.
 
 use engine::attempt::Solving;
 use engine::driver::Front;
@@ -11,20 +11,28 @@ use crate::search::{Budget, Options, infer};
 
 /// The number of counterexamples to induction that the search may exclude.
 const MAX_COUNTEREXAMPLES: usize = 300;
+/// The number of candidate invariants that may be given to the prover.
+const MAX_PROOFS: usize = 5;
 
 /// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; the time of the
 /// counterexample search, in processor time, is a backstop.
 pub fn learn(front: &Front, solving: &Solving<'_>) -> Learned {
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
     let Some(protocol) = extract_protocol(typed) else { return Learned::Nothing };
-    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, processor_time };
+    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, processor_time };
     let options = Options {
         time: Options::default().time.max(processor_time * 6),
         budget: Some(budget),
         ..Options::default()
     };
     // The caller's own run reports dead actions.
-    let solving = Solving { on_event: &unwatched, allows_dead_actions: true, dump_smt: None, ..*solving };
+    let solving = Solving {
+        on_event: &unwatched,
+        on_model_checked: &|_, _| {},
+        allows_dead_actions: true,
+        dump_smt: None,
+        ..*solving
+    };
     match infer(front, &solving, options, &|_| {}).map(|result| result.outcome) {
         Ok(InferenceOutcome::Invariant(found)) => {
             let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text);

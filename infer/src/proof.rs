@@ -12,7 +12,7 @@ use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
-use lang::typed::FactKind;
+use lang::typed::{FactKind, Proof};
 use lang::{ast, parse};
 use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
 
@@ -39,6 +39,8 @@ pub(crate) struct Prover<'a> {
     pub(crate) solving: Solving<'a>,
     /// Whether to try the module's other theorems as well once the properties are proved.
     pub(crate) wants_all: bool,
+    /// The theorems that are left out, because the edit restates them after their own failed proofs.
+    pub(crate) restated: &'a [String],
 }
 
 /// The budget of a proof attempt.
@@ -146,6 +148,19 @@ impl Prover<'_> {
         Ok(if is_proved(&whole, theorems) { whole } else { run })
     }
 
+    /// Takes a module as far as its obligations, with `TRUE` for each restated theorem.
+    fn analyze(&self, loaded: LoadedModule) -> Front {
+        let until = if self.restated.is_empty() { Until::Obligations } else { Until::Typed };
+        let mut front = driver::front(&self.front.file, loaded, StageTimes::default(), until);
+        if let Some(module) = front.typed.as_mut().filter(|_| until == Until::Typed) {
+            for fact in module.facts.iter_mut().filter(|fact| self.restated.contains(&fact.name)) {
+                (fact.statement, fact.proof) = (vcgen::expr::bool(true, fact.span), Proof::None);
+            }
+            front.decomposition = Some(vcgen::decompose::decompose(module).value);
+        }
+        front
+    }
+
     fn prove_only(
         &self,
         sources: &SourceMap,
@@ -161,7 +176,7 @@ impl Prover<'_> {
         loop {
             let (sources, root, library) = (sources.clone(), root.clone(), library.clone());
             let loaded = LoadedModule::from_parsed(sources, root, library, self.front.model.clone());
-            let front = driver::front(&self.front.file, loaded, StageTimes::default(), Until::Obligations);
+            let front = self.analyze(loaded);
             let globs: Vec<String> = wanted.iter().map(|name| glob_of(name)).collect();
             let selection = Selection::new(&globs)?;
             let run = driver::prove(

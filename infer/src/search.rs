@@ -73,6 +73,8 @@ pub struct Options {
 pub struct Budget {
     /// The number of counterexamples to induction that may be excluded.
     pub n_counterexamples: usize,
+    /// The number of selections of conjuncts that may be given to the prover.
+    pub n_proofs: usize,
     /// The processor time of this process, without its solvers.
     pub processor_time: Duration,
 }
@@ -115,6 +117,7 @@ pub fn infer(
             front,
             solving: Solving { stop: &stop, limits, ..*solving },
             wants_all: options.budget.is_none(),
+            restated: &[],
         };
         let answer = run_inference(prover, options, &stop, deadline, report_progress);
         drop(done);
@@ -154,6 +157,9 @@ fn run_inference(
     let other_sources: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
     let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources);
     let claims = protocol.claim_texts(&module);
+    let restated = protocol.theorems.iter().filter(|_| options.budget.is_some());
+    let restated: Vec<String> = restated.map(|position| module.facts[*position].name.clone()).collect();
+    let prover = Prover { restated: &restated, ..prover };
     let found = {
         let steps = SpecPlan::new(&module, &protocol.safety_spec);
         let n_workers = prover.solving.n_workers;
@@ -305,6 +311,7 @@ impl Inference<'_> {
                 circuit,
                 chooser,
                 best,
+                n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
             },
             first,
         )
@@ -336,7 +343,9 @@ impl Inference<'_> {
             match context.run_stage()? {
                 StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
                 StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
-                StageOutcome::NotFound if context.chooser.pool.is_over() => break,
+                StageOutcome::NotFound if context.chooser.pool.is_over() || context.n_proofs_left == 0 => {
+                    break;
+                }
                 StageOutcome::NotFound => context.chooser.pool.grow(),
             }
         }

@@ -42,6 +42,8 @@ pub(crate) struct StageContext<'a> {
     pub(crate) chooser: Chooser<'a>,
     /// The best unproved result so far.
     pub(crate) best: PartialResult,
+    /// The number of selections that may still be given to the prover.
+    pub(crate) n_proofs_left: usize,
 }
 
 /// The outcome of a stage.
@@ -76,7 +78,7 @@ impl StageContext<'_> {
     pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
         let mut may_imply = true;
         self.chooser.set_implied(false);
-        for _ in 0..N_ATTEMPTS {
+        for _ in 0..N_ATTEMPTS.min(self.n_proofs_left) {
             let chosen = match self.chooser.choose() {
                 Ok(chosen) => chosen,
                 Err(_) if self.chooser.set_implied(false) => continue,
@@ -85,6 +87,7 @@ impl StageContext<'_> {
                     break;
                 }
             };
+            self.n_proofs_left -= 1;
             let printed = self.print_conjuncts(&chosen);
             let texts = &printed.texts;
             (self.report_progress)(&format!("proving with {}", counted(texts.len(), "conjunct")));
@@ -257,8 +260,14 @@ impl StageContext<'_> {
             conjuncts(module, "claim", written).iter().all(|part| is_type_constraint(&part.formula))
         };
         let is_typing: Vec<bool> = protocol.written.iter().map(is_typing).collect();
-        let material =
-            EditBuilder { front: self.prover.front, module, protocol, typing: &added, is_typing: &is_typing };
+        let material = EditBuilder {
+            front: self.prover.front,
+            module,
+            protocol,
+            typing: &added,
+            is_typing: &is_typing,
+            is_appended: self.explorer.options.budget.is_some(),
+        };
         let with = |modules: &[&'static str]| {
             let change = material.build(texts, form, modules);
             Ok(self.prover.prove_edited(&change, effort)?.map(|run| (change, run)))

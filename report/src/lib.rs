@@ -67,6 +67,8 @@ pub struct Request {
     pub draw: Option<String>,
     /// The violations that were printed during the run, which the human-readable report does not repeat.
     pub printed: Vec<PrintedViolation>,
+    /// The files whose model check has been reported already.
+    pub printed_models: Vec<PathBuf>,
 }
 
 /// A violation that has been printed.

@@ -14,6 +14,7 @@ use engine::driver::{Proof, Run};
 use engine::exit::ExitStatus;
 use engine::imported;
 use engine::model::CheckEnd;
+use engine::model::outcome::ModelOutcome;
 use engine::recheck::{RecheckOutcome, RecheckResults};
 use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
 use engine::wording::{counted, listed, reason_text};
@@ -55,6 +56,9 @@ pub struct Style {
 pub fn render(run: &Run, request: &Request, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
+        if !request.printed_models.contains(&run.front.file) {
+            out.extend(run.model.as_ref().and_then(model_line));
+        }
         out.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
@@ -79,14 +83,6 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
         } else if let Some(outcome) = &run.model {
             out.push_str(&render_diagnostics(&run.front.sources, &outcome.diagnostics, style));
         }
-        if let Some(outcome) = run.model.as_ref().filter(|outcome| !outcome.is_violated()) {
-            let values = if outcome.values.is_empty() {
-                String::new()
-            } else {
-                format!(" ({})", outcome.values.join(", "))
-            };
-            let _ = writeln!(out, "model `{}`{values}: {}", outcome.configuration, outcome.check.summary());
-        }
     }
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
         write_recheck(&mut out, rechecked, style);
@@ -102,6 +98,14 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
     }
     let _ = writeln!(out, "{}", verdict_line(run, exit(run)));
     out
+}
+
+/// The first line of a report: the result of the model check, unless it is a violation.
+pub fn model_line(outcome: &ModelOutcome) -> Option<String> {
+    let values =
+        if outcome.values.is_empty() { String::new() } else { format!(" ({})", outcome.values.join(", ")) };
+    (!outcome.is_violated())
+        .then(|| format!("model `{}`{values}: {}\n", outcome.configuration, outcome.check.summary()))
 }
 
 /// Writes a line for each assumption that was added.
@@ -283,7 +287,11 @@ fn write_theorem(
 
 /// The label for a theorem's status in human-readable output.
 pub fn status_label(status: &TheoremStatus) -> &'static str {
-    if matches!(status, TheoremStatus::NotProved(_)) { "not proved" } else { status_name(status) }
+    if matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof) {
+        "not proved"
+    } else {
+        status_name(status)
+    }
 }
 
 /// For a refinement, pairs each action with the abstract step that it is proved to simulate.

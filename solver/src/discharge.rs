@@ -7,6 +7,7 @@
 
 mod rounds;
 mod tactics;
+mod waste;
 
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use crate::canonical::Key;
 use crate::model::Model;
 pub use rounds::{Hooks, Round, Triage, discharge, is_skipped};
 pub use tactics::CHEAP_BUDGET;
+pub use waste::Waste;
 
 /// One verification condition to discharge.
 #[derive(Clone, Debug, PartialEq)]

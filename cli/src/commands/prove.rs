@@ -10,9 +10,10 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use engine::attempt::{self, Solving};
 use engine::cache::Cache;
-use engine::driver::{self, Run, Until, exit};
+use engine::driver::{self, Front, Run, Until, exit};
 use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
+use engine::model::outcome::ModelOutcome;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
 use engine::resources::peak_memory;
@@ -25,7 +26,7 @@ use report::text::Style;
 use report::{Request, json};
 
 use self::stored_report::StoredReport;
-use self::stream::ViolationStream;
+use self::stream::ReportStream;
 use super::{Output, confirm};
 use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
 use crate::bundle;
@@ -53,7 +54,7 @@ pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
     let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
     let is_streamed = args.telling.reporting.format == ReportFormat::Human && style.detail > 0;
-    let stream = ViolationStream::new(&request, style);
+    let stream = ReportStream::new(&request, style);
     let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
@@ -80,8 +81,8 @@ pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
-    let (printed, printed_text) = stream.finish();
-    let output = report_runs(&runs, &Request { printed, ..request }, &args.telling, style)?;
+    let (rest, printed_text) = stream.finish();
+    let output = report_runs(&runs, &rest, &args.telling, style)?;
     if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !user.has_stopped()) {
         stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output });
     }
@@ -102,7 +103,7 @@ pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, sty
     }
     let reporting = &options.reporting;
     let plain = Style { is_colored: false, ..style };
-    let whole = Request { printed: Vec::new(), ..request.clone() };
+    let whole = Request { printed: Vec::new(), printed_models: Vec::new(), ..request.clone() };
     let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, &whole, plain));
     let text = report::render(reporting.format.into(), runs, request, style)?;
     Ok(Output { text, status: status.and(emitted) })
@@ -160,8 +161,8 @@ pub struct ProveSettings<'a> {
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
-    /// Prints violations as they are found, if they are wanted before the report.
-    pub stream: Option<&'a ViolationStream<'a>>,
+    /// Prints results as they are found, if they are wanted before the report.
+    pub stream: Option<&'a ReportStream<'a>>,
 }
 
 /// Proves the selected obligations of each file, without a cache.
@@ -200,6 +201,9 @@ pub fn prove_files(
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
     };
+    let on_model_checked = |front: &Front, outcome: &ModelOutcome| {
+        stream.inspect(|stream| stream.print_model(front, outcome, &watcher));
+    };
     let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
@@ -211,8 +215,11 @@ pub fn prove_files(
         let until = if stop.is_set() { Until::Typed } else { until };
         let mut file_runs = Vec::new();
         for front in driver::read_all(file, wanted, until)? {
-            let solving =
-                Solving { on_counterexample: &on_counterexample, ..session.solving(&stop, &on_event) };
+            let solving = Solving {
+                on_counterexample: &on_counterexample,
+                on_model_checked: &on_model_checked,
+                ..session.solving(&stop, &on_event)
+            };
             let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;

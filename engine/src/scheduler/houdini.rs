@@ -25,7 +25,7 @@ use crate::wording::listed;
 
 /// The budget in resource units, or half the cost of the first pass if that is more: a failure should not
 /// take many times as long as a proof.
-const BUDGET: u64 = 50_000_000;
+const BUDGET: u64 = 20_000_000;
 
 /// After a counterexample, only a proof of fewer resource units is repeated without the unproved theorems.
 const CHEAP: u64 = 500_000;

@@ -22,12 +22,15 @@ use crate::resources::timed;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
-/// Learns conjuncts for a counterexample to induction. If a property is false in part of a configured model's
+/// Learns conjuncts for the invariants and refinements that are not proved. If a property is false in part of a configured model's
 /// family, it tries again for a narrower family.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
-    let is_wanted = solving.may_infer && solving.may_redecompose && selection.is_everything();
-    let Some(learn) = solving.learner.filter(|_| is_wanted && state.results.has_counterexample()) else {
+    let has_failed = !state
+        .theorems(|status| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_)))
+        .is_empty();
+    let is_wanted = solving.may_infer && solving.may_redecompose && selection.is_everything() && has_failed;
+    let Some(learn) = solving.learner.filter(|_| is_wanted && !prover.is_exhausted()) else {
         return Ok(());
     };
     let may_narrow = prover.front.model.is_some() && !solving.is_strict;

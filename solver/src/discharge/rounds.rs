@@ -12,18 +12,18 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use super::tactics::{InProgress, Solver};
-use super::{Discharged, Job, NotProved, Outcome};
+use super::{CHEAP_BUDGET, Discharged, Job, NotProved, Outcome, Waste};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
 /// The stack size of a worker thread; only the pages that are touched use memory.
 const STACK_BYTES: usize = 256 << 20;
 
-/// The number of a theorem's conditions that get their full budget in the first batch. If a whole batch
-/// fails, the theorem fails, and its remaining conditions stay unproved. Otherwise the next batch is
-/// `BATCH_GROWTH` times as large.
-const FIRST_BATCH_SIZE: usize = 12;
-const BATCH_GROWTH: usize = 4;
+/// A theorem is abandoned once this many of its conditions have failed with their full budget.
+const MAX_FAILURES: usize = 4;
+/// The number of conditions in the first batch of the last two rounds. A batch in which most are proved is
+/// followed by one of twice the size.
+const FIRST_BATCH_SIZE: usize = 4;
 
 /// The caller's callbacks, which identify jobs by index.
 ///
@@ -37,6 +37,8 @@ pub struct Hooks<'a> {
     pub on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     /// Given some open jobs and the last round that they have had, returns those to drop.
     pub triage: Option<&'a Triage<'a>>,
+    /// Receives the cost of each job, and decides which rounds are still run.
+    pub waste: Option<&'a Waste>,
 }
 
 /// See [`Hooks::triage`].
@@ -44,7 +46,8 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[usize]) -> Vec<usize> + 'a;
 
 impl Hooks<'_> {
     /// No callbacks.
-    pub const NONE: Hooks<'static> = Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None };
+    pub const NONE: Hooks<'static> =
+        Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None, waste: None };
 }
 
 /// A round of solver calls.
@@ -88,6 +91,7 @@ struct Rounds<'a, J> {
     on_start: &'a (dyn Fn(usize) + Sync),
     on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     has_started: Vec<AtomicBool>,
+    waste: Option<&'a Waste>,
 }
 
 /// Discharges `jobs` on `n_workers` threads, each with its own backends from `make_backend`.
@@ -105,27 +109,35 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let states = jobs.iter().map(|_| Mutex::new(JobState::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
-    let Hooks { on_start, on_done, triage } = hooks;
+    let Hooks { on_start, on_done, triage, waste } = hooks;
     let rounds =
-        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started };
+        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started, waste };
     let (deferred, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|job_idx| jobs[*job_idx].borrow().is_deferred);
     let mut open = rounds.run_and_triage(&first, Round::Cheap, triage);
     open.extend(rounds.run_and_triage(&rounds.triage(deferred, None, triage), Round::Cheap, triage));
-    let mut n_at_a_time = FIRST_BATCH_SIZE;
+    let mut batch_size = FIRST_BATCH_SIZE;
+    let mut n_failures: BTreeMap<&str, usize> = BTreeMap::new();
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
-        let (now, later) = rounds.next_batch(&open, n_at_a_time);
-        let hard = rounds.run_and_triage(&now, Round::Moderate, triage);
-        rounds.run(&hard, Round::Full);
-        open = later;
-        let hopeless = rounds.abandoned_theorems(&now);
+        let batch: Vec<usize> = open.drain(..batch_size.min(open.len())).collect();
+        let hard =
+            rounds.run_and_triage(&rounds.afford(batch.clone(), Round::Moderate), Round::Moderate, triage);
+        rounds.run(&rounds.afford(hard, Round::Full), Round::Full);
+        let failed: Vec<usize> =
+            batch.iter().copied().filter(|job_idx| rounds.has_failed(*job_idx)).collect();
+        for theorem in failed.iter().filter_map(|job_idx| rounds.theorem(*job_idx)) {
+            *n_failures.entry(theorem).or_default() += 1;
+        }
         // A job whose budgets are too large for the first round has not been tried at all.
-        let is_hopeless = |job_idx: &mut usize| {
-            rounds.theorem(*job_idx).is_some_and(|theorem_name| hopeless.contains(theorem_name))
+        let is_abandoned = |job_idx: &mut usize| {
+            rounds.theorem(*job_idx).is_some_and(|theorem| n_failures.get(theorem) >= Some(&MAX_FAILURES))
                 && matches!(*rounds.state(*job_idx), JobState::InProgress(_))
         };
-        open.extract_if(.., is_hopeless).for_each(|job_idx| rounds.give_up(job_idx, ABANDONED));
-        n_at_a_time *= BATCH_GROWTH;
+        open.extract_if(.., is_abandoned).for_each(|job_idx| rounds.give_up(job_idx, ABANDONED));
+        open = rounds.triage(open, None, triage);
+        if 2 * failed.len() < batch.len() {
+            batch_size *= 2;
+        }
     }
     let result = |state: Mutex<JobState>| match state.into_inner().unwrap_or_else(PoisonError::into_inner) {
         JobState::Done(done) => Some(done),
@@ -144,33 +156,27 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         self.jobs[job_idx].borrow().theorem.as_deref()
     }
 
-    /// Splits `open` into the next batch and the rest. The batch has the first `n_first` jobs of each
-    /// theorem, and all jobs without a theorem.
-    fn next_batch(&self, open: &[usize], n_first: usize) -> (Vec<usize>, Vec<usize>) {
-        let mut n_of: BTreeMap<&str, usize> = BTreeMap::new();
-        open.iter().partition(|job_idx| {
-            let Some(theorem) = self.theorem(**job_idx) else { return true };
-            let n_jobs = n_of.entry(theorem).or_default();
-            *n_jobs += 1;
-            *n_jobs <= n_first
-        })
+    fn has_failed(&self, job_idx: usize) -> bool {
+        matches!(&*self.state(job_idx), JobState::Done(done) if !matches!(done.outcome, Outcome::Proved { .. }))
     }
 
-    /// The theorems for which every job in `tried` failed.
-    fn abandoned_theorems(&self, tried: &[usize]) -> BTreeSet<&str> {
-        let is_open = |job_idx: &usize| match &*self.state(*job_idx) {
-            JobState::Done(done) => matches!(done.outcome, Outcome::Proved { .. }),
-            JobState::Waiting | JobState::InProgress(_) => true,
-        };
-        let theorems = |is_wanted: &dyn Fn(&usize) -> bool| -> BTreeSet<&str> {
-            tried
-                .iter()
-                .filter(|job_idx| is_wanted(job_idx))
-                .filter_map(|job_idx| self.theorem(*job_idx))
-                .collect()
-        };
-        let (all, hopeful) = (theorems(&|_| true), theorems(&is_open));
-        all.difference(&hopeful).copied().collect()
+    /// Returns the jobs if the run can afford the round, and otherwise gives them up.
+    fn afford(&self, mut wanted: Vec<usize>, round: Round) -> Vec<usize> {
+        if self.waste.is_some_and(|waste| !waste.allows(round)) {
+            wanted.drain(..).for_each(|job_idx| self.give_up(job_idx, ABANDONED));
+        }
+        wanted
+    }
+
+    /// Records the cost of a finished job. Guesses and checks, which only have small budgets, are expected to
+    /// fail and do not count.
+    fn account(&self, job_idx: usize, begun: &InProgress) {
+        let job = self.jobs[job_idx].borrow();
+        let is_proved = matches!(begun.so_far.outcome, Outcome::Proved { .. });
+        let is_large = job.vc.stages.iter().any(|stage| stage.rlimit.min(job.max_budget) > CHEAP_BUDGET);
+        if let Some(waste) = self.waste.filter(|_| is_proved || is_large) {
+            waste.add(begun.rlimit_spent, is_proved);
+        }
     }
 
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
@@ -197,7 +203,10 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     fn give_up(&self, job_idx: usize, reason: &str) {
         let mut state = self.state(job_idx);
         let mut so_far = match &*state {
-            JobState::InProgress(begun) => begun.so_far.clone(),
+            JobState::InProgress(begun) => {
+                self.account(job_idx, begun);
+                begun.so_far.clone()
+            }
             JobState::Waiting => InProgress::new().so_far,
             JobState::Done(_) => return,
         };
@@ -260,6 +269,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
             // A job that the user interrupted has no result.
             let is_through = begun.is_through(job) && !self.stop.load(Ordering::Relaxed);
             if begun.is_settled() || is_through {
+                self.account(job_idx, &begun);
                 JobState::Done(begun.so_far)
             } else {
                 JobState::InProgress(begun)

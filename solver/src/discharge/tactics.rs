@@ -82,6 +82,8 @@ enum End {
 /// A job in progress.
 pub(super) struct InProgress {
     pub(super) so_far: Discharged,
+    /// The resource units of all calls, including discarded probes.
+    pub(super) rlimit_spent: u64,
     tried: Vec<(Tactic, End)>,
     is_settled: bool,
 }
@@ -103,7 +105,7 @@ impl InProgress {
             rlimit_total: 0,
             time_total: Duration::ZERO,
         };
-        Self { so_far, tried: Vec::new(), is_settled: false }
+        Self { so_far, rlimit_spent: 0, tried: Vec::new(), is_settled: false }
     }
 
     /// Whether the result is final.
@@ -137,13 +139,16 @@ impl InProgress {
                 };
                 self.run(job, tactic, solver) == End::Exhausted && it.rlimit > CHEAP_BUDGET
             });
+        if round == Round::Cheap {
+            // The other tactics exhaust their budgets on most false conditions, so they wait until the caller
+            // has searched for a counterexample.
+            return;
+        }
         if is_stuck {
-            for tactic in unsticking_probes(job, largest) {
+            for tactic in unsticking_probes(job) {
                 self.run(job, tactic, solver);
             }
-        } else if round != Round::Cheap {
-            // Model-based instantiation exhausts its budget on most false conditions, so it waits until the
-            // caller has searched for a counterexample.
+        } else {
             let mut own_models = own_models_probe(&stages);
             for stage in stages.iter().filter(|it| it.rlimit <= largest) {
                 if let Some(tactic) = own_models.take_if(|_| stage.mbqi) {
@@ -203,6 +208,7 @@ impl InProgress {
         let mut end = End::Finished;
         match solver.backend.check(&vc, &tactic.stage, solver.limits) {
             Ok(check) => {
+                self.rlimit_spent += check.rlimit;
                 if check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
                     end = End::Exhausted;
                 }
@@ -243,9 +249,9 @@ fn stages(job: &Job) -> Vec<Stage> {
 
 /// The probes for a condition that exhausts its budget. The usual causes are irrelevant hypotheses and
 /// matching loops.
-fn unsticking_probes(job: &Job, largest: u32) -> Vec<Tactic> {
+fn unsticking_probes(job: &Job) -> Vec<Tactic> {
     let Some(widest) = job.vc.widest_stage().filter(|it| it.depth.is_none()) else { return Vec::new() };
-    let largest = largest.min(job.max_budget).min(widest.rlimit);
+    let largest = job.max_budget.min(widest.rlimit);
     let close = Stage { rlimit: largest.min(CLOSE_BUDGET), is_close: true, ..widest.clone() };
     let close = job.vc.hypotheses.iter().any(|it| !it.is_close).then_some(close);
     let stages = close.into_iter().chain([widest.breadth_first(largest.min(BREADTH_FIRST_BUDGET))]);

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, Round, SatResultKind, discharge};
+use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, Round, SatResultKind, Waste, discharge};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
@@ -62,7 +62,7 @@ fn exhausted_probes_are_followed_by_a_shallow_one_and_are_not_counted() {
 #[test]
 fn a_dropped_job_is_undecided_and_is_not_solved_further() {
     let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
-    let answers = [exhausted(), exhausted(), exhausted(), exhausted(), exhausted(), Ok(unsat())];
+    let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
     for is_dropped in [true, false] {
         let triage = |_: Option<Round>, open: &[usize]| if is_dropped { open.to_vec() } else { Vec::new() };
@@ -212,7 +212,7 @@ fn every_job_is_reported_once_when_it_begins_and_once_when_it_is_done() {
         limits(),
         &make,
         &AtomicBool::new(false),
-        Hooks { on_start: &on_start, on_done: &on_done, triage: None },
+        Hooks { on_start: &on_start, on_done: &on_done, ..Hooks::NONE },
     );
     for reported in [seen, begun] {
         let mut reported = reported.into_inner().unwrap();
@@ -314,8 +314,8 @@ fn record_queries(n_jobs: usize, provable: &[usize]) -> (Vec<(usize, u32)>, usiz
 fn cheap_stages_of_all_come_before_costly_ones() {
     let (asked, n_proved) = record_queries(3, &[1, 3]);
     let budgets: Vec<u32> = asked.iter().map(|(_, rlimit)| *rlimit).collect();
-    // Each job has a cheap stage and three probes; then come two moderate probes, and last the costly stages.
-    let first_round = [[CHEAP].as_slice(), &[solver::discharge::CHEAP_BUDGET; 3]].concat().repeat(4);
+    // Each job has a cheap stage and a probe; then come two moderate probes, and last the costly stages.
+    let first_round = [CHEAP, solver::discharge::CHEAP_BUDGET].repeat(4);
     assert_eq!(budgets, [first_round, [500_000, 1_000_000].repeat(4), vec![COSTLY; 4]].concat());
     assert_eq!(n_proved, 2);
 }
@@ -325,10 +325,33 @@ fn a_theorem_of_which_much_fails_is_given_up_and_others_are_not() {
     let (asked, n_proved) = record_queries(40, &[40]);
     let costly: Vec<usize> =
         asked.iter().filter(|(_, rlimit)| *rlimit == COSTLY).map(|(number, _)| *number).collect();
-    assert_eq!(costly, (0..12).chain([40]).collect::<Vec<_>>());
+    assert_eq!(costly, (0..4).chain([40]).collect::<Vec<_>>());
     assert_eq!(n_proved, 1);
-    // One proved condition in a batch is enough to continue.
-    let (asked, n_proved) = record_queries(20, &[3, 19]);
+    // Three failures are not enough.
+    let (asked, n_proved) = record_queries(20, &(3..20).collect::<Vec<_>>());
     assert_eq!(asked.iter().filter(|(_, rlimit)| *rlimit == COSTLY).count(), 21);
-    assert_eq!(n_proved, 2);
+    assert_eq!(n_proved, 17);
+}
+
+#[test]
+fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
+    struct Exhausting;
+    impl Backend for Exhausting {
+        fn check(&mut self, _: &Vc, stage: &Stage, _: Limits) -> Result<Check, SolverError> {
+            let answer = Answer::Unknown(UnknownReason::ResourceLimit);
+            Ok(Check { answer, rlimit: stage.rlimit.into(), time: Duration::ZERO })
+        }
+    }
+    let jobs = vec![cheap_then_costly(); 40];
+    let n_tried_fully = |n_workers: usize, waste: Option<&Waste>| {
+        let hooks = Hooks { waste, ..Hooks::NONE };
+        let results =
+            discharge(&jobs, n_workers, limits(), &|_| Box::new(Exhausting), &AtomicBool::new(false), hooks);
+        results.iter().flatten().filter(|done| !done.is_cut_short()).count()
+    };
+    assert_eq!(n_tried_fully(1, None), 40);
+    let waste = Waste::default();
+    assert_eq!(n_tried_fully(1, Some(&waste)), 4);
+    assert!(!waste.allows(Round::Moderate) && waste.is_excessive());
+    assert_eq!(n_tried_fully(3, Some(&Waste::default())), 4);
 }

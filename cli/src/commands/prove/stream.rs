@@ -1,11 +1,14 @@
-//! Prints the first violation of each file as soon as it is confirmed, while the other theorems are proved.
+//! Prints the result of each file's model check and its first violation as soon as they are known, while the
+//! theorems are still being proved.
 
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
+use engine::driver::Front;
 use engine::event::EarlyCounterexample;
+use engine::model::outcome::ModelOutcome;
 use report::findings::early_violation;
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, model_line, render_diagnostics};
 use report::{PrintedViolation, Request};
 
 use crate::commands::write_stdout;
@@ -13,7 +16,7 @@ use crate::progress::ProgressWatcher;
 
 /// The part of the human-readable report that is printed during the run.
 #[derive(Debug)]
-pub struct ViolationStream<'a> {
+pub struct ReportStream<'a> {
     request: &'a Request,
     style: Style,
     printed: Mutex<Printed>,
@@ -22,14 +25,26 @@ pub struct ViolationStream<'a> {
 #[derive(Debug, Default)]
 struct Printed {
     violations: Vec<PrintedViolation>,
+    /// The files whose model check was printed.
+    models: Vec<PathBuf>,
     text: String,
     /// The last file for which another kind of counterexample was mentioned.
     mentioned: Option<PathBuf>,
 }
 
-impl<'a> ViolationStream<'a> {
+impl<'a> ReportStream<'a> {
     pub(super) fn new(request: &'a Request, style: Style) -> Self {
         Self { request, style, printed: Mutex::default() }
+    }
+
+    /// Prints the result of a model check that found no violation.
+    pub(super) fn print_model(&self, front: &Front, outcome: &ModelOutcome, watcher: &ProgressWatcher) {
+        let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(text) = model_line(outcome).filter(|_| !printed.models.contains(&front.file)) {
+            watcher.suspend(|| drop(write_stdout(&text)));
+            printed.text.push_str(&text);
+            printed.models.push(front.file.clone());
+        }
     }
 
     /// Prints a violation. Any other counterexample may be superseded by a proof with a stronger invariant, so
@@ -52,9 +67,10 @@ impl<'a> ViolationStream<'a> {
         }
     }
 
-    /// The violations that were printed, and their text.
-    pub(super) fn finish(self) -> (Vec<PrintedViolation>, String) {
-        let printed = self.printed.into_inner().unwrap_or_else(PoisonError::into_inner);
-        (printed.violations, printed.text)
+    /// The request for the rest of the report, and the text that was printed.
+    pub(super) fn finish(self) -> (Request, String) {
+        let Printed { violations, models, text, .. } =
+            self.printed.into_inner().unwrap_or_else(PoisonError::into_inner);
+        (Request { printed: violations, printed_models: models, ..self.request.clone() }, text)
     }
 }
