@@ -90,6 +90,69 @@ pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> 
     Some((bound, expr::quantifier(Quantifier::Exists, vec![element], exceeds)))
 }
 
+/// The parts of a sufficient condition for `\E x \in S : A(x) /\ \A y \in S : B(x, y) => e(y) =< e(x)`, which
+/// asks for the greatest element of its class, such as the latest vote for a slot.
+///
+/// If `e` is bounded on the members with `A`, one of them maximizes it. That one is a witness, provided that a
+/// greater element of its class would have `A` too.
+pub(crate) struct ClassMaximum {
+    /// Some member has `A`, and so does every greater element of the class of one that has it.
+    pub(crate) is_closed: Expr,
+    pub(crate) is_finite: Expr,
+    /// A new variable.
+    pub(crate) bound: LocalId,
+    /// `e` is at most `bound` on the members with `A`.
+    pub(crate) is_bounded: Expr,
+}
+
+impl ClassMaximum {
+    pub(crate) fn of(program: &Program, binder: &Binder, body: &Expr) -> Option<Self> {
+        let (set, span) = (binder.domain.as_ref()?, body.span);
+        let (all, others): (Vec<Expr>, Vec<Expr>) = expr::conjuncts(body)
+            .into_iter()
+            .partition(|part| matches!(part.kind, ExprKind::Quantifier(Quantifier::Forall, ..)));
+        let [all] = all.as_slice() else { return None };
+        let ExprKind::Quantifier(_, inner, first) = &all.kind else { return None };
+        let ([rival], mut compared, mut premises) = (inner.as_slice(), first, Vec::new()) else {
+            return None;
+        };
+        while let ExprKind::Implies(premise, conclusion) = &compared.kind {
+            premises.push(premise.clone());
+            compared = conclusion;
+        }
+        let ExprKind::Compare(Comparison::LessEqual, low, high) = &compared.kind else { return None };
+        let in_class = expr::and(premises, span);
+        let of_rival =
+            |e: &Expr| expr::substitute_one(program, e, binder.local, &program.local_expr(rival.local));
+        if !rival.domain.as_ref().is_some_and(|it| is_alpha_equivalent(it, set))
+            || !expr::mentions_free(&in_class, binder.local)
+            || expr::mentions_free(high, rival.local)
+            || !is_alpha_equivalent(&of_rival(high), low)
+        {
+            return None;
+        }
+        let wanted = expr::and(others, span);
+        let compare = |comparison, a: &Expr, b: &Expr| {
+            expr::formula(ExprKind::Compare(comparison, a.clone(), b.clone()), span)
+        };
+        let is_beaten = expr::and([wanted.clone(), in_class, compare(Comparison::Less, high, low)], span);
+        let passes_on =
+            expr::for_all(&[binder.clone(), rival.clone()], expr::implies(&is_beaten, &of_rival(&wanted)));
+        let bound = program.fresh("bound", Sort::Int, span);
+        let within =
+            expr::implies(&wanted, &compare(Comparison::LessEqual, high, &program.local_expr(bound)));
+        Some(Self {
+            is_closed: expr::and(
+                [expr::quantifier(Quantifier::Exists, vec![binder.clone()], wanted), passes_on],
+                span,
+            ),
+            is_finite: expr::formula(ExprKind::IsFinite(set.clone()), span),
+            bound,
+            is_bounded: expr::for_all(std::slice::from_ref(binder), within),
+        })
+    }
+}
+
 /// For `\E T \in SUBSET S : IsFiniteSet(T) /\ Cardinality(T) = k`: that `k` lies in `0..Cardinality(S)`.
 fn subset_of_size(binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
     let ExprKind::Powerset(set) = &binder.domain.as_ref()?.kind else { return None };

@@ -127,7 +127,9 @@ fn lower_formulas<'p>(
     let mut lowering = Lowering::new(program, obligation, repeated);
     let mut labelled: Vec<(String, u8, Lowered)> = Vec::new();
     lowering.read_sums(obligation);
+    lowering.is_in_goal = true;
     let negated = lowering.formula(goal, Polarity::Refuted);
+    lowering.is_in_goal = false;
     labelled.push((GOAL.to_owned(), 0, Lowered::Plain(Term::Not(Box::new(negated)))));
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;

@@ -107,6 +107,8 @@ pub(super) struct Lowering<'p> {
     has_lengths: bool,
     /// Whether the exact elements of sets of size one or two matter.
     counts_few: bool,
+    /// Whether the goal is being lowered.
+    pub(super) is_in_goal: bool,
 }
 
 fn not(term: Term) -> Term {
@@ -140,6 +142,7 @@ impl<'p> Lowering<'p> {
             stated_axioms: BTreeSet::new(),
             quantified_sorts: BTreeSet::new(),
             measured: MeasuredSets::default(),
+            is_in_goal: false,
             has_lengths: contains_form(obligation, Form::Length),
             counts_few: contains_form(obligation, Form::SmallCardinality),
         }
@@ -332,7 +335,7 @@ impl<'p> Lowering<'p> {
         }
         let suffices = match (q, binders) {
             (Quantifier::Exists, [binder]) if polarity != Polarity::Asserted => {
-                self.has_extreme(binder, body, None)
+                self.has_extreme(binder, body, None).or_else(|| self.has_class_maximum(binder, body))
             }
             _ => None,
         };

@@ -86,9 +86,9 @@ pub(super) fn induction_step(program: &Program, lemma: &Expr) -> Option<Expr> {
         let is_proper =
             [is_subset(smaller, &part), expr::quantifier(Quantifier::Exists, vec![lost], is_lost)];
         let holds = expr::substitute_one(program, &predicate, local, smaller);
-        let hypothesis = expr::implies(&expr::and(is_proper, span), &holds);
-        if !hypotheses.iter().any(|known| is_alpha_equivalent(known, &hypothesis)) {
-            hypotheses.push(hypothesis);
+        let instance = expr::implies(&expr::and(is_proper, span), &holds);
+        if !hypotheses.iter().any(|known| is_alpha_equivalent(known, &instance)) {
+            hypotheses.push(instance);
         }
     }
     let subset = binders.split_off(binders.len() - 1);

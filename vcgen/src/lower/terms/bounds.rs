@@ -10,6 +10,7 @@ use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 
 use super::{Lowering, Polarity, implies, not};
 use crate::alpha::is_alpha_equivalent;
+use crate::extremes::ClassMaximum;
 use crate::lower::clauses::Lowered;
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
@@ -39,7 +40,26 @@ impl Lowering<'_> {
         Some([not(unbounded), Self::quant(true, vars, axiom)])
     }
 
-    /// Marks the upper bounds of an obligation, if it chooses a greatest element.
+    /// A sufficient condition for an existential in the goal that asks for the greatest element of a class.
+    pub(super) fn has_class_maximum(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
+        if !self.is_in_goal || !self.bound.is_empty() {
+            return None;
+        }
+        let ClassMaximum { is_closed, is_finite, bound, is_bounded } =
+            ClassMaximum::of(self.program, binder, body)?;
+        let [is_closed, is_finite] = [is_closed, rewrite_closed(self.program, &is_finite)]
+            .map(|part| self.formula(&part, Polarity::Refuted));
+        let (vars, is_bounded) = self.binding(&[bound], |this| {
+            let bound = this.local(bound);
+            Term::And(vec![
+                this.predicate(BOUND, &[Sort::Int], bound),
+                this.formula(&is_bounded, Polarity::Refuted),
+            ])
+        });
+        Some(Term::And(vec![is_closed, Term::Or(vec![is_finite, Self::quant(false, vars, is_bounded)])]))
+    }
+
+    /// Marks the upper bounds of an obligation, if it needs a greatest element.
     pub(in crate::lower) fn state_bounds(
         &mut self,
         obligation: &Obligation,
