@@ -112,7 +112,7 @@ fn a_forgotten_variable_is_explained_once() {
             "error[no-next-value]: `First`",
             "other findings (`-v` shows details)",
             "`Second`",
-            "no-proof: `First`, `Second`",
+            "not proved: `First`, `Second`",
         ],
     );
 }

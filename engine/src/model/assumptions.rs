@@ -36,7 +36,7 @@ const MAX_PAIRWISE: usize = 3;
 pub enum Strength {
     /// Model values are distinct, sets are not empty, numbers are natural.
     Basic,
-    /// Membership, inclusion, intersecting quorums, the types of functions, positive numbers.
+    /// Membership, inclusion, finiteness of counted sets, intersecting quorums, the types of functions, positive numbers.
     Relations,
     /// Larger lower bounds, and inequalities between numbers and cardinalities.
     Bounds,
@@ -174,18 +174,25 @@ struct CandidateGenerator<'m> {
 
 impl CandidateGenerator<'_> {
     fn generate(&mut self, constants: &[GeneralizedConstant<'_>]) {
-        let (mut strings, mut has_cardinality) = (BTreeSet::new(), false);
+        let (mut strings, mut counted_sorts) = (BTreeSet::new(), BTreeSet::new());
         visit_reachable(self.module, statements(self.module), |expr| {
             if let ExprKind::Str(text) = &expr.kind {
                 strings.insert(Arc::clone(text));
             }
-            has_cardinality |= matches!(expr.kind, ExprKind::Cardinality(_));
+            if let ExprKind::Cardinality(set) = &expr.kind {
+                counted_sorts.insert(set.sort.clone());
+            }
         });
+        let has_cardinality = !counted_sorts.is_empty();
         self.distinct_model_values(constants);
         for (idx, left) in constants.iter().enumerate() {
             self.differs_from_strings(left, &strings);
             self.number(left);
             self.set(left);
+            if counted_sorts.contains(&left.expr.sort) {
+                let finite = self.make(ExprKind::IsFinite(left.expr.clone()), Sort::Bool);
+                self.propose(Strength::Relations, left, finite);
+            }
             self.function(left, constants);
             for (other_idx, right) in constants.iter().enumerate() {
                 if idx != other_idx {

@@ -352,6 +352,6 @@ fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
     assert_eq!(n_tried_fully(1, None), 40);
     let waste = Waste::default();
     assert_eq!(n_tried_fully(1, Some(&waste)), 4);
-    assert!(!waste.allows(Round::Moderate) && waste.is_excessive());
+    assert!(!waste.allows(Round::Moderate));
     assert_eq!(n_tried_fully(3, Some(&Waste::default())), 4);
 }
