@@ -260,7 +260,7 @@ pub struct Prove {
     pub caching: CacheOptions,
     /// Output options.
     #[command(flatten)]
-    pub telling: OutputOptions,
+    pub output: OutputOptions,
     /// Prove only shard K of N, such as `2/4`; combine the shards with `merge`
     #[arg(
         long,
@@ -383,7 +383,7 @@ pub struct Merge {
     pub jobs: Option<u16>,
     /// Output options.
     #[command(flatten)]
-    pub telling: OutputOptions,
+    pub output: OutputOptions,
 }
 
 /// Output options of `prove` and `merge`: report formats and additional files.

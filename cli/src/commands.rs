@@ -66,9 +66,9 @@ pub fn run(cli: Cli) -> ExitStatus {
     if cli.global.verbose > 1 {
         log_to_stderr();
     }
-    let user = Supervisor::new(&cli.global);
-    let waiting = user.clone();
-    waiting.supervise(move || dispatch(&cli, &user))
+    let supervisor = Supervisor::new(&cli.global);
+    let waiting = supervisor.clone();
+    waiting.supervise(move || dispatch(&cli, &supervisor))
 }
 
 /// Logs the engine's strategies, searches and decisions, with the seconds since the start.
@@ -80,30 +80,30 @@ fn log_to_stderr() {
 
 /// Runs the command and prints its output. An `Err`, such as an unreadable file or an invalid glob, is a
 /// usage error.
-fn dispatch(cli: &Cli, user: &Supervisor) -> ExitStatus {
+fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
     let style = style(&cli.global);
     let result = match &cli.command {
-        None => prove::run(&cli.prove, style, user),
-        Some(Command::Prove(args)) => prove::run(args, style, user),
-        Some(Command::Merge(args)) => merge::run(args, style, user),
+        None => prove::run(&cli.prove, style, supervisor),
+        Some(Command::Prove(args)) => prove::run(args, style, supervisor),
+        Some(Command::Merge(args)) => merge::run(args, style, supervisor),
         Some(Command::Check(args)) => check::run(args, style),
         Some(Command::List(args)) => list::run(args, style),
         Some(Command::Show(args)) => show::run(args, style),
-        Some(Command::Explain(args)) => explain::run(args, style, user),
-        Some(Command::Table(args)) => table::run(args, style, user),
-        Some(Command::ModelCheck(args)) => model_check::run(args, style, user),
-        Some(Command::Infer(args)) => infer::run(args, style, user),
-        Some(Command::Report(args)) => report::run(args, user),
-        Some(Command::Graph(args)) => graph::run(args, style, user),
-        Some(Command::Vacuity(args)) => vacuity::run(args, style, user),
-        Some(Command::Mutate(args)) => mutate::run(args, style, user),
-        Some(Command::Stability(args)) => stability::run(args, style, user),
-        Some(Command::Certify(args)) => certify::run(args, style, user),
-        Some(Command::Confirm(args)) => confirm::run(args, user),
+        Some(Command::Explain(args)) => explain::run(args, style, supervisor),
+        Some(Command::Table(args)) => table::run(args, style, supervisor),
+        Some(Command::ModelCheck(args)) => model_check::run(args, style, supervisor),
+        Some(Command::Infer(args)) => infer::run(args, style, supervisor),
+        Some(Command::Report(args)) => report::run(args, supervisor),
+        Some(Command::Graph(args)) => graph::run(args, style, supervisor),
+        Some(Command::Vacuity(args)) => vacuity::run(args, style, supervisor),
+        Some(Command::Mutate(args)) => mutate::run(args, style, supervisor),
+        Some(Command::Stability(args)) => stability::run(args, style, supervisor),
+        Some(Command::Certify(args)) => certify::run(args, style, supervisor),
+        Some(Command::Confirm(args)) => confirm::run(args, supervisor),
         Some(Command::Cache(args)) => cache::run(args),
         Some(Command::Schema(args)) => schema::run(args),
-        Some(Command::Baseline(args)) => baseline::run(args, style, user),
-        Some(Command::Doctor) => doctor::run(user),
+        Some(Command::Baseline(args)) => baseline::run(args, style, supervisor),
+        Some(Command::Doctor) => doctor::run(supervisor),
         Some(Command::Lsp(args)) => lsp::run(args),
         Some(Command::Completions { shell }) => Ok(pages::completions(*shell)),
         Some(Command::Man) => pages::man(),

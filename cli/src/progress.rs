@@ -109,18 +109,18 @@ pub(crate) struct ProgressState {
 
 impl ProgressWatcher {
     /// Starts displaying progress.
-    pub fn new(user: &Supervisor) -> Self {
-        let bar = bar(user.form, 0);
+    pub fn new(supervisor: &Supervisor) -> Self {
+        let bar = bar(supervisor.form, 0);
         let board = Mutex::new(StatusBoard::new(Instant::now()));
         let shown = Arc::new(ProgressState {
             board,
             is_finished: AtomicBool::new(false),
             busy_since: Mutex::default(),
             notice: Mutex::default(),
-            form: user.form,
+            form: supervisor.form,
             bar,
         });
-        user.set_progress(&shown);
+        supervisor.set_progress(&shown);
         let status_requested = signal::status_request_flag();
         let ticking = Arc::clone(&shown);
         let mut pace = LineSchedule::default();

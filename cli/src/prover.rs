@@ -10,9 +10,9 @@ use crate::supervisor::Supervisor;
 
 /// Creates a session with the given cache, installs the interrupt handler, and applies the time and memory
 /// limits.
-pub fn session(user: &Supervisor, options: Options, cache: Option<Cache>) -> Result<Session> {
-    user.handle_interrupts()?;
-    user.set_limits(&options);
+pub fn session(supervisor: &Supervisor, options: Options, cache: Option<Cache>) -> Result<Session> {
+    supervisor.handle_interrupts()?;
+    supervisor.set_limits(&options);
     Ok(Session::new(options, worker_command()?, cache))
 }
 

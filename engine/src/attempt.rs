@@ -376,8 +376,8 @@ fn attempt_batch(
             left.push(obligation_idx);
             continue;
         }
-        if let (Some(memo), Some(lasting)) = (memo, &result.cacheable) {
-            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), lasting);
+        if let (Some(memo), Some(cacheable)) = (memo, &result.cacheable) {
+            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), cacheable);
         }
         let found = attempt_from_result(&job.vc, result.discharged);
         attempts.insert(obligation_idx, or_waiting(tree, obligation_idx, withdrawn, found));

@@ -357,9 +357,9 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
     implicit_assumptions::retain_used_assumptions(&mut decomposition, &verdicts, &front);
     verdicts.internal.extend(skipped_theorems(&decomposition));
     verdicts.internal.extend(solving.cache.map(Cache::take_disagreements).unwrap_or_default());
-    let elsewhere =
+    let of_imports =
         others.iter().flat_map(|(module, other)| other.internal.iter().map(move |it| (module, it)));
-    verdicts.internal.extend(elsewhere.map(|(module, problem)| format!("in `{module}`: {problem}")));
+    verdicts.internal.extend(of_imports.map(|(module, problem)| format!("in `{module}`: {problem}")));
     let proof = Proof {
         attempts,
         verdicts,

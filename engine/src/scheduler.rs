@@ -147,7 +147,7 @@ pub(crate) fn prove(
 ) -> Result<ProofState> {
     let failures = UndecidedCache::default();
     // A user who selects obligations or sets their budget wants each to get all of it.
-    let waste = Waste::default();
+    let waste = Waste::new(decomposition.tree.obligations.iter().filter(|it| it.closed.is_none()).count());
     let waste =
         solving.waste.or(Some(&waste).filter(|_| selection.is_everything() && solving.rlimit.is_none()));
     let solving = &Solving { failures: Some(&failures), waste, ..*solving };

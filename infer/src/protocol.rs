@@ -41,7 +41,7 @@ pub(crate) struct Protocol {
 
 /// The content of one theorem: a specification with its state and step properties.
 struct TheoremClaims {
-    behaviour: SafetySpec,
+    safety_spec: SafetySpec,
     invariants: Vec<Expr>,
     refined: Vec<(String, Expr)>,
     refinement: Option<Refinement>,
@@ -52,10 +52,10 @@ impl TheoremClaims {
         if !fact.root || fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
             return None;
         }
-        if let Some(InvarianceClaim { spec: behaviour, invariants }) =
+        if let Some(InvarianceClaim { spec: safety_spec, invariants }) =
             specification::invariance_claim(module, fact)
         {
-            return Some(Self { behaviour, invariants, refined: Vec::new(), refinement: None });
+            return Some(Self { safety_spec, invariants, refined: Vec::new(), refinement: None });
         }
         let refinement = specification::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
@@ -67,8 +67,8 @@ impl TheoremClaims {
             (name.clone(), quantifier(Quantifier::Forall, binders.to_vec(), step))
         });
         let refined = steps.collect();
-        let behaviour = refinement.spec.clone();
-        Some(Self { behaviour, invariants: Vec::new(), refined, refinement: Some(refinement) })
+        let safety_spec = refinement.spec.clone();
+        Some(Self { safety_spec, invariants: Vec::new(), refined, refinement: Some(refinement) })
     }
 }
 
@@ -80,13 +80,13 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
         .iter()
         .rev()
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
-    let behaviour = claimed.behaviour;
+    let safety_spec = claimed.safety_spec;
     let name = premise(module, last)?;
-    let (init, next) = formulas(module, &behaviour);
+    let (init, next) = formulas(module, &safety_spec);
     let mut found = Protocol {
         init,
         next,
-        safety_spec: behaviour,
+        safety_spec,
         name,
         theorems: Vec::new(),
         written: Vec::new(),

@@ -260,7 +260,7 @@ impl StageContext<'_> {
             conjuncts(module, "claim", written).iter().all(|part| is_type_constraint(&part.formula))
         };
         let is_typing: Vec<bool> = protocol.written.iter().map(is_typing).collect();
-        let material = EditBuilder {
+        let builder = EditBuilder {
             front: self.prover.front,
             module,
             protocol,
@@ -269,7 +269,7 @@ impl StageContext<'_> {
             is_appended: self.explorer.options.budget.is_some(),
         };
         let with = |modules: &[&'static str]| {
-            let change = material.build(texts, form, modules);
+            let change = builder.build(texts, form, modules);
             Ok(self.prover.prove_edited(&change, effort)?.map(|run| (change, run)))
         };
         match with(&[])? {

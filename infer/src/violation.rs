@@ -27,7 +27,8 @@ use crate::states::Explorer;
 
 /// The number of states that a quick random search visits.
 const FEW_STATES: usize = 50;
-/// The smallest instance size, and the depth bound for bounded model checking with coinciding model values.
+/// The smallest instance size, and the depth bound for bounded model checking without the implicit
+/// assumption that certain constants are distinct.
 const SMALLEST: InstanceSize =
     InstanceSize { elements: 1, other_elements: 1, highest: 1, slots: 8, inner_slots: 2 };
 const FEW_STEPS: usize = 8;
@@ -46,8 +47,8 @@ pub(crate) enum ViolationSearch {
 }
 
 impl Explorer<'_> {
-    /// Searches for a violation in instances where presumed model values are not distinct, for example where
-    /// `None` is also an ordinary value.
+    /// Searches for a violation in instances where constants that are implicitly assumed to be distinct are
+    /// not, for example where `None` is also an ordinary value.
     pub(crate) fn violation_without_distinctness(&self, time: Duration) -> Option<Box<Violation>> {
         let protocol = &Protocol {
             implicit_assumption: Some(not(self.protocol.implicit_assumption.as_ref()?)),
@@ -96,12 +97,12 @@ impl Explorer<'_> {
         }
         let claims = claims.iter().map(|claim| claim.formula.clone()).collect();
         let init = and(assumption.iter().chain([init]).cloned(), init.span);
-        let traces =
+        let system =
             TransitionSystem { module: self.module, instances: on, init, next: next.clone(), claims };
         let bound =
             UnrollLimits { depths: depths.clone(), deadline: Instant::now() + time, stop: self.stop.flag() };
         let mut found = None;
-        let unrolled = unroll(&traces, &bound, &mut |run| {
+        let unrolled = unroll(&system, &bound, &mut |run| {
             let trace = Trace::from_states(&Stepper::new(self.steps, &run.instance), run.states.clone());
             let Some(violation) =
                 trace.and_then(|trace| self.confirm_violation(&run.instance, trace, run.claim))
@@ -205,11 +206,11 @@ impl Explorer<'_> {
 
     /// Builds a violation if the strict evaluator confirms every step of the trace.
     fn confirm_violation(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
-        let Protocol { claims, safety_spec: behaviour, .. } = self.protocol;
+        let Protocol { claims, safety_spec, .. } = self.protocol;
         let task = self.task(instance);
         let until = Instant::now() + CONFIRM_TIMEOUT;
         let is_confirmed =
-            confirm_trace_until(task, behaviour, &trace, &claims[claim], &|| self.is_past(until))
+            confirm_trace_until(task, safety_spec, &trace, &claims[claim], &|| self.is_past(until))
                 == Confirmation::Confirmed;
         let claim = self.protocol.claim_text(self.module, claim);
         is_confirmed.then(|| Box::new(Violation { claim, instance: instance.clone(), trace }))

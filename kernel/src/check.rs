@@ -60,7 +60,7 @@ impl LoadError {
     }
 }
 
-/// Checks a certificate without search: one query for each goal that has a hint.
+/// Checks a certificate without search: one query for each goal for which it records a solver call.
 pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) -> Result<Report, LoadError> {
     if certificate.paxprove_certificate != FORMAT {
         return Err(LoadError::new(format!("format {} is unknown", certificate.paxprove_certificate)));

@@ -30,18 +30,22 @@ pub const REASONS: &[&str] =
 pub const PROOF_METHODS: &[&str] = &["frame", "increment", "rewriting", "Z3"];
 /// Verdicts of a vacuity check.
 pub const VACUITY: &[&str] = &["no-contradiction-found", "contradictory", "not-checked", "not-selected"];
-/// Results of rechecking obligations that were proved without the solver.
+/// Results of rechecking obligations that were proved without the solver. `confirmed-of-old` covers only the
+/// existing elements of a set that the step extends.
 pub const RECHECK_RESULTS: &[&str] =
     &["confirmed", "confirmed-of-old", "not-confirmed", "disagreement", "failed"];
-/// Results of the reachability search for a counterexample.
+/// Results of the reachability search for a counterexample. `never` means that its state is unreachable in the
+/// finite instance, and `not-met` that the search ran out of budget.
 pub const REACHABILITY_RESULTS: &[&str] = &["violated", "reached", "never", "not-met", "unknown"];
 
-/// Results of a check of `paxprove vacuity`.
+/// Results of a check of `paxprove vacuity`. The first three find no vacuity: by a witness, by a proof, or within
+/// the budget. `found` means vacuous, `found-already` the same for a cause that is reported elsewhere, and
+/// `not-settled` inconclusive.
 pub const VACUITY_RESULTS: &[&str] =
     &["witnessed", "fine", "none-found", "found", "found-already", "not-settled"];
 /// Results of a cross-check with a second solver.
 pub const CROSS_CHECK_RESULTS: &[&str] = &["agreed", "gave-up", "disagreed", "stopped"];
-/// Ways in which a state-space search ends.
+/// Ways in which a state-space search ends. `walked` means that all random walks were completed.
 pub const SEARCH_ENDS: &[&str] = &["exhausted", "walked", "limited", "violated", "failed"];
 /// Limits that can stop a state-space search early.
 pub const LIMITS: &[&str] = &["states", "depth", "time", "memory", "interrupted"];

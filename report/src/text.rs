@@ -540,8 +540,11 @@ fn write_recheck(out: &mut String, rechecked: &RecheckResults, style: Style) {
                 let _ = writeln!(out, "  {} confirmed {cost}", whole.id);
             }
             RecheckOutcome::ConfirmedForOldElements if style.detail > 1 => {
-                let _ =
-                    writeln!(out, "  {} confirmed for the elements present before the step {cost}", whole.id);
+                let _ = writeln!(
+                    out,
+                    "  {} rechecked for the existing elements of the set that the step extends {cost}",
+                    whole.id
+                );
             }
             RecheckOutcome::Confirmed
             | RecheckOutcome::ConfirmedForOldElements

@@ -262,7 +262,10 @@ fn plan_theorem(
         library.add_state_constraints(program, specification);
         for unused in &specification.unused {
             let text = crate::print::formula(program, unused);
-            out.tree.notes.push(format!("`{text}` among the premises of `{}` is not used", fact.name));
+            out.tree.notes.push(format!(
+                "the premise `{text}` of `{}` is ignored: its form is not supported",
+                fact.name
+            ));
         }
         inheritance::inherit_from_instance(program, out, library, index, node, &specification.key);
     }

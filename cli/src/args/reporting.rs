@@ -128,7 +128,7 @@ mod tests {
         let cli = Cli::try_parse_from(["paxprove", "a.pax", "--emit", "json=a=b.json", "--emit=sarif=c"]);
         let emit = |format, file: &str| Emit { format, file: PathBuf::from(file) };
         let expected = [emit(ReportFormat::Json, "a=b.json"), emit(ReportFormat::Sarif, "c")];
-        assert_eq!(cli.unwrap().prove.telling.reporting.emit, expected);
+        assert_eq!(cli.unwrap().prove.output.reporting.emit, expected);
         for (wrong, why) in [
             ("json=-", "`-` is not a file: use `--format json`"),
             ("json=", "the file is missing"),

@@ -29,20 +29,20 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Runs `baseline write`, `check` or `diff`.
-pub fn run(args: &Args, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output> {
     match &args.action {
-        Action::Write(args) => write_baselines(&args.subject, style, user),
-        Action::Check(args) => check_baselines(args, style, user, ExitStatus::and),
-        Action::Diff(args) => check_baselines(args, style, user, |run, _| run),
+        Action::Write(args) => write_baselines(&args.subject, style, supervisor),
+        Action::Check(args) => check_baselines(args, style, supervisor, ExitStatus::and),
+        Action::Diff(args) => check_baselines(args, style, supervisor, |run, _| run),
     }
 }
 
 /// Writes a baseline for each module that is fully proved.
-fn write_baselines(options: &BaselineOptions, style: Style, user: &Supervisor) -> Result<Output> {
+fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let mut status = ExitStatus::Proved;
     let mut out = String::new();
     let request = request(options, style);
-    for_each_module(options, style, user, &mut |path, prove| {
+    for_each_module(options, style, supervisor, &mut |path, prove| {
         let (run, solving) = prove.run(options.rlimit)?;
         let ended = exit(&run);
         let measured =
@@ -73,7 +73,7 @@ fn measure_baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitSt
 fn check_baselines(
     args: &Compare,
     style: Style,
-    user: &Supervisor,
+    supervisor: &Supervisor,
     judge: fn(ExitStatus, ExitStatus) -> ExitStatus,
 ) -> Result<Output> {
     let options = &args.subject;
@@ -84,7 +84,7 @@ fn check_baselines(
         floor: args.floor,
     };
     let mut modules = Vec::new();
-    for_each_module(options, style, user, &mut |path, prove| {
+    for_each_module(options, style, supervisor, &mut |path, prove| {
         let old = match file::read(path) {
             Ok(old) => old,
             Err(problem) => {
@@ -156,7 +156,7 @@ impl<'a> ModuleProver<'a> {
 fn for_each_module(
     options: &BaselineOptions,
     style: Style,
-    user: &Supervisor,
+    supervisor: &Supervisor,
     work: &mut dyn FnMut(&Path, &ModuleProver<'_>) -> Result<()>,
 ) -> Result<()> {
     let BaselineOptions { input, baseline, .. } = options;
@@ -165,11 +165,12 @@ fn for_each_module(
     }
     // Unsat cores cached by other runs would change the costs.
     let cache = options.caching.open()?.map(Cache::without_hints);
-    let session = session(user, options.options(), cache)?;
-    let mut watcher = ProgressWatcher::new(user);
+    let session = session(supervisor, options.options(), cache)?;
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     for file in &input.files {
-        let solving = |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&user.stop, &on_event) };
+        let solving =
+            |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&supervisor.stop, &on_event) };
         let run = |rlimit: Option<u32>| {
             if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();

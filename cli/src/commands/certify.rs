@@ -29,14 +29,14 @@ use crate::supervisor::Supervisor;
 
 /// Proves each file with Z3, and sends cvc5 both Z3's queries and the formulas that were proved without a
 /// solver.
-pub fn run(args: &Certify, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Certify, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let cvc5 = Cvc5::new(find_cvc5(args.cvc5.clone()), Duration::from_secs(args.timeout.into()));
     let version = version(&cvc5)?;
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
-    let session = session(user, Options { jobs: args.jobs, search: 0, ..Options::default() }, None)?;
-    let mut watcher = ProgressWatcher::new(user);
+    let session = session(supervisor, Options { jobs: args.jobs, search: 0, ..Options::default() }, None)?;
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = session.solving(&user.stop, &on_event);
+    let solving = session.solving(&supervisor.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

@@ -28,7 +28,7 @@ use crate::prover::worker_command;
 use crate::supervisor::Supervisor;
 
 /// Checks a saved certificate against a module, without the prover.
-pub fn run(args: &Confirm, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
     let name = args.certificate.display();
     let bytes = fs::read(&args.certificate).with_context(|| format!("cannot read `{name}`"))?;
@@ -51,8 +51,8 @@ pub fn run(args: &Confirm, user: &Supervisor) -> Result<Output> {
     }
     let bindings = model::bindings(loaded.model.as_ref()).to_vec();
     let source = Source { sources: loaded.sources, root: loaded.root, library: loaded.library, bindings };
-    user.handle_interrupts()?;
-    let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, user)?;
+    supervisor.handle_interrupts()?;
+    let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, supervisor)?;
     let report = check(&source, &certificate, &pool);
     let report =
         report.map_err(|error| anyhow!("`{name}` does not match `{}`: {}", file.display(), error.message))?;
@@ -87,13 +87,13 @@ pub fn confirm_run(
     run: &mut Run,
     session: &Session,
     options: &Options,
-    user: &Supervisor,
+    supervisor: &Supervisor,
 ) -> Result<Option<Certificate>> {
     if run.proof.is_none() {
         return Ok(None);
     }
-    let pool = pool(options, user)?;
-    let outlines = outlines(run, &session.solving(&user.stop, &unwatched))?;
+    let pool = pool(options, supervisor)?;
+    let outlines = outlines(run, &session.solving(&supervisor.stop, &unwatched))?;
     let (certificate, report) = match confirm::search::search(&confirm::source(&run.front), &outlines, &pool)
     {
         Ok((certificate, report)) => (Some(certificate), Ok(report)),
@@ -145,8 +145,8 @@ pub fn write_certificate(path: &Path, certificates: &[Certificate]) -> Result<()
     fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
 }
 
-fn pool(options: &Options, user: &Supervisor) -> Result<Pool> {
-    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), &user.stop))
+fn pool(options: &Options, supervisor: &Supervisor) -> Result<Pool> {
+    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), &supervisor.stop))
 }
 
 fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {

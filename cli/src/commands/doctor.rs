@@ -32,7 +32,7 @@ THEOREM Positive == Spec => [](n \\in Int /\\ n > 0)
 ";
 
 /// Runs each self-test once.
-pub fn run(user: &Supervisor) -> Result<Output> {
+pub fn run(supervisor: &Supervisor) -> Result<Output> {
     let mut text = String::new();
     let _ = writeln!(text, "paxprove {}", identity::VERSION);
     let _ = writeln!(
@@ -42,7 +42,7 @@ pub fn run(user: &Supervisor) -> Result<Output> {
         solver::z3::LINKED,
         solver::z3::PINNED_VERSION
     );
-    let session = session(user, Options { jobs: Some(1), search: 0, ..Options::default() }, None)?;
+    let session = session(supervisor, Options { jobs: Some(1), search: 0, ..Options::default() }, None)?;
     let mut all_pass = true;
     for (test_name, result) in
         [("a solver process", test_solver(&session)), ("a proof", test_proof(&session))]

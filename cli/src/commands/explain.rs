@@ -28,9 +28,9 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Explains an obligation if a file is given, and otherwise a diagnostic code.
-pub fn run(args: &Explain, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Explain, style: Style, supervisor: &Supervisor) -> Result<Output> {
     match (&args.what, &args.file) {
-        (Some(subject), Some(file)) => find_and_explain(args, subject, file, style, user),
+        (Some(subject), Some(file)) => find_and_explain(args, subject, file, style, supervisor),
         (subject, _) => explain_code(subject.as_deref()),
     }
 }
@@ -63,7 +63,7 @@ fn find_and_explain(
     pattern: &str,
     file: &Path,
     style: Style,
-    user: &Supervisor,
+    supervisor: &Supervisor,
 ) -> Result<Output> {
     if !args.solving.only.is_empty() {
         bail!("`explain` does not accept `--only`: the ID argument selects the obligation");
@@ -99,9 +99,9 @@ fn find_and_explain(
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     };
     let options = args.solving.options();
-    let session = session(user, options.clone(), None)?;
+    let session = session(supervisor, options.clone(), None)?;
     session.warm_up();
-    let solving = session.solving(&user.stop, &unwatched);
+    let solving = session.solving(&supervisor.stop, &unwatched);
     let request = Request {
         include: args.include.clone(),
         config: args.config.clone(),

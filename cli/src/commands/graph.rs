@@ -17,9 +17,9 @@ use crate::args::{Graph, GraphFormat, GraphOf};
 use crate::supervisor::Supervisor;
 
 /// Proves each file, and draws all of them.
-pub fn run(args: &Graph, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Graph, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
-    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, user)?;
+    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, supervisor)?;
     for run in &runs {
         io::stderr()
             .write_all(render_diagnostics(&run.front.sources, &run.front.diagnostics, style).as_bytes())?;

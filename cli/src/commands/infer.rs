@@ -32,7 +32,7 @@ const GRACE_SECONDS: u32 = 2;
 const MEMORY_MB: u32 = 4096;
 
 /// Runs invariant inference and reports the result.
-pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
     let wanted = ProofRequest { include, invariants, config, ..ProofRequest::default() };
     let mut front = driver::read_main(&args.file, &wanted, Until::Typed)?;
@@ -42,16 +42,16 @@ pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
         let text = render_diagnostics(&front.sources, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
-    user.handle_interrupts()?;
+    supervisor.handle_interrupts()?;
     let options = Options { jobs: args.jobs, search: 0, ..Options::default() };
     // The search enforces its own time limit; work that overruns it is abandoned soon after.
-    user.set_limits(&Options {
+    supervisor.set_limits(&Options {
         timeout: args.seconds.saturating_add(GRACE_SECONDS),
         memory: MEMORY_MB,
         ..options.clone()
     });
     let session = Session::new(options, worker_command()?, None);
-    let mut watcher = ProgressWatcher::new(user);
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| match event {
         // The search reports its own phases.
         Event::Phase(_) => {}
@@ -65,7 +65,7 @@ pub fn run(args: &Infer, style: Style, user: &Supervisor) -> Result<Output> {
         seed: args.seed,
         budget: None,
     };
-    let solving = session.solving(&user.stop, &on_event);
+    let solving = session.solving(&supervisor.stop, &on_event);
     let checked = driver::check_model(front, &solving);
     if checked.front.typed.is_none()
         || checked.model.as_ref().is_some_and(|it| it.is_violated() || it.status == ExitStatus::Internal)

@@ -20,20 +20,20 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Reads the saved runs, replays the proof with their solver results, and reports on it.
-pub fn run(args: &Merge, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let read = |path: &std::path::PathBuf| Ok((path.clone(), SavedRun::read(path)?));
     let runs = args.runs.iter().map(read).collect::<Result<Vec<_>>>()?;
     let MergedRuns { parameters: asked, shards, results: answers } = merge_runs(runs)?;
     asked.ensure_same_sources()?;
     let (wanted, options) = asked.to_request(args.jobs);
-    let session = session(user, options.clone(), Some(Cache::off().with_runs(answers)))?;
+    let session = session(supervisor, options.clone(), Some(Cache::off().with_runs(answers)))?;
     let settings = ProveSettings { shards: shards.clone(), ..ProveSettings::default() };
-    let runs = prove_files(&session, &wanted, &settings, user)?;
+    let runs = prove_files(&session, &wanted, &settings, supervisor)?;
     let cache_summary =
         session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();
     io::stderr().write_all(cache_summary.as_bytes())?;
     let request = report_request(&wanted, &options, style.detail > 1);
-    let mut output = report_runs(&runs, &request, &args.telling, style)?;
+    let mut output = report_runs(&runs, &request, &args.output, style)?;
     if let (Some(shards), true) = (&shards, args.require_complete) {
         io::stderr().write_all(render_missing_shards(&runs, shards).as_bytes())?;
         output.status = output.status.and(ExitStatus::Undecided);

@@ -84,23 +84,24 @@ struct SearchRequest<'a> {
     args: &'a ModelCheck,
     options: checker::Options<'a>,
     deadline: Instant,
-    user: &'a Supervisor,
+    supervisor: &'a Supervisor,
 }
 
 /// Runs the model checker and reports the result.
-pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let started = Instant::now();
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
-    user.handle_interrupts()?;
+    supervisor.handle_interrupts()?;
     let deadline = started + Duration::from_secs(args.timeout.into());
     let stop = || {
-        user.stop
+        supervisor
+            .stop
             .is_set()
             .then_some(Limit::Interrupted)
             .or((Instant::now() > deadline).then_some(Limit::Time))
     };
-    let mut watcher = ProgressWatcher::new(user);
+    let mut watcher = ProgressWatcher::new(supervisor);
     let (last_update, is_large) = (Mutex::new(started), Once::new());
     let progress = |Progress { n_states, n_queued, depth }| {
         if n_states >= HUGE_PAGE_STATES {
@@ -126,7 +127,7 @@ pub fn run(args: &ModelCheck, style: Style, user: &Supervisor) -> Result<Output>
         progress: &progress,
         fallback: None,
     };
-    let request = SearchRequest { args, options, deadline, user };
+    let request = SearchRequest { args, options, deadline, supervisor };
     let checked = if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }))
     } else if loaded.configuration.is_some() {

@@ -27,11 +27,11 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Checks the mutants of each file.
-pub fn run(args: &Mutate, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
-    let session = session(user, options(args), None)?;
+    let session = session(supervisor, options(args), None)?;
     session.warm_up();
-    let solving = session.solving(&user.stop, &unwatched);
+    let solving = session.solving(&supervisor.stop, &unwatched);
     let judging = MutationOptions { solving, is_exhaustive: args.exhaustive };
     let mut notes = String::new();
     let (known, log) = open_logs(args, &mut notes)?;
@@ -62,7 +62,7 @@ pub fn run(args: &Mutate, style: Style, user: &Supervisor) -> Result<Output> {
         let judged = if args.list {
             vec![None; mutants.len()]
         } else {
-            check_mutants(subject, &mutants, &judging, &known, &log, user.form)?
+            check_mutants(subject, &mutants, &judging, &known, &log, supervisor.form)?
         };
         outcomes.push(MutationResults { subject, mutants: mutants.into_iter().zip(judged).collect() });
     }

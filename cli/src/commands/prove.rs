@@ -36,8 +36,8 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Proves each file and reports on all of them.
-pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
-    emit::ensure_distinct_files(&args.telling.reporting.emit)?;
+pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
+    emit::ensure_distinct_files(&args.output.reporting.emit)?;
     let mut cache = args.caching.open()?;
     let stored = cache.as_ref().and_then(|_| StoredReport::of(args, style));
     if let Some(output) = stored.as_ref().zip(cache.as_ref()).and_then(|(stored, cache)| stored.load(cache)) {
@@ -46,26 +46,26 @@ pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
     if args.save.is_some() {
         cache = Some(cache.unwrap_or_else(Cache::off).recording());
     }
-    let mut session = session(user, args.solving.options(), cache)?;
+    let mut session = session(supervisor, args.solving.options(), cache)?;
     // `merge` replays only solver results, so a saved run cannot depend on a search for conjuncts.
     if args.save.is_none() {
         session = session.with_learner(infer::learn);
     }
     let wanted = args.input.wanted(&args.solving.only);
     let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
-    let is_streamed = args.telling.reporting.format == ReportFormat::Human && style.detail > 0;
+    let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
     let stream = ReportStream::new(&request, style);
     let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
         stream: is_streamed.then_some(&stream),
     };
-    let mut runs = prove_files(&session, &wanted, &settings, user)?;
+    let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
     let mut status = ExitStatus::Proved;
     if args.kernel.kernel || args.kernel.certificate.is_some() {
         let mut certificates = Vec::new();
         for run in &mut runs {
-            certificates.extend(confirm::confirm_run(run, &session, &args.solving.options(), user)?);
+            certificates.extend(confirm::confirm_run(run, &session, &args.solving.options(), supervisor)?);
         }
         if let Some(path) = &args.kernel.certificate {
             status = emit::report_error(confirm::write_certificate(path, &certificates));
@@ -82,8 +82,8 @@ pub fn run(args: &Prove, style: Style, user: &Supervisor) -> Result<Output> {
         io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
     let (rest, printed_text) = stream.finish();
-    let output = report_runs(&runs, &rest, &args.telling, style)?;
-    if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !user.has_stopped()) {
+    let output = report_runs(&runs, &rest, &args.output, style)?;
+    if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output });
     }
     Ok(Output { status: output.status.and(status), ..output })
@@ -166,8 +166,8 @@ pub struct ProveSettings<'a> {
 }
 
 /// Proves the selected obligations of each file, without a cache.
-pub fn prove_uncached(wanted: &ProofRequest, options: &Options, user: &Supervisor) -> Result<Vec<Run>> {
-    prove_files(&session(user, options.clone(), None)?, wanted, &ProveSettings::default(), user)
+pub fn prove_uncached(wanted: &ProofRequest, options: &Options, supervisor: &Supervisor) -> Result<Vec<Run>> {
+    prove_files(&session(supervisor, options.clone(), None)?, wanted, &ProveSettings::default(), supervisor)
 }
 
 /// Proves the selected obligations of each file, using the cache.
@@ -175,10 +175,10 @@ pub fn prove_cached(
     wanted: &ProofRequest,
     options: &Options,
     caching: &CacheOptions,
-    user: &Supervisor,
+    supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let session = session(user, options.clone(), caching.open()?)?.with_learner(infer::learn);
-    let runs = prove_files(&session, wanted, &ProveSettings::default(), user)?;
+    let session = session(supervisor, options.clone(), caching.open()?)?.with_learner(infer::learn);
+    let runs = prove_files(&session, wanted, &ProveSettings::default(), supervisor)?;
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(false).as_bytes())?;
     }
@@ -190,13 +190,13 @@ pub fn prove_files(
     session: &Session,
     wanted: &ProofRequest,
     settings: &ProveSettings<'_>,
-    user: &Supervisor,
+    supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
     let ProveSettings { shards, is_rechecked, stream } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
-    let mut watcher = ProgressWatcher::new(user);
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
@@ -210,7 +210,7 @@ pub fn prove_files(
             session.warm_up();
         }
         watcher.start_phase(&format!("proving {}", file.display()));
-        let stop = user.next_file_stop();
+        let stop = supervisor.next_file_stop();
         // After an interrupt, the remaining files are only type-checked and reported as not tried.
         let until = if stop.is_set() { Until::Typed } else { until };
         let mut file_runs = Vec::new();

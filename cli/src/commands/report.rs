@@ -16,9 +16,9 @@ use crate::args::Report;
 use crate::supervisor::Supervisor;
 
 /// Proves each file, and writes one page for all of them.
-pub fn run(args: &Report, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Report, supervisor: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
-    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, user)?;
+    let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, supervisor)?;
     let mut modules = runs.iter().filter_map(|run| run.front.typed.as_ref());
     if let Some(name) = &args.draw
         && !modules.any(|module| operator(module, name).is_ok())

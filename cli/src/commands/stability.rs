@@ -26,13 +26,13 @@ const N_STABLE: usize = 5;
 
 /// Proves each file, then solves each proved verification condition again, with other solver seeds and with
 /// shuffled names and hypotheses.
-pub fn run(args: &Args, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
-    let session = session(user, args.solving.options(), None)?;
+    let session = session(supervisor, args.solving.options(), None)?;
     session.warm_up();
-    let mut watcher = ProgressWatcher::new(user);
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = Solving { search: None, ..session.solving(&user.stop, &on_event) };
+    let solving = Solving { search: None, ..session.solving(&supervisor.stop, &on_event) };
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

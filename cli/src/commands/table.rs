@@ -54,8 +54,8 @@ const PUBLISHED: [(&str, &str, &[u32]); 9] = [
 ];
 
 /// Proves each file and prints its column.
-pub fn run(args: &Table, style: Style, user: &Supervisor) -> Result<Output> {
-    let runs = prove_uncached(&args.input.wanted(&args.solving.only), &args.solving.options(), user)?;
+pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output> {
+    let runs = prove_uncached(&args.input.wanted(&args.solving.only), &args.solving.options(), supervisor)?;
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
     let mut text = String::new();
     let mut columns: Vec<(String, Vec<String>)> = Vec::new();

@@ -18,14 +18,14 @@ use crate::prover::session;
 use crate::supervisor::Supervisor;
 
 /// Checks each file and reports on all of them.
-pub fn run(args: &Vacuity, style: Style, user: &Supervisor) -> Result<Output> {
+pub fn run(args: &Vacuity, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
-    let session = session(user, args.solving.options(), None)?;
+    let session = session(supervisor, args.solving.options(), None)?;
     session.warm_up();
-    let mut watcher = ProgressWatcher::new(user);
+    let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     // Counterexample search is left to `prove`.
-    let solving = Solving { search: None, ..session.solving(&user.stop, &on_event) };
+    let solving = Solving { search: None, ..session.solving(&supervisor.stop, &on_event) };
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

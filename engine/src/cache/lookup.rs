@@ -69,8 +69,8 @@ pub fn resolve_jobs(
         }
         all.push(match known {
             Some(CacheHit { discharged, origin }) => {
-                let lasting = (origin == Origin::Local).then(|| discharged.clone());
-                (JobResult { discharged: Some(discharged), is_cached: true, cacheable: lasting }, origin)
+                let cacheable = (origin == Origin::Local).then(|| discharged.clone());
+                (JobResult { discharged: Some(discharged), is_cached: true, cacheable }, origin)
             }
             None => (uncached_result(solver_result), Origin::Local),
         });
@@ -187,14 +187,14 @@ fn resolve_from_cache_only(
     solving: &Solving<'_>,
 ) -> Vec<JobResult> {
     let answer = |(job, (_, known)): (&Job, (Key, Option<CacheHit>))| {
-        let is_kept = known.is_some();
+        let is_cached = known.is_some();
         let discharged = known.map_or_else(|| Discharged::failed(SolverError::NotKept), |it| it.discharged);
-        solving.report_known(&job.id, QueryDone { is_cached: is_kept, ..QueryDone::solved(&discharged) });
+        solving.report_known(&job.id, QueryDone { is_cached, ..QueryDone::solved(&discharged) });
         if let Some(cache) = solving.cache {
-            cache.n_hits.fetch_add(usize::from(is_kept), Ordering::Relaxed);
+            cache.n_hits.fetch_add(usize::from(is_cached), Ordering::Relaxed);
         }
-        let lasting = is_kept.then(|| discharged.clone());
-        JobResult { discharged: Some(discharged), is_cached: is_kept, cacheable: lasting }
+        let cacheable = is_cached.then(|| discharged.clone());
+        JobResult { discharged: Some(discharged), is_cached, cacheable }
     };
     jobs.iter().zip(known).map(answer).collect()
 }

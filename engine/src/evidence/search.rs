@@ -43,6 +43,15 @@ pub enum SearchEffort {
 }
 
 impl SearchEffort {
+    /// The number of goals that get this effort, unless the user has selected them.
+    fn max_goals(self) -> usize {
+        match self {
+            Self::Brief => MAX_GOALS,
+            Self::Moderate => 8,
+            Self::Full => 2,
+        }
+    }
+
     /// The budget in instance sizes and conflicts. Its processor time is only a backstop.
     fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
         let full = SearchBudget::new(limits.time, limits.stop);
@@ -215,6 +224,9 @@ impl Refuter<'_> {
             .collect();
         let mut due: Vec<&Target<'_>> = targets.iter().filter(|it| searches.is_due(it, effort)).collect();
         due.retain(|it| effort == SearchEffort::Brief || !explained.contains(&it.fact));
+        if !self.is_exhaustive {
+            due.truncate(effort.max_goals());
+        }
         self.search_all(searches, &due, effort);
         reachability::find_traces(self, searches, &targets.iter().collect::<Vec<_>>(), effort);
     }

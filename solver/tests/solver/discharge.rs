@@ -350,8 +350,9 @@ fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
         results.iter().flatten().filter(|done| !done.is_cut_short()).count()
     };
     assert_eq!(n_tried_fully(1, None), 40);
-    let waste = Waste::default();
+    let waste = Waste::new(jobs.len());
     assert_eq!(n_tried_fully(1, Some(&waste)), 4);
     assert!(!waste.allows(Round::Moderate));
-    assert_eq!(n_tried_fully(3, Some(&Waste::default())), 4);
+    assert_eq!(n_tried_fully(1, Some(&Waste::new(10_000))), 40);
+    assert_eq!(n_tried_fully(3, Some(&Waste::new(jobs.len()))), 4);
 }

@@ -114,7 +114,7 @@ pub struct MutationTarget {
     pub n_ill_formed: usize,
     /// The number of candidates that are identical to the spec or to another mutant.
     pub n_duplicates: usize,
-    material: MutantInputs,
+    inputs: MutantInputs,
 }
 
 /// The inputs needed to build and run mutants.
@@ -142,7 +142,7 @@ pub fn prepare_target(
     options: &MutationOptions<'_>,
 ) -> Result<MutationTarget> {
     let table = ResultTable::default();
-    let material = MutantInputs {
+    let inputs = MutantInputs {
         file: file.to_owned(),
         table: table.clone(),
         sources: loaded.sources.clone(),
@@ -161,7 +161,7 @@ pub fn prepare_target(
         ..options.solving
     };
     let run = driver::prove(front, &Selection::default(), &solving)?;
-    let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, material };
+    let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, inputs };
     find_mutants(&mut subject, options);
     Ok(subject)
 }
@@ -176,12 +176,12 @@ fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
         return;
     };
     let modules: Vec<&ast::Module> =
-        subject.material.modules.iter().filter(|module| !module.standard).collect();
+        subject.inputs.modules.iter().filter(|module| !module.standard).collect();
     let candidates =
         candidate_mutants(&modules, &sorts_by_span(typed), &final_property_indices(&subject.run));
-    let material = &subject.material;
+    let inputs = &subject.inputs;
     let texts = in_parallel(options.solving.n_workers, &candidates, options.solving.stop, |mutant| {
-        let front = analyze_mutant(material, mutant, Until::Typed);
+        let front = analyze_mutant(inputs, mutant, Until::Typed);
         Some(front.typed.map(|typed| lang::print_typed::module(&typed)))
     });
     let mut seen = IndexSet::from([lang::print_typed::module(typed)]);
@@ -200,17 +200,17 @@ fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
 }
 
 /// Runs the front end on a mutant, up to the stage `until`.
-fn analyze_mutant(material: &MutantInputs, mutant: &Mutant, until: Until) -> Front {
+fn analyze_mutant(inputs: &MutantInputs, mutant: &Mutant, until: Until) -> Front {
     // A mutant's module index counts only non-standard modules.
     let user_modules: Vec<usize> =
-        (0..material.modules.len()).filter(|idx| !material.modules[*idx].standard).collect();
-    let modules: Vec<&ast::Module> = user_modules.iter().map(|idx| &material.modules[*idx]).collect();
+        (0..inputs.modules.len()).filter(|idx| !inputs.modules[*idx].standard).collect();
+    let modules: Vec<&ast::Module> = user_modules.iter().map(|idx| &inputs.modules[*idx]).collect();
     let (position, changed) = mutant.apply(&modules);
-    let mut all = material.modules.clone();
+    let mut all = inputs.modules.clone();
     all[user_modules[position]] = changed;
     let root = all.remove(0);
-    let loaded = LoadedModule::from_parsed(material.sources.clone(), root, all, material.model.clone());
-    driver::front(&material.file, loaded, StageTimes::default(), until)
+    let loaded = LoadedModule::from_parsed(inputs.sources.clone(), root, all, inputs.model.clone());
+    driver::front(&inputs.file, loaded, StageTimes::default(), until)
 }
 
 /// Runs mutants, calling `on_done` from any thread as each finishes. A mutant that was not finished because
@@ -222,20 +222,16 @@ pub fn run_mutants(
     on_done: &(dyn Fn(usize, &MutantResult) + Sync),
 ) -> Vec<Option<MutantResult>> {
     let indices: Vec<usize> = (0..mutants.len()).collect();
-    let material = &subject.material;
+    let inputs = &subject.inputs;
     in_parallel(options.solving.n_workers, &indices, options.solving.stop, |index| {
-        let judged = run_mutant(material, mutants[*index], options)?;
+        let judged = run_mutant(inputs, mutants[*index], options)?;
         on_done(*index, &judged);
         Some(judged)
     })
 }
 
-fn run_mutant(
-    material: &MutantInputs,
-    mutant: &Mutant,
-    options: &MutationOptions<'_>,
-) -> Option<MutantResult> {
-    let front = analyze_mutant(material, mutant, Until::Obligations);
+fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<'_>) -> Option<MutantResult> {
+    let front = analyze_mutant(inputs, mutant, Until::Obligations);
     let Some(decomposition) = &front.decomposition else {
         let because = front.diagnostics.first().map(|it| it.message.clone()).unwrap_or_default();
         return Some(MutantResult { fate: Fate::NoSpec, because });
@@ -243,7 +239,7 @@ fn run_mutant(
     let watch = FailureWatch::new(decomposition, options.is_exhaustive);
     let make_backend = |worker_idx: usize| -> Box<dyn Backend + Send> {
         Box::new(Replayer {
-            table: material.table.clone(),
+            table: inputs.table.clone(),
             is_enough: Arc::clone(&watch.is_enough),
             inner: backend(options, worker_idx),
         })

@@ -137,7 +137,8 @@ impl Walk<'_> {
             conditions.extend(within(&Scope::Premise(expr::and(states, premise.span)), indirect(of_steps)));
         } else {
             conditions = self.premises(&premises);
-            // The short-circuit exemption.
+            // If the conclusion is always well defined, the premises need to be so only where it is false;
+            // see SHORT CIRCUIT in `exemptions.rs`.
             if !conditions.is_empty() && self.visit(conclusion, Demand::Goal).is_empty() {
                 conditions = within(&Scope::Premise(expr::not(conclusion)), conditions);
             }

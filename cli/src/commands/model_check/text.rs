@@ -158,7 +158,9 @@ fn verdict(summary: &Summary<'_>) -> String {
             format!("NOTHING VIOLATED in {seen} of random walks")
         }
         (Outcome::Complete, _) if checked.report.may_hide_loops => {
-            format!("NOTHING VIOLATED in any of {seen} of this instance; a constraint may hide a loop")
+            format!(
+                "NOTHING VIOLATED in any of {seen} of this instance; a constraint may hide a liveness violation"
+            )
         }
         (Outcome::Complete, _) => format!("NOTHING VIOLATED in any of {seen} of this instance"),
     }

@@ -83,7 +83,7 @@ pub(super) fn check_instance(
         (Converter::new(names), SearchTask { steps: &steps, instance: &instance, predicates: &predicates });
     let symmetry = symmetry(args, task, &spec);
     let mut checked = if let Some(depths) = args.unroll.clone() {
-        let bound = UnrollLimits { depths, deadline: request.deadline, stop: request.user.stop.flag() };
+        let bound = UnrollLimits { depths, deadline: request.deadline, stop: request.supervisor.stop.flag() };
         let (report, solved) = unrolled::search(task, &spec, &bound, &converter);
         let model = compiled::compile(task, &symmetry, &converter);
         instance.choices = solved.choices.unwrap_or(instance.choices);

@@ -29,11 +29,11 @@ pub(super) struct StoredReport<'a> {
 impl<'a> StoredReport<'a> {
     /// The entry for a command whose only output is the ordinary human-readable report.
     pub(super) fn of(args: &'a Prove, style: Style) -> Option<Self> {
-        let Prove { input, solving, telling, save, kernel, .. } = args;
-        let files = [save, &kernel.certificate, &telling.counterexamples, &solving.dump_smt];
-        let is_plain = telling.reporting.format == ReportFormat::Human
+        let Prove { input, solving, output, save, kernel, .. } = args;
+        let files = [save, &kernel.certificate, &output.counterexamples, &solving.dump_smt];
+        let is_plain = output.reporting.format == ReportFormat::Human
             && style.detail == 1
-            && telling.reporting.emit.is_empty()
+            && output.reporting.emit.is_empty()
             && files.iter().all(|file| file.is_none())
             // A pipe can be read only once.
             && input.files.iter().chain(&input.config).all(|file| file.is_file());
