@@ -2,7 +2,8 @@
 //!
 //! The *cone* of an obligation has the state variables of its goal, premises and guards, and of every
 //! hypothesis that mentions one of these. Omitting hypotheses is sound. Those outside the cone could only
-//! imply facts about constants, as `x \in S` implies that `S` is not empty, so small obligations keep them.
+//! imply facts about constants, as `x \in S` implies that `S` is not empty, so they are kept unless
+//! they are most of a large obligation.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -39,7 +40,7 @@ pub(super) fn restrict<'o>(program: &Program, obligation: &'o Obligation) -> Cow
         }
         cone.extend(inside.into_iter().flat_map(|(_, read)| read));
     }
-    if cone.is_empty() || outside.is_empty() {
+    if cone.is_empty() || 2 * outside.len() < obligation.hypotheses.len() {
         return Cow::Borrowed(obligation);
     }
     let outside: BTreeSet<usize> = outside.into_iter().map(|(position, _)| position).collect();
