@@ -1,0 +1,62 @@
+//! Bounds the resource units that a run spends on conditions that it does not prove, so that a module that is
+//! far from a proof is answered about as soon as one that is close.
+
+use std::sync::atomic::{AtomicU64, Ordering};
+
+use super::{CHEAP_BUDGET, Round};
+
+/// The waste after which a round is no longer run.
+const MAX_FOR_FULL: u64 = 16_000_000;
+const MAX_FOR_MODERATE: u64 = 26_000_000;
+/// The waste after which no other way to prove the module should be tried.
+const MAX_FOR_RUN: u64 = 36_000_000;
+/// A module with more conditions than this gets proportionally larger limits.
+const SMALL_MODULE: u64 = 150;
+/// Each unit of a costly proof makes up for this many wasted ones, so that a module whose hard conditions are
+/// provable gets larger limits.
+const CREDIT: u64 = 3;
+
+/// The resource units of a run's finished conditions. Read it between rounds only: then it does not depend on
+/// the number of workers.
+#[derive(Debug)]
+pub struct Waste {
+    n_conditions: u64,
+    proved: AtomicU64,
+    unproved: AtomicU64,
+}
+
+impl Waste {
+    /// No waste yet, for a module with this many conditions.
+    pub fn new(n_conditions: usize) -> Self {
+        let n_conditions = SMALL_MODULE.max(n_conditions as u64);
+        Self { n_conditions, proved: AtomicU64::new(0), unproved: AtomicU64::new(0) }
+    }
+
+    pub(super) fn add(&self, rlimit: u64, is_proved: bool) {
+        if !is_proved {
+            self.unproved.fetch_add(rlimit, Ordering::Relaxed);
+        } else if rlimit > u64::from(CHEAP_BUDGET) {
+            self.proved.fetch_add(rlimit, Ordering::Relaxed);
+        }
+    }
+
+    /// The units of unproved conditions, less the credit for proved ones, scaled to a small module.
+    pub fn net(&self) -> u64 {
+        let credit = CREDIT * self.proved.load(Ordering::Relaxed);
+        self.unproved.load(Ordering::Relaxed).saturating_sub(credit) * SMALL_MODULE / self.n_conditions
+    }
+
+    /// Whether a round may still run.
+    pub fn allows(&self, round: Round) -> bool {
+        match round {
+            Round::Cheap => true,
+            Round::Moderate => self.net() < MAX_FOR_MODERATE,
+            Round::Full => self.net() < MAX_FOR_FULL,
+        }
+    }
+
+    /// Whether the run should give up.
+    pub fn is_excessive(&self) -> bool {
+        self.net() >= MAX_FOR_RUN
+    }
+}
