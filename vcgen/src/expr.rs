@@ -250,7 +250,7 @@ pub fn substitute_one(program: &Program, expr: &Expr, id: LocalId, value: &Expr)
     substitute(program, expr, &BTreeMap::from([(id, value.clone())]))
 }
 
-/// Replaces each occurrence of a term. No binder of `expr` may bind a variable of the term or the replacement.
+/// Replaces each occurrence of a term. No binder of `expr` may capture a variable of either term.
 pub(crate) fn replace(expr: &Expr, term: &Expr, replacement: &Expr) -> Expr {
     if expr.sort == term.sort && crate::alpha::is_alpha_equivalent(expr, term) {
         return replacement.clone();

@@ -79,7 +79,7 @@ fn boundedness(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> 
     Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
 }
 
-/// For a greatest element: a new variable, and the formula that the maximized expression exceeds it somewhere.
+/// For a greatest element: a new variable, and the formula that the maximized expression can exceed it.
 pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> Option<(LocalId, Expr)> {
     let Extreme { element, number, .. } = match_extreme(program, binder, body)
         .or_else(|| match_rewritten_extreme(program, binder, body))
@@ -93,8 +93,8 @@ pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> 
 /// The parts of a sufficient condition for `\E x \in S : A(x) /\ \A y \in S : B(x, y) => e(y) =< e(x)`, which
 /// asks for the greatest element of its class, such as the latest vote for a slot.
 ///
-/// If `e` is bounded on the members with `A`, one of them maximizes it. That one is a witness, provided that a
-/// greater element of its class would have `A` too.
+/// If `e` is bounded on the members with `A`, one of them maximizes it. That one is a witness, provided that
+/// a greater element of its class would have `A` too.
 pub(crate) struct ClassMaximum {
     /// Some member has `A`, and so does every greater element of the class of one that has it.
     pub(crate) is_closed: Expr,

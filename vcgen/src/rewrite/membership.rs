@@ -147,7 +147,7 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The membership `expr` of a conditional by cases, or that of a record of a sort with one shape by fields.
+    /// The membership `expr` of a conditional by cases, or that of a record of the only shape by fields.
     fn membership_by_parts(&self, element: &Expr, id: RecordId, sets: &[Expr], expr: &Expr) -> Option<Expr> {
         let (sort, span) = (&self.program.module.sorts.records[id], expr.span);
         match (&element.kind, &expr.kind, sort.shapes.as_slice()) {

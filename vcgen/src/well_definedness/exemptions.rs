@@ -47,7 +47,7 @@ impl Walk<'_> {
             return Some(Vec::new());
         }
         // VARIANT TEST. That a value lies in the sort of a variant is a statement about any value.
-        // Only a generated test has one span for the value and the set: a written `u \in {u}` is true for all `u`.
+        // Only a generated test has one span for the value and the set: a written `u \in {u}` is just true.
         if let Some(([value, same], _)) = e.as_variant_test(&self.program.module.sorts)
             && is_alpha_equivalent(value, same)
             && matches!(&e.kind, K::In(_, set) if set.span == value.span)
@@ -368,8 +368,8 @@ pub(super) fn has_empty_domain(binders: &[Binder]) -> bool {
     binders.iter().filter_map(|binder| binder.domain.as_ref()).any(is_empty)
 }
 
-/// Whether a sort is one of functions between plain sorts. No function is total on the union sort, which is not a
-/// set.
+/// Whether a sort is one of functions between plain sorts. No function is total on the union sort, which is
+/// not a set.
 fn has_all_functions(program: &Program, sort: &Sort) -> bool {
     let Sort::Function(from, to) = sort else { return false };
     let mut is_set = true;

@@ -94,8 +94,8 @@ impl Walk<'_> {
         }
     }
 
-    /// A record within an arbitrary value, which only the reading of its fields describes, becomes a union, and so do
-    /// its fields. Nothing could show that they lie in any other sort.
+    /// A record within an arbitrary value, which only the reading of its fields describes, becomes a
+    /// union, and so do its fields. Nothing could show that they lie in any other sort.
     pub(super) fn widen_arbitrary_records(&mut self) {
         let graph = &mut self.graph;
         for place in with_parts(graph, self.arbitrary.clone()) {
