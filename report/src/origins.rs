@@ -84,7 +84,7 @@ pub fn describe_proof_rule(name: &str) -> &'static str {
         "natural induction" | "strong induction" => {
             "a statement about all natural numbers is proved by induction"
         }
-        "set induction" | "strong set induction" => {
+        "set induction" | "strong set induction" | "recursion induction" => {
             "a statement about all finite sets is proved by induction"
         }
         "composed" => "refinement is transitive",
