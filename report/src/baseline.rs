@@ -169,7 +169,7 @@ fn write_findings(out: &mut String, findings: &[Finding], n_notes: usize) {
                 .filter(|other| (other.level, other.kind) == (*level, *kind))
                 .count();
             if n_of_kind == n_notes + 1 {
-                let _ = writeln!(out, "note: {}: {n_left} more", kind_text(*kind));
+                let _ = writeln!(out, "note: {}: {n_left} more", kind_text(*kind).trim_end_matches(':'));
             }
             continue;
         }
