@@ -493,7 +493,7 @@ fn temporal(names: &Names<'_>, name: &str, operands: &[Expr], out: &mut String) 
         ("~>", [a, b]) => infix(names, a, "~>", b, Precedence::Implication, out),
         ("<>", [a]) => prefix(names, "<>", a, Precedence::Prefix, out),
         ("ENABLED", [a]) => prefix(names, "ENABLED ", a, Precedence::Prefix, out),
-        ("WF" | "SF", [action, subscript]) => {
+        ("WF" | "SF", [action, subscript, ..]) => {
             let _ = write!(out, "{name}_");
             write(names, subscript, Precedence::Atom, out);
             out.push('(');

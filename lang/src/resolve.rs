@@ -6,6 +6,7 @@
 //! which is reported only if a fact (an assumption or theorem) depends on it.
 
 mod desugar;
+mod enabled;
 mod errors;
 mod exclusive;
 mod expr;
@@ -17,6 +18,7 @@ mod overrides;
 mod path;
 mod prime;
 mod proof_steps;
+mod ranks;
 mod recursion;
 mod reorder;
 mod scope;
@@ -602,6 +604,8 @@ impl<'a> Resolver<'a> {
         let (statement, n_assumed) = self.statement(&theorem.statement);
         let is_followed = self.has_facts() && self.followed.contains(&name);
         let outermost = if is_followed { self.steps_of(theorem, &statement) } else { Vec::new() };
+        let has_hints = self.has_facts() && !self.is_model_checking();
+        let ranks = if has_hints { self.define_ranks(&theorem.proof, &statement) } else { Vec::new() };
         self.scope.leave(mark);
         self.defining.pop();
         let statement_span = match &theorem.statement {
@@ -619,7 +623,10 @@ impl<'a> Resolver<'a> {
             );
         }
         self.reject_placeholders(&statement);
-        let proof = self.proof(&theorem.proof);
+        let mut proof = self.proof(&theorem.proof);
+        if let Proof::By(hints) = &mut proof {
+            hints.defs.extend(ranks);
+        }
         let span = theorem.name.as_ref().map_or(statement_span, |name| name.span);
         let root = self.is_root();
         let steps = Steps { n_assumed, outermost };

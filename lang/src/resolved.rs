@@ -137,7 +137,7 @@ pub struct Constant {
     pub arity: usize,
 }
 
-/// For model checking: the [`Def::builtin`] of an identity operator that stands for one variable of one
+/// The [`Def::builtin`] of an identity operator that stands for one variable of one
 /// instance, and is applied to the variable's substitute. An `ENABLED`, `WF` or `SF` of the instance has these
 /// applications as further operands, since it quantifies over the next values of those variables.
 pub const SUBSTITUTED_VARIABLE: &str = "INSTANCE!VARIABLE";

@@ -231,6 +231,9 @@ pub struct Hints {
     pub span: Span,
 }
 
+/// The name of the operators `\A x \in S : e = e` that [`Hints::defs`] has for each hint `Rank(e)`.
+pub const RANK_HINT: &str = "Rank.term";
+
 /// `NatInduction(n)`, `Witness(e)`, ...
 #[derive(Clone, Debug)]
 pub struct Strategy {
@@ -498,7 +501,8 @@ pub enum ExprKind {
     ActionBox(Expr, Expr),
     /// `[]F`
     Always(Expr),
-    /// A temporal formula without a proof rule (`<>F`, `F ~> G`, fairness). It is kept so that it can be
-    /// ignored where that is sound, and otherwise rejected at its span.
+    /// `<>F`, `F ~> G`, `ENABLED A`, `<<A>>_v`, or fairness. The operands of fairness are the action and the
+    /// subscript and, if an instance substitutes expressions for variables, its `ENABLED <<A>>_v`. There are
+    /// none if that formula is not known.
     Temporal(&'static str, Vec<Expr>),
 }

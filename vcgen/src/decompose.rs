@@ -20,6 +20,7 @@ mod implication;
 mod inheritance;
 mod large_updates;
 mod lemma;
+pub mod liveness;
 mod missing_always;
 pub mod probes;
 mod property;
@@ -42,7 +43,7 @@ use std::sync::Arc;
 
 use lang::diag::{Checked, Diagnostic};
 use lang::sort::Sort;
-use lang::typed::{ExprKind, Fact, FactKind, Module, Proof};
+use lang::typed::{ExprKind, Fact, FactKind, Module, Proof, RANK_HINT};
 
 use crate::budget::Budget;
 use crate::expr;
@@ -76,6 +77,8 @@ pub struct Decomposition {
     pub program: Program,
     /// The obligations, arranged by theorem, action and conjunct.
     pub tree: ProofTree,
+    /// The feedback that it was made with.
+    pub guidance: Guidance,
 }
 
 /// Optional outputs of decomposition.
@@ -88,7 +91,7 @@ pub struct Extras {
 }
 
 /// Feedback from an earlier proof attempt, which adjusts the next decomposition of the same module.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub struct Guidance {
     /// The theorems for which auxiliary invariants are inferred, each with the names of the candidates that
     /// have been eliminated.
@@ -102,6 +105,8 @@ pub struct Guidance {
     /// The theorems that are not proved. They are withheld from later proofs, which would otherwise be
     /// blocked.
     pub unproved: BTreeSet<usize>,
+    /// The proposed proofs of liveness goals.
+    pub liveness_proofs: BTreeMap<liveness::GoalId, Arc<liveness::Proof>>,
 }
 
 /// Splits the proofs of all theorems of a module into obligations.
@@ -192,7 +197,7 @@ fn decompose_all(
     if let Some(split_formulas) = out.split_formulas.take() {
         out.tree.rechecks = recheck::build_rechecks(&program, &out.tree, split_formulas);
     }
-    Checked { value: Decomposition { program, tree: out.tree }, diagnostics }
+    Checked { value: Decomposition { program, tree: out.tree, guidance: guidance.clone() }, diagnostics }
 }
 
 fn plan_theorem(
@@ -228,6 +233,9 @@ fn plan_theorem(
                 let is_supported = match strategy.name.as_str() {
                     "NatInduction" | "SetInduction" => true,
                     "Witness" => matches!(property, Property::Refinement { .. } | Property::Several(_)),
+                    "Rank" => hints.defs.iter().map(|def| &program.module.operators[*def]).any(|operator| {
+                        operator.name == RANK_HINT && operator.span == strategy.span
+                    }),
                     _ => false,
                 };
                 if !is_supported {
@@ -251,7 +259,7 @@ fn plan_theorem(
     };
     let properties = match property {
         Property::Several(properties) => properties,
-        one @ (Property::Invariant { .. } | Property::Refinement { .. } | Property::Formula(_)) => vec![one],
+        one => vec![one],
     };
     plan.rejection =
         properties.iter().find_map(|property| out.specifications.rejection(program, index, property));
@@ -260,7 +268,7 @@ fn plan_theorem(
     }
     for specification in properties.iter().filter_map(Property::specification) {
         library.add_state_constraints(program, specification);
-        for unused in &specification.unused {
+        for unused in specification.unused.iter().filter(|it| !liveness::is_liveness(program, it)) {
             let text = crate::print::formula(program, unused);
             out.tree.notes.push(format!("`{text}` among the premises of `{}` is not used", fact.name));
         }
@@ -279,6 +287,7 @@ fn plan_theorem(
             guidance,
         );
     }
+    let (properties, claims) = liveness::separate(properties);
     let n_defined_guards = out.defined_guards.len();
     let mut alternatives: Vec<Alternative> = Vec::new();
     match properties.as_slice() {
@@ -338,11 +347,18 @@ fn plan_theorem(
     for property in &properties {
         well_definedness::add_to_property(program, out, library, index, node, property, &mut alternatives);
     }
+    plan.alternatives = alternatives;
+    if !omitted {
+        liveness::add_to_plan(program, out, library, &mut plan, &claims, guidance);
+    }
     let is_known = !guidance.unproved.contains(&index);
+    if is_known && plan.rejection.is_none() {
+        library.liveness_lemmas.extend(claims.iter().filter_map(|claim| claim.as_lemma(index)));
+    }
     if !is_known {
         out.defined_guards.truncate(n_defined_guards);
     }
-    let is_composed = alternatives.iter().any(|it| it.name.contains(inheritance::COMPOSED));
+    let is_composed = plan.alternatives.iter().any(|it| it.name.contains(inheritance::COMPOSED));
     for property in properties.iter().filter(|_| is_known) {
         if !omitted && !is_composed && !is_restated {
             well_definedness::record_cone(program, out, index, property);
@@ -381,10 +397,12 @@ fn plan_theorem(
             }
             // A generic lemma of an extended module is about an unrelated sort, so it is left out unless it
             // is cited.
-            Property::Refinement { conclusion: None, .. } | Property::Formula(_) | Property::Several(_) => {}
+            Property::Refinement { conclusion: None, .. }
+            | Property::Formula(_)
+            | Property::Liveness(_)
+            | Property::Several(_) => {}
         }
     }
-    plan.alternatives = alternatives;
     plan.hints = usize::from(hints.is_some());
     plan
 }
@@ -428,7 +446,7 @@ fn final_alternative(
             let goal = refinement::RefinementGoal { specification, init, simulated };
             Some(refinement::prove_by_simulation(program, out, library, index, node, goal, image))
         }
-        Property::Formula(_) | Property::Several(_) => None,
+        Property::Formula(_) | Property::Liveness(_) | Property::Several(_) => None,
     }
 }
 

@@ -3,6 +3,9 @@
 //! A variable to which a branch of `A` assigns a next value is eliminated by the one-point rule. Each
 //! remaining primed variable becomes a bound variable. `<<A>>_v` expands to `A /\ v' # v`.
 
+mod one_point;
+mod witnesses;
+
 use std::collections::BTreeMap;
 
 use lang::typed::{Expr, ExprKind, Time, VariableId};
@@ -10,9 +13,10 @@ use lang::typed::{Expr, ExprKind, Time, VariableId};
 use crate::action::{Branch, branches};
 use crate::expr;
 use crate::program::Program;
+pub(crate) use witnesses::extreme_members;
 
 /// Expands `ENABLED` and `<<A>>_v`, except inside temporal formulas.
-pub(crate) fn expand_enabled(program: &Program, formula: &Expr) -> Expr {
+pub fn expand_enabled(program: &Program, formula: &Expr) -> Expr {
     let needs_expansion = |node: &Expr| matches!(node.kind, ExprKind::Temporal("ENABLED" | "<<A>>_v", _));
     if expr::any(formula, &mut |node| needs_expansion(node)) {
         expand(program, formula)
@@ -41,6 +45,9 @@ fn expand(program: &Program, formula: &Expr) -> Expr {
 
 /// The expansion of `ENABLED A`; `None` if `A` applies a recursive operator in the next state.
 fn enabled(program: &Program, action: &Expr) -> Option<Expr> {
+    if !expr::mentions_next(program, action) {
+        return Some(one_point::eliminate(program, action));
+    }
     let disjuncts: Option<Vec<Expr>> =
         branches(program, action).into_iter().map(|branch| branch_enabled(program, branch)).collect();
     Some(expr::or(disjuncts?, action.span))
@@ -62,7 +69,8 @@ fn branch_enabled(program: &Program, branch: Branch) -> Option<Expr> {
             value.clone()
         })?);
     }
-    Some(Branch { params, guards, next: BTreeMap::new(), ..branch }.formula(program))
+    let formula = Branch { params, guards, next: BTreeMap::new(), ..branch }.formula(program);
+    Some(witnesses::with_singletons(program, &formula))
 }
 
 /// Substitutes a value for each primed variable.

@@ -10,7 +10,7 @@ pub mod action;
 pub mod alpha;
 pub mod budget;
 pub mod decompose;
-mod enabled;
+pub mod enabled;
 mod equivalence;
 pub mod expr;
 mod extremes;

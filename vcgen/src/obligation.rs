@@ -12,7 +12,7 @@ use lang::typed::{Expr, LocalId};
 
 use crate::action::Branch;
 use crate::budget::TooLarge;
-use crate::decompose::SpecPosition;
+use crate::decompose::{SpecPosition, liveness};
 use crate::program::Program;
 use crate::trail::Trail;
 
@@ -44,6 +44,8 @@ pub struct ProofTree {
     pub trails: BTreeMap<ObligationIdx, Trail>,
     /// The automatically generated invariants.
     pub generated_invariants: Vec<GeneratedInvariants>,
+    /// The goals of the liveness theorems, in order.
+    pub liveness: Vec<liveness::Goal>,
     /// The obligations that are too large to attempt. They are not proved.
     pub too_large: BTreeMap<ObligationIdx, TooLarge>,
     /// Notes for the user, for example about structured proofs.
@@ -90,9 +92,10 @@ pub struct TheoremPlan {
     /// Its node.
     pub node: NodeId,
     /// The alternatives, in the order in which they are tried; empty if it is assumed (`OMITTED`) or
-    /// rejected.
+    /// no proof rule applies.
     pub alternatives: Vec<Alternative>,
-    /// The error, if no proof rule applies. The theorem is then not proved, and nothing may depend on it.
+    /// The error, if no proof rule applies, or a liveness goal has no proof. The theorem is then not proved,
+    /// whatever its alternatives show, and nothing may depend on it.
     pub rejection: Option<Diagnostic>,
     /// Whether the user wrote `OMITTED`.
     pub omitted: bool,

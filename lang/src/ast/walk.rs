@@ -124,6 +124,27 @@ impl Module {
         found.retain(|name| !inner.contains(name) && seen.insert(name.clone()));
         found
     }
+
+    /// Whether the module, or one nested in it, has an `ENABLED` or a fairness condition.
+    pub(crate) fn mentions_enabled(&self) -> bool {
+        let mut waiting: Vec<&Expr> = Vec::new();
+        for unit in &self.units {
+            if matches!(&unit.kind, UnitKind::Module(within) if within.mentions_enabled()) {
+                return true;
+            }
+            in_unit(unit, &mut |expr| waiting.push(expr), &mut |_| {});
+        }
+        while let Some(expr) = waiting.pop() {
+            let kind = expr.kind.as_ref();
+            if matches!(kind, ExprKind::Fairness { .. })
+                || matches!(kind, ExprKind::Prefix { operator, .. } if operator.text == "ENABLED")
+            {
+                return true;
+            }
+            expr.for_each_child(|child| waiting.push(child));
+        }
+        false
+    }
 }
 
 fn collect(module: &Module, found: &mut Vec<String>, inner: &mut BTreeSet<String>) {

@@ -149,8 +149,8 @@ impl<'a> Resolver<'a> {
             ast::ExprKind::Fairness { strong, subscript, action } => {
                 let subscript = self.expr(subscript);
                 let action = self.expr(action);
-                // No proof uses the operands, so it drops them where substitution would change their meaning.
-                let operands = if self.scope.plain || self.is_model_checking() {
+                // The operands are dropped where substitution would change their meaning.
+                let operands = if self.can_express_enabled() {
                     self.with_substituted_variables(vec![action, subscript])
                 } else {
                     Vec::new()
@@ -161,13 +161,10 @@ impl<'a> Resolver<'a> {
         self.make(kind, span)
     }
 
-    /// Rejects `ENABLED` in an instance that substitutes expressions for variables. `ENABLED` quantifies over
-    /// the next values of the variables, so that substitution would change its meaning.
-    fn enabled_of_substituted(&mut self, span: Span) -> Option<Expr> {
-        (!self.scope.plain && !self.is_model_checking()).then(|| {
-            let construct = "`ENABLED` in an instance that substitutes expressions for variables";
-            unsupported(construct, span, "state the refinement of the safety part separately")
-        })
+    /// Whether the variables that `ENABLED` quantifies over are known here: they are variables of the root
+    /// module, or their substitutes are marked.
+    fn can_express_enabled(&self) -> bool {
+        self.scope.plain || self.is_model_checking() || !self.with_substituted_variables(Vec::new()).is_empty()
     }
 
     fn fields(&mut self, fields: &'a [(ast::Name, ast::Expr)]) -> Vec<(Name, Expr)> {
@@ -318,10 +315,13 @@ impl<'a> Resolver<'a> {
             "UNCHANGED" => ExprKind::Unchanged(operand),
             "[]" => ExprKind::Always(operand),
             "<>" => ExprKind::Temporal("<>", vec![operand]),
-            _ => match self.enabled_of_substituted(span) {
-                Some(refused) => return refused,
-                None => ExprKind::Temporal("ENABLED", self.with_substituted_variables(vec![operand])),
-            },
+            _ if self.can_express_enabled() => {
+                ExprKind::Temporal("ENABLED", self.with_substituted_variables(vec![operand]))
+            }
+            _ => {
+                let construct = "`ENABLED` in an instance, inside a nested module or a higher-order operator";
+                return unsupported(construct, span, "move it to an ordinary definition of the instantiated module");
+            }
         };
         self.make(kind, span)
     }

@@ -5,8 +5,8 @@
 //! that two conditions hold. First, substitution avoids capture: the substituted expressions are resolved in
 //! the scope of the `INSTANCE` and refer to names by id. Second, primes apply to substituted expressions too,
 //! since a prime is pushed down to the variables of any expression. `ENABLED` and the operators defined from
-//! it do not commute with substitution; they are rejected unless the variables are replaced by distinct
-//! variables. For model checking, each substitute is marked instead (see [`SUBSTITUTED_VARIABLE`]).
+//! it do not commute with substitution; unless the variables are replaced by distinct variables, each
+//! substitute is marked for them (see [`SUBSTITUTED_VARIABLE`] and [`super::enabled`]).
 //!
 //! Nothing is assumed: the assumptions and theorems of an instantiated module become named formulas.
 //!
@@ -25,7 +25,7 @@ use super::scope::{Entry, Instance, Meaning, NestedModule, ResolutionRole};
 use crate::ast;
 use crate::ids::Id;
 use crate::near::near;
-use crate::resolved::{Expr, ExprKind, Level, LocalId, SUBSTITUTED_VARIABLE};
+use crate::resolved::{DefId, Expr, ExprKind, Level, LocalId, SUBSTITUTED_VARIABLE};
 use crate::source::Span;
 use crate::typed::Time;
 
@@ -312,17 +312,23 @@ impl<'a> Resolver<'a> {
             // replaced by a constant.
             let fixed = rigid.iter().all(|local| !self.is_param[local.index()]);
             let plain = fixed && is_renaming(&declared, &substitution);
-            if !plain && self.is_model_checking() {
+            let mut marks = Vec::new();
+            if !plain && (self.is_model_checking() || self.mentions_enabled(module)) {
                 for variable in declared.iter().filter(|declared| declared.variable) {
-                    self.mark_substitute(variable.name, &mut substitution[&variable.name.text]);
+                    marks.extend(self.mark_substitute(variable.name, &mut substitution[&variable.name.text]));
                 }
             }
+            let first_def = self.out.defs.len();
             let mut scope = self.new_scope(ResolutionRole::Instance(Rc::new(substitution)), prefix);
             scope.plain = plain;
             if let ModuleRef::Within(inner) = found {
                 scope.surround(self.scope_of(inner.scope), inner.visible);
             }
-            self.in_scope(scope, module)
+            let scope = self.in_scope(scope, module);
+            if !marks.is_empty() && !self.is_model_checking() {
+                self.eliminate_marks(&marks, first_def);
+            }
+            scope
         };
         let scope = self.finished.get(&scope)?;
         // The substituted constants and variables are not exported.
@@ -331,17 +337,35 @@ impl<'a> Resolver<'a> {
         Some((exports.map(|(name, entry)| (name.clone(), entry.clone())).collect(), scope.open))
     }
 
-    /// Wraps the substitute for a variable in a new [`SUBSTITUTED_VARIABLE`] definition.
-    fn mark_substitute(&mut self, variable: &ast::Name, substitute: &mut Meaning) {
-        if matches!(substitute, Meaning::Broken | Meaning::Unsupported(_)) {
-            return;
+    /// Whether a module, or one that it extends, has an `ENABLED` or a fairness condition.
+    fn mentions_enabled(&self, module: &'a ast::Module) -> bool {
+        let mut modules = vec![module];
+        let mut position = 0;
+        while let Some(next) = modules.get(position).copied() {
+            for extended in next.extends.iter().filter_map(|name| self.find(&name.text)).map(ModuleRef::module) {
+                if !modules.iter().any(|known| std::ptr::eq(*known, extended)) {
+                    modules.push(extended);
+                }
+            }
+            position += 1;
         }
+        modules.into_iter().any(ast::Module::mentions_enabled)
+    }
+
+    /// Wraps the substitute for a variable in a new [`SUBSTITUTED_VARIABLE`] definition, and returns that.
+    fn mark_substitute(&mut self, variable: &ast::Name, substitute: &mut Meaning) -> Option<DefId> {
+        if matches!(substitute, Meaning::Broken | Meaning::Unsupported(_)) {
+            return None;
+        }
+        // For proofs, a prime is recorded only on definitions that are not constant.
+        let level = if self.is_model_checking() { Level::Constant } else { Level::State };
         let value = self.with_args(substitute, variable, Vec::new(), variable.span);
         let (id, span) = (self.stub(variable, 1, Level::Constant), value.span);
         let def = &mut self.out.defs[id];
-        def.body = Expr::new(ExprKind::Local(def.params[0], Time::Now), Level::Constant, span);
+        def.body = Expr::new(ExprKind::Local(def.params[0], Time::Now), level, span);
         def.builtin = Some(SUBSTITUTED_VARIABLE.to_owned());
         *substitute = Meaning::Value(self.make(ExprKind::Apply(id, vec![value], Time::Now), span));
+        Some(id)
     }
 
     /// `operands`, followed by the marked substitutes for the variables of the module being instantiated.

@@ -126,9 +126,7 @@ impl Resolver<'_> {
             ExprKind::Variable(id, _) => ExprKind::Variable(*id, Time::Next),
             ExprKind::Local(id, _) if self.is_param[id.index()] => ExprKind::Local(*id, Time::Next),
             ExprKind::Local(..) => return expr.clone(),
-            ExprKind::Temporal(..) => {
-                return unsupported("a prime on `ENABLED`", expr.span, "");
-            }
+            ExprKind::Temporal(..) => return self.primed_enabled(expr),
             ExprKind::Apply(id, args, _) => {
                 if self.is_pending(*id) && !self.is_model_checking() {
                     let construct = format!("a prime on `{}` in its own definition", self.out.defs[*id].name);

@@ -95,7 +95,7 @@ pub fn collect_candidate_invariants(
             Property::Invariant { invariant, .. } => {
                 split_into_leaves(program, invariant).iter().map(|leaf| key(&leaf.formula)).collect()
             }
-            Property::Refinement { .. } | Property::Formula(_) | Property::Several(_) => BTreeSet::new(),
+            _ => BTreeSet::new(),
         };
         for (position, specification) in
             distinct_specifications(std::slice::from_ref(&claimed)).into_iter().enumerate()
@@ -143,9 +143,7 @@ pub(super) fn distinct_specifications(claims: &[Property]) -> Vec<&Specification
     for claim in claims {
         let mentioned = match claim {
             Property::Several(claims) => distinct_specifications(claims),
-            Property::Invariant { .. } | Property::Refinement { .. } | Property::Formula(_) => {
-                claim.specification().into_iter().collect()
-            }
+            _ => claim.specification().into_iter().collect(),
         };
         for specification in mentioned {
             if !distinct.iter().any(|known| known.key == specification.key) {

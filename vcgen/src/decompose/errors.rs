@@ -6,14 +6,16 @@ use lang::source::Span;
 /// A theorem or a definition that cannot be decomposed.
 #[derive(Clone, Debug)]
 pub(crate) enum DecomposeError {
-    /// The theorem is neither `Spec => []P`, nor a refinement, nor a formula without temporal operators.
+    /// The theorem is not an invariant, a refinement, a liveness property or a non-temporal formula.
     UnsupportedTheorem {
         /// The unsupported subformula.
         at: Span,
     },
-    /// The conclusion of the theorem contains a fairness condition.
-    UnsupportedFairness {
-        /// The fairness conjunct.
+    /// A liveness property in the conclusion of the theorem has no proof.
+    NoLivenessProof {
+        /// The name of the theorem.
+        theorem: String,
+        /// The property.
         at: Span,
     },
     /// No termination measure was found for a recursive operator, so its definition cannot be used.
@@ -42,13 +44,13 @@ impl From<DecomposeError> for Diagnostic {
                 "neither an invariant nor a state or action formula",
             )
             .help("state it as `Spec => []P`, or as a formula without temporal operators"),
-            DecomposeError::UnsupportedFairness { at } => Diagnostic::error(
-                Code("unsupported-theorem"),
-                "no proof rule applies to this theorem",
+            DecomposeError::NoLivenessProof { theorem, at } => Diagnostic::error(
+                Code("no-liveness-proof"),
+                format!("`{theorem}` is not proved: found no reason why this must happen"),
                 at,
-                "fairness conditions cannot be proved",
+                "a fair behavior may violate this",
             )
-            .help("remove the fairness conditions from the conclusion"),
+            .help("add fairness, a lemma `P ~> Q`, or a hint `BY Rank(e)` with a term that shows progress"),
             DecomposeError::NoMeasure { operator, at, because: (call, why) } => Diagnostic::error(
                 Code("no-measure"),
                 format!("cannot show that `{operator}` terminates, so its definition is not used in proofs"),

@@ -35,6 +35,7 @@ pub(crate) struct FactLibrary {
     formulas: Vec<LibraryFact>,
     invariants: Vec<KnownInvariant>,
     refinements: Vec<KnownRefinement>,
+    pub(super) liveness_lemmas: Vec<super::liveness::Lemma>,
 }
 
 #[derive(Debug)]

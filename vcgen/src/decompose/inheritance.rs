@@ -132,7 +132,7 @@ pub fn refinements_with_abstract_invariants(
     let known: Vec<Key> = inherited
         .filter_map(|property| match property {
             Property::Invariant { specification, .. } => Some(specification.key),
-            Property::Refinement { .. } | Property::Formula(_) | Property::Several(_) => None,
+            _ => None,
         })
         .collect();
     if known.is_empty() {
@@ -143,6 +143,7 @@ pub fn refinements_with_abstract_invariants(
         Property::Refinement { .. }
         | Property::Invariant { .. }
         | Property::Formula(_)
+        | Property::Liveness(_)
         | Property::Several(_) => false,
     };
     let is_wanted = |index: &usize| match classify_theorem(program, &program.module.facts[*index].statement) {
@@ -227,6 +228,7 @@ fn inherit_transitively(
                 }
                 Property::Refinement { conclusion: None, .. }
                 | Property::Formula(_)
+                | Property::Liveness(_)
                 | Property::Several(_) => {}
             }
         }

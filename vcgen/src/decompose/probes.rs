@@ -117,7 +117,7 @@ pub fn probes(program: &Program) -> Vec<Probe> {
                     known.clone()
                 });
             }
-            Ok(Property::Formula(_) | Property::Refinement { .. } | Property::Several(_)) | Err(_) => {}
+            Ok(_) | Err(_) => {}
         }
     }
     for (index, specification, leaves) in last.into_values() {

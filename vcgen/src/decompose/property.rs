@@ -1,8 +1,8 @@
-//! Classifies the statement of a theorem as an invariant, a refinement, or a formula without temporal
-//! operators.
+//! Classifies the statement of a theorem as an invariant, a refinement, a liveness property, or a formula
+//! without temporal operators.
 //!
 //! Weakening a premise is sound, so only the safety part of a specification is kept (see `specification`),
-//! and fairness and `~>` are ignored there. No part of a conclusion may be dropped.
+//! and only liveness properties use the rest. No part of a conclusion may be dropped.
 
 use std::collections::BTreeSet;
 
@@ -13,6 +13,7 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::errors::DecomposeError;
 use super::facts::is_constant;
+use super::liveness::{Claim, is_liveness};
 use super::specification::Specification;
 use crate::alpha::{Key, is_alpha_equivalent};
 use crate::expr;
@@ -27,22 +28,24 @@ pub(crate) enum Property {
         specification: Specification,
         init: Expr,
         simulated: Vec<AbstractAction>,
-        /// The key of the abstract specification, if it has no parameters and no nested implications.
+        /// The key of the safety part of the abstract specification, if it has no parameters and no nested implications.
         conclusion: Option<Key>,
     },
     /// A formula without temporal operators.
     Formula(Expr),
-    /// A conjunction of invariants and refinements. Each may use those before it.
+    /// `Spec => F`, where `F` is a liveness property.
+    Liveness(Claim),
+    /// A conjunction of temporal properties. Invariants and refinements may use the invariants before them.
     Several(Vec<Self>),
 }
 
 impl Property {
-    /// Returns the specification of an invariant or a refinement.
+    /// Returns the specification of a single temporal property.
     pub(crate) fn specification(&self) -> Option<&Specification> {
         match self {
-            Self::Invariant { specification, .. } | Self::Refinement { specification, .. } => {
-                Some(specification)
-            }
+            Self::Invariant { specification, .. }
+            | Self::Refinement { specification, .. }
+            | Self::Liveness(Claim { specification, .. }) => Some(specification),
             Self::Formula(_) | Self::Several(_) => None,
         }
     }
@@ -52,7 +55,7 @@ impl Property {
         match self {
             Self::Invariant { invariant, .. } => variables_of(program, invariant, &[]),
             Self::Refinement { init, simulated, .. } => variables_of(program, init, simulated),
-            Self::Formula(_) | Self::Several(_) => BTreeSet::new(),
+            Self::Formula(_) | Self::Liveness(_) | Self::Several(_) => BTreeSet::new(),
         }
     }
 }
@@ -166,23 +169,10 @@ fn classify_conclusion(
         return Err(DecomposeError::UnsupportedTheorem { at: conclusion.span });
     };
     let premise = expr::and(context.premises.iter().cloned(), span);
-    let mut specification = Specification::parse(program, &premise);
-    // A bound variable that the premise mentions stays free, so that it has the same value in the premise and
-    // the conclusion. So do the variables in its domain.
-    let mut mentioned = expr::free_locals(&premise);
-    for binder in context.binders.iter().rev() {
-        if mentioned.contains(&binder.local) {
-            mentioned.extend(binder.domain.iter().flat_map(expr::free_locals));
-        }
-    }
-    let (parameters, bound): (Vec<Binder>, Vec<Binder>) =
-        context.binders.iter().cloned().partition(|binder| mentioned.contains(&binder.local));
-    for binder in &parameters {
-        specification.add_parameter(program, binder);
-    }
+    let (specification, parameters, bound) = parse_with_parameters(program, &premise, &context.binders);
     let mut read = Conclusion::default();
     read.add(program, conclusion, &bound)?;
-    let Conclusion { init, invariants, simulated, nested_implications: further } = read;
+    let Conclusion { init, invariants, simulated, liveness, nested_implications: further } = read;
     // An action outside `[]` constrains only the first step, and was most likely meant for all steps.
     let mistaken = specification.unused.iter().find(|unused| !is_temporal(program, unused));
     // Without a next-state action, any step is allowed and only valid formulas are invariants.
@@ -197,8 +187,12 @@ fn classify_conclusion(
     if !(init.is_empty() && simulated.is_empty()) {
         let init = expr::and(init, conclusion.span);
         let is_whole = context.binders.is_empty() && further.is_empty();
-        let conclusion = is_whole.then(|| Specification::parse(program, conclusion).full_key);
+        let conclusion = is_whole.then(|| safety_key(program, conclusion, &liveness)).flatten();
         properties.push(Property::Refinement { specification, init, simulated, conclusion });
+    }
+    for (binders, conclusion) in liveness {
+        let binders: Vec<Binder> = parameters.iter().cloned().chain(binders).collect();
+        properties.push(Property::Liveness(liveness_claim(program, &context.premises, &binders, conclusion)));
     }
     for (binders, premise, conclusion) in further {
         let binders = parameters.iter().cloned().chain(binders).collect();
@@ -209,12 +203,60 @@ fn classify_conclusion(
     Ok(())
 }
 
-/// The conjuncts of a conclusion, classified as initial predicates, invariants and abstract actions.
+/// Parses a premise. Also returns the binders that are its parameters, and the others.
+fn parse_with_parameters(
+    program: &Program,
+    premise: &Expr,
+    binders: &[Binder],
+) -> (Specification, Vec<Binder>, Vec<Binder>) {
+    let mut specification = Specification::parse(program, premise);
+    // A bound variable that the premise mentions stays free, so that it has the same value in the premise and
+    // the conclusion. So do the variables in its domain.
+    let mut mentioned = expr::free_locals(premise);
+    for binder in binders.iter().rev() {
+        if mentioned.contains(&binder.local) {
+            mentioned.extend(binder.domain.iter().flat_map(expr::free_locals));
+        }
+    }
+    let (parameters, bound): (Vec<Binder>, Vec<Binder>) =
+        binders.iter().cloned().partition(|binder| mentioned.contains(&binder.local));
+    for binder in &parameters {
+        specification.add_parameter(program, binder);
+    }
+    (specification, parameters, bound)
+}
+
+/// The key of the part of a conclusion that remains without its `liveness` conjuncts, if it has one.
+fn safety_key(program: &Program, conclusion: &Expr, liveness: &[(Vec<Binder>, Expr)]) -> Option<Key> {
+    let whole = Specification::parse(program, conclusion);
+    if liveness.is_empty() {
+        return Some(whole.full_key);
+    }
+    let is_dropped = |(_, conjunct): &(Vec<Binder>, Expr)| {
+        let parsed = Specification::parse(program, conjunct);
+        parsed.init.is_empty() && parsed.next.is_empty()
+    };
+    (whole.unused.is_empty() && liveness.iter().all(is_dropped)).then_some(whole.key)
+}
+
+/// Builds a liveness claim. Its specification ends with the first premise that has a next-state action, so
+/// that `Spec => (P => <>Q)` may use the invariants of `Spec`.
+fn liveness_claim(program: &Program, premises: &[Expr], binders: &[Binder], conclusion: Expr) -> Claim {
+    let has_steps = |premise: &Expr| !Specification::parse(program, premise).next.is_empty();
+    let n_of_specification = premises.iter().position(has_steps).map_or(premises.len(), |last| last + 1);
+    let premise = expr::and(premises[..n_of_specification].iter().cloned(), premises[0].span);
+    let (specification, _, binders) = parse_with_parameters(program, &premise, binders);
+    Claim { specification, n_of_specification, premises: premises.to_vec(), binders, conclusion }
+}
+
+/// The conjuncts of a conclusion, classified by their proof rules.
 #[derive(Default)]
 struct Conclusion {
     init: Vec<Expr>,
     invariants: Vec<Expr>,
     simulated: Vec<AbstractAction>,
+    /// Liveness properties, each with its enclosing binders.
+    liveness: Vec<(Vec<Binder>, Expr)>,
     /// Nested temporal implications, each as its enclosing binders, its premise and its conclusion.
     nested_implications: Vec<(Vec<Binder>, Expr, Expr)>,
 }
@@ -234,10 +276,11 @@ impl Conclusion {
                 self.nested_implications.push((binders.to_vec(), premise.clone(), conclusion.clone()));
                 Ok(())
             }
-            ExprKind::Always(inner) => self.add_always(program, inner, binders),
-            ExprKind::Temporal("WF" | "SF", _) => {
-                Err(DecomposeError::UnsupportedFairness { at: formula.span })
+            _ if is_liveness(program, &formula) => {
+                self.liveness.push((binders.to_vec(), formula));
+                Ok(())
             }
+            ExprKind::Always(inner) => self.add_always(program, inner, binders),
             _ if is_temporal(program, &formula) || expr::mentions_next(program, &formula) => {
                 Err(DecomposeError::UnsupportedTheorem { at: formula.span })
             }
@@ -337,7 +380,7 @@ fn tuple(program: &Program, variables: &BTreeSet<VariableId>, span: Span) -> Exp
 
 /// Renames the variables of a quantifier to fresh ones, appends them to `binders`, and returns the renamed
 /// body. Their domains must be constant.
-fn freshen_binders(
+pub(super) fn freshen_binders(
     program: &Program,
     quantified: &[Binder],
     body: &Expr,

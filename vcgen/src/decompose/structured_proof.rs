@@ -70,7 +70,7 @@ pub(crate) fn follow_structured_proof(
         Property::Invariant { specification, invariant } => {
             translator.prove_invariant(specification, invariant, automatic, &steps.outermost, child)
         }
-        Property::Refinement { .. } | Property::Several(_) => return None,
+        Property::Refinement { .. } | Property::Liveness(_) | Property::Several(_) => return None,
     };
     Some(Alternative::of(BY_STEPS, child, obligations))
 }

@@ -59,7 +59,7 @@ fn state_conditions(analysis: &Analysis<'_>, property: &Property) -> Vec<Conditi
             .iter()
             .flat_map(|it| analysis.subscript_conditions(&it.binders, &it.subscript))
             .collect(),
-        Property::Formula(_) | Property::Several(_) => Vec::new(),
+        Property::Formula(_) | Property::Liveness(_) | Property::Several(_) => Vec::new(),
     }
 }
 
