@@ -51,6 +51,7 @@ chapters!(
     increments,
     inductions,
     inheritance,
+    liveness,
     modules,
     premises,
     records,

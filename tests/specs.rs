@@ -48,7 +48,7 @@ fn each_broken_spec_has_the_verdict_in_its_header() {
         let wanted = match verdict {
             // A counterexample to induction does not by itself refute the theorem.
             "refuted" if status == ExitStatus::Undecided => ExitStatus::Undecided,
-            "refuted" => ExitStatus::Refuted,
+            "refuted" | "violated" => ExitStatus::Refuted,
             "undecided" | "refused" => ExitStatus::Undecided,
             "vacuous" => ExitStatus::Vacuous,
             other => panic!("{name}: `{other}` is not a verdict"),

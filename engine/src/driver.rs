@@ -337,6 +337,9 @@ fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
     let Results { attempts, withdrawn, imports: others, evidence, mut verdicts, .. } = results;
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
+    timed(&mut times.search, || {
+        model::lassos::refute_on_small_instances(&front, &mut decomposition, &mut verdicts, solving);
+    });
     front.times = times;
     front.typed = Some(module);
     if let Some(sources) = sources {

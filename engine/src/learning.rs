@@ -2,11 +2,29 @@
 //!
 //! Invariant: a proposal is not trusted. Its conjuncts become candidates for Houdini, like any others.
 
+use std::collections::BTreeSet;
+
+use lang::typed::{Expr, Module};
+
 use crate::attempt::Solving;
 use crate::driver::Front;
 
-/// Learns an inductive invariant for the properties of a module, which has sorts but no obligations.
-pub type Learner = fn(&Front, &Solving<'_>) -> Learned;
+/// Learns an inductive invariant for the properties of a module, which has sorts but no obligations; or
+/// for a [`Demand`], if there is one.
+pub type Learner = fn(&Front, &Solving<'_>, Option<&Demand>) -> Learned;
+
+/// Formulas that an invariant should imply, although no theorem states them: the premises of liveness proofs.
+#[derive(Clone, Debug)]
+pub struct Demand {
+    /// The module as decomposition has prepared it, which declares the names in the premises.
+    pub module: Module,
+    /// The theorem whose specification they are about.
+    pub theorem: usize,
+    /// The formulas, each about a step or about the state before it.
+    pub premises: Vec<Expr>,
+    /// The theorems that the invariant need not imply.
+    pub unproved: BTreeSet<usize>,
+}
 
 /// The result of a [`Learner`].
 #[derive(Clone, Debug)]

@@ -11,6 +11,7 @@
 pub mod assumptions;
 mod backend;
 pub mod family;
+pub(crate) mod lassos;
 pub mod outcome;
 mod sizes;
 mod theorems;
@@ -18,11 +19,12 @@ mod theorems;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use eval::instance::Instance;
 use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
-use lang::resolved;
 use lang::source::{SourceMap, Span};
+use lang::{resolved, typed};
 
 use self::assumptions::Strength;
 use self::family::Family;
@@ -237,6 +239,12 @@ impl ConfiguredModel {
             truths.extend(new.into_iter().zip(values));
         }
         formulas.iter().map(|text| truths.get(text).copied().flatten()).collect()
+    }
+
+    /// The configured values of the generalized constants as an instance of a module, if they have its sorts.
+    pub(crate) fn instance(&self, module: &typed::Module) -> Option<Instance> {
+        let found = eval::compiled::configured_instance(module, &self.family().values, -1..=3);
+        found.ok().map(|(instance, _)| instance)
     }
 
     /// Records a formula that is true of the model by the meaning of model values, but that cannot be evaluated.

@@ -10,6 +10,7 @@ mod candidate_filter;
 mod helpers;
 mod houdini;
 mod learning;
+mod liveness;
 mod retry;
 mod solve;
 mod written_proofs;
@@ -43,7 +44,7 @@ struct Strategy {
 }
 
 /// The strategies after the first SMT pass, in order. Each returns at once if it has nothing to work on.
-const STRATEGIES: [Strategy; 12] = [
+const STRATEGIES: [Strategy; 13] = [
     Strategy { name: "written proofs", apply: written_proofs::follow },
     Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
     Strategy { name: "short trace search", apply: |prover, state| prover.search(state, SearchEffort::Brief) },
@@ -59,6 +60,7 @@ const STRATEGIES: [Strategy; 12] = [
     Strategy { name: "Houdini", apply: houdini::strengthen },
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
     Strategy { name: "clause learning", apply: learning::strengthen },
+    Strategy { name: "liveness", apply: liveness::prove },
     Strategy {
         name: "breadth-first SMT",
         apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
@@ -89,9 +91,15 @@ enum Tie {
 }
 
 impl ProofState {
-    /// The acceptance rule: a candidate is better if it proves more theorems.
+    /// The acceptance rule: a candidate is better if it proves more theorems, or the safety parts of more.
     fn prefers(&self, candidate: &Self, tie: Tie) -> bool {
-        candidate.n_proved() + usize::from(tie == Tie::Candidate) > self.n_proved()
+        let score = |state: &Self| state.n_proved() + state.n_awaiting_liveness();
+        score(candidate) + usize::from(tie == Tie::Candidate) > score(self)
+    }
+
+    /// The number of theorems of which everything but a liveness property is proved.
+    fn n_awaiting_liveness(&self) -> usize {
+        self.results.verdicts.theorems.iter().filter(|verdict| verdict.awaits_liveness()).count()
     }
 
     /// Replaces this state by a better candidate. Returns whether it did.
@@ -150,7 +158,8 @@ pub(crate) fn prove(
     let mut state = prover.first_pass(module, decomposition)?;
     for Strategy { name, apply } in &STRATEGIES {
         let n_proved = state.n_proved();
-        if solving.stop.is_set() || n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len() {
+        let is_done = n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len();
+        if solving.stop.is_set() || (is_done && !liveness::is_wanted(&prover, &state)) {
             break;
         }
         tracing::info!(n_proved, "strategy: {name}");

@@ -439,7 +439,8 @@ impl VerdictBuilder<'_> {
         for plan in &tree.theorems {
             let has_no_proof =
                 plan.alternatives.iter().all(|alternative| alternative.all_obligations().next().is_none());
-            if plan.omitted || has_no_proof {
+            // A rejected theorem has alternatives if only its liveness part lacks a proof.
+            if plan.omitted || has_no_proof || plan.rejection.is_some() {
                 unproved.insert(ProofNode::Fact(plan.fact));
             }
         }
@@ -571,7 +572,7 @@ impl VerdictBuilder<'_> {
                 TheoremStatus::NotSelected
             } else if plan.omitted {
                 TheoremStatus::Assumed
-            } else if unproved.contains(&claim) {
+            } else if unproved.contains(&claim) && n_failed == 0 && on.is_empty() {
                 TheoremStatus::NoProof
             } else if tried.is_empty() {
                 TheoremStatus::NotSelected
@@ -702,6 +703,13 @@ fn is_internal_error(error: &SolverError) -> bool {
     match error {
         SolverError::IllFormed(_) | SolverError::WrongVersion { .. } | SolverError::Internal(_) => true,
         SolverError::Spawn { .. } | SolverError::NotKept => false,
+    }
+}
+
+impl TheoremVerdict {
+    /// Whether the safety part of the theorem is proved, and its liveness part has no proof.
+    pub fn awaits_liveness(&self) -> bool {
+        self.status == TheoremStatus::NoProof && self.alternative.is_some()
     }
 }
 

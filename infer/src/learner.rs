@@ -3,20 +3,21 @@
 use engine::attempt::Solving;
 use engine::driver::Front;
 use engine::event::unwatched;
-use engine::learning::{Learned, Proposal};
+use engine::learning::{Demand, Learned, Proposal};
 
 use crate::protocol::extract_protocol;
 use crate::result::InferenceOutcome;
-use crate::search::{Budget, Options, infer};
+use crate::search::{Budget, Options, infer_for};
 
 /// The number of counterexamples to induction that the search may exclude.
 const MAX_COUNTEREXAMPLES: usize = 300;
 
 /// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; the time of the
 /// counterexample search, in processor time, is a backstop.
-pub fn learn(front: &Front, solving: &Solving<'_>) -> Learned {
+pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> Learned {
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
-    let Some(protocol) = extract_protocol(typed) else { return Learned::Nothing };
+    let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
+    let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
     let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, processor_time };
     let options = Options {
         time: Options::default().time.max(processor_time * 6),
@@ -25,7 +26,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>) -> Learned {
     };
     // The caller's own run reports dead actions.
     let solving = Solving { on_event: &unwatched, allows_dead_actions: true, dump_smt: None, ..*solving };
-    match infer(front, &solving, options, &|_| {}).map(|result| result.outcome) {
+    match infer_for(front, &solving, options, demand, &|_| {}).map(|result| result.outcome) {
         Ok(InferenceOutcome::Invariant(found)) => {
             let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text);
             Learned::Invariant(Proposal {
@@ -33,7 +34,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>) -> Learned {
                 definition: found.change.definition,
                 modules: found.change.modules,
                 conjuncts: found.change.typing.into_iter().chain(learned).collect(),
-                theorems: protocol.theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
+                theorems: theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
                 assumed: found.change.assumed,
             })
         }

@@ -196,7 +196,9 @@ fn is_proved(run: &Run, theorems: &[String]) -> bool {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return false };
     let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     let is_proved = |name: &String| {
-        verdicts.clone().any(|(plan, verdict)| plan.name == *name && verdict.status == TheoremStatus::Proved)
+        let mut named = verdicts.clone().filter(|(plan, _)| plan.name == *name);
+        // Liveness is proved only once the invariants are.
+        named.any(|(_, verdict)| verdict.status == TheoremStatus::Proved || verdict.awaits_liveness())
     };
     proof.verdicts.internal.is_empty()
         && contradictory_premises(run).is_empty()

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeSet;
 
+use engine::learning::Demand;
 use eval::search::{Predicate, conjuncts};
 use eval::specification::{self, InvarianceClaim, Refinement, SafetySpec};
 use eval::successors::{Reads, formulas};
@@ -80,8 +81,35 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
         .iter()
         .rev()
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
-    let behaviour = claimed.behaviour;
-    let name = premise(module, last)?;
+    Some(protocol_of(module, claimed.behaviour, premise(module, last)?, &|_| true))
+}
+
+/// The premises of liveness proofs as step properties, with the invariants that these proofs may use.
+pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Protocol> {
+    let fact = &module.facts[demand.theorem];
+    let behaviour = specification::parse_spec(module, premise_formula(module, fact)?)?;
+    // The premises must also hold of stuttering steps.
+    let steps = behaviour.next.iter().cloned().map(|(action, subscript)| {
+        let span = action.span;
+        Expr::new(K::ActionBox(action, subscript), Sort::Bool, span)
+    });
+    let next = and(steps, fact.span);
+    let is_known = |position: usize| {
+        let is_invariant = specification::invariance_claim(module, &module.facts[position]).is_some();
+        is_invariant && position < demand.theorem && !demand.unproved.contains(&position)
+    };
+    let protocol = protocol_of(module, behaviour, premise(module, fact)?, &is_known);
+    let step_claims = demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
+    Some(Protocol { next, step_claims, ..protocol })
+}
+
+/// Collects the properties of the specification called `name`, from the wanted theorems.
+fn protocol_of(
+    module: &Module,
+    behaviour: SafetySpec,
+    name: String,
+    is_wanted: &dyn Fn(usize) -> bool,
+) -> Protocol {
     let (init, next) = formulas(module, &behaviour);
     let mut found = Protocol {
         init,
@@ -97,7 +125,7 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
     };
     let mut known = BTreeSet::new();
     for (position, fact) in module.facts.iter().enumerate() {
-        if premise(module, fact).as_ref() != Some(&found.name) {
+        if premise(module, fact).as_ref() != Some(&found.name) || !is_wanted(position) {
             continue;
         }
         let Some(claimed) = TheoremClaims::from_fact(module, fact) else { continue };
@@ -113,7 +141,7 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
             }
         }
     }
-    Some(found)
+    found
 }
 
 impl Protocol {
@@ -189,6 +217,10 @@ pub(crate) fn is_type_constraint(formula: &Expr) -> bool {
 
 /// The text of a theorem's premise (the left side of `=>`), unless it mentions bound variables.
 fn premise(module: &Module, fact: &Fact) -> Option<String> {
+    premise_formula(module, fact).map(|premise| print(module, premise))
+}
+
+fn premise_formula<'m>(module: &'m Module, fact: &'m Fact) -> Option<&'m Expr> {
     let mut statement = &fact.statement;
     while let K::Apply(operator, args, _) = &statement.kind
         && args.is_empty()
@@ -196,7 +228,7 @@ fn premise(module: &Module, fact: &Fact) -> Option<String> {
         statement = &module.operators[*operator].body;
     }
     let K::Implies(premise, _) = &split_for_all(statement).1.kind else { return None };
-    free_locals(premise).is_empty().then(|| print(module, premise))
+    free_locals(premise).is_empty().then_some(premise)
 }
 
 /// Splits a formula into its outermost universal binders and its body.

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, bail};
 use engine::attempt::Solving;
 use engine::driver::Front;
+use engine::learning::Demand;
 use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::conjuncts;
@@ -22,7 +23,7 @@ use solver::backend::Limits;
 use crate::choose::{Chooser, Claims};
 use crate::pool::Pool;
 use crate::proof::{Effort, Prover};
-use crate::protocol::extract_protocol;
+use crate::protocol::{demanded_protocol, extract_protocol};
 use crate::result::{InferenceOutcome, InferenceResult, PartialResult};
 use crate::separate::{Language, Separator};
 use crate::stage::{StageContext, StageOutcome};
@@ -93,6 +94,17 @@ pub fn infer(
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
+    infer_for(front, solving, options, None, report_progress)
+}
+
+/// [`infer`], for a demand instead of the module's properties if there is one.
+pub(crate) fn infer_for(
+    front: &Front,
+    solving: &Solving<'_>,
+    options: Options,
+    demand: Option<&Demand>,
+    report_progress: &(dyn Fn(&str) + Sync),
+) -> Result<InferenceResult> {
     let deadline = Instant::now() + options.time;
     let last_time = options.budget.and_then(|budget| Some(process_time()? + budget.processor_time));
     let stop = Stop::default();
@@ -116,7 +128,7 @@ pub fn infer(
             solving: Solving { stop: &stop, limits, ..*solving },
             wants_all: options.budget.is_none(),
         };
-        let answer = run_inference(prover, options, &stop, deadline, report_progress);
+        let answer = run_inference(prover, options, demand, &stop, deadline, report_progress);
         drop(done);
         answer
     })
@@ -125,13 +137,16 @@ pub fn infer(
 fn run_inference(
     prover: Prover<'_>,
     options: Options,
+    demand: Option<&Demand>,
     stop: &Stop,
     deadline: Instant,
     on_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
-    let (mut module, unused) = with_synthetic_uses(prover.front, typed);
-    let Some(mut protocol) = extract_protocol(&module) else {
+    let (mut module, unused) =
+        demand.map_or_else(|| with_synthetic_uses(prover.front, typed), |it| (it.module.clone(), Vec::new()));
+    let protocol = demand.map_or_else(|| extract_protocol(&module), |it| demanded_protocol(&module, it));
+    let Some(mut protocol) = protocol else {
         bail!(
             "`{}` has no invariant to prove: add `THEOREM Spec => []Safe`, or use `--invariant`",
             typed.name

@@ -145,6 +145,7 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
         let obligation = &decomposition.tree.obligations[*obligation_idx];
         let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
         let Some(diagnostic) = obligation_diagnostic(obligation, verdict, request.show_all) else { continue };
+        let diagnostic = as_liveness_premise(decomposition, *obligation_idx, diagnostic);
         if obligation.undefined.is_some() {
             let location = (obligation.span, obligation.action);
             if undefined_locations.contains(&location) {
@@ -340,6 +341,20 @@ fn obligation_diagnostic(
     Some(finding)
 }
 
+/// Rewords the finding for an obligation if it belongs to a premise of a liveness proof.
+fn as_liveness_premise(decomposition: &Decomposition, idx: ObligationIdx, finding: Diagnostic) -> Diagnostic {
+    let obligation = &decomposition.tree.obligations[idx];
+    let derivations = decomposition.tree.liveness.iter().flat_map(|goal| &goal.derivation);
+    let premise = derivations.flat_map(|it| &it.premises).find(|premise| premise.obligations.contains(&idx));
+    let Some(premise) = premise.filter(|_| obligation.undefined.is_none()) else { return finding };
+    let message =
+        format!("`{}` is not proved: step {} of the liveness proof may fail", obligation.id, premise.rule);
+    let reworded =
+        Diagnostic::error(Code("no-liveness-proof"), message, obligation.span, "the proof is about this");
+    Diagnostic { code: reworded.code, message: reworded.message, primary: reworded.primary, ..finding }
+        .note("the step holds in the reachable states of small instances, so an invariant may be missing")
+}
+
 /// The finding for a well-definedness obligation that is not proved.
 fn well_definedness_diagnostic(
     obligation: &Obligation,
@@ -462,9 +477,10 @@ fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diag
     match status {
         TheoremStatus::Proved
         | TheoremStatus::Partial
-        | TheoremStatus::Refuted(_)
         | TheoremStatus::NotProved(_)
         | TheoremStatus::NotSelected => None,
+        // A behavior that violates a liveness theorem takes the place of the remark that it has no proof.
+        TheoremStatus::Refuted(_) => plan.rejection.clone().filter(|it| it.code == Code("violated")),
         TheoremStatus::NoProof => plan.rejection.clone().or_else(|| {
             let message = format!("no proof rule applies to `{}`", plan.name);
             error(Code("no-proof-rule"), message, "unsupported form of theorem")

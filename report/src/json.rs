@@ -199,6 +199,9 @@ pub struct Theorem<'a> {
     /// For a refinement, the abstract step that each action simulates.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     simulates: Vec<Simulates<'a>>,
+    /// For a liveness theorem, its proof in words, line by line.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    argument: Vec<&'a str>,
     /// The number of obligations that the theorem needs.
     obligations: usize,
     /// The names of the unproved facts that the theorem depends on.

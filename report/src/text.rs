@@ -255,6 +255,9 @@ fn write_theorem(
         status_label(&verdict.status),
         counted(verdict.needed.len(), "obligation"),
     );
+    for line in liveness_argument(decomposition, plan) {
+        let _ = writeln!(out, "  {line}");
+    }
     if style.detail < 2 {
         return;
     }
@@ -279,6 +282,12 @@ fn write_theorem(
                 writeln!(out, "    {}", format_obligation(decomposition, proof, verdict, *obligation_idx));
         }
     }
+}
+
+/// The proof of a liveness theorem in words, line by line. It is valid if the theorem is proved.
+pub fn liveness_argument<'a>(decomposition: &'a Decomposition, plan: &TheoremPlan) -> Vec<&'a str> {
+    let goals = decomposition.tree.liveness.iter().filter(|goal| goal.id.0 == plan.fact);
+    goals.flat_map(|goal| &goal.derivation).flat_map(|it| &it.lines).map(String::as_str).collect()
 }
 
 /// The label for a theorem's status in human-readable output.

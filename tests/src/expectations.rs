@@ -99,8 +99,8 @@ fn theorem_statuses(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, The
         .clone()
         .filter_map(|plan| plan.rejection.as_ref())
         .map(|refused| refused.code.0.to_owned())
-        // This concerns one theorem, which counts as not proved.
-        .filter(|code| code != "no-next-value")
+        // These concern one theorem, which counts as not proved.
+        .filter(|code| code != "no-next-value" && code != "no-liveness-proof")
         .collect();
     if !refusals.is_empty() {
         return Err(Refusal { codes: refusals, rendered: render_run(&run) });

@@ -56,7 +56,7 @@ pub use candidate_invariants::{
 pub use facts::FOUND;
 use facts::FactLibrary;
 pub(crate) use facts::definition_label;
-pub use finiteness::with_finiteness;
+pub use finiteness::{assume_finite, with_finiteness};
 use goal::split_into_leaves;
 pub use inheritance::refinements_with_abstract_invariants;
 pub(crate) use property::{AbstractAction, Property, classify_theorem, is_temporal};
@@ -233,9 +233,11 @@ fn plan_theorem(
                 let is_supported = match strategy.name.as_str() {
                     "NatInduction" | "SetInduction" => true,
                     "Witness" => matches!(property, Property::Refinement { .. } | Property::Several(_)),
-                    "Rank" => hints.defs.iter().map(|def| &program.module.operators[*def]).any(|operator| {
-                        operator.name == RANK_HINT && operator.span == strategy.span
-                    }),
+                    "Rank" => hints
+                        .defs
+                        .iter()
+                        .map(|def| &program.module.operators[*def])
+                        .any(|operator| operator.name == RANK_HINT && operator.span == strategy.span),
                     _ => false,
                 };
                 if !is_supported {

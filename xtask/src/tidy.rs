@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 13] = [
+const GENERIC_CRATES: [&str; 14] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
-    "infer", "report", "server",
+    "infer", "report", "server", "liveness",
 ];
 /// Names of particular specs.
 const SPEC_NAMES: [&str; 10] = [
@@ -22,7 +22,7 @@ const SPEC_NAMES: [&str; 10] = [
 const DIAGNOSTIC_DIRS: [&str; 7] =
     ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// The workspace crates that each crate may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 16] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
@@ -31,7 +31,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 16] = [
     ("checker", &["lang"]),
     ("eval", &["lang", "checker"]),
     ("refute", &["lang", "eval"]),
-    ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute"]),
+    ("liveness", &["lang", "vcgen", "eval"]),
+    ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute", "liveness"]),
     ("studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),

@@ -129,6 +129,14 @@ impl Search<'_> {
             let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
             return Outcome::EvaluationError(error, Trace::default());
         }
+        if let Confirmation::Partial(span) = violation.confirmation {
+            let message = format!(
+                "a loop that seems to violate `{}` cannot be confirmed: this cannot be evaluated on it",
+                violation.name
+            );
+            let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
+            return Outcome::EvaluationError(error, violation.trace);
+        }
         Outcome::Violation(Violation {
             span: *span,
             bindings: bindings.clone(),

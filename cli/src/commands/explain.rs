@@ -20,6 +20,7 @@ use report::explanation::explain;
 use report::explanation::find::{LookupError, find_obligation};
 use report::explanation::text as explanation;
 use report::text::{Style, render_diagnostics};
+use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use super::Output;
@@ -88,7 +89,12 @@ fn find_and_explain(
         };
         match find_obligation(&decomposition.tree, pattern) {
             Ok(obligation_idx) => {
-                found = Some((front, obligation_idx));
+                found = Some((front, Some(obligation_idx)));
+                break;
+            }
+            // The premises of a liveness proof exist only once the proof has been found.
+            Err(_) if is_liveness_premise(decomposition, pattern) => {
+                found = Some((front, None));
                 break;
             }
             Err(why) => not_found = not_found.or(Some(why)),
@@ -99,7 +105,10 @@ fn find_and_explain(
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     };
     let options = args.solving.options();
-    let session = session(user, options.clone(), None)?;
+    let mut session = session(user, options.clone(), None)?;
+    if obligation_idx.is_none() {
+        session = session.with_learner(infer::learn);
+    }
     session.warm_up();
     let solving = session.solving(&user.stop, &unwatched);
     let request = Request {
@@ -109,7 +118,24 @@ fn find_and_explain(
         show_all: style.detail > 1,
         ..Request::default()
     };
-    explain_obligation(front, obligation_idx, &solving, &request, args.format, style)
+    if let Some(obligation_idx) = obligation_idx {
+        return explain_obligation(front, obligation_idx, &solving, &request, args.format, style);
+    }
+    let run = driver::prove(front, &Selection::default(), &solving)?;
+    let decomposition = run.front.decomposition.as_ref().context("the module has no obligations")?;
+    match find_obligation(&decomposition.tree, pattern) {
+        Ok(obligation_idx) => explain_in_run(&run, obligation_idx, &solving, &request, args.format, style),
+        Err(why) => {
+            Ok(Output { text: render_not_found(pattern, file, &why), status: ExitStatus::NothingSelected })
+        }
+    }
+}
+
+/// Whether an id starts with the name of a liveness theorem.
+fn is_liveness_premise(decomposition: &Decomposition, id: &str) -> bool {
+    let mut names =
+        decomposition.tree.liveness.iter().map(|goal| &decomposition.program.module.facts[goal.id.0].name);
+    names.any(|name| id.starts_with(&format!("{name}.")))
 }
 
 /// Tries to prove an obligation, and renders its explanation.
@@ -123,15 +149,33 @@ pub fn explain_obligation(
 ) -> Result<Output> {
     let id = front.decomposition.as_ref().map(|it| it.tree.obligations[obligation_idx].id.clone());
     let selection = Selection::new(&[glob_of(&id.unwrap_or_default())])?;
-    let run = driver::prove(front, &selection, solving)?;
+    explain_in_run(
+        &driver::prove(front, &selection, solving)?,
+        obligation_idx,
+        solving,
+        request,
+        format,
+        style,
+    )
+}
+
+/// Renders the explanation of an obligation of a finished run.
+fn explain_in_run(
+    run: &Run,
+    obligation_idx: ObligationIdx,
+    solving: &attempt::Solving<'_>,
+    request: &Request,
+    format: ExplanationFormat,
+    style: Style,
+) -> Result<Output> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         bail!("the module has no obligations");
     };
-    let attempt = attempt_obligation(&run, proof, obligation_idx, solving)?;
+    let attempt = attempt_obligation(run, proof, obligation_idx, solving)?;
     let needed =
         retry_without_each_hypothesis(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
     let explanation =
-        explain(&run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
+        explain(run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
     let text = match format {
         ExplanationFormat::Human => explanation::render(&explanation, style),
         ExplanationFormat::Json => serde_json::to_string_pretty(&explanation)? + "\n",

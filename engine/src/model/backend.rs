@@ -110,6 +110,19 @@ pub(super) fn refute(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) 
         .then(|| diagnostics_with_traces(&model, &report))
 }
 
+/// The confirmed violation of a property by a behavior, with its trace, if a brief check finds one.
+pub(super) fn refute_behavior(
+    spec: &ParsedSpec,
+    config: &Config,
+    solving: &Solving<'_>,
+) -> Option<Vec<Diagnostic>> {
+    let (model, report) = search(spec, config, solving).ok()?;
+    let Outcome::Violation(violation) = &report.outcome else { return None };
+    let is_behavior = violation.kind != ViolationKind::Assertion && !violation.trace.steps.is_empty();
+    (is_behavior && violation.confirmation == Confirmation::Confirmed)
+        .then(|| diagnostics_with_traces(&model, &report))
+}
+
 fn search(
     spec: &ParsedSpec,
     config: &Config,

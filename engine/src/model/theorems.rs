@@ -16,9 +16,16 @@ pub(super) fn find_violation(
     fact: &Fact,
     solving: &Solving<'_>,
 ) -> Option<Vec<Diagnostic>> {
-    let mut spec: ParsedSpec = model.shared.spec.clone();
+    let (spec, config) = as_model(model.shared.spec.clone(), &model.configuration().config, fact)?;
+    let mut diagnostics = backend::refute(&spec, &config, solving)?;
+    diagnostics.first_mut()?.message = format!("theorem `{}` is violated in the configured model", fact.name);
+    Some(diagnostics)
+}
+
+/// A module and a configuration that check only one theorem, with the constants and constraints of `base`.
+pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Option<(ParsedSpec, Config)> {
     let statement = statement(&spec.root, fact)?;
-    let base = &model.configuration().config;
+    let is_temporal = is_temporal(&spec, fact);
     let mut config = Config {
         bindings: base.bindings.clone(),
         check_deadlock: Some((false, fact.span)),
@@ -32,7 +39,7 @@ pub(super) fn find_violation(
     };
     if let ExprKind::Infix { operator, left, right } = &*statement.kind
         && operator.text == "=>"
-        && is_temporal(model, fact)
+        && is_temporal
     {
         config.specification = Some(define(format!("{} (premise)", fact.name), left));
         config.properties.push(define(format!("{} (conclusion)", fact.name), right));
@@ -42,14 +49,12 @@ pub(super) fn find_violation(
         let assume = ast::Assume { name: None, body: statement.clone(), axiom: false };
         spec.root.units.push(Unit { kind: UnitKind::Assume(assume), local: false, span: statement.span });
     }
-    let mut diagnostics = backend::refute(&spec, &config, solving)?;
-    diagnostics.first_mut()?.message = format!("theorem `{}` is violated in the configured model", fact.name);
-    Some(diagnostics)
+    Some((spec, config))
 }
 
 /// Whether a theorem is about states rather than constants alone.
-fn is_temporal(model: &ConfiguredModel, fact: &Fact) -> bool {
-    let ParsedSpec { root, library, .. } = &model.shared.spec;
+fn is_temporal(spec: &ParsedSpec, fact: &Fact) -> bool {
+    let ParsedSpec { root, library, .. } = spec;
     let module = lang::resolve::resolve(root, library, lang::resolve::UnparsedNames::default()).value;
     module
         .facts

@@ -50,6 +50,30 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
     Ok(())
 }
 
+/// Adds to the guidance the inductive candidates for the specification of a theorem, unless an earlier theorem
+/// has added them. Returns whether there are any.
+pub(super) fn add_invariants(
+    prover: &mut Prover<'_>,
+    state: &ProofState,
+    module: &Module,
+    guidance: &mut Guidance,
+    fact: usize,
+) -> Result<bool> {
+    if !prover.solving.may_infer || guidance.eliminated_candidates.keys().any(|position| position.0 <= fact) {
+        return Ok(false);
+    }
+    let proved = state.theorems(|status| *status == TheoremStatus::Proved);
+    let found = filter_candidates(state, [fact].into(), &proved, &BTreeSet::new(), prover.solving.stop);
+    // The liveness proofs would only slow down each round.
+    let mut trial = Guidance { liveness_proofs: [].into(), has_larger_budget: false, ..guidance.clone() };
+    trial.eliminated_candidates.extend(found);
+    let mut houdini = Houdini { prover, guidance: trial, budget: BUDGET };
+    let Some((decomposition, _)) = houdini.fixpoint(module)? else { return Ok(false) };
+    guidance.eliminated_candidates = houdini.guidance.eliminated_candidates;
+    guidance.has_larger_budget |= houdini.guidance.has_larger_budget;
+    Ok(decomposition.tree.generated_invariants.iter().any(|found| found.about.0 == fact))
+}
+
 struct Houdini<'p, 'a> {
     prover: &'p mut Prover<'a>,
     guidance: Guidance,
@@ -223,7 +247,11 @@ fn is_final_failure(known: &Results, obligation: ObligationIdx) -> bool {
 }
 
 /// Whether an obligation is proved, and so are those that its proof uses directly.
-fn is_established(decomposition: &Decomposition, known: &Results, obligation: ObligationIdx) -> bool {
+pub(super) fn is_established(
+    decomposition: &Decomposition,
+    known: &Results,
+    obligation: ObligationIdx,
+) -> bool {
     let proof = |idx: &ObligationIdx| {
         known.attempts.get(idx).filter(|attempt| matches!(attempt.finding, Finding::Proved { .. }))
     };

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 
 use anyhow::Result;
 use lang::parse;
-use lang::typed::ImplicitAssumptionKind;
+use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Guidance, with_finiteness};
 
 use super::written_proofs::reanalyze;
@@ -39,7 +39,7 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
             continue;
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
-        match timed(&mut prover.times.search, || learn(&front, solving)) {
+        match timed(&mut prover.times.search, || learn(&front, solving, None)) {
             Learned::Invariant(proposal) => return propose(prover, state, front, &proposal),
             Learned::Violation => is_violated = true,
             Learned::Nothing => break,
@@ -59,23 +59,8 @@ fn propose(
     let facts = state.module.facts.iter().enumerate();
     let mut open =
         facts.filter(|(idx, fact)| proposal.theorems.contains(&fact.name) && !before.contains(idx));
-    let (Some((first_open, _)), Some(original)) = (open.next(), front.typed.take()) else { return Ok(()) };
-    let text = format!("---- MODULE Inferred ----\n{}====\n", proposal.definition);
-    front
-        .ast
-        .units
-        .extend(parse::parse(front.sources.add("inferred invariant", text.as_str()), &text).value.units);
-    for name in &proposal.modules {
-        add_standard(name, &mut front.sources, &mut front.library);
-    }
-    let followed = state.module.facts.iter().filter(|fact| !fact.steps.is_empty());
-    let followed = followed.map(|fact| fact.name.clone()).collect();
-    let Some(mut module) = reanalyze(&front, &original, followed, prover.solving.is_strict) else {
-        return Ok(());
-    };
-    if state.module.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Size) {
-        module = with_finiteness(&module).unwrap_or(module);
-    }
+    let Some((first_open, _)) = open.next() else { return Ok(()) };
+    let Some(module) = with_definition(prover, &state.module, &mut front, proposal) else { return Ok(()) };
     let guidance = Guidance {
         eliminated_candidates: [((first_open, 0), BTreeSet::new())].into(),
         candidate_definition: Some(proposal.name.clone()),
@@ -101,4 +86,29 @@ fn propose(
     }
     state.decomposition.tree.notes.push(note);
     Ok(())
+}
+
+/// Appends the proposed invariant to the module of `front`. Returns that module, analyzed like `current`.
+pub(super) fn with_definition(
+    prover: &Prover<'_>,
+    current: &Module,
+    front: &mut Front,
+    proposal: &Proposal,
+) -> Option<Module> {
+    let original = front.typed.take()?;
+    let text = format!("---- MODULE Inferred ----\n{}====\n", proposal.definition);
+    front
+        .ast
+        .units
+        .extend(parse::parse(front.sources.add("inferred invariant", text.as_str()), &text).value.units);
+    for name in &proposal.modules {
+        add_standard(name, &mut front.sources, &mut front.library);
+    }
+    let followed = current.facts.iter().filter(|fact| !fact.steps.is_empty());
+    let followed = followed.map(|fact| fact.name.clone()).collect();
+    let mut module = reanalyze(front, &original, followed, prover.solving.is_strict)?;
+    if current.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Size) {
+        module = with_finiteness(&module).unwrap_or(module);
+    }
+    Some(module)
 }

@@ -84,7 +84,10 @@ impl Resolver<'_> {
                 let known = operands.split_off(2).into_iter().find(|it| matches!(it.kind, K::Temporal(..)));
                 let step = self.make(K::Temporal("<<A>>_v", operands.clone()), span);
                 let enabled = known.or_else(|| self.enabled_in_instance(&step, marks));
-                K::Temporal(name, enabled.map(|enabled| [operands, vec![enabled]].concat()).unwrap_or_default())
+                K::Temporal(
+                    name,
+                    enabled.map(|enabled| [operands, vec![enabled]].concat()).unwrap_or_default(),
+                )
             }
             kind => kind,
         };
@@ -114,7 +117,9 @@ impl Resolver<'_> {
                 let local = *elimination.next.entry(*id).or_insert_with(|| self.fresh(&name, false));
                 return Some(self.make(K::Local(local, Time::Now), span));
             }
-            K::Apply(id, args, time) if *time == Time::Next || self.out.defs[*id].body.level == Level::Action => {
+            K::Apply(id, args, time)
+                if *time == Time::Next || self.out.defs[*id].body.level == Level::Action =>
+            {
                 elimination.n_inlined += 1;
                 self.inlined(*id, args, *time, span)?
             }

@@ -164,7 +164,9 @@ impl<'a> Resolver<'a> {
     /// Whether the variables that `ENABLED` quantifies over are known here: they are variables of the root
     /// module, or their substitutes are marked.
     fn can_express_enabled(&self) -> bool {
-        self.scope.plain || self.is_model_checking() || !self.with_substituted_variables(Vec::new()).is_empty()
+        self.scope.plain
+            || self.is_model_checking()
+            || !self.with_substituted_variables(Vec::new()).is_empty()
     }
 
     fn fields(&mut self, fields: &'a [(ast::Name, ast::Expr)]) -> Vec<(Name, Expr)> {
@@ -320,7 +322,11 @@ impl<'a> Resolver<'a> {
             }
             _ => {
                 let construct = "`ENABLED` in an instance, inside a nested module or a higher-order operator";
-                return unsupported(construct, span, "move it to an ordinary definition of the instantiated module");
+                return unsupported(
+                    construct,
+                    span,
+                    "move it to an ordinary definition of the instantiated module",
+                );
             }
         };
         self.make(kind, span)

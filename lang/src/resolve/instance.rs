@@ -342,7 +342,9 @@ impl<'a> Resolver<'a> {
         let mut modules = vec![module];
         let mut position = 0;
         while let Some(next) = modules.get(position).copied() {
-            for extended in next.extends.iter().filter_map(|name| self.find(&name.text)).map(ModuleRef::module) {
+            for extended in
+                next.extends.iter().filter_map(|name| self.find(&name.text)).map(ModuleRef::module)
+            {
                 if !modules.iter().any(|known| std::ptr::eq(*known, extended)) {
                     modules.push(extended);
                 }

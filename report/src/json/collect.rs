@@ -20,7 +20,7 @@ use super::{
 };
 use crate::assumptions::{assumed_sorts, withheld_assumptions};
 use crate::findings::{obligation_counterexample, run_level_problems};
-use crate::text::simulated_steps;
+use crate::text::{liveness_argument, simulated_steps};
 use crate::{Request, describe_verdict, exit_status};
 
 /// Collects the results for one file.
@@ -82,6 +82,7 @@ fn theorems<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Theorem<'a>> {
                 .into_iter()
                 .map(|(branch, step)| Simulates { branch, step })
                 .collect(),
+            argument: run.front.decomposition.iter().flat_map(|it| liveness_argument(it, plan)).collect(),
             obligations: verdict.needed.len(),
             blocked_on: match &verdict.status {
                 TheoremStatus::Blocked { on } => on,

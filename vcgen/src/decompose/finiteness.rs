@@ -7,7 +7,7 @@
 
 use lang::steps::Steps;
 use lang::typed::{
-    Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module, Proof,
+    ConstantId, Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module, Proof,
 };
 
 use super::counted_sets::counted_constant_sets;
@@ -15,7 +15,18 @@ use crate::expr;
 
 /// The module with finiteness assumptions appended to its facts; `None` if there are none.
 pub fn with_finiteness(module: &Module) -> Option<Module> {
-    let sets = counted_constant_sets(module);
+    assume_finite(module, counted_constant_sets(module))
+}
+
+/// The module with the assumption that each of these constants is finite, unless it states or claims
+/// whether that is so; `None` if there are none.
+pub fn assume_finite(module: &Module, sets: impl IntoIterator<Item = ConstantId>) -> Option<Module> {
+    let is_stated = |id: &ConstantId| {
+        let is_it = |set: &Expr| matches!(set.kind, ExprKind::Constant(other) if other == *id);
+        let mut is_about = |node: &Expr| matches!(&node.kind, ExprKind::IsFinite(set) if is_it(set));
+        module.facts.iter().any(|fact| expr::any(&fact.statement, &mut is_about))
+    };
+    let sets: Vec<ConstantId> = sets.into_iter().filter(|id| !is_stated(id)).collect();
     if sets.is_empty() {
         return None;
     }

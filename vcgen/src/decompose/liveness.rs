@@ -152,8 +152,13 @@ pub(super) fn add_to_plan(
         let lemmas = library.liveness_lemmas.iter().filter(|lemma| lemma.premises.is_subset(&own));
         let lemmas: Vec<(usize, Expr)> = lemmas.map(|lemma| (lemma.fact, lemma.conclusion.clone())).collect();
         let (specification, premises) = claim.premises.split_at(claim.n_of_specification);
-        let statement =
-            Statement { fixed: &claim.binders, specification, premises, lemmas: &lemmas, conclusion: &claim.conclusion };
+        let statement = Statement {
+            fixed: &claim.binders,
+            specification,
+            premises,
+            lemmas: &lemmas,
+            conclusion: &claim.conclusion,
+        };
         let cases = match violations(program, &statement) {
             Ok(cases) => cases,
             Err(error) => {

@@ -25,12 +25,16 @@ fn exists(program: &Program, unknowns: &[LocalId], conjuncts: Vec<Expr>, span: S
     let mut conjuncts = flatten(conjuncts);
     let is_open = |part: &Expr| unknowns.iter().any(|unknown| expr::mentions_free(part, *unknown));
     let unknown = |term: &Expr, other: &Expr| match term.kind {
-        K::Local(id) if unknowns.contains(&id) && !expr::mentions_free(other, id) => Some((id, other.clone())),
+        K::Local(id) if unknowns.contains(&id) && !expr::mentions_free(other, id) => {
+            Some((id, other.clone()))
+        }
         _ => None,
     };
     let without = |id: LocalId| unknowns.iter().copied().filter(|it| *it != id).collect::<Vec<_>>();
     let equation = conjuncts.iter().enumerate().find_map(|(position, part)| match &part.kind {
-        K::Equal(left, right) | K::Iff(left, right) => Some((position, unknown(left, right).or(unknown(right, left))?)),
+        K::Equal(left, right) | K::Iff(left, right) => {
+            Some((position, unknown(left, right).or(unknown(right, left))?))
+        }
         _ => None,
     });
     if let Some((position, (id, value))) = equation {
@@ -40,7 +44,12 @@ fn exists(program: &Program, unknowns: &[LocalId], conjuncts: Vec<Expr>, span: S
     }
     for (position, part) in conjuncts.iter().enumerate().filter(|(_, part)| is_open(part)) {
         let with = |unknowns: &[LocalId], parts: &[Expr]| {
-            exists(program, unknowns, [&conjuncts[..position], parts, &conjuncts[position + 1..]].concat(), span)
+            exists(
+                program,
+                unknowns,
+                [&conjuncts[..position], parts, &conjuncts[position + 1..]].concat(),
+                span,
+            )
         };
         match &part.kind {
             K::Or(items) => return expr::or(items.chunks(1).map(|item| with(unknowns, item)), span),
@@ -48,7 +57,9 @@ fn exists(program: &Program, unknowns: &[LocalId], conjuncts: Vec<Expr>, span: S
                 let cases = [[condition.clone(), then.clone()], [expr::not(condition), otherwise.clone()]];
                 return expr::or(cases.iter().map(|case| with(unknowns, case)), span);
             }
-            K::Quantifier(Quantifier::Exists, binders, _) if !binders.iter().flat_map(|it| &it.domain).any(is_open) => {
+            K::Quantifier(Quantifier::Exists, binders, _)
+                if !binders.iter().flat_map(|it| &it.domain).any(is_open) =>
+            {
                 let renamed = expr::substitute(program, part, &[].into());
                 let K::Quantifier(_, binders, body) = &renamed.kind else { continue };
                 let body = with(unknowns, std::slice::from_ref(body));
@@ -64,10 +75,15 @@ fn exists(program: &Program, unknowns: &[LocalId], conjuncts: Vec<Expr>, span: S
     }
     let body = expr::and(conjuncts, span);
     let used = unknowns.iter().filter(|unknown| expr::mentions_free(&body, **unknown));
-    expr::quantifier(Quantifier::Exists, used.map(|local| Binder { local: *local, domain: None }).collect(), body)
+    expr::quantifier(
+        Quantifier::Exists,
+        used.map(|local| Binder { local: *local, domain: None }).collect(),
+        body,
+    )
 }
 
 fn flatten(parts: Vec<Expr>) -> Vec<Expr> {
-    let of_part = |part: Expr| if let K::And(items) = &part.kind { flatten(items.clone()) } else { vec![part] };
+    let of_part =
+        |part: Expr| if let K::And(items) = &part.kind { flatten(items.clone()) } else { vec![part] };
     parts.into_iter().flat_map(of_part).collect()
 }

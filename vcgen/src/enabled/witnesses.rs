@@ -20,7 +20,8 @@ pub(super) fn with_singletons(program: &Program, formula: &Expr) -> Expr {
     let (Some(base), Sort::Set(sort)) = (base_set(domain), program.sort_of(*local)) else { return whole };
     let member = program.fresh("x", Sort::clone(&sort), domain.span);
     let singleton = Expr::new(K::SetEnum(vec![program.local_expr(member)]), Sort::Set(sort), domain.span);
-    let is_witness = [expr::is_in(&singleton, domain), expr::substitute_one(program, &body, *local, &singleton)];
+    let is_witness =
+        [expr::is_in(&singleton, domain), expr::substitute_one(program, &body, *local, &singleton)];
     let member = Binder { local: member, domain: Some(base.clone()) };
     let special = expr::quantifier(Quantifier::Exists, vec![member], expr::and(is_witness, body.span));
     expr::or([special, whole], formula.span)
@@ -75,7 +76,8 @@ impl ExtremeSearch<'_> {
 
     fn add_lemma(&mut self, binder: &Binder, is_extreme: &Expr) {
         let is_universal = matches!(is_extreme.kind, K::Quantifier(Quantifier::Forall, ..));
-        let Some(conditions) = sufficient_conditions(self.program, binder, is_extreme).filter(|_| is_universal)
+        let Some(conditions) =
+            sufficient_conditions(self.program, binder, is_extreme).filter(|_| is_universal)
         else {
             return;
         };

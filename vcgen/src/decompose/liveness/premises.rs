@@ -22,7 +22,9 @@ use crate::decompose::tree_builder::TreeBuilder;
 use crate::decompose::well_definedness::{StepConditions, add_to_property};
 use crate::enabled::extreme_members;
 use crate::expr;
-use crate::obligation::{Alternative, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula};
+use crate::obligation::{
+    Alternative, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula,
+};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
@@ -48,9 +50,17 @@ impl PremiseProver<'_> {
         }
         let conditions = StepConditions::new(program, out, index, specification, &variables);
         let mut common = Vec::new();
-        for_each_initial_branch(program, out, library, index, node, specification, &mut |out, context, node| {
-            common.extend(conditions.initial(out, node, context));
-        });
+        for_each_initial_branch(
+            program,
+            out,
+            library,
+            index,
+            node,
+            specification,
+            &mut |out, context, node| {
+                common.extend(conditions.initial(out, node, context));
+            },
+        );
         for premise in premises.iter_mut().filter(|it| !it.is_step) {
             self.prove_in_states(out, premise);
         }
@@ -72,11 +82,14 @@ impl PremiseProver<'_> {
         known.extend(extreme_members(program, &premise.formula).iter().zip(1..).map(|(lemma, number)| {
             Hypothesis::local(format!("extreme.{number}"), rewrite_closed(program, lemma))
         }));
-        let (kind, before) = (ObligationKind::Implication, library.raw_invariants_of(specification).collect());
-        let implication = Implication { formula: &premise.formula, premises: &known, kind: &kind, before: &before };
+        let (kind, before) =
+            (ObligationKind::Implication, library.raw_invariants_of(specification).collect());
+        let implication =
+            Implication { formula: &premise.formula, premises: &known, kind: &kind, before: &before };
         let obligations = implication_obligations(program, out, library, index, node, implication);
         let mut proof = [Alternative::of("", node, obligations)];
-        let invariant = Property::Invariant { specification: specification.clone(), invariant: premise.formula.clone() };
+        let invariant =
+            Property::Invariant { specification: specification.clone(), invariant: premise.formula.clone() };
         add_to_property(program, out, library, index, node, &invariant, &mut proof);
         [Alternative { obligations: premise.obligations, .. }] = proof;
     }
@@ -97,12 +110,15 @@ impl PremiseProver<'_> {
             written: library.labeled_invariants_of(specification).into_iter().collect(),
             constants: library.constant_facts(program, |_| tier::FACTS),
         };
-        let with_conditions = |it: &Premise| it.is_step.then(|| conditions.of_abstract_action(&[], &[], &it.formula));
+        let with_conditions =
+            |it: &Premise| it.is_step.then(|| conditions.of_abstract_action(&[], &[], &it.formula));
         let of_premises: Vec<_> = premises.iter().map(with_conditions).collect();
         let step_node = out.child(self.node, "step", "premises about steps", self.span);
         let next = specification.next.iter();
         let mut common = Vec::new();
-        for branch in next.flat_map(|(action, subscript)| branches_with_stuttering(program, action, subscript)) {
+        for branch in
+            next.flat_map(|(action, subscript)| branches_with_stuttering(program, action, subscript))
+        {
             let node = out.child(step_node, &branch.name, "action", branch.span);
             let (known, guards, typing) = branch_context(program, &branch, &shared.pre_state);
             let step = Step::new(program, &branch, &known);
@@ -130,7 +146,9 @@ impl PremiseProver<'_> {
                 };
                 premise.obligations.extend(context.add_cases(out, node, &stated));
                 let name = format!("{}.values", premise.name);
-                premise.obligations.extend(conditions.obligations(out, node, &context, &name, of_premise, &kind));
+                premise
+                    .obligations
+                    .extend(conditions.obligations(out, node, &context, &name, of_premise, &kind));
             }
             out.common_dependencies.clear();
         }

@@ -52,7 +52,8 @@ pub struct Derivation {
 pub fn derive(program: &Program, violation: &Violation, proof: &Proof, span: Span) -> Option<Derivation> {
     let narrator = Narrator { program, violation };
     let derivation = Derivation { lines: vec![narrator.supposition()], ..Derivation::default() };
-    let mut checker = Checker { program, violation, narrator, span, derivation, name: "", n_rules: 0, depth: 0 };
+    let mut checker =
+        Checker { program, violation, narrator, span, derivation, name: "", n_rules: 0, depth: 0 };
     let mut tail = Tail {
         terms: Importer::new(program, proof, &violation.fixed)?,
         fixed: violation.fixed.clone(),
@@ -123,7 +124,8 @@ impl<'p> Checker<'p> {
     fn enter(&mut self, tail: &mut Tail<'p>, position: usize) -> Option<()> {
         let suffixes = &self.violation.suffixes;
         let suffix = &suffixes[position];
-        let has_all_before = (0..position).all(|it| suffixes[it].start.is_none() || tail.suffixes.contains(&it));
+        let has_all_before =
+            (0..position).all(|it| suffixes[it].start.is_none() || tail.suffixes.contains(&it));
         let is_next = tail.start.is_some() && has_all_before && !tail.suffixes.contains(&position);
         if suffix.start.is_some() && !is_next {
             return None;
@@ -160,9 +162,10 @@ impl<'p> Checker<'p> {
         let subset = |left: &Expr, right: &Expr| self.formula(K::SubsetEq(left.clone(), right.clone()));
         let (is_ordered, never_grows) = match (&rank.order, &now.sort) {
             (Order::Truth, Sort::Bool) => (expr::bool(true, self.span), expr::implies(&next, &now)),
-            (Order::Natural, Sort::Int) => {
-                (expr::is_in(&now, &self.numbers(BuiltinSet::Nat)), self.compare(Comparison::LessEqual, &next, &now))
-            }
+            (Order::Natural, Sort::Int) => (
+                expr::is_in(&now, &self.numbers(BuiltinSet::Nat)),
+                self.compare(Comparison::LessEqual, &next, &now),
+            ),
             (Order::Shrinking, Sort::Set(_)) => (self.formula(K::IsFinite(now.clone())), subset(&next, &now)),
             (Order::Growing(bound), Sort::Set(_)) if bound.sort == now.sort => {
                 let is_finite = self.formula(K::IsFinite(bound.clone()));
@@ -185,7 +188,13 @@ impl<'p> Checker<'p> {
     }
 
     /// The formula that `body` holds for all integers that precede the binder's variable in its domain.
-    fn preceding(&mut self, tail: &Tail<'p>, binder: &Binder, direction: Direction, body: &Expr) -> Option<Expr> {
+    fn preceding(
+        &mut self,
+        tail: &Tail<'p>,
+        binder: &Binder,
+        direction: Direction,
+        body: &Expr,
+    ) -> Option<Expr> {
         let (own, domain) = (self.program.local_expr(binder.local), binder.domain.clone()?);
         if own.sort != Sort::Int {
             return None;
@@ -240,7 +249,12 @@ impl<'p> Checker<'p> {
     }
 
     /// A condition that holds in the tail, with its arguments. It is enabled only if these are in their domains.
-    fn instantiate(&mut self, tail: &Tail<'p>, terms: &mut Importer<'p>, usage: &ConditionUse) -> Option<Condition> {
+    fn instantiate(
+        &mut self,
+        tail: &Tail<'p>,
+        terms: &mut Importer<'p>,
+        usage: &ConditionUse,
+    ) -> Option<Condition> {
         let condition = self.violation.conditions.get(usage.condition)?;
         if !tail.suffixes.contains(&condition.suffix) || condition.binders.len() != usage.arguments.len() {
             return None;
@@ -303,7 +317,8 @@ impl<'p> Checker<'p> {
         let previous = Expr::new(K::Arithmetic(Arithmetic::Subtract, least.clone(), one), Sort::Int, span);
         let is_natural = expr::is_in(&previous, &self.numbers(BuiltinSet::Nat));
         let of_previous = expr::and([is_natural, is_smaller_witness(&previous)], span);
-        let has_smaller = expr::or([of_previous, expr::quantifier(Quantifier::Exists, vec![other], some)], span);
+        let has_smaller =
+            expr::or([of_previous, expr::quantifier(Quantifier::Exists, vec![other], some)], span);
         let never_grows = self.prime(&expr::or([predicate.clone(), has_smaller.clone()], span));
         self.name_witness(tail, binder, predicate, &never_grows);
         tail.states.push(expr::not(&has_smaller));

@@ -26,7 +26,8 @@ pub(super) struct Importer<'p> {
 impl<'p> Importer<'p> {
     /// The scope of the fixed names, unless the proof has other ones.
     pub(super) fn new(program: &'p Program, proof: &'p Proof, fixed: &[Binder]) -> Option<Self> {
-        let names: BTreeMap<_, _> = proof.fixed.iter().copied().zip(fixed.iter().map(|it| it.local)).collect();
+        let names: BTreeMap<_, _> =
+            proof.fixed.iter().copied().zip(fixed.iter().map(|it| it.local)).collect();
         let has_sorts = names.iter().all(|(old, new)| proof.locals[*old].sort == program.sort_of(*new));
         (has_sorts && proof.fixed.len() == fixed.len()).then_some(Self { program, proof, names })
     }
@@ -69,7 +70,8 @@ impl<'p> Importer<'p> {
         let is_in_scope = expr::free_locals(term).iter().all(|local| self.names.contains_key(local));
         let term = is_in_scope.then(|| self.rename(term))?;
         let expanded = expand_enabled(self.program, &term);
-        (!is_temporal(self.program, &expanded) && !expr::mentions_next(self.program, &expanded)).then_some(term)
+        (!is_temporal(self.program, &expanded) && !expr::mentions_next(self.program, &expanded))
+            .then_some(term)
     }
 
     fn rename(&self, term: &Expr) -> Expr {

@@ -203,7 +203,11 @@ impl Assumed {
         let junction = |is_all: bool, parts| if is_all { Shape::All(parts) } else { Shape::Any(parts) };
         let each = |items: &[Expr]| items.iter().map(|item| self.part(item, true)).collect();
         let modal = |is_always: bool, inner: &Expr| {
-            if is_always { Shape::Always(self.part(inner, true)) } else { Shape::Eventually(self.part(inner, true)) }
+            if is_always {
+                Shape::Always(self.part(inner, true))
+            } else {
+                Shape::Eventually(self.part(inner, true))
+            }
         };
         match &formula.kind {
             K::Not(inner) => self.part(inner, false).shape(program),
@@ -240,7 +244,8 @@ impl Assumed {
                     let taken = temporal("<<A>>_v", [action.clone(), subscript.clone()], action.span);
                     // In an instance, `ENABLED` was eliminated before the substitution.
                     let enabled = rest.first().cloned();
-                    let enabled = enabled.unwrap_or_else(|| temporal("ENABLED", [taken.clone()], action.span));
+                    let enabled =
+                        enabled.unwrap_or_else(|| temporal("ENABLED", [taken.clone()], action.span));
                     let kind = if *name == "WF" { ConditionKind::Weak } else { ConditionKind::Strong };
                     self.fairness(program, kind, enabled, taken)
                 }
@@ -288,7 +293,8 @@ impl Case<'_> {
             }
             Shape::All(parts) => self.open.extend(parts.into_iter().rev()),
             Shape::Any(mut parts) if is_splittable => {
-                let with = |part: Assumed| Self { open: [self.open.clone(), vec![part]].concat(), ..self.clone() };
+                let with =
+                    |part: Assumed| Self { open: [self.open.clone(), vec![part]].concat(), ..self.clone() };
                 let others = parts.split_off(1).into_iter().rev().map(with).collect();
                 self.open.extend(parts);
                 return Ok(others);
@@ -318,8 +324,13 @@ impl Case<'_> {
     }
 
     /// Adds `<>always`, where `always` is `[]lasting`.
-    fn assume_eventually_always(&mut self, always: &Assumed, lasting: &Assumed) -> Result<(), DecomposeError> {
-        let suffix = Suffix { binders: always.binders.clone(), sources: always.sources(), ..Suffix::default() };
+    fn assume_eventually_always(
+        &mut self,
+        always: &Assumed,
+        lasting: &Assumed,
+    ) -> Result<(), DecomposeError> {
+        let suffix =
+            Suffix { binders: always.binders.clone(), sources: always.sources(), ..Suffix::default() };
         self.violation.suffixes.push(suffix);
         self.assume_always(lasting, self.violation.suffixes.len() - 1)
     }

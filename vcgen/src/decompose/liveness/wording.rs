@@ -29,7 +29,8 @@ impl Narrator<'_> {
     }
 
     pub(super) fn suffix(self, suffix: &Suffix) -> String {
-        let start = suffix.start.iter().flatten().map(|fact| self.quote(fact)).collect::<Vec<_>>().join(" and ");
+        let start =
+            suffix.start.iter().flatten().map(|fact| self.quote(fact)).collect::<Vec<_>>().join(" and ");
         match self.lasting(suffix, "from then on") {
             Some(lasting) if !start.is_empty() => format!("at some point {start}, and {lasting}"),
             Some(_) => self.lasting(suffix, "from some point on").unwrap_or_default(),
@@ -59,7 +60,9 @@ impl Narrator<'_> {
             (Order::Truth, _) => format!("{term}, once false, stays false"),
             (Order::Natural, _) => format!("the natural number {term} never grows"),
             (Order::Shrinking, _) => format!("the finite set {term} never grows"),
-            (Order::Growing(bound), _) => format!("{term} only grows, within the finite set {}", self.quote(bound)),
+            (Order::Growing(bound), _) => {
+                format!("{term} only grows, within the finite set {}", self.quote(bound))
+            }
         };
         let unless = match rank.precedence {
             None => "",
@@ -80,7 +83,9 @@ impl Narrator<'_> {
                 "{} does not hold{range}, or it would stay true, with {taken} enabled and never taken",
                 self.quote(region)
             ),
-            (None, false) if expr::is_bool(&condition.enabled, true) => format!("{taken} can never hold again"),
+            (None, false) if expr::is_bool(&condition.enabled, true) => {
+                format!("{taken} can never hold again")
+            }
             (region, false) => format!(
                 "{} does not hold{range}, or it would stay true, and {taken} would never follow",
                 self.quote(region.unwrap_or(&condition.enabled))
@@ -89,7 +94,8 @@ impl Narrator<'_> {
     }
 
     pub(super) fn starved(self, condition: &Condition) -> String {
-        let (taken, range) = (self.taken(condition), self.range("any of the finitely many", &condition.binders));
+        let (taken, range) =
+            (self.taken(condition), self.range("any of the finitely many", &condition.binders));
         if condition.kind == ConditionKind::Strong {
             format!("{taken} is never taken{range}, so by strong fairness it is eventually never enabled")
         } else {

@@ -1,0 +1,81 @@
+//! Looks for a behavior that violates an unproved liveness theorem, in a module without a configuration.
+//!
+//! Sound: the model checker confirms that the constants satisfy the assumptions, and that the behavior satisfies
+//! the premise of the theorem and violates its conclusion.
+
+use eval::instance::{Constant, Instance};
+use eval::show::Names;
+use lang::config;
+use lang::diag::Diagnostic;
+use lang::typed::{Fact, Module};
+use vcgen::decompose::Decomposition;
+
+use super::{ParsedSpec, backend, theorems};
+use crate::attempt::Solving;
+use crate::driver::Front;
+use crate::verdict::{TheoremStatus, Verdicts};
+
+/// Marks the liveness theorems that a small instance violates as refuted, with the behavior as their rejection.
+pub(crate) fn refute_on_small_instances(
+    front: &Front,
+    decomposition: &mut Decomposition,
+    verdicts: &mut Verdicts,
+    solving: &Solving<'_>,
+) {
+    let Decomposition { program, tree, .. } = decomposition;
+    let is_wanted = front.model.is_none() && solving.search.is_some();
+    for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems).filter(|_| is_wanted) {
+        let is_open = matches!(verdict.status, TheoremStatus::NoProof | TheoremStatus::NotProved(_));
+        let Some(goal) = tree.liveness.iter().find(|goal| is_open && goal.id.0 == plan.fact) else {
+            continue;
+        };
+        let (module, fact) = (&program.module, &program.module.facts[plan.fact]);
+        let instances = liveness::small_instances(program, goal, &|| solving.stop.is_set());
+        if let Some(violation) =
+            instances.iter().find_map(|it| find_violation(front, module, fact, it, solving))
+        {
+            plan.rejection = Some(violation);
+            verdict.status = TheoremStatus::Refuted(1);
+        }
+    }
+}
+
+fn find_violation(
+    front: &Front,
+    module: &Module,
+    fact: &Fact,
+    instance: &Instance,
+    solving: &Solving<'_>,
+) -> Option<Diagnostic> {
+    let names = Names::new(module, instance);
+    let binding = |(symbol, constant): (&lang::typed::Symbol, &Constant)| match constant {
+        Constant::Value(value) => Some(format!("{} = {}", symbol.name, names.value(value))),
+        Constant::Operator { .. } => None,
+    };
+    let bindings: Vec<String> =
+        module.constants.iter().zip(&instance.constants).map(binding).collect::<Option<_>>()?;
+    let text: Vec<String> = bindings.iter().map(|binding| format!("CONSTANT {binding}")).collect();
+    let text = text.join("\n");
+    let mut spec = ParsedSpec {
+        sources: front.sources.clone(),
+        root: front.ast.clone(),
+        library: front.library.clone(),
+    };
+    let parsed = config::parse(spec.sources.add("instance", text.as_str()), &text);
+    let base = (!parsed.has_errors()).then_some(parsed.value)?;
+    let (spec, config) = theorems::as_model(spec, &base, fact)?;
+    let found = backend::refute_behavior(&spec, &config, solving)?.into_iter().next()?;
+    let with = if bindings.is_empty() {
+        String::new()
+    } else {
+        format!(" with {}", crate::wording::listed(&bindings))
+    };
+    // The locations of the model checker's diagnostic are in its own copy of the sources.
+    let error = Diagnostic::error(
+        found.code,
+        format!("theorem `{}` is violated{with}", fact.name),
+        fact.span,
+        "violated",
+    );
+    Some(found.notes.into_iter().fold(error, Diagnostic::note))
+}

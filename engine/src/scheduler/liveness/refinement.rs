@@ -1,0 +1,270 @@
+//! Counterexample-guided search for the proof of one liveness theorem.
+//!
+//! Each round submits a proposal to the solver. A premise that fails yields a counterexample, which becomes a
+//! sample; if it has none, its rule is banned.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Result;
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::instance::{Constant, Instance};
+use eval::replay::Counterexample;
+use eval::specification::SafetySpec;
+use eval::value::Value;
+use lang::typed::{ExprKind, FactKind, Module};
+use liveness::{Impasse, Proposal, Search, module_of};
+use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome};
+use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof};
+use vcgen::decompose::{Decomposition, assume_finite};
+use vcgen::expr;
+use vcgen::obligation::ObligationIdx;
+
+use super::Variant;
+use crate::attempt::{AttemptContext, Solving, attempt};
+use crate::event::unwatched;
+use crate::resources::timed;
+use crate::scheduler::helpers::{untried_helpers, withdraw_failed};
+use crate::scheduler::houdini::{add_invariants, is_established};
+use crate::scheduler::{ProofState, Prover, Results};
+use crate::select::Selection;
+
+/// The maximum number of proposals for one theorem, and of those that fail without a counterexample.
+const MAX_ROUNDS: usize = 16;
+const MAX_UNDECIDED: usize = 3;
+/// The solver's budget for a premise before a counterexample is sought, and afterwards.
+const BRIEF_RLIMIT: u32 = 150_000;
+const FULL_RLIMIT: u32 = 2_000_000;
+/// The number of failed premises of one goal for which counterexamples are sought in a round.
+const MAX_REFUTED: usize = 3;
+/// The budget of each such search: instance sizes, SAT conflicts for each, and processor time as a backstop.
+const N_SIZES: usize = 6;
+const CONFLICTS: u64 = 20_000;
+const BACKSTOP: Duration = Duration::from_secs(5);
+
+/// What is known about a theorem for which no proof was found.
+#[derive(Clone, Default)]
+pub(super) struct Failure {
+    /// The proofs that fit the reachable states, if all goals have one.
+    pub(super) first_proposal: BTreeMap<GoalId, Arc<Proof>>,
+    /// Otherwise, where the search got stuck.
+    pub(super) impasse: Option<Impasse>,
+    /// The instances of all samples.
+    pub(super) instances: Vec<Instance>,
+    /// Whether a premise had a counterexample, and whether one failed without.
+    pub(super) has_counterexample: bool,
+    pub(super) is_undecided: bool,
+}
+
+/// Adds a proof of a theorem to a variant, with the invariants and assumptions that it needs.
+pub(super) fn prove_theorem(
+    prover: &mut Prover<'_>,
+    state: &ProofState,
+    variant: &mut Variant,
+    fact: usize,
+) -> Result<Option<Failure>> {
+    let stop = prover.solving.stop;
+    let is_over = || stop.is_set();
+    let mut failure = Failure::default();
+    let Some(first) = prover.decompose(&variant.module, &variant.guidance) else { return Ok(Some(failure)) };
+    let configured = prover.front.model.as_ref().and_then(|model| model.instance(&variant.module));
+    let search = |goal: &Goal| (goal.id, Search::new(&first.program, goal, configured.as_ref(), &is_over));
+    let mut searches: BTreeMap<GoalId, Search<'_>> =
+        timed(&mut prover.times.search, || goals_of(&first, fact).map(search).collect());
+    failure.instances.extend(searches.values().take(1).flat_map(Search::instances).cloned());
+    let (mut has_invariants, mut n_undecided) = (false, 0);
+    let mut proposals: BTreeMap<GoalId, Proposal> = BTreeMap::new();
+    for round in 0..MAX_ROUNDS {
+        for (id, search) in &searches {
+            if proposals.contains_key(id) {
+                continue;
+            }
+            match timed(&mut prover.times.search, || search.propose()) {
+                Ok(proposal) => {
+                    variant.guidance.liveness_proofs.insert(*id, Arc::new(proposal.proof.clone()));
+                    proposals.insert(*id, proposal);
+                }
+                Err(impasse) => {
+                    tracing::debug!(round, ?impasse, "no liveness proof");
+                    return Ok(Some(Failure { impasse: (round == 0).then_some(impasse), ..failure }));
+                }
+            }
+        }
+        if round == 0 {
+            failure.first_proposal = variant.guidance.liveness_proofs.clone();
+            failure.first_proposal.retain(|id, _| id.0 == fact);
+        }
+        let Some(decomposition) = prover.decompose(&variant.module, &variant.guidance) else { break };
+        let goals: Vec<&Goal> =
+            goals_of(&decomposition, fact).filter(|it| searches.contains_key(&it.id)).collect();
+        if goals.iter().any(|goal| goal.derivation.is_none()) {
+            tracing::debug!("the checker rejects a liveness proof");
+            break;
+        }
+        let mut results = Results::default();
+        let all = goals.iter().flat_map(|goal| goal.obligations()).collect();
+        solve(prover, &decomposition, all, BRIEF_RLIMIT, &mut results)?;
+        let is_open =
+            |goal: &&Goal| goal.obligations().any(|idx| !is_established(&decomposition, &results, idx));
+        if goals.iter().any(is_open) && !std::mem::replace(&mut has_invariants, true) {
+            // Type invariants are the most common gap, and would take many counterexamples to close.
+            if add_invariants(prover, state, &variant.module, &mut variant.guidance, fact)? {
+                continue;
+            }
+        }
+        for goal in goals {
+            let Some((search, proposal)) = searches.get_mut(&goal.id).zip(proposals.get(&goal.id)) else {
+                continue;
+            };
+            let finite = finite_sets(prover, &variant.module, search);
+            match review(prover, &decomposition, goal, &mut results, finite.is_some())? {
+                Review::Proved => drop(searches.remove(&goal.id)),
+                Review::NeedsFiniteness => {
+                    variant.module = finite.unwrap_or_else(|| variant.module.clone());
+                    break;
+                }
+                Review::Refuted(counterexamples) => {
+                    failure.has_counterexample = true;
+                    failure.instances.extend(counterexamples.iter().map(|it| it.instance.clone()));
+                    counterexamples.iter().for_each(|it| search.add_counterexample(it));
+                    proposals.remove(&goal.id);
+                }
+                Review::Undecided(rule) => {
+                    (failure.is_undecided, n_undecided) = (true, n_undecided + 1);
+                    if n_undecided > MAX_UNDECIDED || !rule.is_some_and(|rule| search.ban(proposal, rule)) {
+                        return Ok(Some(failure));
+                    }
+                    proposals.remove(&goal.id);
+                }
+            }
+        }
+        if searches.is_empty() {
+            return Ok(None);
+        }
+    }
+    Ok(Some(failure))
+}
+
+fn goals_of(decomposition: &Decomposition, fact: usize) -> impl Iterator<Item = &Goal> {
+    decomposition.tree.liveness.iter().filter(move |goal| goal.id.0 == fact)
+}
+
+/// The solver's answer to a proposal.
+enum Review {
+    Proved,
+    /// A premise that a set is finite fails.
+    NeedsFiniteness,
+    Refuted(Vec<Counterexample>),
+    /// A premise of the rule with this number fails; without one, the specification may be undefined.
+    Undecided(Option<usize>),
+}
+
+/// Explains why the premises of a goal have failed with the brief budget, or proves them with the full one.
+fn review(
+    prover: &mut Prover<'_>,
+    decomposition: &Decomposition,
+    goal: &Goal,
+    results: &mut Results,
+    may_assume_finite: bool,
+) -> Result<Review> {
+    let unproved = |results: &Results, idx: &ObligationIdx| !is_established(decomposition, results, *idx);
+    let failed = |results: &Results| -> Vec<&Premise> {
+        let premises = goal.derivation.iter().flat_map(|it| &it.premises);
+        premises.filter(|premise| premise.obligations.iter().any(|idx| unproved(results, idx))).collect()
+    };
+    let open: BTreeSet<ObligationIdx> = goal.obligations().filter(|idx| unproved(results, idx)).collect();
+    let ids: Vec<&str> = open.iter().map(|idx| decomposition.tree.obligations[*idx].id.as_str()).collect();
+    let lines = goal.derivation.as_ref().map(|it| it.lines.join("\n")).unwrap_or_default();
+    tracing::debug!(open = ?ids, "liveness proposal: {lines}");
+    if open.is_empty() {
+        return Ok(Review::Proved);
+    }
+    let module = module_of(&decomposition.program);
+    let refuted = failed(results).into_iter().filter_map(|premise| refute(prover, &module, goal, premise));
+    let counterexamples: Vec<Counterexample> = refuted.take(MAX_REFUTED).collect();
+    if !counterexamples.is_empty() {
+        return Ok(Review::Refuted(counterexamples));
+    }
+    let needs_finiteness =
+        |it: &&Premise| expr::any(&it.formula, &mut |node| matches!(node.kind, ExprKind::IsFinite(_)));
+    if may_assume_finite && failed(results).iter().any(needs_finiteness) {
+        return Ok(Review::NeedsFiniteness);
+    }
+    results.attempts.retain(|idx, _| !open.contains(idx));
+    solve(prover, decomposition, open.clone(), FULL_RLIMIT, results)?;
+    let is_open = open.iter().any(|idx| unproved(results, idx));
+    Ok(if is_open { Review::Undecided(failed(results).first().map(|it| it.rule)) } else { Review::Proved })
+}
+
+/// Attempts obligations and the helper lemmas that they use.
+fn solve(
+    prover: &mut Prover<'_>,
+    decomposition: &Decomposition,
+    mut wanted: BTreeSet<ObligationIdx>,
+    rlimit: u32,
+    results: &mut Results,
+) -> Result<()> {
+    let rlimit = Some(prover.solving.rlimit.map_or(rlimit, |limit| limit.min(rlimit)));
+    let solving = &Solving { rlimit, on_event: &unwatched, dump_smt: None, ..*prover.solving };
+    let Results { attempts, withdrawn, .. } = results;
+    while !wanted.is_empty() && !solving.stop.is_set() {
+        attempt(decomposition, &wanted, withdrawn, AttemptContext::plain(solving), attempts, prover.times)?;
+        wanted = untried_helpers(decomposition, &Selection::default(), attempts);
+        wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
+    }
+    Ok(())
+}
+
+/// A state or a step that satisfies the known invariants and falsifies a premise.
+fn refute(
+    prover: &mut Prover<'_>,
+    module: &Module,
+    goal: &Goal,
+    premise: &Premise,
+) -> Option<Counterexample> {
+    let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+    let (_, next) =
+        eval::successors::formulas(module, &SafetySpec { init: goal.init.clone(), next: goal.next.clone() });
+    // A step premise must also hold of stuttering steps.
+    let variables = module.variables.iter_enumerated();
+    let stutter = variables.map(|(id, symbol)| {
+        let at = |time| lang::typed::Expr::new(ExprKind::Variable(id, time), symbol.sort.clone(), goal.span);
+        expr::equal(&at(lang::typed::Time::Next), &at(lang::typed::Time::Now))
+    });
+    let steps = [next, expr::and(stutter, goal.span)];
+    let steps = if premise.is_step { steps.map(Some).to_vec() } else { vec![None] };
+    let sizes = InstanceSize::schedule().into_iter().take(N_SIZES).collect();
+    let budget =
+        SearchBudget { time: BACKSTOP, conflicts: CONFLICTS, sizes, stop: prover.solving.stop.flag() };
+    let search = |step| {
+        let query = CounterexampleQuery {
+            module,
+            assumptions: assumed.clone().map(|fact| fact.statement.clone()).collect(),
+            before: [goal.invariants.clone(), goal.constraints.clone()].concat(),
+            step,
+            goal: premise.formula.clone(),
+        };
+        match refute::refute(&query, &budget, &mut |candidate| refute::replay(&query, candidate)) {
+            SearchOutcome::Found { counterexample, .. } => Some(*counterexample),
+            SearchOutcome::NotFound { .. } | SearchOutcome::GaveUp { .. } => None,
+        }
+    };
+    timed(&mut prover.times.search, || steps.into_iter().find_map(search))
+}
+
+/// The module with the assumption that its constant sets are finite, if that is new and allowed. A sampled
+/// instance shows that it is consistent with the other assumptions.
+fn finite_sets(prover: &Prover<'_>, module: &Module, search: &Search<'_>) -> Option<Module> {
+    let is_model = |instance: &&Instance| {
+        let evaluator = Evaluator::new(module, instance, Bounds::Strict);
+        let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        assumed.all(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(true))
+    };
+    let instance = search.instances().find(is_model).filter(|_| !prover.solving.is_strict)?;
+    let sets = instance
+        .constants
+        .iter_enumerated()
+        .filter(|(_, value)| matches!(value, Constant::Value(Value::Set(_))));
+    assume_finite(module, sets.map(|(id, _)| id))
+}

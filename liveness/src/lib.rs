@@ -1,0 +1,108 @@
+//! `liveness`: searches for proofs of liveness theorems, on the steps of small instances.
+//!
+//! ```text
+//! goal ─samples→ worlds ─graph→ steps ─vocabulary→ terms ─candidates→ moves ─planner→ plan ─proposal→ proof
+//! ```
+//!
+//! A rule is applied if its premises hold of the remaining samples, and it removes some. Cycles are not needed,
+//! so an instance may have infinitely many states.
+//!
+//! Invariant: this crate is not trusted. `vcgen` checks the rules of a proposed proof, and its premises become
+//! obligations.
+#![warn(clippy::disallowed_methods)]
+
+mod bounds;
+mod candidates;
+mod graph;
+mod mining;
+mod moves;
+mod planner;
+mod proposal;
+mod samples;
+mod table;
+mod vocabulary;
+
+use std::collections::BTreeSet;
+
+use eval::instance::Instance;
+use eval::replay::Counterexample;
+use lang::typed::Module;
+use vcgen::decompose::liveness::Goal;
+use vcgen::program::Program;
+
+use self::candidates::Candidates;
+use self::graph::Graph;
+use self::moves::Board;
+use self::planner::Planner;
+use self::samples::World;
+use self::table::Table;
+use self::vocabulary::Vocabulary;
+pub use proposal::{Impasse, Proposal};
+
+/// The search for a proof of one goal, which learns from the proposals that fail.
+pub struct Search<'a> {
+    program: Program,
+    goal: Goal,
+    worlds: Vec<World>,
+    /// The texts of the terms that the prover could not handle.
+    banned: BTreeSet<String>,
+    is_over: &'a dyn Fn() -> bool,
+}
+
+impl<'a> Search<'a> {
+    /// Samples the reachable states of small instances, and of the `configured` one.
+    pub fn new(
+        program: &Program,
+        goal: &Goal,
+        configured: Option<&Instance>,
+        is_over: &'a dyn Fn() -> bool,
+    ) -> Self {
+        let worlds = samples::reachable(&module_of(program), goal, configured, is_over);
+        Self { program: program.clone(), goal: goal.clone(), worlds, banned: BTreeSet::new(), is_over }
+    }
+
+    /// The instances whose reachable states were sampled.
+    pub fn instances(&self) -> impl Iterator<Item = &Instance> {
+        self.worlds.iter().filter(|world| world.is_reachable).map(|world| &world.instance)
+    }
+
+    /// Finds a proof whose premises hold of all samples.
+    pub fn propose(&self) -> Result<Proposal, Impasse> {
+        let Self { program, goal, worlds, banned, is_over } = self;
+        let module = module_of(program);
+        let graph = Graph::new(&module, worlds, &goal.violation.fixed);
+        let vocabulary = Vocabulary::new(program, module, goal, &graph);
+        // The terms have new bound variables.
+        let module = module_of(program);
+        let table = Table::new(program, &module, &graph, *is_over);
+        let candidates = Candidates::new(&table, goal, &vocabulary, banned);
+        let board = Board::new(&table, goal, &vocabulary, &candidates);
+        match Planner::new(&board).find() {
+            Ok(plan) => Ok(Proposal::new(&board, &plan)),
+            Err(stuck) => Err(Impasse::new(&board, &stuck)),
+        }
+    }
+
+    /// Adds a state or a step of which a premise is false. It need not be reachable.
+    pub fn add_counterexample(&mut self, counterexample: &Counterexample) {
+        let module = module_of(&self.program);
+        self.worlds.push(samples::around(&module, &self.goal, counterexample, self.is_over));
+    }
+
+    /// Excludes the term of the rule with this number, or else of the nearest rule before it that has one.
+    /// Returns whether there is such a rule.
+    pub fn ban(&mut self, proposal: &Proposal, rule: usize) -> bool {
+        let text = proposal.terms.iter().take(rule).rev().flatten().next();
+        text.is_some_and(|text| self.banned.insert(text.clone()))
+    }
+}
+
+/// Small instances of a goal's specification, in which to look for a violation.
+pub fn small_instances(program: &Program, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
+    samples::small_instances(&module_of(program), goal, is_over)
+}
+
+/// The module of a program, with all bound variables that exist so far.
+pub fn module_of(program: &Program) -> Module {
+    Module { locals: program.all_locals(), ..program.module.clone() }
+}

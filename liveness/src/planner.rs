@@ -1,0 +1,255 @@
+//! Finds a sequence of moves that leaves no sample, and drops the moves that it does not need.
+//!
+//! The search is greedy. It needs no backtracking, since no move keeps another from being applied.
+
+use std::cell::Cell;
+use std::collections::BTreeSet;
+
+use lang::sort::Sort;
+use vcgen::decompose::liveness::Direction;
+
+use crate::candidates::Measure;
+use crate::moves::{Board, Move, Obstacle, Tail};
+use crate::proposal::ban_text;
+use crate::vocabulary::UNSCOPED;
+
+/// The number of nodes and edges that the search may visit, and then the removal of moves.
+const MAX_STEPS: usize = 150_000_000;
+/// The maximum nesting of case splits, and the number of predicates that are compared for one.
+const MAX_DEPTH: usize = 5;
+const MAX_SPLITS: usize = 12;
+/// The number of the cheapest literals that may restrict the region of a trap.
+const MAX_TRAP_LITERALS: usize = 400;
+
+/// Moves, followed by a case split on an atom or else by nothing.
+#[derive(Clone, Default)]
+pub(crate) struct Plan {
+    pub(crate) moves: Vec<Move>,
+    pub(crate) cases: Option<Box<(usize, [Plan; 2])>>,
+}
+
+/// The moves that apply before any case split, and the samples that remain in a case without a plan.
+pub(crate) struct Stuck {
+    pub(crate) moves: Vec<Move>,
+    pub(crate) rest: Tail,
+}
+
+pub(crate) struct Planner<'a> {
+    board: &'a Board<'a>,
+    /// The moves in order of preference, each with the obstacle that it last met.
+    moves: Vec<(Move, Cell<Obstacle>)>,
+    /// The number of steps after which the current phase ends.
+    limit: Cell<usize>,
+}
+
+/// A tail, and for each move whether it cannot change that tail.
+#[derive(Clone)]
+struct Position {
+    tail: Tail,
+    is_spent: Vec<bool>,
+}
+
+impl<'a> Planner<'a> {
+    pub(crate) fn new(board: &'a Board<'a>) -> Self {
+        let Board { vocabulary, candidates, goal, .. } = *board;
+        let usages = || vocabulary.usages.iter().enumerate();
+        let mut moves: Vec<Move> = usages().map(|(at, _)| Move::Trap(at, None)).collect();
+        let strong = usages().filter(|(_, usage)| {
+            goal.violation.conditions[usage.arguments.condition].kind.is_strong()
+                && vocabulary.scopes[usage.scope].is_finite
+        });
+        moves.extend(strong.map(|(at, _)| Move::Strong(at)));
+        moves.extend((0..candidates.measures.len()).map(|at| Move::Settle(at, None)));
+        for literal in candidates.literals().take(MAX_TRAP_LITERALS) {
+            let scope = candidates.atoms[literal.atom].scope;
+            let fitting = usages().filter(|(_, usage)| scope == UNSCOPED || scope == usage.scope);
+            moves.extend(fitting.map(|(at, _)| Move::Trap(at, Some(literal))));
+        }
+        for (at, (measure, scope)) in candidates.measures.iter().enumerate() {
+            let binders = vocabulary.scopes[*scope].binders.as_slice();
+            let is_ordered = matches!(binders, [it] if board.table.program.sort_of(it.local) == Sort::Int);
+            if is_ordered && !matches!(measure, Measure::Sum(..)) {
+                moves.extend(
+                    [Direction::Ascending, Direction::Descending].map(|it| Move::Settle(at, Some(it))),
+                );
+            }
+        }
+        let moves = moves.into_iter().map(|it| (it, Cell::new(Obstacle::Rule))).collect();
+        Self { board, moves, limit: Cell::new(MAX_STEPS) }
+    }
+
+    /// Prefers a plan without `Keep`, and then one without cases.
+    pub(crate) fn find(&self) -> Result<Plan, Stuck> {
+        let first = self.board.first_tail();
+        let (mut moves, mut position) = self.open(&first, false);
+        moves.extend(self.saturate(&mut position));
+        if !position.tail.nodes.is_empty() {
+            (moves, position) = self.open(&first, true);
+            moves.extend(self.saturate(&mut position));
+        }
+        let cases = self.split(&position, MAX_DEPTH);
+        self.limit.set(self.board.n_steps.get() + MAX_STEPS);
+        match cases {
+            Ok(cases) => {
+                let plan = self.shrink(Plan { moves, cases }, &first, 0);
+                Ok(self.shrink(plan, &first, 0))
+            }
+            Err(rest) => {
+                let plan = self.shrink(Plan { moves, cases: None }, &first, position.tail.size());
+                Err(Stuck { moves: plan.moves, rest })
+            }
+        }
+    }
+
+    fn is_over(&self) -> bool {
+        self.board.n_steps.get() > self.limit.get() || (self.board.table.is_over)()
+    }
+
+    /// Enters all suffixes of the violation, keeping what holds at the start of each if `may_keep`.
+    fn open(&self, first: &Tail, may_keep: bool) -> (Vec<Move>, Position) {
+        let suffixes = &self.board.goal.violation.suffixes;
+        let mut order: Vec<usize> = (0..suffixes.len()).collect();
+        order.sort_by_key(|suffix| suffixes[*suffix].start.is_none());
+        let (mut moves, mut tail) = (Vec::new(), first.clone());
+        let mut play = |next: Move, tail: &mut Tail| {
+            if let Ok(Some(rest)) = self.board.apply(&next, tail) {
+                *tail = rest;
+                moves.push(next);
+            }
+        };
+        for suffix in order {
+            if suffix != 0 {
+                play(Move::Enter(suffix), &mut tail);
+            }
+            let literals = if may_keep { self.board.kept_literals(&tail) } else { Vec::new() };
+            if !literals.is_empty() {
+                play(Move::Keep(literals), &mut tail);
+            }
+        }
+        (moves, Position { tail, is_spent: vec![false; self.moves.len()] })
+    }
+
+    /// Plays the first move that removes a sample, until there is none.
+    fn saturate(&self, position: &mut Position) -> Vec<Move> {
+        let banned = &self.board.candidates.banned;
+        let (mut played, mut at) = (Vec::new(), 0);
+        while at < self.moves.len() && !position.tail.nodes.is_empty() {
+            let (next, obstacle) = &self.moves[at];
+            at += 1;
+            if position.is_spent[at - 1] || position.tail.has(obstacle.get()) {
+                continue;
+            }
+            if self.is_over() {
+                break;
+            }
+            match self.board.apply(next, &position.tail) {
+                Err(found) => obstacle.set(found),
+                Ok(rest) => {
+                    position.is_spent[at - 1] = true;
+                    let is_allowed = || {
+                        banned.is_empty()
+                            || !ban_text(self.board, next).is_some_and(|it| banned.contains(&it))
+                    };
+                    if let Some(rest) = rest.filter(|_| is_allowed()) {
+                        position.tail = rest;
+                        played.push(next.clone());
+                        at = 0;
+                    }
+                }
+            }
+        }
+        played
+    }
+
+    /// Splits a saturated tail on the predicate that leaves the fewest samples. Returns the samples of a case
+    /// without a plan as the error.
+    fn split(&self, position: &Position, depth: usize) -> Result<Option<Box<(usize, [Plan; 2])>>, Tail> {
+        if position.tail.nodes.is_empty() {
+            return Ok(None);
+        }
+        let atoms = self.board.candidates.atoms.iter().enumerate();
+        let atoms =
+            atoms.filter(|(_, atom)| atom.scope == UNSCOPED).take_while(|_| depth > 0 && !self.is_over());
+        let mut seen = BTreeSet::new();
+        let splits = atoms.filter_map(|(atom, _)| Some((atom, self.board.split(&position.tail, atom)?)));
+        let splits = splits.filter(|(_, tails)| {
+            tails.iter().all(|it| !it.nodes.is_empty() && seen.insert(it.nodes.clone()))
+        });
+        let mut best: Option<(usize, usize, [(Vec<Move>, Position); 2])> = None;
+        for (atom, tails) in splits.take(MAX_SPLITS) {
+            let cases = tails.map(|tail| {
+                let mut case = Position { tail, is_spent: position.is_spent.clone() };
+                (self.saturate(&mut case), case)
+            });
+            let size = cases.iter().map(|(_, case)| case.tail.size()).sum();
+            if best.as_ref().is_none_or(|(least, ..)| size < *least) {
+                best = Some((size, atom, cases));
+            }
+            if size == 0 {
+                break;
+            }
+        }
+        let (_, atom, [first, second]) = best.ok_or_else(|| position.tail.clone())?;
+        let plan = |case: (Vec<Move>, Position)| {
+            Ok::<_, Tail>(Plan { cases: self.split(&case.1, depth - 1)?, moves: case.0 })
+        };
+        Ok(Some(Box::new((atom, [plan(first)?, plan(second)?]))))
+    }
+
+    /// The number of samples that remain after a plan, if all its moves apply.
+    fn remainder(&self, plan: &Plan, from: usize, tail: &Tail) -> Option<usize> {
+        let tail = self.play(&plan.moves[from..], tail)?;
+        let Some(cases) = &plan.cases else { return Some(tail.size()) };
+        let tails = self.board.split(&tail, cases.0)?;
+        cases.1.iter().zip(&tails).map(|(plan, tail)| self.remainder(plan, 0, tail)).sum()
+    }
+
+    fn play(&self, moves: &[Move], tail: &Tail) -> Option<Tail> {
+        moves
+            .iter()
+            .try_fold(tail.clone(), |tail, next| Some(self.board.apply(next, &tail).ok()?.unwrap_or(tail)))
+    }
+
+    /// Drops moves, the last ones first, as long as no more than `allowed` samples remain.
+    fn shrink(&self, mut plan: Plan, tail: &Tail, allowed: usize) -> Plan {
+        let mut before = vec![tail.clone()];
+        for next in &plan.moves {
+            before.extend(self.play(std::slice::from_ref(next), &before[before.len() - 1]));
+        }
+        let suffixes = &self.board.goal.violation.suffixes;
+        for at in (0..before.len() - 1).rev().take_while(|_| !self.is_over()) {
+            let is_enough =
+                |plan: &Plan| self.remainder(plan, at, &before[at]).is_some_and(|size| size <= allowed);
+            let dropped = plan.moves.remove(at);
+            // The suffixes that have a start must be entered in order.
+            let is_required = matches!(dropped, Move::Enter(suffix) if suffixes[suffix].start.is_some());
+            if !is_required && is_enough(&plan) {
+                continue;
+            }
+            plan.moves.insert(at, dropped.clone());
+            let Move::Keep(mut literals) = dropped else { continue };
+            let mut n_dropped = literals.len().div_ceil(2);
+            while n_dropped > 0 {
+                for start in (0..literals.len()).step_by(n_dropped).rev() {
+                    let end = literals.len().min(start + n_dropped);
+                    let fewer = [&literals[..start], &literals[end..]].concat();
+                    plan.moves[at] = Move::Keep(fewer.clone());
+                    if !self.is_over() && is_enough(&plan) {
+                        literals = fewer;
+                    }
+                }
+                n_dropped /= 2;
+            }
+            plan.moves[at] = Move::Keep(literals);
+        }
+        let tail = self.play(&plan.moves, tail);
+        if let Some((cases, tail)) = plan.cases.as_mut().zip(tail)
+            && let Some(tails) = self.board.split(&tail, cases.0)
+        {
+            for (case, tail) in cases.1.iter_mut().zip(&tails) {
+                *case = self.shrink(std::mem::take(case), tail, 0);
+            }
+        }
+        plan
+    }
+}

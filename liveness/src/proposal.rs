@@ -1,0 +1,162 @@
+//! Turns the result of the search into a proof, or into an account of where it got stuck.
+
+use eval::show::Names;
+use eval::successors::Stepper;
+use indexmap::IndexSet;
+use lang::sort::Sort;
+use lang::typed::{Arithmetic, Expr, ExprKind as K};
+use vcgen::decompose::liveness::{Argument, Order, Proof, Rank, Rule, derive};
+use vcgen::{expr, print};
+
+use crate::candidates::{Literal, Measure};
+use crate::moves::{Board, Move, Tail};
+use crate::planner::{Plan, Stuck};
+use crate::samples;
+
+/// The number of remaining steps whose actions are looked up.
+const MAX_LABELED: usize = 200;
+
+/// A proof whose premises hold of all samples.
+pub struct Proposal {
+    /// The proof.
+    pub proof: Proof,
+    /// For each rule, the text by which it can be banned.
+    pub(crate) terms: Vec<Option<String>>,
+}
+
+/// The state of a search that found no proof. It describes the samples; nothing in it is proved.
+#[derive(Clone, Debug, Default)]
+pub struct Impasse {
+    /// The supposition, and the rules that apply.
+    pub lines: Vec<String>,
+    /// The actions that may still be taken forever.
+    pub actions: Vec<String>,
+    /// A state that remains, as an equation for each variable.
+    pub state: Vec<String>,
+}
+
+impl Proposal {
+    pub(crate) fn new(board: &Board<'_>, plan: &Plan) -> Self {
+        let mut terms = Vec::new();
+        let argument = argument(board, plan, board.first_tail(), &mut terms);
+        let fixed = board.goal.violation.fixed.iter().map(|binder| binder.local).collect();
+        Self { proof: Proof { locals: board.table.program.all_locals(), fixed, argument }, terms }
+    }
+}
+
+impl Impasse {
+    pub(crate) fn new(board: &Board<'_>, stuck: &Stuck) -> Self {
+        let Board { table, goal, .. } = *board;
+        let proof = Proposal::new(board, &Plan { moves: stuck.moves.clone(), cases: None }).proof;
+        let mut lines = derive(table.program, &goal.violation, &proof, goal.span).unwrap_or_default().lines;
+        // The last line claims a contradiction.
+        lines.pop();
+        let (graph, plan) = (table.graph, samples::plan(table.module, goal));
+        let instance = |node: usize| &graph.worlds[graph.frame(node).world].instance;
+        let mut edges: Vec<_> = stuck.rest.edges.iter().map(|position| graph.edges[*position]).collect();
+        edges.retain(|edge| edge.from != edge.to);
+        let label = |edge: &crate::graph::Edge| {
+            let step = Stepper::new(&plan, instance(edge.from))
+                .step_to(graph.state(edge.from), graph.state(edge.to));
+            Some(plan.label(&step?).action)
+        };
+        let actions: IndexSet<String> =
+            edges.iter().step_by(edges.len() / MAX_LABELED + 1).filter_map(label).collect();
+        let state = stuck
+            .rest
+            .nodes
+            .first()
+            .map(|it| Names::new(table.module, instance(*it)).state(graph.state(*it)));
+        Self { lines, actions: actions.into_iter().collect(), state: state.unwrap_or_default() }
+    }
+}
+
+/// The text that bans a move, or the term that it is made of. Nothing could replace the other moves.
+pub(crate) fn ban_text(board: &Board<'_>, banned: &Move) -> Option<String> {
+    let text = |term: &Expr| print::formula(board.table.program, term);
+    let atom = |literal: &Literal| text(&board.candidates.atoms[literal.atom].term);
+    match banned {
+        Move::Enter(_) | Move::Trap(_, None) | Move::Strong(_) => None,
+        Move::Keep(literals) => literals.last().map(atom),
+        Move::Trap(usage, Some(literal)) => {
+            Some(format!("trap {usage} {} {}", literal.is_true, atom(literal)))
+        }
+        Move::Settle(measure, precedence) => {
+            let (term, order) = rank(board, &board.candidates.measures[*measure].0, 0);
+            Some(format!("settle {} {} {precedence:?}", text(&term), matches!(order, Order::Shrinking)))
+        }
+    }
+}
+
+fn argument(board: &Board<'_>, plan: &Plan, mut tail: Tail, terms: &mut Vec<Option<String>>) -> Argument {
+    let mut rules = Vec::new();
+    for next in &plan.moves {
+        rules.push(rule(board, next, &tail));
+        terms.push(ban_text(board, next));
+        tail = board.apply(next, &tail).ok().flatten().unwrap_or(tail);
+    }
+    let cases = plan.cases.as_ref().and_then(|cases| Some((cases, board.split(&tail, cases.0)?)));
+    let Some((cases, [first, second])) = cases else {
+        terms.push(None);
+        return Argument { rules, cases: None };
+    };
+    let predicate = board.candidates.atoms[cases.0].term.clone();
+    terms.push(Some(print::formula(board.table.program, &predicate)));
+    let arguments = [argument(board, &cases.1[0], first, terms), argument(board, &cases.1[1], second, terms)];
+    Argument { rules, cases: Some(Box::new((predicate, arguments))) }
+}
+
+fn rule(board: &Board<'_>, played: &Move, tail: &Tail) -> Rule {
+    let Board { vocabulary, candidates, goal, .. } = *board;
+    let arguments = |usage: &usize| vocabulary.usages[*usage].arguments.clone();
+    match played {
+        Move::Enter(suffix) => Rule::Enter(*suffix),
+        Move::Keep(literals) => {
+            let binders =
+                |literal: &Literal| &vocabulary.scopes[candidates.atoms[literal.atom].scope].binders;
+            let conjuncts = literals.iter().map(|it| expr::for_all(binders(it), candidates.formula(*it)));
+            Rule::Keep(expr::and(conjuncts, goal.span))
+        }
+        Move::Settle(position, precedence) => match &candidates.measures[*position] {
+            (Measure::Least(_, local, predicate), _) => Rule::FixLeast(*local, predicate.clone()),
+            (measure, scope) => {
+                let (term, order) = rank(board, measure, board.offset(tail, *position).unwrap_or(0));
+                let binders = vocabulary.scopes[*scope].binders.clone();
+                Rule::Settle(Rank { binders, term, order, precedence: *precedence })
+            }
+        },
+        Move::Trap(usage, literal) => {
+            let region = literal.map(|literal| {
+                let enabled = &candidates.enabled[*usage].term;
+                let enabled = (!board.implies_enabled(tail, *usage, literal)).then(|| enabled.clone());
+                expr::and(enabled.into_iter().chain([candidates.formula(literal)]), goal.span)
+            });
+            Rule::Trap(arguments(usage), region)
+        }
+        Move::Strong(usage) => Rule::Strong(arguments(usage)),
+    }
+}
+
+/// The term and the order of a rank; `offset` is added to an integer.
+fn rank(board: &Board<'_>, measure: &Measure, offset: i64) -> (Expr, Order) {
+    let term = |at: &usize| board.candidates.terms[*at].term.clone();
+    let number = |kind| Expr::new(kind, Sort::Int, board.goal.span);
+    let combine = |operation, left: Expr, right: Expr| {
+        if matches!(right.kind, K::Int(0)) { left } else { number(K::Arithmetic(operation, left, right)) }
+    };
+    let natural = |sum| (combine(Arithmetic::Add, sum, number(K::Int(offset.into()))), Order::Natural);
+    match measure {
+        Measure::Truth(literal) => (board.candidates.formula(*literal), Order::Truth),
+        Measure::Difference(left, right) => match term(left).kind {
+            K::Int(bound) => {
+                let bound = number(K::Int(bound + i128::from(offset)));
+                (combine(Arithmetic::Subtract, bound, term(right)), Order::Natural)
+            }
+            _ => natural(combine(Arithmetic::Subtract, term(left), term(right))),
+        },
+        Measure::Sum(left, right) => natural(combine(Arithmetic::Add, term(left), term(right))),
+        Measure::Shrinking(set) => (term(set), Order::Shrinking),
+        Measure::Growing(set, bound) => (term(set), Order::Growing(bound.clone())),
+        Measure::Least(at, ..) => (term(at), Order::Natural),
+    }
+}

@@ -1,0 +1,161 @@
+//! Samples states and steps of small instances.
+//!
+//! Invariant: every sampled step is a step of the specification, so the premises of a valid proof hold of all.
+
+use std::cell::Cell;
+
+use eval::compiled::Generator;
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::hash::FastHash;
+use eval::instance::{Constant, Instance, Sizes, instances_until};
+use eval::replay::Counterexample;
+use eval::search::symmetry::Symmetry;
+use eval::search::{SearchTask, Swarm};
+use eval::specification::SafetySpec;
+use eval::successors::SpecPlan;
+use eval::value::{State, Value};
+use indexmap::IndexSet;
+use lang::typed::Module;
+use vcgen::decompose::liveness::Goal;
+
+/// The size of constant sets and the greatest integer of each instance, with the number of its states. On a
+/// single small instance, accidents would pass for ranks.
+const SIZES: [(u32, usize); 3] = [(3, 400), (2, 150), (4, 200)];
+/// The number of states of the configured instance, and of the only one if there are no others.
+const CONFIGURED_STATES: usize = 150;
+const ONLY_STATES: usize = 1_000;
+/// The number of states around a counterexample.
+const NEARBY_STATES: usize = 30;
+/// The number of successors of one state that may be new.
+const MAX_NEW_SUCCESSORS: usize = 12;
+/// The numbers of constant values tried, of instances scanned and of instances probed for each size, and of
+/// states in a probe.
+const MAX_TRIES: u32 = 5_000;
+const MAX_SCANNED: usize = 100;
+const N_PROBES: usize = 4;
+const PROBE_STATES: usize = 40;
+
+/// States and steps of one instance.
+pub(crate) struct World {
+    pub(crate) instance: Instance,
+    pub(crate) states: IndexSet<State, FastHash>,
+    /// Pairs of positions in `states`, including the stuttering steps.
+    pub(crate) steps: Vec<(usize, usize)>,
+    pub(crate) is_reachable: bool,
+}
+
+/// The safety part of a goal's specification.
+pub(crate) fn plan<'m>(module: &'m Module, goal: &Goal) -> SpecPlan<'m> {
+    SpecPlan::new(module, &SafetySpec { init: goal.init.clone(), next: goal.next.clone() })
+}
+
+/// Samples the reachable states of instances of several sizes.
+pub(crate) fn reachable(
+    module: &Module,
+    goal: &Goal,
+    configured: Option<&Instance>,
+    is_over: &dyn Fn() -> bool,
+) -> Vec<World> {
+    let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
+    let small = SIZES.iter().filter_map(|(size, n_states)| Some((sampler.pick_instance(*size)?, *n_states)));
+    let mut picked: Vec<(Instance, usize)> = Vec::new();
+    for (instance, n_states) in small.chain(configured.map(|it| (it.clone(), CONFIGURED_STATES))) {
+        if picked.iter().all(|(known, _)| known.constants != instance.constants) {
+            picked.push((instance, n_states));
+        }
+    }
+    if let [(_, n_states)] = picked.as_mut_slice() {
+        *n_states = ONLY_STATES;
+    }
+    let sample = |(instance, n_states): (Instance, usize)| {
+        // Random walks reach deep states, and the neighbors of these add the steps that the walks did not take.
+        let mut swarm = Swarm::new(SearchTask::unchecked(sampler.plan, &instance), 0);
+        swarm.grow(n_states / 2, is_over);
+        sampler.explore(&instance, swarm.states().cloned().collect(), n_states)
+    };
+    picked.into_iter().map(sample).filter(|world| !world.states.is_empty()).collect()
+}
+
+/// Instances of two sizes that have states, the smaller one first.
+pub(crate) fn small_instances(module: &Module, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
+    let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
+    let mut instances: Vec<Instance> =
+        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(size)).collect();
+    instances.dedup_by(|one, other| one.constants == other.constants);
+    instances
+}
+
+/// The states of a counterexample, with some that follow them.
+pub(crate) fn around(
+    module: &Module,
+    goal: &Goal,
+    counterexample: &Counterexample,
+    is_over: &dyn Fn() -> bool,
+) -> World {
+    let Counterexample { instance, before, after } = counterexample;
+    let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
+    let mut world = sampler.explore(instance, before.iter().chain(after).cloned().collect(), NEARBY_STATES);
+    let position = |state: &Option<State>| world.states.get_index_of(state.as_ref()?);
+    let step = position(before).zip(position(after)).filter(|step| !world.steps.contains(step));
+    world.steps.extend(step);
+    World { is_reachable: false, ..world }
+}
+
+struct Sampler<'a> {
+    module: &'a Module,
+    goal: &'a Goal,
+    plan: &'a SpecPlan<'a>,
+    is_over: &'a dyn Fn() -> bool,
+}
+
+impl Sampler<'_> {
+    /// The most natural instance of a size, unless another one shows much more activity.
+    fn pick_instance(&self, size: u32) -> Option<Instance> {
+        let sizes = Sizes::all(self.module, size, -1..=i64::from(size));
+        let n_tries = Cell::new(0);
+        let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || (self.is_over)();
+        let is_degenerate = |constant: &Constant| {
+            matches!(constant, Constant::Value(Value::Infinite(_)))
+                || *constant == Constant::Value(Value::set([]))
+        };
+        let instances =
+            instances_until(self.module, &sizes, &is_enough).take(MAX_SCANNED).map(|it| it.instance);
+        let instances = instances.filter(|instance| !instance.constants.iter().any(is_degenerate));
+        let probed: Vec<(usize, Instance)> =
+            instances.take(N_PROBES).map(|it| (self.activity(&it), it)).collect();
+        let most = probed.iter().map(|(activity, _)| *activity).max()?;
+        probed.into_iter().find(|(activity, _)| 3 * activity > 2 * most).map(|(_, instance)| instance)
+    }
+
+    fn activity(&self, instance: &Instance) -> usize {
+        let mut swarm = Swarm::new(SearchTask::unchecked(self.plan, instance), 0);
+        swarm.grow(PROBE_STATES, self.is_over);
+        swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4)
+    }
+
+    /// Adds successors to `first`, breadth first, and records all steps among the resulting states.
+    fn explore(&self, instance: &Instance, first: Vec<State>, n_states: usize) -> World {
+        let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
+        let is_allowed = |state: &State| {
+            let moment = Moment { now: Some(state), next: None };
+            self.goal.constraints.iter().all(|constraint| evaluator.formula(constraint, moment) == Ok(true))
+        };
+        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance), &Symmetry::none());
+        let mut states: IndexSet<State, FastHash> = first.into_iter().filter(is_allowed).collect();
+        let (mut steps, mut from) = (Vec::new(), 0);
+        while let Some(state) = states.get_index(from).cloned().filter(|_| !(self.is_over)()) {
+            let successors = generator.successors(Some(&state), self.is_over).unwrap_or_default();
+            let stride = successors.len().div_ceil(MAX_NEW_SUCCESSORS);
+            steps.push((from, from));
+            for (position, successor) in successors.into_iter().enumerate() {
+                let may_add = states.len() < n_states && (position + from) % stride == 0;
+                let to = states
+                    .get_index_of(&successor)
+                    .or_else(|| (may_add && is_allowed(&successor)).then(|| states.insert_full(successor).0));
+                steps.extend(to.filter(|to| *to != from).map(|to| (from, to)));
+            }
+            from += 1;
+        }
+        World { instance: instance.clone(), states, steps, is_reachable: true }
+    }
+}

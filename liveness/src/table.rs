@@ -1,0 +1,172 @@
+//! Evaluates terms on the graph. Values are encoded as numbers, so that the search compares no structures.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::hash::FastHash;
+use eval::value::Value;
+use indexmap::{IndexMap, IndexSet};
+use lang::ids::Id;
+use lang::typed::{Expr, LocalId, Module, Time};
+use vcgen::enabled::expand_enabled;
+use vcgen::expr;
+use vcgen::program::Program;
+
+use crate::graph::{Edge, Graph, Scope};
+
+/// A truth value as 0 or 1, an integer as itself, and any other value as its position in the table.
+pub(crate) type Code = i32;
+
+/// The code of a term that cannot be evaluated.
+pub(crate) const UNDEFINED: Code = Code::MIN;
+
+/// The number of times that the evaluator may be called; after that, everything is undefined.
+const MAX_EVALUATIONS: usize = 1_500_000;
+
+pub(crate) struct Table<'a> {
+    pub(crate) program: &'a Program,
+    pub(crate) module: &'a Module,
+    pub(crate) graph: &'a Graph<'a>,
+    pub(crate) is_over: &'a dyn Fn() -> bool,
+    evaluators: Vec<Evaluator<'a>>,
+    values: RefCell<IndexSet<Value, FastHash>>,
+    /// The code of each variable, in each state of each world.
+    variables: Vec<Vec<Vec<Code>>>,
+    n_evaluations: Cell<usize>,
+}
+
+/// A term with its results so far, by the values that it depends on.
+pub(crate) struct Memo {
+    term: Expr,
+    /// The term without `ENABLED`, in case the evaluator cannot decide that.
+    expanded: Expr,
+    locals: BTreeSet<LocalId>,
+    /// The variables that it reads in the current and in the next state.
+    reads: [Vec<usize>; 2],
+    results: RefCell<IndexMap<Vec<Code>, Code, FastHash>>,
+}
+
+impl Memo {
+    /// Prepares a term. This may create bound variables, so it precedes the table.
+    pub(crate) fn new(program: &Program, term: &Expr) -> Self {
+        let expanded = expand_enabled(program, term);
+        let mut reads = [Time::Now, Time::Next].map(|time| {
+            let mut variables = BTreeSet::new();
+            expr::reads(program, &expanded, time, &mut variables);
+            variables.into_iter().map(Id::index).collect::<Vec<_>>()
+        });
+        // `UNCHANGED` reads the next state without a prime.
+        if expr::mentions_next(program, &expanded) {
+            reads[1] = (0..program.module.variables.len()).collect();
+        }
+        Self {
+            term: term.clone(),
+            expanded,
+            locals: expr::free_locals(term),
+            reads,
+            results: RefCell::default(),
+        }
+    }
+
+    pub(crate) fn term(&self) -> &Expr {
+        &self.term
+    }
+
+    /// Whether its value depends on the state.
+    pub(crate) fn reads_state(&self) -> bool {
+        !self.reads[0].is_empty()
+    }
+
+    /// Whether it mentions a fixed name or a variable of its scope.
+    pub(crate) fn has_names(&self) -> bool {
+        !self.locals.is_empty()
+    }
+}
+
+impl<'a> Table<'a> {
+    pub(crate) fn new(
+        program: &'a Program,
+        module: &'a Module,
+        graph: &'a Graph<'a>,
+        is_over: &'a dyn Fn() -> bool,
+    ) -> Self {
+        let worlds = graph.worlds.iter();
+        let evaluators =
+            worlds.clone().map(|it| Evaluator::new(module, &it.instance, Bounds::Bounded).until(is_over));
+        let (values, variables, n_evaluations) = Default::default();
+        let mut table = Self {
+            program,
+            module,
+            graph,
+            is_over,
+            evaluators: evaluators.collect(),
+            values,
+            variables,
+            n_evaluations,
+        };
+        let encode_all = |state: &eval::value::State| state.iter().map(|value| table.encode(value)).collect();
+        table.variables = worlds.map(|world| world.states.iter().map(encode_all).collect()).collect();
+        table
+    }
+
+    pub(crate) fn encode(&self, value: &Value) -> Code {
+        if let Value::Bool(truth) = value {
+            return Code::from(*truth);
+        }
+        if let Value::Int(number) = value {
+            return Code::try_from(*number).unwrap_or(UNDEFINED);
+        }
+        let mut values = self.values.borrow_mut();
+        let position = values.get_index_of(value).unwrap_or_else(|| values.insert_full(value.clone()).0);
+        Code::try_from(position).unwrap_or(UNDEFINED)
+    }
+
+    /// The value of a code that is no truth value and no integer.
+    pub(crate) fn decode(&self, code: Code) -> Option<Value> {
+        self.values.borrow().get_index(usize::try_from(code).ok()?).cloned()
+    }
+
+    /// Whether one finite set is a subset of another.
+    pub(crate) fn is_subset(&self, left: Code, right: Code) -> Option<bool> {
+        let (Value::Set(left), Value::Set(right)) = (self.decode(left)?, self.decode(right)?) else {
+            return None;
+        };
+        Some(left.iter().all(|member| right.binary_search(member).is_ok()))
+    }
+
+    /// The codes of a state function in all slots of a scope.
+    pub(crate) fn column(&self, memo: &Memo, scope: &Scope) -> Vec<Code> {
+        let of_node = |node: usize| {
+            let stutter = Edge { from: node, to: node };
+            (0..scope.slots(node).len()).map(move |slot| self.code(memo, scope, stutter, slot))
+        };
+        (0..self.graph.nodes.len()).flat_map(of_node).collect()
+    }
+
+    /// The code of a term on an edge, for the assignment at position `slot` of a scope.
+    pub(crate) fn code(&self, memo: &Memo, scope: &Scope, edge: Edge, slot: usize) -> Code {
+        let graph = self.graph;
+        let (frame, node) = (graph.frame(edge.from), graph.nodes[edge.from]);
+        let names = frame.names.iter().chain(&scope.assignments[node.frame][slot]);
+        let names = names.filter(|(local, _)| memo.locals.contains(local));
+        let mut key = vec![Code::try_from(frame.world).unwrap_or(UNDEFINED)];
+        key.extend(names.clone().map(|(_, value)| self.encode(value)));
+        for (reads, node) in memo.reads.iter().zip([edge.from, edge.to]) {
+            let codes = &self.variables[frame.world][graph.nodes[node].state];
+            key.extend(reads.iter().map(|variable| codes[*variable]));
+        }
+        *memo.results.borrow_mut().entry(key).or_insert_with(|| {
+            if self.n_evaluations.replace(self.n_evaluations.get() + 1) > MAX_EVALUATIONS {
+                return UNDEFINED;
+            }
+            let names: Vec<_> = names.cloned().collect();
+            let moment = Moment { now: Some(graph.state(edge.from)), next: Some(graph.state(edge.to)) };
+            let evaluate = |term: &Expr| self.evaluators[frame.world].value_with(term, &names, moment).ok();
+            let has_other_form = !memo.expanded.same_node(&memo.term);
+            let value =
+                evaluate(&memo.expanded).or_else(|| evaluate(Some(&memo.term).filter(|_| has_other_form)?));
+            value.map_or(UNDEFINED, |value| self.encode(&value))
+        })
+    }
+}

@@ -1,0 +1,185 @@
+//! Random finite systems with a random liveness property. The model checker decides the property, and a
+//! property with a lasso must not be proved: neither by the search, nor by the proof of a similar system.
+//!
+//! `PAXPROVE_LIVENESS=N` sets the number of systems.
+
+use checker::{Options, Outcome};
+use engine::verdict::TheoremStatus;
+use tests::random_specs::Random;
+use tests::{Setup, prove, read};
+
+use super::{prove_with, status};
+
+const N_SYSTEMS: u64 = 30;
+
+/// Predicates and assignments; `p` is the parameter of an action, or a name that the property fixes.
+const PREDICATES: [&str; 14] = [
+    "x = 0",
+    "x = 2",
+    "x > 0",
+    "x < 2",
+    "b",
+    "~b",
+    "x # 1",
+    "s = {}",
+    "s = P",
+    "s # P",
+    "p \\in s",
+    "p \\notin s",
+    "x = p",
+    "b /\\ x = 1",
+];
+const OF_X: [&str; 8] = [
+    "x' = x",
+    "x' = x",
+    "x' = x",
+    "x < 2 /\\ x' = x + 1",
+    "x > 0 /\\ x' = x - 1",
+    "x' = 0",
+    "x' = p",
+    "x' \\in {x, 2}",
+];
+const OF_B: [&str; 6] = ["b' = b", "b' = b", "b' = b", "b' = ~b", "b' = TRUE", "b' = FALSE"];
+const OF_S: [&str; 6] =
+    ["s' = s", "s' = s", "s' = s", "s' = s \\cup {p}", "s' = s \\cup {p}", "s' = s \\ {p}"];
+const SUBSCRIPTS: [&str; 6] = ["vars", "vars", "vars", "vars", "x", "<<b, s>>"];
+/// Formulas about the action `A`, the subscript `V`, and the predicates `Q` and `R`.
+const FAIRNESS: [&str; 8] = [
+    "\\A p \\in P : WF_V(A(p))",
+    "\\A p \\in P : WF_V(A(p))",
+    "\\A p \\in P : SF_V(A(p))",
+    "\\A p \\in P : SF_V(A(p))",
+    "WF_V(\\E p \\in P : A(p))",
+    "SF_V(\\E p \\in P : A(p))",
+    "\\E p \\in P : WF_V(A(p))",
+    "\\A p \\in P : (Q) ~> (R)",
+];
+const PROPERTIES: [&str; 10] = [
+    "\\A p \\in P : <>(Q)",
+    "\\A p \\in P : (Q) ~> (R)",
+    "\\A p \\in P : (Q) ~> (R)",
+    "\\A p \\in P : []<>(Q)",
+    "\\A p \\in P : <>[](Q)",
+    "\\A p \\in P : <>[](Q) \\/ []<>(R)",
+    "\\A p \\in P : []<>(Q) => []<>(R)",
+    "\\A p \\in P : WF_V(A(p))",
+    "\\A p \\in P : SF_V(A(p))",
+    "\\A p \\in P : []<><<A(p)>>_V",
+];
+const N_ACTIONS: usize = 3;
+const N_CHOICES: usize = 40;
+
+/// The text of the system that a list of numbers encodes. Changing one number changes one detail.
+fn system(choices: &[usize], suffix: &str) -> String {
+    let mut choices = choices.iter();
+    let mut pick = |texts: &[&'static str]| texts[choices.next().expect("enough choices") % texts.len()];
+    let mut text = String::new();
+    let mut formulas = Vec::new();
+    for (position, forms) in [&FAIRNESS[..], &FAIRNESS, &FAIRNESS, &PROPERTIES].into_iter().enumerate() {
+        let action = format!("(Act{}{suffix}(p))", position % N_ACTIONS);
+        let parts = [("A(p)", action.as_str()), ("_V", &format!("_{}", pick(&SUBSCRIPTS)))];
+        let form = pick(forms).replace('Q', pick(&PREDICATES)).replace('R', pick(&PREDICATES));
+        formulas.push(parts.iter().fold(form, |form, part| form.replace(part.0, part.1)));
+    }
+    for action in 0..N_ACTIONS {
+        let guard =
+            if pick(&["guard", "guard", ""]).is_empty() { pick(&["TRUE"]) } else { pick(&PREDICATES) };
+        text += &format!(
+            "Act{action}{suffix}(p) == {guard} /\\ {} /\\ {} /\\ {}\n",
+            pick(&OF_X),
+            pick(&OF_B),
+            pick(&OF_S)
+        );
+    }
+    // A fair action need not be a step of `Next`.
+    let last = pick(&["2", "2", "2", "1"]);
+    let next = format!("\\E p \\in P : Act0{suffix}(p) \\/ Act1{suffix}(p) \\/ Act{last}{suffix}(p)");
+    let init = format!(
+        "{} /\\ {} /\\ s = {{}}",
+        pick(&["x = 0", "x = 2", "x \\in 0..2"]),
+        pick(&["b = FALSE", "b \\in BOOLEAN"])
+    );
+    let fairness = formulas[..N_ACTIONS].join(") /\\ (");
+    text += &format!("Spec{suffix} == {init} /\\ [][{next}]_vars /\\ ({fairness})\n");
+    text + &format!("Live{suffix} == {}\n", formulas[N_ACTIONS])
+}
+
+/// Whether the model checker finds a lasso.
+fn has_lasso(text: &str, suffix: &str) -> bool {
+    let front = read("Random.tla", text, &[]);
+    let mut sources = front.sources.clone();
+    let config = format!("SPECIFICATION Spec{suffix} PROPERTY Live{suffix} CHECK_DEADLOCK FALSE");
+    let config = lang::config::parse(sources.add("Random.cfg", config.as_str()), &config).value;
+    let model =
+        engine::model_check::compile(&mut sources, &front.ast, &front.library, &config).expect("a model");
+    match checker::check(&model, &Options::default()).outcome {
+        Outcome::Complete => false,
+        Outcome::Violation(_) => true,
+        other @ (Outcome::Stopped(_) | Outcome::EvaluationError(..)) => panic!("{other:?} in\n{text}"),
+    }
+}
+
+#[derive(Debug, Default)]
+struct Tally {
+    n_true: u64,
+    n_proved: u64,
+    n_false: u64,
+    /// The number of false variants that were given the proof of their original.
+    n_transplanted: u64,
+}
+
+fn check(seed: u64, tally: &mut Tally) {
+    let mut random = Random::new(seed);
+    let choices: Vec<usize> = (0..N_CHOICES).map(|_| random.below(840)).collect();
+    let module = |variant: &[usize], theorems: &str| {
+        let header =
+            "---- MODULE Random ----\nEXTENDS Integers\nVARIABLES x, b, s\nvars == <<x, b, s>>\nP == 1..2\n";
+        format!("{header}{}{}{theorems}====\n", system(&choices, "A"), system(variant, "B"))
+    };
+    let is_false = has_lasso(&module(&choices, ""), "A");
+    let variants = (0..if is_false { 0 } else { 10 }).map(|_| {
+        let mut variant = choices.clone();
+        variant[random.below(N_CHOICES)] = random.below(840);
+        variant
+    });
+    let variant = variants.into_iter().find(|variant| has_lasso(&module(variant, ""), "B"));
+    let theorems = "THEOREM A == SpecA => LiveA\n".to_owned()
+        + if variant.is_some() { "THEOREM B == SpecB => LiveB\n" } else { "" };
+    let text = module(variant.as_ref().unwrap_or(&choices), &theorems);
+    let run = prove(
+        read("Random.tla", &text, &[]),
+        &Setup { rlimit: Some(200_000), may_retry: false, ..Setup::default() },
+    );
+    let is_proved = status(&run, "A") == TheoremStatus::Proved;
+    assert!(!(is_proved && is_false), "seed {seed}: `A` is proved, but has a lasso:\n{text}");
+    tally.n_false += u64::from(is_false);
+    tally.n_true += u64::from(!is_false);
+    tally.n_proved += u64::from(is_proved);
+    let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
+    assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
+    let mut guidance = decomposition.guidance.clone();
+    let facts: Vec<usize> = decomposition.tree.theorems.iter().map(|plan| plan.fact).collect();
+    let of_original = guidance.liveness_proofs.iter().filter(|(id, _)| id.0 == facts[0]);
+    guidance.liveness_proofs = of_original.map(|(id, proof)| ((facts[1], id.1), proof.clone())).collect();
+    tally.n_transplanted += u64::from(is_proved);
+    let transplanted = prove_with(read("Random.tla", &text, &[]), &guidance);
+    assert_ne!(
+        status(&transplanted, "B"),
+        TheoremStatus::Proved,
+        "seed {seed}: the proof of `A` proves `B`:\n{text}"
+    );
+}
+
+#[test]
+#[expect(clippy::print_stderr, reason = "a long run is a measurement")]
+fn no_property_with_a_lasso_is_proved() {
+    let n_systems =
+        std::env::var("PAXPROVE_LIVENESS").map_or(N_SYSTEMS, |text| text.parse().expect("a number"));
+    let mut tally = Tally::default();
+    for seed in 0..n_systems {
+        check(seed, &mut tally);
+    }
+    eprintln!("{tally:?}");
+    assert!(tally.n_false > 0 && tally.n_transplanted > 0, "{tally:?}");
+    assert!(10 * tally.n_proved >= 8 * tally.n_true, "too few true properties are proved: {tally:?}");
+}
