@@ -13,7 +13,7 @@ mod backend;
 pub mod family;
 pub(crate) mod lassos;
 pub mod outcome;
-mod sizes;
+pub(crate) mod sizes;
 mod theorems;
 
 use std::collections::BTreeMap;

@@ -58,9 +58,6 @@ impl Tail {
         }
     }
 
-    pub(crate) fn size(&self) -> usize {
-        self.nodes.len() + self.edges.len()
-    }
 }
 
 /// The samples with everything that is known about them.
@@ -69,6 +66,8 @@ pub(crate) struct Board<'a> {
     pub(crate) goal: &'a Goal,
     pub(crate) vocabulary: &'a Vocabulary,
     pub(crate) candidates: &'a Candidates,
+    /// For each suffix of the violation, whether it may start at each node.
+    may_start: Vec<Vec<bool>>,
     /// The number of nodes and edges that have been visited.
     pub(crate) n_steps: Cell<usize>,
 }
@@ -80,7 +79,32 @@ impl<'a> Board<'a> {
         vocabulary: &'a Vocabulary,
         candidates: &'a Candidates,
     ) -> Self {
-        Self { table, goal, vocabulary, candidates, n_steps: Cell::new(0) }
+        let starts = vocabulary.suffixes.iter().map(|it| table.column(&it.start, &vocabulary.scopes[UNSCOPED]));
+        let may_start = starts.map(|codes| codes.iter().map(|code| *code != 0).collect()).collect();
+        Self { table, goal, vocabulary, candidates, may_start, n_steps: Cell::new(0) }
+    }
+
+    /// The number of samples that stand in the way of a contradiction.
+    pub(crate) fn remainder(&self, tail: &Tail) -> usize {
+        let cannot_start = self.starts(tail).is_some_and(|starts| starts.is_empty());
+        if cannot_start { 0 } else { tail.nodes.len() + tail.edges.len() }
+    }
+
+    /// The tail after a move, even if that removes no sample.
+    pub(crate) fn play(&self, next: &Move, tail: Tail) -> Option<Tail> {
+        let rest = self.apply(next, &tail).ok()?.unwrap_or(tail);
+        let is_moved = match next {
+            Move::Settle(..) => true,
+            Move::Strong(usage) => !self.is_response(*usage),
+            Move::Enter(_) | Move::Keep(_) | Move::Trap(..) => false,
+        };
+        Some(Tail { start: rest.start.filter(|_| !is_moved), ..rest })
+    }
+
+    /// Whether a condition is of the form `P ~> Q`.
+    pub(crate) fn is_response(&self, usage: usize) -> bool {
+        let condition = self.vocabulary.usages[usage].arguments.condition;
+        self.goal.violation.conditions[condition].kind == ConditionKind::Response
     }
 
     /// The tail that is the whole behavior.
@@ -171,8 +195,8 @@ impl<'a> Board<'a> {
     }
 
     fn starts(&self, tail: &Tail) -> Option<Vec<usize>> {
-        let start = &self.vocabulary.suffixes[tail.start?].start;
-        Some(self.nodes(tail).filter(|node| self.may_hold(start, Edge { from: *node, to: *node })).collect())
+        let may_start = &self.may_start[tail.start?];
+        Some(self.nodes(tail).filter(|node| may_start[*node]).collect())
     }
 
     /// The literals that hold in all samples that a tail reaches from its start, as far as induction shows it.
@@ -342,7 +366,8 @@ impl<'a> Board<'a> {
             return Err(Obstacle::Edge(position));
         }
         let is_disabled = |node| (0..self.width(scope, node)).all(|slot| self.code(enabled, node, slot) != 1);
-        let rest = Tail { start: None, ..self.restrict(tail, is_disabled, |_| true) };
+        let start = tail.start.filter(|_| self.is_response(usage));
+        let rest = Tail { start, ..self.restrict(tail, is_disabled, |_| true) };
         Ok((rest.nodes.len() < tail.nodes.len()).then_some(rest))
     }
 

@@ -54,9 +54,9 @@ impl<'a> Planner<'a> {
         let Board { vocabulary, candidates, goal, .. } = *board;
         let usages = || vocabulary.usages.iter().enumerate();
         let mut moves: Vec<Move> = usages().map(|(at, _)| Move::Trap(at, None)).collect();
-        let strong = usages().filter(|(_, usage)| {
+        let strong = usages().filter(|(at, usage)| {
             goal.violation.conditions[usage.arguments.condition].kind.is_strong()
-                && vocabulary.scopes[usage.scope].is_finite
+                && (vocabulary.scopes[usage.scope].is_finite || board.is_response(*at))
         });
         moves.extend(strong.map(|(at, _)| Move::Strong(at)));
         moves.extend((0..candidates.measures.len()).map(|at| Move::Settle(at, None)));
@@ -83,7 +83,7 @@ impl<'a> Planner<'a> {
         let first = self.board.first_tail();
         let (mut moves, mut position) = self.open(&first, false);
         moves.extend(self.saturate(&mut position));
-        if !position.tail.nodes.is_empty() {
+        if self.board.remainder(&position.tail) > 0 {
             (moves, position) = self.open(&first, true);
             moves.extend(self.saturate(&mut position));
         }
@@ -95,7 +95,7 @@ impl<'a> Planner<'a> {
                 Ok(self.shrink(plan, &first, 0))
             }
             Err(rest) => {
-                let plan = self.shrink(Plan { moves, cases: None }, &first, position.tail.size());
+                let plan = self.shrink(Plan { moves, cases: None }, &first, self.board.remainder(&position.tail));
                 Err(Stuck { moves: plan.moves, rest })
             }
         }
@@ -133,7 +133,8 @@ impl<'a> Planner<'a> {
     fn saturate(&self, position: &mut Position) -> Vec<Move> {
         let banned = &self.board.candidates.banned;
         let (mut played, mut at) = (Vec::new(), 0);
-        while at < self.moves.len() && !position.tail.nodes.is_empty() {
+        let mut is_open = self.board.remainder(&position.tail) > 0;
+        while at < self.moves.len() && is_open {
             let (next, obstacle) = &self.moves[at];
             at += 1;
             if position.is_spent[at - 1] || position.tail.has(obstacle.get()) {
@@ -151,7 +152,8 @@ impl<'a> Planner<'a> {
                             || !ban_text(self.board, next).is_some_and(|it| banned.contains(&it))
                     };
                     if let Some(rest) = rest.filter(|_| is_allowed()) {
-                        position.tail = rest;
+                        is_open = self.board.remainder(&rest) > 0;
+ position.tail = rest;
                         played.push(next.clone());
                         at = 0;
                     }
@@ -164,7 +166,7 @@ impl<'a> Planner<'a> {
     /// Splits a saturated tail on the predicate that leaves the fewest samples. Returns the samples of a case
     /// without a plan as the error.
     fn split(&self, position: &Position, depth: usize) -> Result<Option<Box<(usize, [Plan; 2])>>, Tail> {
-        if position.tail.nodes.is_empty() {
+        if self.board.remainder(&position.tail) == 0 {
             return Ok(None);
         }
         let atoms = self.board.candidates.atoms.iter().enumerate();
@@ -181,7 +183,7 @@ impl<'a> Planner<'a> {
                 let mut case = Position { tail, is_spent: position.is_spent.clone() };
                 (self.saturate(&mut case), case)
             });
-            let size = cases.iter().map(|(_, case)| case.tail.size()).sum();
+            let size = cases.iter().map(|(_, case)| self.board.remainder(&case.tail)).sum();
             if best.as_ref().is_none_or(|(least, ..)| size < *least) {
                 best = Some((size, atom, cases));
             }
@@ -199,15 +201,13 @@ impl<'a> Planner<'a> {
     /// The number of samples that remain after a plan, if all its moves apply.
     fn remainder(&self, plan: &Plan, from: usize, tail: &Tail) -> Option<usize> {
         let tail = self.play(&plan.moves[from..], tail)?;
-        let Some(cases) = &plan.cases else { return Some(tail.size()) };
+        let Some(cases) = &plan.cases else { return Some(self.board.remainder(&tail)) };
         let tails = self.board.split(&tail, cases.0)?;
         cases.1.iter().zip(&tails).map(|(plan, tail)| self.remainder(plan, 0, tail)).sum()
     }
 
     fn play(&self, moves: &[Move], tail: &Tail) -> Option<Tail> {
-        moves
-            .iter()
-            .try_fold(tail.clone(), |tail, next| Some(self.board.apply(next, &tail).ok()?.unwrap_or(tail)))
+        moves.iter().try_fold(tail.clone(), |tail, next| self.board.play(next, tail))
     }
 
     /// Drops moves, the last ones first, as long as no more than `allowed` samples remain.

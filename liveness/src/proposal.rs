@@ -93,7 +93,7 @@ fn argument(board: &Board<'_>, plan: &Plan, mut tail: Tail, terms: &mut Vec<Opti
     for next in &plan.moves {
         rules.push(rule(board, next, &tail));
         terms.push(ban_text(board, next));
-        tail = board.apply(next, &tail).ok().flatten().unwrap_or(tail);
+        tail = board.play(next, tail.clone()).unwrap_or(tail);
     }
     let cases = plan.cases.as_ref().and_then(|cases| Some((cases, board.split(&tail, cases.0)?)));
     let Some((cases, [first, second])) = cases else {

@@ -304,6 +304,15 @@ THEOREM T == Spec /\ (\A n \in S : SF_done(Go(n))) => <>done";
 }
 
 #[test]
+fn only_a_response_excludes_its_cause_at_once() {
+    let body = r"
+VARIABLE x
+Go == x = 0 /\ x' = 1
+THEOREM T == x = 0 /\ [][Go \/ x' = 2]_x /\ HOLE => <>(x = 1)";
+    twins(body, "(x = 0 ~> x = 1)", &["SF_x(Go)"], |_| argument(vec![Rule::Strong(plain(0))]));
+}
+
+#[test]
 fn cases_need_a_predicate_that_no_step_changes() {
     let body = r"
 VARIABLES open, done

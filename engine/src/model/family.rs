@@ -94,6 +94,11 @@ impl Family {
         self.values.get(name).map(|value| format!("{name} = {value}"))
     }
 
+    /// Whether the configuration replaces a definition by another one or by a value.
+    pub(crate) fn is_overridden(&self, name: &str) -> bool {
+        name.rsplit('!').next().is_some_and(|name| self.overridden.contains(name))
+    }
+
     /// Whether a generalized constant is a single model value, such as `Nil`.
     pub(super) fn is_model_value(&self, name: &str) -> bool {
         matches!(self.values.get(name), Some(Value::Model(_)))

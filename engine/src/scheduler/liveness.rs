@@ -244,9 +244,11 @@ fn conclude(prover: &mut Prover<'_>, state: &mut ProofState, variant: Variant) -
         }
     }
     for plan in &mut state.decomposition.tree.theorems {
-        let impasse = open.get(&plan.fact).and_then(|failure| failure.impasse.as_ref());
-        if let Some((rejection, impasse)) = plan.rejection.as_mut().zip(impasse) {
-            rejection.notes.extend(describe(impasse));
+        if let Some((rejection, failure)) = plan.rejection.as_mut().zip(open.get(&plan.fact)) {
+            rejection.notes.extend(failure.impasse.iter().flat_map(describe));
+            rejection.notes.extend(failure.overridden.iter().map(|name| {
+                format!("a proof would need `{name}` to be finite, but the configuration replaces its definition")
+            }));
         }
     }
     Ok(())

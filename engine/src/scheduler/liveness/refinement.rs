@@ -24,6 +24,7 @@ use vcgen::obligation::ObligationIdx;
 use super::Variant;
 use crate::attempt::{AttemptContext, Solving, attempt};
 use crate::event::unwatched;
+use crate::model::sizes::visit_reachable;
 use crate::resources::timed;
 use crate::scheduler::helpers::{untried_helpers, withdraw_failed};
 use crate::scheduler::houdini::{add_invariants, is_established};
@@ -50,6 +51,8 @@ pub(super) struct Failure {
     pub(super) first_proposal: BTreeMap<GoalId, Arc<Proof>>,
     /// Otherwise, where the search got stuck.
     pub(super) impasse: Option<Impasse>,
+    /// Or the definition that only the configuration makes finite, although the proof needs that.
+    pub(super) overridden: Option<String>,
     /// The instances of all samples.
     pub(super) instances: Vec<Instance>,
     /// Whether a premise had a counterexample, and whether one failed without.
@@ -102,6 +105,9 @@ pub(super) fn prove_theorem(
             tracing::debug!("the checker rejects a liveness proof");
             break;
         }
+        if let Some(name) = goals.iter().find_map(|goal| overridden_finite_set(prover, &decomposition, goal)) {
+            return Ok(Some(Failure { overridden: Some(name), ..Failure::default() }));
+        }
         let mut results = Results::default();
         let all = goals.iter().flat_map(|goal| goal.obligations()).collect();
         solve(prover, &decomposition, all, BRIEF_RLIMIT, &mut results)?;
@@ -148,6 +154,28 @@ pub(super) fn prove_theorem(
 
 fn goals_of(decomposition: &Decomposition, fact: usize) -> impl Iterator<Item = &Goal> {
     decomposition.tree.liveness.iter().filter(move |goal| goal.id.0 == fact)
+}
+
+/// A definition that the configuration replaces, and whose finiteness a proof needs. Such a replacement usually
+/// makes an infinite set finite, so the proof would say nothing about the specification as written.
+fn overridden_finite_set(prover: &Prover<'_>, decomposition: &Decomposition, goal: &Goal) -> Option<String> {
+    let (family, module) = (prover.front.model.as_ref()?.family(), &decomposition.program.module);
+    let mut sets = Vec::new();
+    for premise in goal.derivation.iter().flat_map(|it| &it.premises) {
+        expr::any(&premise.formula, &mut |node| {
+            sets.extend(if let ExprKind::IsFinite(set) = &node.kind { Some(set.clone()) } else { None });
+            false
+        });
+    }
+    let mut found = None;
+    visit_reachable(module, sets.iter(), |node| {
+        if let ExprKind::Apply(operator, ..) = node.kind
+            && family.is_overridden(&module.operators[operator].name)
+        {
+            found = Some(module.operators[operator].name.clone());
+        }
+    });
+    found
 }
 
 /// The solver's answer to a proposal.

@@ -14,7 +14,7 @@ use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind as 
 
 use super::proof::{Argument, ConditionArgument, ConditionUse, Direction, Order, Proof, Rank, Rule};
 use super::terms::Importer;
-use super::violation::{Condition, Violation};
+use super::violation::{Condition, ConditionKind, Violation};
 use super::wording::Narrator;
 use crate::enabled::expand_enabled;
 use crate::expr;
@@ -112,9 +112,10 @@ impl<'p> Checker<'p> {
         if let Some(cases) = &argument.cases {
             return self.split(&tail, &cases.0, &cases.1);
         }
-        // END. The tail has a state, and no state satisfies its facts.
+        // END. The tail has a first state, and no state satisfies the facts about it.
         self.begin("end", "these facts contradict each other");
-        self.require_state(&tail, &expr::bool(false, self.span));
+        let facts = tail.start.iter().flatten().chain(&tail.states).cloned().collect();
+        self.require(&tail, facts, &expr::bool(false, self.span), false);
         Some(())
     }
 
@@ -233,7 +234,8 @@ impl<'p> Checker<'p> {
     }
 
     /// STRONG. A strong condition that is never taken is enabled only finitely often; move past the last
-    /// time. Each argument has a time of its own, so there must be finitely many.
+    /// time. Each argument has a time of its own, so there must be finitely many. For `P ~> Q` there is
+    /// no such time: if `Q` never holds, neither does `P`.
     fn strong(&mut self, tail: &mut Tail<'p>, usage: &ConditionUse) -> Option<()> {
         let condition = self.instantiate(tail, &mut tail.terms.clone(), usage)?;
         if !condition.kind.is_strong() {
@@ -241,10 +243,12 @@ impl<'p> Checker<'p> {
         }
         self.begin("strong", &self.narrator.starved(&condition));
         let binders = &condition.binders;
-        self.require_finite(tail, binders);
+        if condition.kind != ConditionKind::Response {
+            self.require_finite(tail, binders);
+            tail.start = None;
+        }
         self.require_step(tail, &expr::for_all(binders, expr::not(&self.expand(&condition.taken))));
         tail.states.push(expr::for_all(binders, expr::not(&self.expand(&condition.enabled))));
-        tail.start = None;
         Some(())
     }
 

@@ -94,12 +94,13 @@ impl Narrator<'_> {
     }
 
     pub(super) fn starved(self, condition: &Condition) -> String {
-        let (taken, range) =
-            (self.taken(condition), self.range("any of the finitely many", &condition.binders));
+        let taken = self.taken(condition);
         if condition.kind == ConditionKind::Strong {
+            let range = self.range("any of the finitely many", &condition.binders);
             format!("{taken} is never taken{range}, so by strong fairness it is eventually never enabled")
         } else {
-            format!("{taken} never holds{range}, so {} is eventually false", self.quote(&condition.enabled))
+            let (range, cause) = (self.range("any", &condition.binders), self.quote(&condition.enabled));
+            format!("{taken} never holds{range}, so neither does {cause}, which leads to it")
         }
     }
 
