@@ -91,6 +91,7 @@ impl Candidates {
         table: &Table<'_>,
         goal: &Goal,
         vocabulary: &Vocabulary,
+        n_terms: usize,
         banned: &BTreeSet<String>,
     ) -> Self {
         let column = |memo: &crate::table::Memo, scope: usize, cost| Column {
@@ -107,7 +108,7 @@ impl Candidates {
         let all = Self { terms, atoms, measures, enabled, banned: banned.clone() };
         let mut builder = Builder { table, goal, vocabulary, all, seen: IndexSet::default() };
         let mut seen: IndexSet<_, FastHash> = IndexSet::default();
-        for term in vocabulary.terms.iter().take_while(|_| !(table.is_over)()) {
+        for term in vocabulary.terms.iter().take(n_terms).take_while(|_| !(table.is_over)()) {
             let column = column(&term.memo, term.scope, term.cost);
             let is_defined = column.codes.iter().any(|code| *code != UNDEFINED);
             let content = (column.term.sort.clone(), column.scope, column.codes.clone());

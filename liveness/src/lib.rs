@@ -35,15 +35,19 @@ use self::graph::Graph;
 use self::moves::Board;
 use self::planner::Planner;
 use self::samples::World;
-use self::table::Table;
+use self::table::{Store, Table};
 use self::vocabulary::Vocabulary;
 pub use proposal::{Impasse, Proposal};
+
+/// The numbers of terms that are tried, one after the other. Most proofs need only the cheapest.
+const N_TERMS: [usize; 2] = [40, 250];
 
 /// The search for a proof of one goal, which learns from the proposals that fail.
 pub struct Search<'a> {
     program: Program,
     goal: Goal,
     worlds: Vec<World>,
+    store: Store,
     /// The texts of the terms that the prover could not handle.
     banned: BTreeSet<String>,
     is_over: &'a dyn Fn() -> bool,
@@ -58,7 +62,14 @@ impl<'a> Search<'a> {
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let worlds = samples::reachable(&module_of(program), goal, configured, is_over);
-        Self { program: program.clone(), goal: goal.clone(), worlds, banned: BTreeSet::new(), is_over }
+        Self {
+            program: program.clone(),
+            goal: goal.clone(),
+            worlds,
+            store: Store::default(),
+            banned: BTreeSet::new(),
+            is_over,
+        }
     }
 
     /// The instances whose reachable states were sampled.
@@ -68,19 +79,25 @@ impl<'a> Search<'a> {
 
     /// Finds a proof whose premises hold of all samples.
     pub fn propose(&self) -> Result<Proposal, Impasse> {
-        let Self { program, goal, worlds, banned, is_over } = self;
+        let Self { program, goal, worlds, store, banned, is_over } = self;
         let module = module_of(program);
         let graph = Graph::new(&module, worlds, &goal.violation.fixed);
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
         // The terms have new bound variables.
         let module = module_of(program);
-        let table = Table::new(program, &module, &graph, *is_over);
-        let candidates = Candidates::new(&table, goal, &vocabulary, banned);
-        let board = Board::new(&table, goal, &vocabulary, &candidates);
-        match Planner::new(&board).find() {
-            Ok(plan) => Ok(Proposal::new(&board, &plan)),
-            Err(stuck) => Err(Impasse::new(&board, &stuck)),
-        }
+        let table = Table::new(program, &module, &graph, store, *is_over);
+        let search = |n_terms: usize, is_last: bool| {
+            let candidates = Candidates::new(&table, goal, &vocabulary, n_terms, banned);
+            let board = Board::new(&table, goal, &vocabulary, &candidates);
+            match Planner::new(&board).find(is_last) {
+                Ok(plan) => Ok(Proposal::new(&board, &plan)),
+                Err(stuck) if is_last => Err(Impasse::new(&board, &stuck)),
+                Err(_) => Err(Impasse::default()),
+            }
+        };
+        let [few, many] = N_TERMS;
+        let first = (vocabulary.terms.len() > few).then(|| search(few, false).ok());
+        first.flatten().map_or_else(|| search(many, true), Ok)
     }
 
     /// Adds a state or a step of which a premise is false. It need not be reachable.

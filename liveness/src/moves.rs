@@ -57,7 +57,6 @@ impl Tail {
             Obstacle::Rule => false,
         }
     }
-
 }
 
 /// The samples with everything that is known about them.
@@ -79,7 +78,8 @@ impl<'a> Board<'a> {
         vocabulary: &'a Vocabulary,
         candidates: &'a Candidates,
     ) -> Self {
-        let starts = vocabulary.suffixes.iter().map(|it| table.column(&it.start, &vocabulary.scopes[UNSCOPED]));
+        let starts =
+            vocabulary.suffixes.iter().map(|it| table.column(&it.start, &vocabulary.scopes[UNSCOPED]));
         let may_start = starts.map(|codes| codes.iter().map(|code| *code != 0).collect()).collect();
         Self { table, goal, vocabulary, candidates, may_start, n_steps: Cell::new(0) }
     }

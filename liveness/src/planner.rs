@@ -15,8 +15,9 @@ use crate::vocabulary::UNSCOPED;
 
 /// The number of nodes and edges that the search may visit, and then the removal of moves.
 const MAX_STEPS: usize = 150_000_000;
-/// The maximum nesting of case splits, and the number of predicates that are compared for one.
+/// The maximum nesting of case splits in the last search and in an earlier one, and the number of predicates that are compared for one.
 const MAX_DEPTH: usize = 5;
+const FIRST_DEPTH: usize = 2;
 const MAX_SPLITS: usize = 12;
 /// The number of the cheapest literals that may restrict the region of a trap.
 const MAX_TRAP_LITERALS: usize = 400;
@@ -78,8 +79,8 @@ impl<'a> Planner<'a> {
         Self { board, moves, limit: Cell::new(MAX_STEPS) }
     }
 
-    /// Prefers a plan without `Keep`, and then one without cases.
-    pub(crate) fn find(&self) -> Result<Plan, Stuck> {
+    /// Prefers a plan without `Keep`, and then one without cases. Only the last search explains a failure.
+    pub(crate) fn find(&self, is_last: bool) -> Result<Plan, Stuck> {
         let first = self.board.first_tail();
         let (mut moves, mut position) = self.open(&first, false);
         moves.extend(self.saturate(&mut position));
@@ -87,15 +88,17 @@ impl<'a> Planner<'a> {
             (moves, position) = self.open(&first, true);
             moves.extend(self.saturate(&mut position));
         }
-        let cases = self.split(&position, MAX_DEPTH);
+        let cases = self.split(&position, if is_last { MAX_DEPTH } else { FIRST_DEPTH });
         self.limit.set(self.board.n_steps.get() + MAX_STEPS);
         match cases {
             Ok(cases) => {
                 let plan = self.shrink(Plan { moves, cases }, &first, 0);
                 Ok(self.shrink(plan, &first, 0))
             }
+            Err(rest) if !is_last => Err(Stuck { moves, rest }),
             Err(rest) => {
-                let plan = self.shrink(Plan { moves, cases: None }, &first, self.board.remainder(&position.tail));
+                let plan =
+                    self.shrink(Plan { moves, cases: None }, &first, self.board.remainder(&position.tail));
                 Err(Stuck { moves: plan.moves, rest })
             }
         }
@@ -153,7 +156,7 @@ impl<'a> Planner<'a> {
                     };
                     if let Some(rest) = rest.filter(|_| is_allowed()) {
                         is_open = self.board.remainder(&rest) > 0;
- position.tail = rest;
+                        position.tail = rest;
                         played.push(next.clone());
                         at = 0;
                     }

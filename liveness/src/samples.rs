@@ -20,20 +20,20 @@ use vcgen::decompose::liveness::Goal;
 
 /// The size of constant sets and the greatest integer of each instance, with the number of its states. On a
 /// single small instance, accidents would pass for ranks.
-const SIZES: [(u32, usize); 3] = [(3, 400), (2, 150), (4, 200)];
+const SIZES: [(u32, usize); 3] = [(3, 250), (2, 80), (4, 100)];
 /// The number of states of the configured instance, and of the only one if there are no others.
-const CONFIGURED_STATES: usize = 150;
-const ONLY_STATES: usize = 1_000;
+const CONFIGURED_STATES: usize = 80;
+const ONLY_STATES: usize = 500;
 /// The number of states around a counterexample.
-const NEARBY_STATES: usize = 30;
+const NEARBY_STATES: usize = 20;
 /// The number of successors of one state that may be new.
 const MAX_NEW_SUCCESSORS: usize = 12;
 /// The numbers of constant values tried, of instances scanned and of instances probed for each size, and of
 /// states in a probe.
 const MAX_TRIES: u32 = 5_000;
 const MAX_SCANNED: usize = 100;
-const N_PROBES: usize = 4;
-const PROBE_STATES: usize = 40;
+const N_PROBES: usize = 3;
+const PROBE_STATES: usize = 30;
 
 /// States and steps of one instance.
 pub(crate) struct World {

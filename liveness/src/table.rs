@@ -1,7 +1,8 @@
 //! Evaluates terms on the graph. Values are encoded as numbers, so that the search compares no structures.
 
-use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::cell::{Cell, OnceCell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::hash::FastHash;
@@ -9,6 +10,7 @@ use eval::value::Value;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::typed::{Expr, LocalId, Module, Time};
+use vcgen::alpha::{Key, key_with};
 use vcgen::enabled::expand_enabled;
 use vcgen::expr;
 use vcgen::program::Program;
@@ -22,7 +24,18 @@ pub(crate) type Code = i32;
 pub(crate) const UNDEFINED: Code = Code::MIN;
 
 /// The number of times that the evaluator may be called; after that, everything is undefined.
-const MAX_EVALUATIONS: usize = 1_500_000;
+const MAX_EVALUATIONS: usize = 1_000_000;
+
+/// The results of a term, by its world and the values that it depends on.
+type Results = Rc<RefCell<IndexMap<Vec<Code>, Code, FastHash>>>;
+
+/// The codes and the results that the tables of one search share, so that a new sample costs little.
+#[derive(Default)]
+pub(crate) struct Store {
+    values: RefCell<IndexSet<Value, FastHash>>,
+    /// The results of each term, by the term with its free variables numbered.
+    results: RefCell<BTreeMap<Key, Results>>,
+}
 
 pub(crate) struct Table<'a> {
     pub(crate) program: &'a Program,
@@ -30,7 +43,7 @@ pub(crate) struct Table<'a> {
     pub(crate) graph: &'a Graph<'a>,
     pub(crate) is_over: &'a dyn Fn() -> bool,
     evaluators: Vec<Evaluator<'a>>,
-    values: RefCell<IndexSet<Value, FastHash>>,
+    store: &'a Store,
     /// The code of each variable, in each state of each world.
     variables: Vec<Vec<Vec<Code>>>,
     n_evaluations: Cell<usize>,
@@ -44,7 +57,7 @@ pub(crate) struct Memo {
     locals: BTreeSet<LocalId>,
     /// The variables that it reads in the current and in the next state.
     reads: [Vec<usize>; 2],
-    results: RefCell<IndexMap<Vec<Code>, Code, FastHash>>,
+    results: OnceCell<Results>,
 }
 
 impl Memo {
@@ -65,7 +78,7 @@ impl Memo {
             expanded,
             locals: expr::free_locals(term),
             reads,
-            results: RefCell::default(),
+            results: OnceCell::new(),
         }
     }
 
@@ -89,19 +102,20 @@ impl<'a> Table<'a> {
         program: &'a Program,
         module: &'a Module,
         graph: &'a Graph<'a>,
+        store: &'a Store,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let worlds = graph.worlds.iter();
         let evaluators =
             worlds.clone().map(|it| Evaluator::new(module, &it.instance, Bounds::Bounded).until(is_over));
-        let (values, variables, n_evaluations) = Default::default();
+        let (variables, n_evaluations) = Default::default();
         let mut table = Self {
             program,
             module,
             graph,
             is_over,
             evaluators: evaluators.collect(),
-            values,
+            store,
             variables,
             n_evaluations,
         };
@@ -117,14 +131,14 @@ impl<'a> Table<'a> {
         if let Value::Int(number) = value {
             return Code::try_from(*number).unwrap_or(UNDEFINED);
         }
-        let mut values = self.values.borrow_mut();
+        let mut values = self.store.values.borrow_mut();
         let position = values.get_index_of(value).unwrap_or_else(|| values.insert_full(value.clone()).0);
         Code::try_from(position).unwrap_or(UNDEFINED)
     }
 
     /// The value of a code that is no truth value and no integer.
     pub(crate) fn decode(&self, code: Code) -> Option<Value> {
-        self.values.borrow().get_index(usize::try_from(code).ok()?).cloned()
+        self.store.values.borrow().get_index(usize::try_from(code).ok()?).cloned()
     }
 
     /// Whether one finite set is a subset of another.
@@ -156,7 +170,11 @@ impl<'a> Table<'a> {
             let codes = &self.variables[frame.world][graph.nodes[node].state];
             key.extend(reads.iter().map(|variable| codes[*variable]));
         }
-        *memo.results.borrow_mut().entry(key).or_insert_with(|| {
+        let results = memo.results.get_or_init(|| {
+            let parameters: Vec<LocalId> = names.clone().map(|(local, _)| *local).collect();
+            Rc::clone(self.store.results.borrow_mut().entry(key_with(&memo.term, &parameters)).or_default())
+        });
+        *results.borrow_mut().entry(key).or_insert_with(|| {
             if self.n_evaluations.replace(self.n_evaluations.get() + 1) > MAX_EVALUATIONS {
                 return UNDEFINED;
             }

@@ -13,11 +13,13 @@ use eval::evaluate::{Bounds, Evaluator, Moment};
 use lang::source::SourceMap;
 use lang::typed::Module;
 use liveness::{Impasse, module_of};
+use solver::discharge::Waste;
 use vcgen::decompose::liveness::{Goal, LIVENESS};
 use vcgen::decompose::{Decomposition, Guidance};
 
 use self::refinement::{Failure, prove_theorem};
 use super::{ProofState, Prover, learning};
+use crate::attempt::Solving;
 use crate::driver::assume_configured;
 use crate::event::{Event, Phase};
 use crate::learning::{Demand, Learned};
@@ -87,13 +89,22 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
         learned: Vec::new(),
         open: theorems.iter().map(|fact| (*fact, Failure::default())).collect(),
     };
-    prove_open(prover, state, &mut variant)?;
-    narrow(prover, state, &mut variant, Strength::Relations)?;
-    // A theorem that becomes a lemma may let the next one get as far as its premises.
-    while learn(prover, state, &mut variant, &theorems)? {}
-    narrow(prover, state, &mut variant, Strength::Bounds)?;
-    narrow(prover, state, &mut variant, Strength::Values)?;
-    conclude(prover, state, variant)
+    with_own_waste(prover, |prover| {
+        prove_open(prover, state, &mut variant)?;
+        narrow(prover, state, &mut variant, Strength::Relations)?;
+        // A theorem that becomes a lemma may let the next one get as far as its premises.
+        while learn(prover, state, &mut variant, &theorems)? {}
+        narrow(prover, state, &mut variant, Strength::Bounds)?;
+        narrow(prover, state, &mut variant, Strength::Values)
+    })?;
+    with_own_waste(prover, |prover| conclude(prover, state, variant))
+}
+
+/// Runs `work` with a new limit on the effort spent in vain, so that earlier failures do not cost it a proof.
+fn with_own_waste(prover: &mut Prover<'_>, work: impl FnOnce(&mut Prover<'_>) -> Result<()>) -> Result<()> {
+    let waste = Waste::default();
+    let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
+    work(&mut Prover { front: prover.front, selection: prover.selection, solving, times: prover.times })
 }
 
 /// Attempts the open theorems in order, so that each can use those before it.
@@ -247,7 +258,9 @@ fn conclude(prover: &mut Prover<'_>, state: &mut ProofState, variant: Variant) -
         if let Some((rejection, failure)) = plan.rejection.as_mut().zip(open.get(&plan.fact)) {
             rejection.notes.extend(failure.impasse.iter().flat_map(describe));
             rejection.notes.extend(failure.overridden.iter().map(|name| {
-                format!("a proof would need `{name}` to be finite, but the configuration replaces its definition")
+                format!(
+                    "a proof would need `{name}` to be finite, but the configuration replaces its definition"
+                )
             }));
         }
     }

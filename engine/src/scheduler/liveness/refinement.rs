@@ -105,7 +105,8 @@ pub(super) fn prove_theorem(
             tracing::debug!("the checker rejects a liveness proof");
             break;
         }
-        if let Some(name) = goals.iter().find_map(|goal| overridden_finite_set(prover, &decomposition, goal)) {
+        if let Some(name) = goals.iter().find_map(|goal| overridden_finite_set(prover, &decomposition, goal))
+        {
             return Ok(Some(Failure { overridden: Some(name), ..Failure::default() }));
         }
         let mut results = Results::default();
