@@ -216,7 +216,7 @@ fn each_row_of_the_outcome_table() {
     let asserting = "VARIABLE x\nInit == x = 0\nNext == Assert(x = 0, \"moved\") /\\ x' = 1\nInv == TRUE";
     let stated = format!("{counter}\nTHEOREM Init /\\ [][Next]_x => [](x < 2)");
     let constant = format!("{counter}\nTHEOREM Large == N > 2");
-    let live = format!("{counter}\nLive == <>(x = 7)\nRests == <>[](x = 0)");
+    let live = format!("{counter}\nLive == <>(x = 7)\nRests == <>[](x = 0)\nLow == <>(x < 3)");
     let stated_live = format!("{counter}\nTHEOREM Moves == Init /\\ [][Next]_x => <>(x = 1)");
     let undefined = "VARIABLE x\nInit == x = 0\nNext == x' = <<1>>[x + 1]\nInv == x >= 0";
     let unbounded = "VARIABLE x\nInit == x = 0\nNext == x' \\in Nat\nInv == x >= 0";
@@ -230,6 +230,7 @@ fn each_row_of_the_outcome_table() {
         (&constant, "CONSTANT N = 2", 1, "theorem `Large` is violated in the configured model"),
         (&live, "CONSTANT N = 0 PROPERTY Live", 1, "VIOLATED: property `Live` is violated by a behavior"),
         (&live, "CONSTANT N = 0 PROPERTY Rests", 3, "`Rests` holds in all 1 state of the model; no proof"),
+        (&live, "CONSTANT N = 2 PROPERTY Low", 0, "PROVED: 1 theorem for any `N`"),
         (&stated_live, "CONSTANT N = 2", 1, "theorem `Moves` is violated in the configured model"),
         (undefined, "", 3, "2 is not in the domain"),
         (unbounded, "", 0, "the model was not checked"),

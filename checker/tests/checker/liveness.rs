@@ -24,8 +24,8 @@ fn summarize(report: &Report) -> String {
                 violation.trace.steps.iter().map(|it| it.state[0].to_string()).collect();
             words[violation.trace.cycle.as_ref().unwrap().start].insert(0, '(');
             let starved = if violation.starved.is_empty() { "" } else { " starved" };
-            let doubt = if violation.confirmation == Confirmation::Confirmed { "" } else { " unconfirmed" };
-            format!("{}){starved}{doubt}", words.join(" "))
+            assert_eq!(violation.confirmation, Confirmation::Confirmed);
+            format!("{}){starved}", words.join(" "))
         }
         Outcome::Violation(violation) => format!("{:?}", violation.kind),
         Outcome::EvaluationError(error, _) => format!("{:?}", error.kind),
@@ -148,7 +148,7 @@ fn constraints_symmetry_and_views() {
     let counter = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nSmall == x < 3\nParity == x % 2";
     let rows = [("WF_x(Next)", "<>(x < 0)", "holds within the constraint"), ("TRUE", "<>(x = 1)", "(0)")];
     assert_rows(counter, "CONSTRAINT Small", &rows);
-    let rows = [("WF_x(Next)", "[]<>(x % 2 = 0)", "holds"), ("WF_x(Next)", "<>(x < 0)", "(0 1) unconfirmed")];
+    let rows = [("WF_x(Next)", "[]<>(x % 2 = 0)", "holds"), ("WF_x(Next)", "<>(x < 0)", "Unsupported")];
     assert_rows(counter, "VIEW Parity", &rows);
     // Under the symmetry, the two states would be one.
     let token = "CONSTANT S\nVARIABLE x\nInit == x \\in S\nNext == x' \\in S \\ {x}\nSym == Permutations(S)";
