@@ -278,7 +278,7 @@ VARIABLES x, done
 X == x
 Go(n) == x = n /\ ~done /\ done' = TRUE /\ x' = x
 Next == (x' = X + 1 /\ done' = done) \/ \E n \in Int : Go(n)
-THEOREM T == x = 0 /\ ~done /\ [][Next]_<<x, done>> /\ (\A n \in Int : WF_done(Go(n))) => <>done";
+THEOREM T == x = 0 /\ done = FALSE /\ [][Next]_<<x, done>> /\ (\A n \in Int : WF_done(Go(n))) => <>done";
     let usage =
         |it: &Terms<'_>| ConditionUse { condition: 0, arguments: vec![ConditionArgument::One(it.term("X"))] };
     assert!(!proves(body, &|it| argument(vec![Rule::Trap(usage(it), None)])));
@@ -298,7 +298,7 @@ VARIABLES x, done
 S == HOLE
 Go(n) == x = n /\ ~done /\ done' = TRUE /\ x' = x
 Move == x' \in S \ {x} /\ done' = done
-Spec == x = 0 /\ ~done /\ [][Move \/ \E n \in S : Go(n)]_<<x, done>> /\ [](x \in S)
+Spec == x = 0 /\ done = FALSE /\ [][Move \/ \E n \in S : Go(n)]_<<x, done>> /\ [](x \in S)
 THEOREM T == Spec /\ (\A n \in S : SF_done(Go(n))) => <>done";
     twins(body, "0..5", &["Nat"], |it| argument(vec![Rule::Strong(it.every(0, "Go"))]));
 }
@@ -319,7 +319,7 @@ VARIABLES open, done
 Open == open
 Flip == open' = HOLE /\ done' = done
 Go(side) == Open = side /\ ~done /\ done' = TRUE /\ open' = open
-Spec == open \in BOOLEAN /\ ~done /\ [][Flip \/ Go(TRUE) \/ Go(FALSE)]_<<open, done>>
+Spec == open \in BOOLEAN /\ done = FALSE /\ [][Flip \/ Go(TRUE) \/ Go(FALSE)]_<<open, done>>
 THEOREM T == Spec /\ WF_done(Go(TRUE)) /\ WF_done(Go(FALSE)) => <>done";
     twins(body, "open", &["~open"], |it| Argument {
         rules: Vec::new(),
@@ -334,7 +334,7 @@ VARIABLES x, done
 S == 0..5
 At(n) == x = n
 Go(n) == At(n) /\ ~done /\ done' = TRUE /\ x' = x
-Spec(Move, Known) == x \in 0..6 /\ ~done /\ [][(Move /\ done' = done) \/ \E n \in S : Go(n)]_<<x, done>> /\ []Known
+Spec(Move, Known) == x \in 0..6 /\ done = FALSE /\ [][(Move /\ done' = done) \/ \E n \in S : Go(n)]_<<x, done>> /\ []Known
 THEOREM T == HOLE /\ (\A n \in S : WF_done(Go(n))) => <>done";
     twins(body, r"Spec(x' = x, x \in S)", &["Spec(x' = x, TRUE)", r"Spec(x' \in S, x \in S)"], |it| {
         let witness = ConditionArgument::One(it.0.local_expr(it.parameter("At")));
