@@ -42,7 +42,7 @@ pub(crate) struct Protocol {
 
 /// The content of one theorem: a specification with its state and step properties.
 struct TheoremClaims {
-    behaviour: SafetySpec,
+    safety_spec: SafetySpec,
     invariants: Vec<Expr>,
     refined: Vec<(String, Expr)>,
     refinement: Option<Refinement>,
@@ -53,10 +53,10 @@ impl TheoremClaims {
         if !fact.root || fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
             return None;
         }
-        if let Some(InvarianceClaim { spec: behaviour, invariants }) =
+        if let Some(InvarianceClaim { spec: safety_spec, invariants }) =
             specification::invariance_claim(module, fact)
         {
-            return Some(Self { behaviour, invariants, refined: Vec::new(), refinement: None });
+            return Some(Self { safety_spec, invariants, refined: Vec::new(), refinement: None });
         }
         let refinement = specification::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
@@ -68,8 +68,8 @@ impl TheoremClaims {
             (name.clone(), quantifier(Quantifier::Forall, binders.to_vec(), step))
         });
         let refined = steps.collect();
-        let behaviour = refinement.spec.clone();
-        Some(Self { behaviour, invariants: Vec::new(), refined, refinement: Some(refinement) })
+        let safety_spec = refinement.spec.clone();
+        Some(Self { safety_spec, invariants: Vec::new(), refined, refinement: Some(refinement) })
     }
 }
 
@@ -81,15 +81,15 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
         .iter()
         .rev()
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
-    Some(protocol_of(module, claimed.behaviour, premise(module, last)?, &|_| true))
+    Some(protocol_of(module, claimed.safety_spec, premise(module, last)?, &|_| true))
 }
 
 /// The premises of liveness proofs as step properties, with the invariants that these proofs may use.
 pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Protocol> {
     let fact = &module.facts[demand.theorem];
-    let behaviour = specification::parse_spec(module, premise_formula(module, fact)?)?;
+    let safety_spec = specification::parse_spec(module, premise_formula(module, fact)?)?;
     // The premises must also hold of stuttering steps.
-    let steps = behaviour.next.iter().cloned().map(|(action, subscript)| {
+    let steps = safety_spec.next.iter().cloned().map(|(action, subscript)| {
         let span = action.span;
         Expr::new(K::ActionBox(action, subscript), Sort::Bool, span)
     });
@@ -98,7 +98,7 @@ pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Prot
         let is_invariant = specification::invariance_claim(module, &module.facts[position]).is_some();
         is_invariant && position < demand.theorem && !demand.unproved.contains(&position)
     };
-    let protocol = protocol_of(module, behaviour, premise(module, fact)?, &is_known);
+    let protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
     let step_claims = demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
     Some(Protocol { next, step_claims, ..protocol })
 }
@@ -106,15 +106,15 @@ pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Prot
 /// Collects the properties of the specification called `name`, from the wanted theorems.
 fn protocol_of(
     module: &Module,
-    behaviour: SafetySpec,
+    safety_spec: SafetySpec,
     name: String,
     is_wanted: &dyn Fn(usize) -> bool,
 ) -> Protocol {
-    let (init, next) = formulas(module, &behaviour);
+    let (init, next) = formulas(module, &safety_spec);
     let mut found = Protocol {
         init,
         next,
-        safety_spec: behaviour,
+        safety_spec,
         name,
         theorems: Vec::new(),
         written: Vec::new(),

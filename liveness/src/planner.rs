@@ -26,13 +26,19 @@ const MAX_TRAP_LITERALS: usize = 400;
 #[derive(Clone, Default)]
 pub(crate) struct Plan {
     pub(crate) moves: Vec<Move>,
-    pub(crate) cases: Option<Box<(usize, [Plan; 2])>>,
+    pub(crate) cases: Option<Cases>,
 }
+
+/// An atom, with the plans for the cases in which it is true and false.
+type Cases = Box<(usize, [Plan; 2])>;
+
+/// The moves that apply in a case, and their result.
+type Saturated = (Vec<Move>, Position);
 
 /// The moves that apply before any case split, and the samples that remain in a case without a plan.
 pub(crate) struct Stuck {
     pub(crate) moves: Vec<Move>,
-    pub(crate) rest: Tail,
+    pub(crate) rest: Box<Tail>,
 }
 
 pub(crate) struct Planner<'a> {
@@ -168,7 +174,7 @@ impl<'a> Planner<'a> {
 
     /// Splits a saturated tail on the predicate that leaves the fewest samples. Returns the samples of a case
     /// without a plan as the error.
-    fn split(&self, position: &Position, depth: usize) -> Result<Option<Box<(usize, [Plan; 2])>>, Tail> {
+    fn split(&self, position: &Position, depth: usize) -> Result<Option<Cases>, Box<Tail>> {
         if self.board.remainder(&position.tail) == 0 {
             return Ok(None);
         }
@@ -180,7 +186,7 @@ impl<'a> Planner<'a> {
         let splits = splits.filter(|(_, tails)| {
             tails.iter().all(|it| !it.nodes.is_empty() && seen.insert(it.nodes.clone()))
         });
-        let mut best: Option<(usize, usize, [(Vec<Move>, Position); 2])> = None;
+        let mut best: Option<(usize, usize, [Saturated; 2])> = None;
         for (atom, tails) in splits.take(MAX_SPLITS) {
             let cases = tails.map(|tail| {
                 let mut case = Position { tail, is_spent: position.is_spent.clone() };
@@ -194,9 +200,9 @@ impl<'a> Planner<'a> {
                 break;
             }
         }
-        let (_, atom, [first, second]) = best.ok_or_else(|| position.tail.clone())?;
-        let plan = |case: (Vec<Move>, Position)| {
-            Ok::<_, Tail>(Plan { cases: self.split(&case.1, depth - 1)?, moves: case.0 })
+        let (_, atom, [first, second]) = best.ok_or_else(|| Box::new(position.tail.clone()))?;
+        let plan = |case: Saturated| {
+            Ok::<_, Box<Tail>>(Plan { cases: self.split(&case.1, depth - 1)?, moves: case.0 })
         };
         Ok(Some(Box::new((atom, [plan(first)?, plan(second)?]))))
     }

@@ -102,7 +102,7 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
 
 /// Runs `work` with a new limit on the effort spent in vain, so that earlier failures do not cost it a proof.
 fn with_own_waste(prover: &mut Prover<'_>, work: impl FnOnce(&mut Prover<'_>) -> Result<()>) -> Result<()> {
-    let waste = Waste::default();
+    let waste = Waste::new(0);
     let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
     work(&mut Prover { front: prover.front, selection: prover.selection, solving, times: prover.times })
 }
