@@ -608,7 +608,8 @@ impl VerdictBuilder<'_> {
             .zip(&tree.theorems)
             .filter(|(verdict, plan)| {
                 !verdict.tried.is_empty()
-                    || (plan.alternatives.is_empty() && self.selection.selects_theorem(&plan.name))
+                    || ((plan.alternatives.is_empty() || plan.rejection.is_some())
+                        && self.selection.selects_theorem(&plan.name))
             })
             .count();
         let is_partial = !self.selection.is_everything()

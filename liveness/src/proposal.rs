@@ -147,13 +147,13 @@ fn rank(board: &Board<'_>, measure: &Measure, offset: i64) -> (Expr, Order) {
     let natural = |sum| (combine(Arithmetic::Add, sum, number(K::Int(offset.into()))), Order::Natural);
     match measure {
         Measure::Truth(literal) => (board.candidates.formula(*literal), Order::Truth),
-        Measure::Difference(left, right) => match term(left).kind {
-            K::Int(bound) => {
+        Measure::Difference(left, right) => {
+            if let K::Int(bound) = term(left).kind {
                 let bound = number(K::Int(bound + i128::from(offset)));
-                (combine(Arithmetic::Subtract, bound, term(right)), Order::Natural)
+                return (combine(Arithmetic::Subtract, bound, term(right)), Order::Natural);
             }
-            _ => natural(combine(Arithmetic::Subtract, term(left), term(right))),
-        },
+            natural(combine(Arithmetic::Subtract, term(left), term(right)))
+        }
         Measure::Sum(left, right) => natural(combine(Arithmetic::Add, term(left), term(right))),
         Measure::Shrinking(set) => (term(set), Order::Shrinking),
         Measure::Growing(set, bound) => (term(set), Order::Growing(bound.clone())),

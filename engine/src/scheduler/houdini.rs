@@ -62,8 +62,8 @@ pub(super) fn add_invariants(
     if !prover.solving.may_infer || guidance.eliminated_candidates.keys().any(|position| position.0 <= fact) {
         return Ok(false);
     }
-    let proved = state.theorems(|status| *status == TheoremStatus::Proved);
-    let found = filter_candidates(state, [fact].into(), &proved, &BTreeSet::new(), prover.solving.stop);
+    let known = state.theorems(|status| *status == TheoremStatus::Proved);
+    let found = filter_candidates(state, [fact].into(), &known, &BTreeSet::new(), prover.solving.stop);
     // The liveness proofs would only slow down each round.
     let mut trial = Guidance { liveness_proofs: [].into(), has_larger_budget: false, ..guidance.clone() };
     trial.eliminated_candidates.extend(found);

@@ -64,7 +64,9 @@ impl ExtremeSearch<'_> {
             }
             K::Quantifier(quantifier, binders, body) => {
                 if let (Quantifier::Exists, [binder]) = (quantifier, binders.as_slice()) {
-                    expr::conjuncts(body).iter().for_each(|part| self.add_lemma(binder, part));
+                    for part in &expr::conjuncts(body) {
+                        self.add_lemma(binder, part);
+                    }
                 }
                 self.binders.extend_from_slice(binders);
                 self.visit(body);

@@ -385,7 +385,7 @@ impl<'p> Checker<'p> {
     }
 
     fn require(&mut self, tail: &Tail<'p>, facts: Vec<Expr>, goal: &Expr, is_step: bool) {
-        if expr::is_bool(&goal, true) {
+        if expr::is_bool(goal, true) {
             return;
         }
         let goal = Expr::new(goal.kind.clone(), Sort::Bool, self.span);

@@ -221,9 +221,9 @@ impl Assumed {
             K::Implies(left, right) => {
                 junction(!self.is_true, vec![self.part(left, false), self.part(right, true)])
             }
-            K::Quantifier(quantifier, quantified, body) => {
+            K::Quantifier(quantifier, written, body) => {
                 let mut binders = Vec::new();
-                let Ok(body) = freshen_binders(program, quantified, body, &mut binders) else {
+                let Ok(body) = freshen_binders(program, written, body, &mut binders) else {
                     return Shape::Unknown;
                 };
                 let mut body = self.part(&body, true);
