@@ -134,7 +134,9 @@ pub(super) fn prove_theorem(
                 Review::Refuted(counterexamples) => {
                     failure.has_counterexample = true;
                     failure.instances.extend(counterexamples.iter().map(|it| it.instance.clone()));
-                    counterexamples.iter().for_each(|it| search.add_counterexample(it));
+                    for counterexample in &counterexamples {
+                        search.add_counterexample(counterexample);
+                    }
                     proposals.remove(&goal.id);
                 }
                 Review::Undecided(rule) => {
