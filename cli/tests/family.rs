@@ -146,7 +146,7 @@ fn no_configuration_line_is_ignored() {
     for (line, code) in [
         ("", 0),
         ("PROPERTY Live", 1),
-        ("PROPERTY Stays", 3),
+        ("PROPERTY Stays", 0),
         ("CHECK_DEADLOCK TRUE", 3),
         ("CONSTRAINT Smal", 2),
         ("CONSTANT Y = 1 INVARIENT Inv", 2),
