@@ -127,7 +127,9 @@ fn lower_formulas<'p>(
     let mut lowering = Lowering::new(program, obligation, repeated);
     let mut labelled: Vec<(String, u8, Lowered)> = Vec::new();
     lowering.read_sums(obligation);
+    lowering.is_in_goal = true;
     let negated = lowering.formula(goal, Polarity::Refuted);
+    lowering.is_in_goal = false;
     labelled.push((GOAL.to_owned(), 0, Lowered::Plain(Term::Not(Box::new(negated)))));
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;
@@ -150,6 +152,7 @@ fn lower_formulas<'p>(
         labelled.push((label, tier, stated));
         lowering.flush(tier, &mut labelled);
     }
+    lowering.state_bounds(obligation, &mut labelled);
     lowering.state_sizes(last_tier, &mut labelled);
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);
