@@ -52,6 +52,7 @@ chapters!(
     increments,
     inductions,
     inheritance,
+    liveness,
     modules,
     premises,
     records,

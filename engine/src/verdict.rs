@@ -439,7 +439,8 @@ impl VerdictBuilder<'_> {
         for plan in &tree.theorems {
             let has_no_proof =
                 plan.alternatives.iter().all(|alternative| alternative.all_obligations().next().is_none());
-            if plan.omitted || has_no_proof {
+            // A rejected theorem has alternatives if only its liveness part lacks a proof.
+            if plan.omitted || has_no_proof || plan.rejection.is_some() {
                 unproved.insert(ProofNode::Fact(plan.fact));
             }
         }
@@ -571,7 +572,7 @@ impl VerdictBuilder<'_> {
                 TheoremStatus::NotSelected
             } else if plan.omitted {
                 TheoremStatus::Assumed
-            } else if unproved.contains(&claim) {
+            } else if unproved.contains(&claim) && n_failed == 0 && on.is_empty() {
                 TheoremStatus::NoProof
             } else if tried.is_empty() {
                 TheoremStatus::NotSelected
@@ -607,7 +608,8 @@ impl VerdictBuilder<'_> {
             .zip(&tree.theorems)
             .filter(|(verdict, plan)| {
                 !verdict.tried.is_empty()
-                    || (plan.alternatives.is_empty() && self.selection.selects_theorem(&plan.name))
+                    || ((plan.alternatives.is_empty() || plan.rejection.is_some())
+                        && self.selection.selects_theorem(&plan.name))
             })
             .count();
         let is_partial = !self.selection.is_everything()
@@ -702,6 +704,13 @@ fn is_internal_error(error: &SolverError) -> bool {
     match error {
         SolverError::IllFormed(_) | SolverError::WrongVersion { .. } | SolverError::Internal(_) => true,
         SolverError::Spawn { .. } | SolverError::NotKept => false,
+    }
+}
+
+impl TheoremVerdict {
+    /// Whether the safety part of the theorem is proved, and its liveness part has no proof.
+    pub fn awaits_liveness(&self) -> bool {
+        self.status == TheoremStatus::NoProof && self.alternative.is_some()
     }
 }
 

@@ -133,7 +133,7 @@ pub fn refinements_with_abstract_invariants(
     let known: Vec<Key> = inherited
         .filter_map(|property| match property {
             Property::Invariant { specification, .. } => Some(specification.key),
-            Property::Refinement { .. } | Property::Formula(_) | Property::Several(_) => None,
+            _ => None,
         })
         .collect();
     let has_image = |property: &Property| match property {
@@ -141,7 +141,9 @@ pub fn refinements_with_abstract_invariants(
             conclusion.as_ref().is_some_and(|to| known.contains(to))
                 || super::refinement::singletons::at_most_one_member(program, simulated).is_some()
         }
-        Property::Invariant { .. } | Property::Formula(_) | Property::Several(_) => false,
+        Property::Invariant { .. } | Property::Formula(_) | Property::Liveness(_) | Property::Several(_) => {
+            false
+        }
     };
     let is_wanted = |index: &usize| match classify_theorem(program, &program.module.facts[*index].statement) {
         Ok(Property::Several(claims)) => claims.iter().any(has_image),
@@ -225,6 +227,7 @@ fn inherit_transitively(
                 }
                 Property::Refinement { conclusion: None, .. }
                 | Property::Formula(_)
+                | Property::Liveness(_)
                 | Property::Several(_) => {}
             }
         }
