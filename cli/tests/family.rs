@@ -294,3 +294,19 @@ fn a_model_that_only_the_checker_accepts_gets_the_last_row() {
         assert_eq!(prove("x < 1").0, 1);
     }
 }
+
+#[test]
+fn a_counted_set_is_finite_although_a_quantified_assumption_mentions_it() {
+    let body = "CONSTANTS Node, Group\nASSUME \\A g \\in Group : g \\subseteq Node\nVARIABLE x\nInit == x = {}\n\
+                Next == x' \\in Group\nInv == x \\subseteq Node /\\ Cardinality(x) <= Cardinality(Node)";
+    let (code, text) = run(&[&write_model("finite", body, "CONSTANTS Node = {a, b} Group = {{a}}")]);
+    assert!(code == 0 && text.contains("`IsFiniteSet(Node)`"), "{text}");
+    assert!(text.starts_with("model `"), "the model's result comes first: {text}");
+}
+
+#[test]
+fn a_constant_may_switch_off_a_disjunct_of_the_initial_predicate() {
+    let body =
+        "CONSTANT On\nVARIABLE x\nInit == (On /\\ x = 0) \\/ (~On /\\ x = -1)\nNext == x' = x\nInv == x >= 0";
+    assert_proved_only_for_good("disjunct", body, ["On = TRUE", "On = FALSE"], "`On = TRUE`");
+}

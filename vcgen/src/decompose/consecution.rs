@@ -163,7 +163,10 @@ pub(super) fn for_each_initial_branch(
         written: BTreeMap::new(),
         constants: library.constant_facts(program, |_| tier::FACTS),
     };
-    for branch in branches(program, &init) {
+    let branches = branches(program, &init);
+    // The constants of a configuration may switch off a disjunct, as they may an action.
+    let is_checked = branches.len() == 1 || !program.module.may_disable_actions;
+    for branch in branches {
         let (known, guards, typing) = branch_context(program, &branch, &[]);
         let step = Step::new(program, &branch, &known);
         let context = StepContext::initial(&shared, &step, guards, typing, init_node);
@@ -173,7 +176,9 @@ pub(super) fn for_each_initial_branch(
             out.child(init_node, &branch.name, "initial branch", branch.span)
         };
         visit(out, &context, branch_node);
-        super::vacuity::check_initial(program, out, &fact.name, context.all_hypotheses(), &branch, node);
+        if is_checked {
+            super::vacuity::check_initial(program, out, &fact.name, context.all_hypotheses(), &branch, node);
+        }
     }
 }
 
