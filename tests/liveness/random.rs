@@ -73,7 +73,7 @@ const N_CHOICES: usize = 40;
 fn system(choices: &[usize], suffix: &str) -> String {
     let mut choices = choices.iter();
     let mut pick = |texts: &[&'static str]| texts[choices.next().expect("enough choices") % texts.len()];
-    let mut text = String::new();
+    let mut actions = Vec::new();
     let mut formulas = Vec::new();
     for (position, forms) in [&FAIRNESS[..], &FAIRNESS, &FAIRNESS, &PROPERTIES].into_iter().enumerate() {
         let action = format!("(Act{}{suffix}(p))", position % N_ACTIONS);
@@ -84,12 +84,8 @@ fn system(choices: &[usize], suffix: &str) -> String {
     for action in 0..N_ACTIONS {
         let guard =
             if pick(&["guard", "guard", ""]).is_empty() { pick(&["TRUE"]) } else { pick(&PREDICATES) };
-        text += &format!(
-            "Act{action}{suffix}(p) == {guard} /\\ {} /\\ {} /\\ {}\n",
-            pick(&OF_X),
-            pick(&OF_B),
-            pick(&OF_S)
-        );
+        let conjuncts = [guard, pick(&OF_X), pick(&OF_B), pick(&OF_S)].join(" /\\ ");
+        actions.push(format!("Act{action}{suffix}(p) == {conjuncts}\n"));
     }
     // A fair action need not be a step of `Next`.
     let last = pick(&["2", "2", "2", "1"]);
@@ -100,8 +96,8 @@ fn system(choices: &[usize], suffix: &str) -> String {
         pick(&["b = FALSE", "b \\in BOOLEAN"])
     );
     let fairness = formulas[..N_ACTIONS].join(") /\\ (");
-    text += &format!("Spec{suffix} == {init} /\\ [][{next}]_vars /\\ ({fairness})\n");
-    text + &format!("Live{suffix} == {}\n", formulas[N_ACTIONS])
+    let (text, property) = (actions.concat(), &formulas[N_ACTIONS]);
+    format!("{text}Spec{suffix} == {init} /\\ [][{next}]_vars /\\ ({fairness})\nLive{suffix} == {property}\n")
 }
 
 /// Whether the model checker finds a lasso.
@@ -121,11 +117,11 @@ fn has_lasso(text: &str, suffix: &str) -> bool {
 
 #[derive(Debug, Default)]
 struct Tally {
-    n_true: u64,
-    n_proved: u64,
-    n_false: u64,
+    valid: u64,
+    proved: u64,
+    invalid: u64,
     /// The number of false variants that were given the proof of their original.
-    n_transplanted: u64,
+    transplanted: u64,
 }
 
 fn check(seed: u64, tally: &mut Tally) {
@@ -152,16 +148,16 @@ fn check(seed: u64, tally: &mut Tally) {
     );
     let is_proved = status(&run, "A") == TheoremStatus::Proved;
     assert!(!(is_proved && is_false), "seed {seed}: `A` is proved, but has a lasso:\n{text}");
-    tally.n_false += u64::from(is_false);
-    tally.n_true += u64::from(!is_false);
-    tally.n_proved += u64::from(is_proved);
+    tally.invalid += u64::from(is_false);
+    tally.valid += u64::from(!is_false);
+    tally.proved += u64::from(is_proved);
     let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
     assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
     let mut guidance = decomposition.guidance.clone();
     let facts: Vec<usize> = decomposition.tree.theorems.iter().map(|plan| plan.fact).collect();
     let of_original = guidance.liveness_proofs.iter().filter(|(id, _)| id.0 == facts[0]);
     guidance.liveness_proofs = of_original.map(|(id, proof)| ((facts[1], id.1), proof.clone())).collect();
-    tally.n_transplanted += u64::from(is_proved);
+    tally.transplanted += u64::from(is_proved);
     let transplanted = prove_with(read("Random.tla", &text, &[]), &guidance);
     assert_ne!(
         status(&transplanted, "B"),
@@ -171,7 +167,6 @@ fn check(seed: u64, tally: &mut Tally) {
 }
 
 #[test]
-#[expect(clippy::print_stderr, reason = "a long run is a measurement")]
 fn no_property_with_a_lasso_is_proved() {
     let n_systems =
         std::env::var("PAXPROVE_LIVENESS").map_or(N_SYSTEMS, |text| text.parse().expect("a number"));
@@ -180,6 +175,6 @@ fn no_property_with_a_lasso_is_proved() {
         check(seed, &mut tally);
     }
     eprintln!("{tally:?}");
-    assert!(tally.n_false > 0 && tally.n_transplanted > 0, "{tally:?}");
-    assert!(10 * tally.n_proved >= 8 * tally.n_true, "too few true properties are proved: {tally:?}");
+    assert!(tally.invalid > 0 && tally.transplanted > 0, "{tally:?}");
+    assert!(10 * tally.proved >= 8 * tally.valid, "too few true properties are proved: {tally:?}");
 }
