@@ -10,55 +10,14 @@ mod certificates;
 
 use std::collections::BTreeSet;
 
+use confirm::triggers::Selective;
 use engine::driver::Front;
-use kernel::certificate::{Attempt, Rule, Step, Triggers};
+use kernel::certificate::{Rule, Step};
 use kernel::check::Kernel;
-use kernel::{Advisor, GoalView, Query, Role, Solver};
 use lang::ast::UnitKind;
-use solver::backend::{Answer, Limits};
-use solver::script::Script;
+use tests::confirmation::{Everything, InProcess};
 use tests::untyped::{Untyped, claims as random};
 use tests::{examples, expectations, files, read, read_file, root};
-
-/// Z3 in this process.
-struct InProcess;
-
-impl Solver for InProcess {
-    fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
-        let is_unsat = |Query { script, rlimit, mbqi, depth }: &Query| {
-            let check = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth }
-                .check(Limits::default());
-            matches!(
-                check.unwrap_or_else(|error| panic!("{error} in\n{script}")).answer,
-                Answer::Unsat { .. }
-            )
-        };
-        queries.iter().map(is_unsat).collect()
-    }
-}
-
-/// An advisor that selects every hypothesis, first without and then with the axioms.
-struct Everything;
-
-impl Advisor for Everything {
-    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
-        let attempt = |(has_axioms, triggers)| {
-            let offered = goal
-                .hypotheses
-                .iter()
-                .filter(|it| it.role != Role::Axiom || (has_axioms && it.name != "axiom PigeonholeOutside"));
-            let using = offered.map(|it| it.name.to_owned()).collect();
-            Attempt {
-                using,
-                triggers,
-                depth: [8, 30],
-                rlimit: if has_axioms { 150_000 } else { 60_000 },
-                ..Attempt::default()
-            }
-        };
-        [(false, Triggers::Bounds), (true, Triggers::Selective)].map(attempt).into()
-    }
-}
 
 /// The theorems of an example that the kernel confirms when a certificate tries every rule on each of them.
 ///
@@ -68,6 +27,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
         subject: subject.to_owned(),
         rule,
         formulas,
+        liveness: Vec::new(),
         hints: [].into(),
     };
     let written = block.lines().filter_map(|line| line.strip_prefix("\\* step: ")).map(|line| {
@@ -78,7 +38,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
     let written: Vec<Step> = written.collect();
     let formulas: Vec<String> = written.iter().flat_map(|step| step.formulas.clone()).collect();
     let source = confirm::source(front);
-    let mut kernel = Kernel::new(&source, [].into(), &InProcess);
+    let mut kernel = Kernel::new(&source, [].into(), &InProcess, &Selective);
     let mut last = None;
     for module in front.library.iter().rev().filter(|it| !it.standard).chain([&front.ast]) {
         let is_root = std::ptr::eq(module, &raw const front.ast);

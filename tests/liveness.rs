@@ -8,6 +8,9 @@ mod rules;
 
 use engine::driver::{Front, Run};
 use engine::verdict::TheoremStatus;
+use kernel::certificate::{Rule, Step, Tactic};
+use kernel::check::Kernel;
+use tests::confirmation::{Everything, InProcess};
 use tests::{Setup, prove};
 use vcgen::decompose::{Guidance, decompose_with_guidance};
 
@@ -28,4 +31,32 @@ fn status(run: &Run, name: &str) -> TheoremStatus {
     };
     let mut theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     theorems.find(|(plan, _)| plan.name == name).expect("the theorem").1.status.clone()
+}
+
+/// Whether the kernel confirms a theorem with the liveness proofs that a run was given, even if they are wrong.
+fn is_confirmed(run: &Run, name: &str) -> bool {
+    let decomposition = run.front.decomposition.as_ref().expect("a module without errors");
+    let plan = decomposition.tree.theorems.iter().find(|plan| plan.name == name).expect("the theorem");
+    let liveness = confirm::tactics::tactics(decomposition, plan.fact);
+    // The kernel has no sorts, so it needs the type invariants that the prover takes for granted.
+    let types = confirm::type_invariants::type_invariants(&decomposition.program.module);
+    let formulas: Vec<String> = liveness.iter().flat_map(Tactic::formulas).chain(&types).cloned().collect();
+    let step = |rule, formulas| Step {
+        subject: name.to_owned(),
+        rule,
+        formulas,
+        liveness: Vec::new(),
+        hints: [].into(),
+    };
+    let steps =
+        [step(Rule::AuxiliaryInduction, types), Step { liveness, ..step(Rule::Induction, Vec::new()) }];
+    let source = confirm::source(&run.front);
+    let mut kernel = Kernel::new(&source, [].into(), &InProcess, &confirm::triggers::Selective);
+    let report = kernel.module(&run.front.ast.name.text, &formulas, &mut |checker| {
+        for step in &steps {
+            // The report has the outcome.
+            let _ = checker.step(step, &Everything);
+        }
+    });
+    report.is_ok_and(|report| report.theorems.iter().any(|it| it.name == name && it.outcome.is_ok()))
 }

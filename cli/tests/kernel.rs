@@ -58,12 +58,12 @@ fn a_saved_certificate_is_checked_against_the_source() {
 }
 
 #[test]
-fn a_liveness_theorem_is_proved_but_not_confirmed() {
+fn a_liveness_theorem_is_confirmed() {
     let body = "VARIABLE x\nSpec == x = 0 /\\ [][x' = 1]_x /\\ WF_x(x' = 1)\n\
                 THEOREM Live == Spec => <>(x = 1)\nTHEOREM Both == Spec => [](x < 2) /\\ <>(x = 1)";
     let file = &write_module(&folder("liveness"), body);
     assert_outcome(&[file], 0, "PROVED: 2 theorems");
-    assert_outcome(&[file, "--kernel"], 3, "kernel: confirmed 0 of 2 theorems; not confirmed: Live, Both");
+    assert_outcome(&[file, "--kernel"], 0, "kernel: confirmed 2 of 2 theorems");
 }
 
 #[test]

@@ -4,9 +4,10 @@
 use std::collections::BTreeSet;
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
-use kernel::{Advisor, GoalView, HypothesisView, Role};
+use kernel::{Advisor, GoalView, Hypothesis, Role};
 
 use crate::outline::Core;
+use crate::symbols::{is_typing, symbols};
 
 /// Proposes queries from the unsat cores and refinement witnesses of the prover's run.
 #[derive(Clone, Copy)]
@@ -166,27 +167,27 @@ fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Cor
 
 /// The names of the hypotheses and axioms for an attempt.
 fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> Vec<String> {
-    let typing = goal.hypotheses.iter().filter(|it| it.is_typing && it.role == Role::Fact);
-    let type_invariants: BTreeSet<&str> = typing.map(|it| definition(it.name)).collect();
+    let typing = goal.hypotheses.iter().copied().filter(|it| is_typing(&it.formula) && it.role == Role::Fact);
+    let type_invariants: BTreeSet<&str> = typing.map(|it| definition(&it.name)).collect();
     // The prover marks further versions of a hypothesis with a suffix in parentheses.
     let labels: Vec<&str> = labels.iter().filter_map(|label| label.split(['(', '#']).next()).collect();
-    let is_selected = |hypothesis: &&HypothesisView<'_>| {
+    let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
-            hypothesis.name.strip_suffix('\'').map_or((hypothesis.name, false), |name| (name, true));
+            hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
         let is_cited = labels
             .iter()
             .any(|label| label.ends_with('\'') == is_primed && cites(label.trim_end_matches('\''), name));
         // The kernel's own hypotheses have no label.
         let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
-        let is_recursion = hypothesis.symbols.contains(&format!("recursive {name}"));
+        let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {name}"));
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
-            _ if is_cited || selection == Selection::All => true,
+            _ if is_cited || name == "tail" || selection == Selection::All => true,
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
             Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection == Selection::Before => true,
             Role::Fact | Role::Constant => {
                 !is_primed
-                    && (hypothesis.is_typing
+                    && (is_typing(&hypothesis.formula)
                         || is_unlabeled
                         || is_recursion
                         || name == goal.path[2]
@@ -195,45 +196,38 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
             Role::Lemma | Role::ConditionalLemma => is_recursion,
         }
     };
-    let selected: Vec<&HypothesisView<'_>> = goal.hypotheses.iter().filter(is_selected).collect();
-    let premises = goal.hypotheses.iter().filter(|it| it.role == Role::Premise);
-    let symbols: BTreeSet<&String> = selected
-        .iter()
-        .copied()
-        .chain(premises)
-        .flat_map(|it| it.symbols.iter())
-        .chain(goal.symbols.iter())
-        .collect();
-    let mentions = |name: &str| symbols.iter().any(|symbol| *symbol == name);
+    let selected: Vec<&Hypothesis> = goal.hypotheses.iter().copied().filter(is_selected).collect();
+    let premises = goal.hypotheses.iter().copied().filter(|it| it.role == Role::Premise);
+    let formulas = selected.iter().copied().chain(premises).map(|it| &it.formula).chain([goal.formula]);
+    let mentioned: Vec<_> = formulas.map(symbols).collect();
+    let mentions = |name: &str| mentioned.iter().any(|symbols| symbols.contains(name));
     // Cardinality axioms are costly, so the first selection has them only if the prover's unsat core does.
     let is_counting = selection > Selection::Core
         || labels.is_empty()
         || labels.iter().any(|label| label.starts_with("background:cardinality"));
-    let is_relevant = |axiom: &&HypothesisView<'_>| match axiom.name {
+    let is_relevant = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" => false,
         "axiom Length" if selection == Selection::Core => false,
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
-        _ => axiom
-            .symbols
+        _ => symbols(&axiom.formula)
             .iter()
             .any(|symbol| mentions(symbol) && (is_counting || symbol == "Len" || symbol == "^")),
     };
-    let axioms = goal.hypotheses.iter().filter(|it| it.role == Role::Axiom).filter(is_relevant);
-    let names: BTreeSet<&str> = selected.into_iter().chain(axioms).map(|it| it.name).collect();
+    let axioms = goal.hypotheses.iter().copied().filter(|it| it.role == Role::Axiom).filter(is_relevant);
+    let names: BTreeSet<&str> = selected.into_iter().chain(axioms).map(|it| it.name.as_str()).collect();
     names.into_iter().map(str::to_owned).collect()
 }
 
 /// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only
 /// `None`.
 fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
-    let is_used =
-        |it: &HypothesisView<'_>| it.role == Role::Premise || using.iter().any(|name| name == it.name);
-    let choosing = || goal.hypotheses.iter().filter(|it| it.symbols.contains("Choose"));
-    if !goal.symbols.contains("Choose") && !choosing().any(is_used) {
+    let is_used = |it: &Hypothesis| it.role == Role::Premise || using.iter().any(|name| *name == it.name);
+    let choosing = || goal.hypotheses.iter().copied().filter(|it| symbols(&it.formula).contains("Choose"));
+    if !symbols(goal.formula).contains("Choose") && !choosing().any(is_used) {
         return vec![None];
     }
     let lemmas = choosing().filter(|it| matches!(it.role, Role::Constant | Role::Lemma) && !is_used(it));
-    let mut names: Vec<&str> = lemmas.map(|it| it.name).collect();
+    let mut names: Vec<&str> = lemmas.map(|it| it.name.as_str()).collect();
     names.dedup();
     names.truncate(MAX_CHOICE_LEMMAS);
     names.into_iter().chain(["axiom Greatest", "axiom Least"]).map(|name| Some(name.to_owned())).collect()

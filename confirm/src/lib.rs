@@ -12,7 +12,10 @@ mod advisor;
 pub mod outline;
 pub mod pool;
 pub mod search;
-mod type_invariants;
+mod symbols;
+pub mod tactics;
+pub mod triggers;
+pub mod type_invariants;
 
 use engine::driver::Front;
 use kernel::Source;

@@ -10,13 +10,14 @@ use engine::load::LoadedModule;
 use engine::resources::StageTimes;
 use engine::select::Selection;
 use engine::verdict::{TheoremStatus, TheoremVerdict};
-use kernel::certificate::Witness;
+use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 
+use crate::tactics::tactics;
 use crate::type_invariants::type_invariants;
 
 /// How the theorems of one module were proved.
@@ -49,6 +50,8 @@ pub(crate) struct TheoremOutline {
     pub(crate) cores: Vec<Core>,
     /// For each branch of a refinement, the abstract action that it simulates.
     pub(crate) witnesses: Vec<(String, Witness)>,
+    /// The proof of its liveness properties.
+    pub(crate) tactics: Vec<Tactic>,
 }
 
 /// An unsat core: the labels of the hypotheses that the proof of one obligation used.
@@ -159,6 +162,7 @@ impl Reader<'_> {
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             inferred: inferred.map(|found| found.texts.clone()).collect(),
             measures: self.measures(&leading_variables(statement)),
+            tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
             witnesses: parts
                 .filter_map(|(part, candidate)| {
@@ -281,7 +285,7 @@ impl Reader<'_> {
     fn is_temporal(&self, expr: &Expr) -> bool {
         let (mut pending, mut seen) = (vec![expr.clone()], BTreeSet::new());
         while let Some(expr) = pending.pop() {
-            if matches!(expr.kind, ExprKind::Always(_)) {
+            if matches!(expr.kind, ExprKind::Always(_) | ExprKind::Temporal("<>" | "~>" | "WF" | "SF", _)) {
                 return true;
             }
             if let ExprKind::Apply(operator, ..) = &expr.kind

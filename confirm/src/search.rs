@@ -3,12 +3,13 @@
 
 use std::collections::BTreeSet;
 
-use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step};
+use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Solver, Source};
 
 use crate::advisor::Portfolio;
 use crate::outline::{Outline, TheoremOutline};
+use crate::triggers::Selective;
 
 /// Finds a certificate for the module of the last outline, and returns it with the kernel's report on it.
 pub fn search(
@@ -39,7 +40,7 @@ fn search_without(
         formulas.iter().filter(|it| !rejected.contains(*it)).cloned().collect::<Vec<_>>()
     };
     let assumptions = outlines.iter().map(|outline| (outline.module.clone(), usable(&outline.assumptions)));
-    let mut kernel = Kernel::new(source, assumptions.collect(), solver);
+    let mut kernel = Kernel::new(source, assumptions.collect(), solver, &Selective);
     for outline in outlines {
         kernel.module(&outline.module, &usable(&formulas(outline)), &mut |_| {})?;
     }
@@ -66,6 +67,7 @@ fn formulas(outline: &Outline) -> Vec<String> {
     all.extend(outline.recursions.iter().flat_map(|(_, measures)| measures));
     for theorem in &outline.theorems {
         all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
+        all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
         all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
     }
     all.into_iter().cloned().collect()
@@ -196,7 +198,16 @@ impl Search<'_, '_> {
         formulas: &[String],
         portfolio: Portfolio<'_>,
     ) -> Result<(), Open> {
-        let step = Step { subject: subject.to_owned(), rule, formulas: formulas.to_vec(), hints: [].into() };
+        let is_main = matches!(rule, Rule::Induction | Rule::Deduction);
+        let theorem = self.outline.theorems.iter().find(|it| is_main && it.name == subject);
+        let liveness = theorem.map(|it| it.tactics.clone()).unwrap_or_default();
+        let step = Step {
+            subject: subject.to_owned(),
+            rule,
+            formulas: formulas.to_vec(),
+            liveness,
+            hints: [].into(),
+        };
         let discharged = self.checker.step(&step, &portfolio).map_err(|_| Open::new())?;
         if !discharged.open.is_empty() {
             return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());

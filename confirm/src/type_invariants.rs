@@ -8,7 +8,7 @@ use lang::typed::Module;
 const MAX_DEPTH: usize = 5;
 
 /// One formula for each variable whose sort restricts its values.
-pub(crate) fn type_invariants(module: &Module) -> Vec<String> {
+pub fn type_invariants(module: &Module) -> Vec<String> {
     module
         .variables
         .iter()

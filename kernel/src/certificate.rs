@@ -46,6 +46,9 @@ pub struct Step {
     /// The formulas that the rule takes as arguments; see [`Rule`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formulas: Vec<String>,
+    /// For each liveness conclusion and each case of its violation, tactics up to a [`TailRule::End`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub liveness: Vec<Tactic>,
     /// For each goal that needs the solver, how to query it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hints: BTreeMap<String, Attempt>,
@@ -72,6 +75,53 @@ pub enum Rule {
     Recursion,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
     Instantiation,
+}
+
+/// One application of a liveness rule.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Tactic {
+    /// The name of its goals.
+    pub name: String,
+    /// The rule, which is applied for all values of the variables.
+    pub rule: TailRule,
+    /// The name and the constant domain of each variable.
+    pub variables: Vec<[String; 2]>,
+    /// A predicate or a rank.
+    pub formula: Option<String>,
+    /// The arguments of a condition, or the bound of a growing set.
+    pub constants: Vec<String>,
+    /// A constant integer that orders the values of the variables.
+    pub key: Option<String>,
+}
+
+/// A way to establish a fact about all states or steps of the tail, a suffix of a violating behavior.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TailRule {
+    /// Moves on to this suffix, which starts later. Lasting facts stay true.
+    Enter(usize),
+    /// The predicate holds in the first state and every step keeps it, so it holds by induction.
+    Keep,
+    /// No step changes the predicate, so it is always true, or else always false.
+    Cases,
+    /// A witness of the predicate stays one, unless one with a smaller natural key appears. That happens only
+    /// finitely often; afterwards, the variables name a witness with the least key.
+    Fix,
+    /// Finitely many natural numbers never grow, each while those with a smaller key are constant. So one
+    /// after the other becomes constant.
+    SettleNumber,
+    /// The same for finite sets that only shrink, or that only grow within a finite bound.
+    SettleSet,
+    /// The region (by default, where this condition is enabled) is never entered: the condition would stay
+    /// enabled and never be taken.
+    Trap(usize),
+    /// This condition is never taken. For `P ~> Q`, then `P` never holds. Each of finitely many `SF` is
+    /// enabled only finitely often. For `WF` the rule is the same as a trap.
+    Strong(usize),
+    /// The facts about the first state of the tail are contradictory.
+    #[default]
+    End,
 }
 
 /// How to query the solver for one goal.
@@ -148,6 +198,18 @@ impl ModuleProof {
     pub fn formulas(&self) -> Vec<String> {
         let witnesses = self.steps.iter().flat_map(|step| step.hints.values()).flat_map(|it| &it.witness);
         let of_steps = self.steps.iter().flat_map(|step| &step.formulas);
-        of_steps.chain(witnesses.flat_map(|witness| witness.values.values())).cloned().collect()
+        let of_tactics = self.steps.iter().flat_map(|step| &step.liveness).flat_map(Tactic::formulas);
+        of_steps
+            .chain(witnesses.flat_map(|witness| witness.values.values()))
+            .chain(of_tactics)
+            .cloned()
+            .collect()
+    }
+}
+
+impl Tactic {
+    /// All formulas that it mentions.
+    pub fn formulas(&self) -> impl Iterator<Item = &String> {
+        self.variables.iter().map(|[_, set]| set).chain(&self.formula).chain(&self.constants).chain(&self.key)
     }
 }

@@ -13,10 +13,11 @@ use lang::typed::FactKind;
 use crate::binding::name_of;
 use crate::certificate::{Attempt, Certificate, FORMAT, Rule, Step};
 pub use crate::discharge::Discharged;
-use crate::discharge::{Advisor, Discharger, GoalView, Solver};
+use crate::discharge::{Advisor, Discharger, GoalView, Solver, goal_name};
 use crate::load::{self, Loaded, Source};
 use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth, unary};
 use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
+use crate::smt::TriggerPolicy;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
 use crate::translate::Translator;
 
@@ -61,7 +62,12 @@ impl LoadError {
 }
 
 /// Checks a certificate without search: one query for each goal for which it records a solver call.
-pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) -> Result<Report, LoadError> {
+pub fn check(
+    source: &Source,
+    certificate: &Certificate,
+    solver: &dyn Solver,
+    policy: &dyn TriggerPolicy,
+) -> Result<Report, LoadError> {
     if certificate.paxprove_certificate != FORMAT {
         return Err(LoadError::new(format!("format {} is unknown", certificate.paxprove_certificate)));
     }
@@ -71,7 +77,7 @@ pub fn check(source: &Source, certificate: &Certificate, solver: &dyn Solver) ->
     }
     let assumptions =
         certificate.modules.iter().map(|it| (it.module.clone(), it.assumptions.clone())).collect();
-    let (mut kernel, mut report) = (Kernel::new(source, assumptions, solver), Report::default());
+    let (mut kernel, mut report) = (Kernel::new(source, assumptions, solver, policy), Report::default());
     for proof in &certificate.modules {
         report = kernel.module(&proof.module, &proof.formulas(), &mut |checker| {
             for step in &proof.steps {
@@ -88,6 +94,7 @@ pub struct Kernel<'a> {
     source: &'a Source,
     assumptions: BTreeMap<String, Vec<String>>,
     solver: &'a dyn Solver,
+    policy: &'a dyn TriggerPolicy,
     checked: BTreeMap<String, Exports>,
 }
 
@@ -104,8 +111,9 @@ impl<'a> Kernel<'a> {
         source: &'a Source,
         assumptions: BTreeMap<String, Vec<String>>,
         solver: &'a dyn Solver,
+        policy: &'a dyn TriggerPolicy,
     ) -> Self {
-        Self { source, assumptions, solver, checked: BTreeMap::new() }
+        Self { source, assumptions, solver, policy, checked: BTreeMap::new() }
     }
 
     /// Loads a module with the `formulas` that steps may mention, and lets `prove` apply steps to it.
@@ -118,7 +126,7 @@ impl<'a> Kernel<'a> {
         let loaded = load::load(self.source, name, &self.assumptions, formulas)?;
         // Terms are interned in a thread-local table, so a new thread frees them when the module is done.
         let run = || {
-            let mut checker = Checker::new(&loaded, &self.checked, self.solver)?;
+            let mut checker = Checker::new(&loaded, self)?;
             prove(&mut checker);
             Ok(checker.finish())
         };
@@ -152,11 +160,7 @@ enum Subject {
 }
 
 impl<'a> Checker<'a> {
-    fn new(
-        loaded: &'a Loaded,
-        checked: &'a BTreeMap<String, Exports>,
-        solver: &'a dyn Solver,
-    ) -> Result<Self, LoadError> {
+    fn new(loaded: &'a Loaded, kernel: &'a Kernel<'_>) -> Result<Self, LoadError> {
         let module = &loaded.module;
         let (mut translator, mut known) = (Translator::new(module), Vec::new());
         for fact in module.facts.iter().filter(|fact| is_assumed(fact)) {
@@ -165,12 +169,16 @@ impl<'a> Checker<'a> {
                 let message = format!("the assumption `{text}` is not about constants");
                 return Err(LoadError { message, formulas: vec![text.clone()] });
             }
-            // An assumption that cannot be translated exactly is left out, which can only lose proofs.
+            // What cannot be translated exactly is left out, which can only lose proofs.
             let statement = translator.closed(&fact.statement).and_then(|it| Statement::new(&fact.name, &it));
-            known.extend(statement.ok().filter(|it| !it.is_strengthened));
+            known.extend(statement.map(|mut it| {
+                it.conclusions.retain(|_| it.fairness.is_empty());
+                it
+            }));
         }
         known.extend(Statement::new("model values", &model_values(module)));
-        let discharger = Discharger::new(solver, axioms());
+        let (checked, discharger) =
+            (&kernel.checked, Discharger::new(kernel.solver, kernel.policy, axioms()));
         let mut this =
             Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
         if !loaded.assumptions.is_empty() && this.is_contradictory(Vec::new()) {
@@ -198,12 +206,9 @@ impl<'a> Checker<'a> {
             let outcome = result.clone().and_then(|discharged| match &discharged.open[..] {
                 [] => Ok(if step.rule == Rule::Deduction { step.formulas.clone() } else { Vec::new() }),
                 [first, rest @ ..] => {
-                    let name =
-                        first.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
-                    Err(format!(
-                        "no proof of `{name}`{}",
-                        if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) }
-                    ))
+                    let more =
+                        if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+                    Err(format!("no proof of `{}`{more}", goal_name(first)))
                 }
             });
             self.outcomes.insert(subject, outcome);
@@ -221,8 +226,10 @@ impl<'a> Checker<'a> {
         let subject = subject.ok_or_else(|| format!("there is no theorem `{name}`"))?;
         let theorem = self.translator.closed(self.expr(subject))?;
         let mut statement = Statement::new(name, &theorem)?;
-        let goals = match (step.rule, statement.is_temporal) {
-            (Rule::Instantiation, _) => self.check_instance(subject, &theorem).map(|()| Vec::new())?,
+        let mut goals = match (step.rule, statement.is_temporal) {
+            (Rule::Instantiation, _) => {
+                return self.check_instance(subject, &theorem).map(|()| (Vec::new(), statement));
+            }
             (Rule::WellFounded, _) => {
                 let measure = &mut |scope: &[Term]| formula(loaded, &mut self.translator, first, scope);
                 rules::deduction(&rules::well_founded(name, &theorem, measure)?, &self.known)
@@ -243,11 +250,14 @@ impl<'a> Checker<'a> {
                 rules::temporal(&statement, &self.known, true)
             }
             (Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction, true) => {
-                statement.conclusions = self.state_predicates(&step.formulas, true)?;
+                (statement.conclusions, statement.liveness) =
+                    (self.state_predicates(&step.formulas, true)?, Vec::new());
                 rules::temporal(&statement, &self.known, step.rule == Rule::AuxiliaryInduction)
             }
             _ => return Err("the certificate's rule does not apply to it".to_owned()),
         };
+        let translate = &mut |text: &str, scope: &[Term]| formula(loaded, &mut self.translator, text, scope);
+        goals.extend(rules::liveness(&statement, &self.known, &step.liveness, translate)?);
         Ok((goals, statement))
     }
 
@@ -335,7 +345,7 @@ impl<'a> Checker<'a> {
                 return Err(format!("`{text}` is not a state predicate"));
             }
             let named = |part| Part { name: format!("({text})"), is_always, ..part };
-            parts.extend(conjuncts("", &predicate)?.into_iter().map(named));
+            parts.extend(conjuncts("", &predicate).into_iter().map(named));
         }
         Ok(parts)
     }
@@ -349,16 +359,10 @@ impl<'a> Checker<'a> {
         struct Everything;
         impl Advisor for Everything {
             fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
-                let using = goal
-                    .hypotheses
-                    .iter()
-                    .filter(|it| it.role != Role::Axiom || it.name == "axiom SubsetFinite");
-                vec![Attempt {
-                    using: using.map(|it| it.name.to_owned()).collect(),
-                    depth: [10, 10],
-                    rlimit: 100_000,
-                    ..Attempt::default()
-                }]
+                let is_used = |it: &Hypothesis| it.role != Role::Axiom || it.name == "axiom SubsetFinite";
+                let using =
+                    goal.hypotheses.iter().filter(|it| is_used(it)).map(|it| it.name.clone()).collect();
+                vec![Attempt { using, depth: [10, 10], rlimit: 100_000, ..Attempt::default() }]
             }
         }
         let part = |formula| Part { name: String::new(), is_always: false, formula };
@@ -396,6 +400,10 @@ impl<'a> Checker<'a> {
         let exports = Exports {
             theorems: claimed
                 .filter(|(at, fact)| fact.root && self.is_confirmed(Subject::Fact(*at)))
+                // An instance drops the fairness premises, which only a liveness proof may have used.
+                .filter(|(_, fact)| {
+                    self.known.iter().all(|it| it.name != fact.name || it.liveness.is_empty())
+                })
                 .map(|(_, fact)| fact.span)
                 .collect(),
             assumptions: assumed.iter().map(|(_, fact)| fact.span).collect(),

@@ -4,16 +4,12 @@
 //! answers unsat for its negation.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
-
-use indexmap::IndexMap;
-use lang::typed::Time;
 
 use crate::Result;
 use crate::certificate::Attempt;
 use crate::rules::{Goal, Hypothesis, Role, with_witness};
-use crate::smt::{Encoder, script};
-use crate::term::{Op, SetOp, Symbol, Term};
+use crate::smt::{Encoder, TriggerPolicy, script};
+use crate::term::Term;
 
 /// The maximum number of queries in memory at once.
 const BATCH: usize = 256;
@@ -60,23 +56,10 @@ pub struct GoalView<'a> {
     pub path: &'a [String; 3],
     /// Whether it is of the form `[A]_v`, so that [`Attempt::witness`] applies.
     pub is_step: bool,
-    /// The variables and constants that it mentions, and the operators for which there are axioms or lemmas.
-    pub symbols: Rc<BTreeSet<String>>,
-    /// The hypotheses to choose from.
-    pub hypotheses: Vec<HypothesisView<'a>>,
-}
-
-/// The description of a hypothesis that an [`Advisor`] receives.
-#[derive(Debug)]
-pub struct HypothesisView<'a> {
-    /// Its name. The conjuncts of a lemma share one.
-    pub name: &'a str,
-    /// Where it comes from.
-    pub role: Role,
-    /// Whether it only states membership, inclusion or finiteness, as a type invariant does.
-    pub is_typing: bool,
-    /// See [`GoalView::symbols`].
-    pub symbols: Rc<BTreeSet<String>>,
+    /// The formula to prove.
+    pub formula: &'a Term,
+    /// The hypotheses to choose from. The conjuncts of a lemma share a name.
+    pub hypotheses: Vec<&'a Hypothesis>,
 }
 
 /// The result for the goals of one step.
@@ -96,12 +79,16 @@ pub(crate) struct Discharger<'a> {
     axioms: Vec<Hypothesis>,
     /// One encoder for each value of [`Attempt::unfold`].
     encoders: [Encoder; 2],
-    symbols: IndexMap<Term, Rc<BTreeSet<String>>>,
+    policy: &'a dyn TriggerPolicy,
 }
 
 impl<'a> Discharger<'a> {
-    pub(crate) fn new(solver: &'a dyn Solver, axioms: Vec<Hypothesis>) -> Self {
-        Self { solver, axioms, encoders: [false, true].map(Encoder::new), symbols: IndexMap::new() }
+    pub(crate) fn new(
+        solver: &'a dyn Solver,
+        policy: &'a dyn TriggerPolicy,
+        axioms: Vec<Hypothesis>,
+    ) -> Self {
+        Self { solver, axioms, encoders: [false, true].map(Encoder::new), policy }
     }
 
     /// Tries the advisor's attempts for each goal, in rounds. `formula` translates the text of a witness.
@@ -114,13 +101,15 @@ impl<'a> Discharger<'a> {
         let mut result = Discharged { n_goals: goals.len(), ..Discharged::default() };
         let (mut pending, mut names) = (Vec::new(), BTreeSet::new());
         for goal in goals {
-            let mut name =
-                goal.path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".");
+            let mut name = goal_name(&goal.path);
             while !names.insert(name.clone()) {
                 name.push('+');
             }
             if !self.is_hypothesis(goal) {
-                let attempts = self.advise(advisor, &name, goal);
+                let (Goal { path, formula, .. }, is_step) = (goal, goal.claim.is_some());
+                let hypotheses = goal.hypotheses.iter().chain(&self.axioms).collect();
+                let attempts =
+                    advisor.attempts(&GoalView { name: &name, path, is_step, formula, hypotheses });
                 pending.push((name, goal, attempts.into_iter()));
             }
         }
@@ -175,46 +164,17 @@ impl<'a> Discharger<'a> {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
         };
-        let script = script(&mut self.encoders[usize::from(attempt.unfold)], &hypotheses, &claim, attempt)?;
+        let script = script(
+            &mut self.encoders[usize::from(attempt.unfold)],
+            &hypotheses,
+            &claim,
+            attempt,
+            self.policy,
+        )?;
         Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
     }
-
-    fn advise(&mut self, advisor: &dyn Advisor, name: &str, goal: &Goal) -> Vec<Attempt> {
-        let mut symbols = |formula: &Term| {
-            let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
-            Rc::clone(self.symbols.entry(formula.clone()).or_insert_with(names))
-        };
-        let hypotheses =
-            goal.hypotheses.iter().chain(&self.axioms).map(|Hypothesis { name, role, formula }| {
-                HypothesisView { name, role: *role, is_typing: is_typing(formula), symbols: symbols(formula) }
-            });
-        let hypotheses = hypotheses.collect();
-        advisor.attempts(&GoalView {
-            name,
-            path: &goal.path,
-            is_step: goal.claim.is_some(),
-            symbols: symbols(&goal.formula),
-            hypotheses,
-        })
-    }
 }
 
-fn symbol_name(term: &Term) -> Option<String> {
-    Some(match &term.op {
-        Op::Variable(id, time) => format!("variable {id}{}", if *time == Time::Next { "'" } else { "" }),
-        Op::Symbol(Symbol::Constant(_), name) => format!("constant {name}"),
-        Op::Symbol(Symbol::Recursive(_), name) => format!("recursive {name}"),
-        Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
-        Op::Set(SetOp::Sequences) => "Len".to_owned(),
-        Op::Arithmetic("^") => "^".to_owned(),
-        _ => return None,
-    })
-}
-
-fn is_typing(formula: &Term) -> bool {
-    match &formula.op {
-        Op::In | Op::Subset | Op::IsFinite => true,
-        Op::Forall => is_typing(&formula.args[1].args[0]),
-        _ => false,
-    }
+pub(crate) fn goal_name(path: &[String; 3]) -> String {
+    path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".")
 }

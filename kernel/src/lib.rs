@@ -19,13 +19,13 @@ mod discharge;
 mod load;
 mod logic;
 mod rules;
-mod smt;
-mod term;
+pub mod smt;
+pub mod term;
 mod translate;
 
-pub use discharge::{Advisor, GoalView, HypothesisView, Query, Solver};
+pub use discharge::{Advisor, GoalView, Query, Solver};
 pub use load::Source;
-pub use rules::Role;
+pub use rules::{Hypothesis, Role};
 
 /// The axioms for finite sets, sequences and integers, as a TLA+ module.
 pub const AXIOMS: &str = include_str!("Axioms.tla");

@@ -94,12 +94,8 @@ pub(crate) fn load(
         }
     }
     let root = library.remove(main);
-    let resolved = resolve_with(
-        &root,
-        &library,
-        UnparsedNames::default(),
-        &Options { bindings: &bindings, ..Options::default() },
-    );
+    let options = Options { bindings: &bindings, ..Options::default() };
+    let resolved = resolve_with(&root, &library, UnparsedNames::default(), &options);
     diagnostics.extend(resolved.diagnostics);
     diagnostics.retain(|it| it.severity == Severity::Error);
     if let Some(first) = diagnostics.first() {

@@ -119,6 +119,10 @@ pub(crate) fn cases(condition: &Term, yes: Term, no: Term) -> Term {
     or([and([condition.clone(), yes]), and([not(condition), no])])
 }
 
+pub(crate) fn eventually(formula: &Term) -> Term {
+    unary(Op::Liveness("<>"), formula)
+}
+
 pub(crate) fn unary(op: Op, operand: &Term) -> Term {
     make(op, vec![operand.clone()])
 }

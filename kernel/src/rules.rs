@@ -2,9 +2,11 @@
 //! operators, which the SMT solver can prove.
 
 mod branches;
+mod liveness;
 mod recursion;
 mod sequent;
 mod statement;
+mod violation;
 mod witness;
 
 use std::rc::Rc;
@@ -12,6 +14,8 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 use lang::typed::Time;
 
+pub(crate) use self::branches::enabled;
+pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::{recursion, well_founded};
 use self::sequent::Sequent;
 pub(crate) use self::statement::{Part, Statement, conjuncts};
@@ -35,11 +39,12 @@ pub(crate) struct Goal {
 }
 
 /// A formula that a goal may assume. A certificate selects it by name.
-#[derive(Clone)]
-pub(crate) struct Hypothesis {
-    pub(crate) name: String,
-    pub(crate) role: Role,
-    pub(crate) formula: Term,
+#[derive(Clone, Debug)]
+#[expect(missing_docs, reason = "the names say it all")]
+pub struct Hypothesis {
+    pub name: String,
+    pub role: Role,
+    pub formula: Term,
 }
 
 /// Where a hypothesis comes from.

@@ -3,13 +3,38 @@
 //! Soundness: interpret `U` as the values of TLA+, and each symbol as the operator that it encodes. Then each
 //! encoded formula has the meaning of its term, and each axiom is true. A query without a model therefore
 //! proves its goal.
+#![allow(missing_docs, reason = "the types document their parts")]
 
 mod definitions;
 mod encode;
 mod script;
 mod tree;
-mod triggers;
 
 pub(crate) use definitions::instances;
 pub(crate) use encode::Encoder;
 pub(crate) use script::script;
+pub use tree::{Smt, TRIGGER};
+
+use crate::certificate::Triggers;
+
+/// Guides the solver's instantiation of quantifiers. It is not trusted: no annotation has a logical meaning.
+pub trait TriggerPolicy: Sync {
+    /// Whether the second of two equivalent quantifiers, each given by variables and body, is the better one.
+    fn prefers(&self, quantifiers: [(&[u32], &Smt); 2]) -> bool;
+    /// The annotation of `\A variables : body`, which is in a hypothesis, or else in the goal or an axiom.
+    fn annotate<'a>(
+        &self,
+        variables: &[u32],
+        body: &'a Smt,
+        level: Triggers,
+        is_hypothesis: bool,
+    ) -> Annotation<'a>;
+}
+
+/// The instantiation patterns of a quantifier, the cost of an instance, and terms to mention outside it.
+#[derive(Debug)]
+pub struct Annotation<'a> {
+    pub triggers: Vec<Vec<&'a Smt>>,
+    pub weight: u32,
+    pub seen: Vec<&'a Smt>,
+}

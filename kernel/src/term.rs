@@ -5,6 +5,7 @@
 //! variable is a de Bruijn index under [`Op::Bind`], and a free variable is a named constant. Every term that
 //! a rule handles is closed, which means that it has no index without its binder, so substitution cannot
 //! capture variables.
+#![allow(missing_docs, reason = "most operators are those of TLA+")]
 
 use std::cell::{Cell, RefCell};
 use std::hash::{Hash, Hasher};
@@ -16,7 +17,7 @@ use lang::typed::Time;
 
 /// The operator at the root of a term. The comments give the operands.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Op {
+pub enum Op {
     // Formulas.
     And,
     Or,
@@ -42,9 +43,9 @@ pub(crate) enum Op {
     Trigger,
     /// `[]formula`
     Always,
-    /// A fairness or liveness formula, which is uninterpreted. Its operand is a fresh constant, so no two are
-    /// equal.
-    Liveness,
+    /// `<>` with its operand; `WF` or `SF` with `<<A>>_v` and the operand of its `ENABLED`; or an unknown
+    /// temporal formula, with a fresh constant.
+    Liveness(&'static str),
 
     // Values.
     Bool(bool),
@@ -86,7 +87,7 @@ pub(crate) enum Op {
 
 /// The set constructors.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum SetOp {
+pub enum SetOp {
     Empty,
     Singleton,
     Union,
@@ -110,7 +111,7 @@ pub(crate) enum SetOp {
 
 /// The identity of a symbol.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Symbol {
+pub enum Symbol {
     Constant(usize),
     Recursive(usize),
     Fresh(u64),
@@ -120,13 +121,13 @@ pub(crate) enum Symbol {
 
 /// A hash-consed term.
 #[derive(Clone, Debug)]
-pub(crate) struct Term(Rc<Node>);
+pub struct Term(Rc<Node>);
 
 /// The contents of a [`Term`].
 #[derive(Debug)]
-pub(crate) struct Node {
-    pub(crate) op: Op,
-    pub(crate) args: Vec<Term>,
+pub struct Node {
+    pub op: Op,
+    pub args: Vec<Term>,
     /// The number of enclosing binders that its de Bruijn indices reach; 0 if it is closed.
     pub(crate) n_loose: u32,
     pub(crate) level: Level,
@@ -161,7 +162,7 @@ impl Term {
         let level = match op {
             Op::Variable(_, Time::Now) => Level::State,
             Op::Variable(_, Time::Next) => Level::Action,
-            Op::Always | Op::Liveness => Level::Temporal,
+            Op::Always | Op::Liveness(_) => Level::Temporal,
             _ => args.iter().map(|arg| arg.level).max().unwrap_or(Level::Constant),
         };
         let term = Interned(Self(Rc::new(Node { op, args, n_loose, level })));
@@ -186,13 +187,13 @@ impl Term {
         TERMS.with_borrow(IndexSet::len)
     }
 
-    pub(crate) fn is_formula(&self) -> bool {
+    pub fn is_formula(&self) -> bool {
         use Op::{
             Always, And, Call, Equal, Exists, Forall, In, IsFinite, IsFunction, Label, Less, LessEqual,
             Liveness, Not, Or, Subset, Trigger,
         };
-        matches!(self.op, And | Or | Not | Forall | Exists | Call(_) | Label(_) | Trigger | Always | Liveness)
-            || matches!(self.op, Equal | In | Subset | Less | LessEqual | IsFinite | IsFunction)
+        matches!(self.op, And | Or | Not | Forall | Exists | Call(_) | Label(_) | Trigger | Always)
+            || matches!(self.op, Equal | In | Subset | Less | LessEqual | IsFinite | IsFunction | Liveness(_))
     }
 
     pub(crate) fn is_value(&self) -> bool {
@@ -209,7 +210,7 @@ impl Term {
     }
 
     /// All distinct subterms, this one first, in an order that depends on the term alone.
-    pub(crate) fn subterms(&self) -> IndexSet<Self> {
+    pub fn subterms(&self) -> IndexSet<Self> {
         let mut found = IndexSet::from([self.clone()]);
         let mut next = 0;
         while let Some(term) = found.get_index(next).cloned() {

@@ -11,9 +11,10 @@ use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
 use crate::Result;
 use crate::binding::{bind, prime};
 use crate::logic::{
-    and, apply, as_formula, as_value, binary, cases, enumeration, equal, iff, implies, int, make, not, or,
-    unary,
+    and, apply, as_formula, as_value, binary, cases, enumeration, equal, eventually, iff, implies, int, make,
+    not, or, unary,
 };
+use crate::rules::enabled;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
 
 /// The limit on distinct terms, which stops definitions that grow exponentially when unfolded.
@@ -29,11 +30,13 @@ pub(crate) struct Translator<'a> {
     /// For each definition with parameters, its body with one binder per parameter, if its calls are not
     /// expanded.
     predicates: IndexMap<DefId, Option<Term>>,
+    /// The number of `ENABLED` translated so far. It binds the primed variables in the arguments of a call.
+    n_enabled: usize,
 }
 
 impl<'a> Translator<'a> {
     pub(crate) fn new(module: &'a Module) -> Self {
-        Self { module, unfolded: IndexMap::new(), predicates: IndexMap::new() }
+        Self { module, unfolded: IndexMap::new(), predicates: IndexMap::new(), n_enabled: 0 }
     }
 
     /// Translates a formula without free variables.
@@ -98,10 +101,10 @@ impl<'a> Translator<'a> {
     /// is not expanded, because its calls are good triggers for the solver.
     fn predicate(&mut self, id: DefId) -> Result<Option<Term>> {
         if !self.predicates.contains_key(&id) {
-            let params = self.parameters(id);
+            let (params, n_enabled) = (self.parameters(id), self.n_enabled);
             let body = self.body(id, &params)?;
             let has_quantifier = || body.subterms().iter().any(|it| matches!(it.op, Op::Forall | Op::Exists));
-            let is_folded = body.is_formula() && has_quantifier();
+            let is_folded = body.is_formula() && has_quantifier() && n_enabled == self.n_enabled;
             let folded = is_folded.then(|| params.iter().rev().fold(body, |body, param| bind(param, &body)));
             self.predicates.insert(id, folded);
         }
@@ -243,8 +246,30 @@ impl<'a> Translator<'a> {
             ExprKind::Temporal("<<A>>_v", operands) => {
                 and([self.formula(&operands[0], env)?, not(&self.unchanged(&operands[1], env)?)])
             }
-            ExprKind::Temporal("WF" | "SF" | "<>" | "~>", _) => unary(Op::Liveness, &Term::fresh("")),
+            ExprKind::Temporal("ENABLED", operands) if operands.len() == 1 => {
+                self.n_enabled += 1;
+                enabled(&self.formula(&operands[0], env)?)
+            }
+            ExprKind::Temporal(name @ ("WF" | "SF" | "<>" | "~>"), operands) => self
+                .liveness(name, operands, env)
+                .unwrap_or_else(|_| unary(Op::Liveness("unknown"), &Term::fresh(""))),
             ExprKind::Temporal(name, _) => return Err(format!("`{name}` is not supported")),
+        })
+    }
+
+    /// In an instance, the third operand of `WF` and `SF` is their `ENABLED`, as it is before the substitution.
+    fn liveness(&mut self, name: &'static str, operands: &[Expr], env: &Env) -> Result<Term> {
+        Ok(match (name, operands) {
+            ("<>", [a]) => eventually(&self.formula(a, env)?),
+            ("~>", [a, b]) => {
+                unary(Op::Always, &implies(&self.formula(a, env)?, eventually(&self.formula(b, env)?)))
+            }
+            ("WF" | "SF", [action, subscript, rest @ ..]) => {
+                let step = and([self.formula(action, env)?, not(&self.unchanged(subscript, env)?)]);
+                let possible = rest.first().map_or(Ok(step.clone()), |it| self.formula(it, env))?;
+                binary(Op::Liveness(name), &step, &possible)
+            }
+            _ => return Err(String::new()),
         })
     }
 

@@ -3,6 +3,7 @@
 
 use confirm::outline::outlines;
 use confirm::search::search;
+use confirm::triggers::Selective;
 use engine::driver::Front;
 use engine::stop::Stop;
 use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step};
@@ -19,7 +20,7 @@ fn certify(front: Front) -> (Front, Certificate) {
         outlines(&run, &engine::attempt::Solving { cache: Some(shared_cache()), ..local_solving(&stop) })
             .expect("outlines");
     let (certificate, report) =
-        search(&confirm::source(&run.front), &outlines, &InProcess).expect("a certificate");
+        search(&confirm::source(&run.front), &outlines, &InProcess, &Selective).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");
     (run.front, serde_json::from_str(&saved).expect("a certificate"))
@@ -32,7 +33,8 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
 
 /// The theorems that a certificate does not confirm, or why it is rejected.
 fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, String> {
-    let report = check(&confirm::source(front), certificate, &InProcess).map_err(|error| error.message)?;
+    let report =
+        check(&confirm::source(front), certificate, &InProcess, &Selective).map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())
 }
 
@@ -124,7 +126,8 @@ fn a_tampered_certificate_is_not_confirmed() {
 
     let mut assumed = certificate.clone();
     assumed.modules[0].assumptions.push("N > 1".to_owned());
-    let report = check(&confirm::source(&front), &assumed, &InProcess).expect("a consistent assumption");
+    let report =
+        check(&confirm::source(&front), &assumed, &InProcess, &Selective).expect("a consistent assumption");
     assert_eq!(report.assumptions, ["ASSUME N > 1"]);
 }
 
@@ -154,6 +157,7 @@ fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
         subject: subject.to_owned(),
         rule,
         formulas: Vec::new(),
+        liveness: Vec::new(),
         hints: [].into(),
     };
     let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];

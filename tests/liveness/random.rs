@@ -8,7 +8,7 @@ use engine::verdict::TheoremStatus;
 use tests::random_specs::Random;
 use tests::{Setup, prove, read};
 
-use super::{prove_with, status};
+use super::{is_confirmed, prove_with, status};
 
 const N_SYSTEMS: u64 = 30;
 
@@ -119,6 +119,7 @@ fn has_lasso(text: &str, suffix: &str) -> bool {
 struct Tally {
     valid: u64,
     proved: u64,
+    confirmed: u64,
     invalid: u64,
     /// The number of false variants that were given the proof of their original.
     transplanted: u64,
@@ -151,6 +152,7 @@ fn check(seed: u64, tally: &mut Tally) {
     tally.invalid += u64::from(is_false);
     tally.valid += u64::from(!is_false);
     tally.proved += u64::from(is_proved);
+    tally.confirmed += u64::from(is_proved && is_confirmed(&run, "A"));
     let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
     assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
     let mut guidance = decomposition.guidance.clone();
@@ -164,6 +166,7 @@ fn check(seed: u64, tally: &mut Tally) {
         TheoremStatus::Proved,
         "seed {seed}: the proof of `A` proves `B`:\n{text}"
     );
+    assert!(!is_confirmed(&transplanted, "B"), "seed {seed}: the kernel confirms `B`:\n{text}");
 }
 
 #[test]
@@ -176,5 +179,6 @@ fn no_property_with_a_lasso_is_proved() {
     }
     eprintln!("{tally:?}");
     assert!(tally.invalid > 0 && tally.transplanted > 0, "{tally:?}");
+    assert!(2 * tally.confirmed >= tally.proved, "the kernel confirms too few proofs: {tally:?}");
     assert!(10 * tally.proved >= 8 * tally.valid, "too few true properties are proved: {tally:?}");
 }

@@ -1,4 +1,5 @@
 //! Hand-written proofs. Each proves the theorem `True`, and must not prove `False`, which differs in one respect.
+//! The kernel must agree on both.
 
 use std::sync::Arc;
 
@@ -11,7 +12,7 @@ use vcgen::decompose::liveness::{
 };
 use vcgen::program::Program;
 
-use super::{prove_with, status};
+use super::{is_confirmed, prove_with, status};
 
 /// The definitions of a module, as terms of a proof.
 struct Terms<'a>(&'a Program);
@@ -76,7 +77,10 @@ fn proves(body: &str, build: &dyn Fn(&Terms<'_>) -> Argument) -> bool {
     let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
     let proof = Proof { locals: first.program.all_locals(), fixed, argument };
     let guidance = Guidance { liveness_proofs: [(goal.id, Arc::new(proof))].into(), ..Guidance::default() };
-    status(&prove_with(front, &guidance), "T") == TheoremStatus::Proved
+    let run = prove_with(front, &guidance);
+    let is_proved = status(&run, "T") == TheoremStatus::Proved;
+    assert_eq!(is_confirmed(&run, "T"), is_proved, "the kernel disagrees on\n{body}");
+    is_proved
 }
 
 /// Checks a proof of a module in which `HOLE` is `right`, and that it fails if `HOLE` is any of `wrong`.

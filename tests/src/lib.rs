@@ -3,6 +3,7 @@
 //! Each suite is a file next to this crate's `src`, with its data in a folder of the same name.
 
 pub mod browser;
+pub mod confirmation;
 pub mod cross_check;
 pub mod edits;
 pub mod expectations;

@@ -53,7 +53,7 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     let source = Source { sources: loaded.sources, root: loaded.root, library: loaded.library, bindings };
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, supervisor)?;
-    let report = check(&source, &certificate, &pool);
+    let report = check(&source, &certificate, &pool, &confirm::triggers::Selective);
     let report =
         report.map_err(|error| anyhow!("`{name}` does not match `{}`: {}", file.display(), error.message))?;
     let confirmation = confirmation(report, &pool)?;

@@ -5,7 +5,7 @@ use indexmap::IndexMap;
 use lang::typed::Time;
 
 use crate::binding::{open_fresh, substitute};
-use crate::logic::member;
+use crate::logic::{and, forall, member, not, or};
 use crate::term::{Level, Op, Term};
 
 /// A conjunct is not split if that would give the enclosing conjunction more branches than this.
@@ -66,6 +66,17 @@ pub(crate) fn branches(action: &Term, opened: Level) -> Vec<Branch> {
         _ => all = whole(action),
     }
     all
+}
+
+/// `ENABLED action`: some branch is true for some next values of the variables.
+pub(crate) fn enabled(action: &Term) -> Term {
+    or(branches(action, Level::Action).into_iter().map(|branch| {
+        let body = substitute(&and(branch.conjuncts.clone()), &branch.assignments(Time::Next));
+        let primed = body.subterms().into_iter().filter(|it| matches!(it.op, Op::Variable(_, Time::Next)));
+        let values: IndexMap<Term, Term> = primed.map(|it| (it, Term::fresh("next"))).collect();
+        let variables: Vec<Term> = branch.variables.into_iter().chain(values.values().cloned()).collect();
+        not(&forall(&variables, not(&substitute(&body, &values))))
+    }))
 }
 
 /// The conjunction of two branches. `keeps_name` appends the name of `right` to that of `left`.

@@ -1,9 +1,9 @@
 //! The normal form of a theorem: a conjunction of premises implies a conjunction of conclusions, each of the
-//! form `P`, `[]P` or `[][A]_v`.
+//! form `P`, `[]P` or `[][A]_v`. Other temporal conjuncts, such as fairness and liveness, are kept apart.
 
 use crate::Result;
 use crate::binding::{bind, open, open_fresh, prime};
-use crate::logic::{binary, member, or};
+use crate::logic::{binary, member, not, or};
 use crate::smt::instances;
 use crate::term::{Level, Op, Term};
 
@@ -29,47 +29,42 @@ pub(crate) struct Statement {
     pub(crate) is_temporal: bool,
     pub(crate) premises: Vec<Part>,
     pub(crate) conclusions: Vec<Part>,
-    /// Whether fairness or liveness was dropped from the premises, so that this is stronger than the theorem.
-    pub(crate) is_strengthened: bool,
+    /// The other temporal premises. The `conclusions` follow without them, and `liveness` with them.
+    pub(crate) fairness: Vec<Term>,
+    pub(crate) liveness: Vec<Term>,
+    /// The whole theorem, its outer bound variables, and its premises as they are written.
+    pub(crate) theorem: Option<Term>,
+    pub(crate) variables: Vec<Term>,
+    pub(crate) antecedents: Vec<Term>,
 }
 
 impl Statement {
     pub(crate) fn new(name: &str, theorem: &Term) -> Result<Self> {
-        let is_temporal = theorem.level == Level::Temporal;
-        let mut premises = Splitter::default();
-        let mut rest = theorem.clone();
+        let (is_temporal, mut rest) = (theorem.level == Level::Temporal, theorem.clone());
+        let mut this =
+            Self { name: name.to_owned(), is_temporal, theorem: Some(rest.clone()), ..Self::default() };
         loop {
             let inner = rest.unlabeled().clone();
-            match (&inner.op, &inner.args[..]) {
-                (Op::Or, [premise, conclusion]) if premise.op == Op::Not => {
-                    premises.split("premise", &premise.args[0])?;
-                    rest = conclusion.clone();
-                }
+            let premise;
+            (premise, rest) = match (&inner.op, &inner.args[..]) {
+                (Op::Or, [unless, conclusion]) if unless.op == Op::Not => (not(unless), conclusion.clone()),
                 (Op::Forall, [domain, body]) if is_temporal => {
                     let (variable, body) = open_fresh(body);
-                    premises.split("premise", &member(&variable, domain))?;
-                    rest = body;
+                    this.variables.push(variable.clone());
+                    (member(&variable, domain), body)
                 }
                 _ => break,
-            }
+            };
+            this.premises.extend(conjuncts("premise", &premise));
+            this.fairness.extend(inexact_conjuncts(&premise));
+            this.antecedents.push(premise);
         }
-        let mut conclusions = Splitter::default();
-        conclusions.split(name, &rest)?;
-        if conclusions.has_liveness {
-            return Err("the kernel has no rule for liveness or fairness".to_owned());
-        }
-        let mut all = premises.parts.iter().chain(&conclusions.parts);
+        (this.conclusions, this.liveness) = (conjuncts(name, &rest), inexact_conjuncts(&rest));
+        let mut all = this.premises.iter().chain(&this.conclusions);
         if is_temporal && all.any(|part| !part.is_always && part.formula.level == Level::Action) {
             return Err("an action is not under `[]`".to_owned());
         }
-        let (name, is_strengthened) = (name.to_owned(), premises.has_liveness);
-        Ok(Self {
-            name,
-            is_temporal,
-            premises: premises.parts,
-            conclusions: conclusions.parts,
-            is_strengthened,
-        })
+        Ok(this)
     }
 
     /// The highest TLA+ level of its premises and conclusions.
@@ -104,19 +99,32 @@ impl Part {
     }
 }
 
-/// Splits a formula into conjuncts, dropping fairness and liveness.
-pub(crate) fn conjuncts(name: &str, formula: &Term) -> Result<Vec<Part>> {
+/// The parts that a formula implies. They are equivalent to it unless it has [`inexact_conjuncts`].
+pub(crate) fn conjuncts(name: &str, formula: &Term) -> Vec<Part> {
     let mut splitter = Splitter::default();
-    splitter.split(name, formula)?;
-    Ok(splitter.parts)
+    splitter.split(name, formula);
+    splitter.parts
+}
+
+pub(super) fn top_conjuncts(formula: &Term) -> Vec<Term> {
+    let inner = formula.unlabeled();
+    if inner.op == Op::And {
+        inner.args.iter().flat_map(top_conjuncts).collect()
+    } else {
+        vec![inner.clone()]
+    }
+}
+
+/// The conjuncts of a formula that say more than their parts.
+fn inexact_conjuncts(formula: &Term) -> Vec<Term> {
+    top_conjuncts(formula).into_iter().filter(|it| !Splitter::default().split("", it)).collect()
 }
 
 /// Splits a goal into formulas whose conjunction is equivalent to it: its conjuncts, with `\A x \in S \cup T`
 /// split into one case for `S` and one for `T`.
 pub(crate) fn cases(goal: &Term) -> Vec<Term> {
     let mut splitter = Splitter { splits_bounds: true, ..Splitter::default() };
-    let is_split =
-        splitter.split("", goal).is_ok() && !splitter.has_liveness && splitter.parts.len() <= MAX_CASES;
+    let is_split = splitter.split("", goal) && splitter.parts.len() <= MAX_CASES;
     if is_split { splitter.parts.into_iter().map(|part| part.formula).collect() } else { vec![goal.clone()] }
 }
 
@@ -126,24 +134,22 @@ struct Splitter {
     /// Whether a quantifier over a constructed set, such as a union, is split too.
     splits_bounds: bool,
     parts: Vec<Part>,
-    has_liveness: bool,
 }
 
 impl Splitter {
-    /// Adds the conjuncts of a formula: `[]`, `\A` and `=>` distribute over conjunction.
-    fn split(&mut self, name: &str, formula: &Term) -> Result<()> {
+    /// Adds the conjuncts of a formula: `[]`, `\A` and `=>` distribute over conjunction. Returns whether none
+    /// was dropped.
+    fn split(&mut self, name: &str, formula: &Term) -> bool {
         let first = self.parts.len();
         match (&formula.op, &formula.args[..]) {
-            (Op::Label(label), [inner]) => self.split(label, inner)?,
+            (Op::Label(label), [inner]) => self.split(label, inner),
             (Op::And, items) => {
-                for (position, item) in items.iter().enumerate() {
-                    self.split(&format!("{name}.{}", position + 1), item)?;
-                }
+                (1..).zip(items).filter(|(at, item)| !self.split(&format!("{name}.{at}"), item)).count() == 0
             }
-            (Op::Liveness, _) => self.has_liveness = true,
             (Op::Always, [inner]) => {
-                self.split(name, inner)?;
+                let is_exact = self.split(name, inner);
                 self.parts[first..].iter_mut().for_each(|part| part.is_always = true);
+                is_exact
             }
             (Op::Forall, [domain, body]) => {
                 if self.splits_bounds
@@ -152,29 +158,29 @@ impl Splitter {
                     return self.split(name, &instances);
                 }
                 let (variable, body) = open_fresh(body);
-                self.split(name, &body)?;
-                self.wrap(first, domain, |part| binary(Op::Forall, domain, &bind(&variable, part)))?;
+                let is_exact = self.split(name, &body);
+                self.wrap(first, domain, |part| binary(Op::Forall, domain, &bind(&variable, part)))
+                    && is_exact
             }
             (Op::Or, [unless, inner]) if unless.op == Op::Not || inner.level == Level::Temporal => {
-                self.split(name, inner)?;
-                self.wrap(first, unless, |part| or([unless.clone(), part.clone()]))?;
+                let is_exact = self.split(name, inner);
+                self.wrap(first, unless, |part| or([unless.clone(), part.clone()])) && is_exact
             }
-            _ if formula.level == Level::Temporal => {
-                return Err("the kernel has no rule for this temporal formula".to_owned());
+            _ if formula.level == Level::Temporal => false,
+            _ => {
+                self.parts.push(Part { name: name.to_owned(), is_always: false, formula: formula.clone() });
+                true
             }
-            _ => self.parts.push(Part { name: name.to_owned(), is_always: false, formula: formula.clone() }),
         }
-        Ok(())
     }
 
     /// Wraps the parts from index `first` on in a quantifier or an implication, whose domain or premise is
-    /// `condition`. That commutes with `[]` only if `condition` is constant.
-    fn wrap(&mut self, first: usize, condition: &Term, wrap: impl Fn(&Term) -> Term) -> Result<()> {
+    /// `condition`. That commutes with `[]` only if `condition` is constant; otherwise the parts are dropped.
+    fn wrap(&mut self, first: usize, condition: &Term, wrap: impl Fn(&Term) -> Term) -> bool {
         let is_under_always = self.parts[first..].iter().any(|part| part.is_always);
-        if condition.level == Level::Temporal || (is_under_always && condition.level > Level::Constant) {
-            return Err("a temporal formula depends on a condition that is not constant".to_owned());
-        }
+        let commutes = condition.level <= if is_under_always { Level::Constant } else { Level::Action };
+        self.parts.truncate(if commutes { usize::MAX } else { first });
         self.parts[first..].iter_mut().for_each(|part| part.formula = wrap(&part.formula));
-        Ok(())
+        commutes
     }
 }

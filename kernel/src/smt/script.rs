@@ -4,14 +4,13 @@
 //! Symbols are numbered in order of appearance, so no name from the user's source reaches the solver, and a
 //! query does not depend on earlier queries.
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use indexmap::IndexSet;
 
 use super::encode::Encoder;
 use super::tree::{Smt, TRIGGER};
-use super::triggers::{is_covered, matches_own_witness, select};
+use super::{Annotation, TriggerPolicy};
 use crate::Result;
 use crate::certificate::{Attempt, Extensionality, Triggers};
 use crate::term::{Op, Term};
@@ -22,12 +21,6 @@ const SUCCESSORS: &str =
     "(define-fun exists_int ((n Int)) Bool (and (isint (ofint n)) (= (toint (ofint n)) n)))
 (assert (exists_int 0))
 (assert (forall ((x U)) (! (exists_int (+ (toint x) 1)) :pattern ((isint x)) :weight 10)))\n";
-/// The weight (instantiation cost) of a quantifier whose body is existential, so that each instance creates a
-/// Skolem term. Other quantifiers have weight 1.
-const WITNESS_WEIGHT: u32 = 3;
-/// The weight of a quantifier, in the goal or in an axiom, whose Skolem terms match its own trigger and so
-/// form a matching loop. In a hypothesis, a guard usually ends such a loop.
-const LOOP_WEIGHT: u32 = 12;
 /// The limit on the axioms of one query.
 const MAX_AXIOMS: usize = 20_000;
 
@@ -37,6 +30,7 @@ pub(crate) fn script(
     hypotheses: &[&Term],
     goal: &Term,
     attempt: &Attempt,
+    policy: &dyn TriggerPolicy,
 ) -> Result<String> {
     let mut formulas = vec![encoder.encode(goal, true)?];
     // A hypothesis that cannot be encoded is left out, which can only lose proofs.
@@ -52,12 +46,8 @@ pub(crate) fn script(
         }
         next += 1;
     }
-    let mut printer = Printer {
-        text: String::new(),
-        symbols: IndexSet::new(),
-        triggers: attempt.triggers,
-        is_hypothesis: false,
-    };
+    let (text, triggers) = (String::new(), attempt.triggers);
+    let mut printer = Printer { text, symbols: IndexSet::new(), policy, triggers, is_hypothesis: false };
     for formula in formulas.iter().rev().map(|it| &it.formula).collect::<IndexSet<_>>() {
         printer.is_hypothesis = stated.contains(formula);
         printer.text += "(assert ";
@@ -65,14 +55,8 @@ pub(crate) fn script(
         printer.text += ")\n";
     }
     let successors = if attempt.successors { SUCCESSORS } else { "" };
-    Ok([
-        PRELUDE,
-        successors,
-        extensionality(attempt.extensionality),
-        &declarations(&printer.symbols),
-        &printer.text,
-    ]
-    .concat())
+    let axioms = [PRELUDE, successors, extensionality(attempt.extensionality)].concat();
+    Ok(axioms + &declarations(&printer.symbols) + &printer.text)
 }
 
 /// Defines `unequal` as inequality, with more or fewer instances of extensionality.
@@ -118,7 +102,8 @@ fn declarations(symbols: &IndexSet<(Term, usize)>) -> String {
     text
 }
 
-struct Printer {
+struct Printer<'a> {
+    policy: &'a dyn TriggerPolicy,
     text: String,
     /// The uninterpreted symbols so far, with their arities.
     symbols: IndexSet<(Term, usize)>,
@@ -126,7 +111,7 @@ struct Printer {
     is_hypothesis: bool,
 }
 
-impl Printer {
+impl Printer<'_> {
     fn print(&mut self, smt: &Smt) {
         match smt {
             Smt::Var(x) => self.application(&format!("x{x}"), &[]),
@@ -159,38 +144,22 @@ impl Printer {
     }
 
     fn forall(&mut self, variables: &[u32], body: &Smt) {
-        let triggers = if let Smt::Builtin(TRIGGER, parts) = body {
-            vec![parts[1..].iter().collect()]
-        } else {
-            // Merge an inner quantifier into this one if that eliminates a variable or provides the only good
-            // trigger.
+        if !matches!(body, Smt::Builtin(TRIGGER, _)) {
+            // Merge an inner quantifier into this one if that eliminates a variable or gives a better trigger.
             let wider = Smt::prenex(variables, body);
             let simpler = Smt::one_point(variables, variables, body)
                 .or_else(|| wider.as_ref().and_then(|(all, body)| Smt::one_point(all, variables, body)))
                 .or_else(|| {
-                    wider.filter(|(all, wider)| !is_covered(variables, body) && is_covered(all, wider))
+                    wider.filter(|(all, wider)| self.policy.prefers([(variables, body), (all, wider)]))
                 });
             if let Some((variables, body)) = simpler {
                 return self.print(&Smt::quantified(Smt::Forall, &variables, body));
             }
-            select(variables, body, self.triggers)
-        };
-        let loops = !self.is_hypothesis
-            && has_witness(body)
-            && triggers.iter().flatten().any(|it| matches_own_witness(variables, it, body));
-        let weight = if loops {
-            LOOP_WEIGHT
-        } else if has_witness(body) {
-            WITNESS_WEIGHT
-        } else {
-            1
-        };
-        // Triggers do not match terms under a quantifier, even those that do not depend on its variables. So
-        // mention these outside it, as arguments of the dummy predicate `seen`.
-        let mut independent = IndexSet::new();
-        collect_independent(body, &variables.iter().copied().collect(), &mut independent);
+        }
+        let Annotation { triggers, weight, seen } =
+            self.policy.annotate(variables, body, self.triggers, self.is_hypothesis);
         self.text += "(and";
-        for term in independent {
+        for term in seen {
             self.application("seen", std::slice::from_ref(term));
         }
         let _ = write!(self.text, "(forall ({}) (! ", binders(variables));
@@ -203,32 +172,6 @@ impl Printer {
             self.text.push(')');
         }
         let _ = write!(self.text, " :weight {weight})))");
-    }
-}
-
-/// Collects the largest compound values in a formula that mention none of the `bound` variables.
-fn collect_independent<'a>(smt: &'a Smt, bound: &BTreeSet<u32>, found: &mut IndexSet<&'a Smt>) {
-    let is_compound_value = match smt {
-        Smt::Forall(inner, body) | Smt::Exists(inner, body) => {
-            return collect_independent(body, &bound.iter().chain(inner).copied().collect(), found);
-        }
-        Smt::Builtin(name, _) => matches!(*name, "app" | "dom" | "except"),
-        Smt::Symbol(symbol, args) => !symbol.is_formula() && !args.is_empty(),
-        Smt::Var(_) | Smt::Number(_) => false,
-    };
-    if is_compound_value && smt.free_variables().is_disjoint(bound) {
-        found.insert(smt);
-    } else {
-        smt.children().iter().for_each(|child| collect_independent(child, bound, found));
-    }
-}
-
-/// Whether a formula has an existential quantifier outside all universal ones.
-fn has_witness(formula: &Smt) -> bool {
-    match formula {
-        Smt::Exists(..) => true,
-        Smt::Forall(..) => false,
-        _ => formula.children().iter().any(has_witness),
     }
 }
 

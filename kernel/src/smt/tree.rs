@@ -8,7 +8,7 @@ use crate::term::Term;
 
 /// A term or formula of SMT-LIB.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) enum Smt {
+pub enum Smt {
     /// A variable of sort `U`, named by the nesting depth of its quantifier.
     Var(u32),
     Number(i128),
@@ -22,15 +22,16 @@ pub(crate) enum Smt {
 }
 
 /// The pseudo-operator that annotates a formula, its first operand, with a trigger (instantiation pattern).
-pub(crate) const TRIGGER: &str = "trigger";
+pub const TRIGGER: &str = "trigger";
 
 impl Smt {
-    pub(crate) fn builtin(name: &'static str, args: impl IntoIterator<Item = Self>) -> Self {
+    pub fn builtin(name: &'static str, args: impl IntoIterator<Item = Self>) -> Self {
         Self::Builtin(name, args.into_iter().collect())
     }
 
     /// The atom, or its negation.
-    pub(crate) fn signed(self, is_positive: bool) -> Self {
+    #[must_use]
+    pub fn signed(self, is_positive: bool) -> Self {
         if is_positive { self } else { Self::builtin("not", [self]) }
     }
 
@@ -48,7 +49,7 @@ impl Smt {
     }
 
     /// The operands of this formula, read as a conjunction (`and`) or as a disjunction (`or`).
-    pub(crate) fn operands(&self, junction: &str) -> &[Self] {
+    pub fn operands(&self, junction: &str) -> &[Self] {
         match self {
             Self::Builtin(name, args) if *name == junction => args,
             _ => std::slice::from_ref(self),
@@ -77,7 +78,7 @@ impl Smt {
         if variables.is_empty() { body } else { kind(variables, Rc::new(body)) }
     }
 
-    pub(crate) fn children(&self) -> &[Self] {
+    pub fn children(&self) -> &[Self] {
         match self {
             Self::Var(_) | Self::Number(_) => &[],
             Self::Builtin(_, args) | Self::Symbol(_, args) => args,
@@ -85,7 +86,7 @@ impl Smt {
         }
     }
 
-    pub(crate) fn free_variables(&self) -> BTreeSet<u32> {
+    pub fn free_variables(&self) -> BTreeSet<u32> {
         let mut free: BTreeSet<u32> = self.children().iter().flat_map(Self::free_variables).collect();
         match self {
             Self::Var(x) => free.extend([*x]),

@@ -1,14 +1,57 @@
 //! Chooses triggers: the patterns for which the solver instantiates a universal quantifier (E-matching).
 //! Triggers affect completeness, never soundness.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms make good triggers")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::tree::Smt;
-use crate::certificate::Triggers;
-use crate::term::{Op, SetOp, Symbol};
+use indexmap::IndexSet;
+use kernel::certificate::Triggers;
+use kernel::smt::{Annotation, Smt, TRIGGER, TriggerPolicy};
+use kernel::term::{Op, SetOp, Symbol};
 
+/// The weight (instantiation cost) of a quantifier whose body is existential, so that each instance creates a
+/// Skolem term. Other quantifiers have weight 1.
+const WITNESS_WEIGHT: u32 = 3;
+/// The weight of a quantifier, in the goal or in an axiom, whose Skolem terms match its own trigger and so
+/// form a matching loop. In a hypothesis, a guard usually ends such a loop.
+const LOOP_WEIGHT: u32 = 12;
 /// The maximum number of multi-patterns (triggers of several terms) for one quantifier.
 const MAX_MULTIPATTERNS: usize = 4;
+
+/// Prefers the most selective terms of a quantifier as its triggers, and makes matching loops costly.
+#[derive(Clone, Copy, Debug)]
+pub struct Selective;
+
+impl TriggerPolicy for Selective {
+    fn prefers(&self, quantifiers: [(&[u32], &Smt); 2]) -> bool {
+        let [(variables, body), (other_variables, other_body)] = quantifiers;
+        !is_covered(variables, body) && is_covered(other_variables, other_body)
+    }
+
+    fn annotate<'a>(
+        &self,
+        variables: &[u32],
+        body: &'a Smt,
+        level: Triggers,
+        is_hypothesis: bool,
+    ) -> Annotation<'a> {
+        let triggers = match body {
+            Smt::Builtin(TRIGGER, parts) => vec![parts[1..].iter().collect()],
+            _ => select(variables, body, level),
+        };
+        let loops = || triggers.iter().flatten().any(|it| matches_own_witness(variables, it, body));
+        let weight = match has_witness(body) {
+            true if !is_hypothesis && loops() => LOOP_WEIGHT,
+            true => WITNESS_WEIGHT,
+            false => 1,
+        };
+        // Triggers do not match terms under a quantifier, even those that do not depend on its variables. So
+        // these are mentioned outside it.
+        let mut seen = IndexSet::new();
+        collect_independent(body, &variables.iter().copied().collect(), &mut seen);
+        Annotation { triggers, weight, seen: seen.into_iter().collect() }
+    }
+}
 
 /// How selective a term is as a trigger, best first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,7 +79,7 @@ struct Candidate<'a> {
 }
 
 /// The triggers for `\A variables : body`.
-pub(super) fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> Vec<Vec<&'a Smt>> {
+fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> Vec<Vec<&'a Smt>> {
     let candidates = candidates(variables, body);
     let selective = || candidates.iter().filter(|it| it.rank == Rank::Selective);
     let mut triggers: Vec<Vec<&Smt>> =
@@ -92,13 +135,13 @@ pub(super) fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> V
 }
 
 /// Whether each variable occurs in a term that is selective or states its type.
-pub(super) fn is_covered(variables: &[u32], body: &Smt) -> bool {
+fn is_covered(variables: &[u32], body: &Smt) -> bool {
     let candidates = candidates(variables, body);
     variables.iter().all(|x| candidates.iter().any(|it| it.rank <= Rank::Looping && it.variables.contains(x)))
 }
 
 /// Whether the trigger matches a term with an existential variable of the body, which makes a matching loop.
-pub(super) fn matches_own_witness(variables: &[u32], trigger: &Smt, body: &Smt) -> bool {
+fn matches_own_witness(variables: &[u32], trigger: &Smt, body: &Smt) -> bool {
     let mut values = BTreeMap::new();
     let is_other = |value: &&Smt| matches!(value, Smt::Var(y) if variables.iter().all(|x| x < y));
     (matches(trigger, body, variables, &mut values) && values.values().any(is_other))
@@ -207,4 +250,30 @@ fn matches<'a>(pattern: &Smt, term: &'a Smt, variables: &[u32], values: &mut BTr
     };
     has_same_head
         && pattern.children().iter().zip(term.children()).all(|(a, b)| matches(a, b, variables, values))
+}
+
+/// Collects the largest compound values in a formula that mention none of the `bound` variables.
+fn collect_independent<'a>(smt: &'a Smt, bound: &BTreeSet<u32>, found: &mut IndexSet<&'a Smt>) {
+    let is_compound_value = match smt {
+        Smt::Forall(inner, body) | Smt::Exists(inner, body) => {
+            return collect_independent(body, &bound.iter().chain(inner).copied().collect(), found);
+        }
+        Smt::Builtin(name, _) => matches!(*name, "app" | "dom" | "except"),
+        Smt::Symbol(symbol, args) => !symbol.is_formula() && !args.is_empty(),
+        Smt::Var(_) | Smt::Number(_) => false,
+    };
+    if is_compound_value && smt.free_variables().is_disjoint(bound) {
+        found.insert(smt);
+    } else {
+        smt.children().iter().for_each(|child| collect_independent(child, bound, found));
+    }
+}
+
+/// Whether a formula has an existential quantifier outside all universal ones.
+fn has_witness(formula: &Smt) -> bool {
+    match formula {
+        Smt::Exists(..) => true,
+        Smt::Forall(..) => false,
+        _ => formula.children().iter().any(has_witness),
+    }
 }

@@ -1,0 +1,42 @@
+//! Summaries of the kernel's formulas, by which the advisor selects hypotheses.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few operators matter for the selection")]
+
+use std::cell::RefCell;
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use indexmap::IndexMap;
+use kernel::term::{Op, SetOp, Symbol, Term};
+use lang::typed::Time;
+
+thread_local! {
+    /// The kernel checks each module on a new thread, so this cache does not outlive the terms.
+    static SYMBOLS: RefCell<IndexMap<Term, Rc<BTreeSet<String>>>> = RefCell::default();
+}
+
+/// The variables and constants that a formula mentions, and the operators that have axioms or lemmas.
+pub(crate) fn symbols(formula: &Term) -> Rc<BTreeSet<String>> {
+    let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
+    SYMBOLS.with_borrow_mut(|known| Rc::clone(known.entry(formula.clone()).or_insert_with(names)))
+}
+
+fn symbol_name(term: &Term) -> Option<String> {
+    Some(match &term.op {
+        Op::Variable(id, time) => format!("variable {id}{}", if *time == Time::Next { "'" } else { "" }),
+        Op::Symbol(Symbol::Constant(_), name) => format!("constant {name}"),
+        Op::Symbol(Symbol::Recursive(_), name) => format!("recursive {name}"),
+        Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
+        Op::Set(SetOp::Sequences) => "Len".to_owned(),
+        Op::Arithmetic("^") => "^".to_owned(),
+        _ => return None,
+    })
+}
+
+/// Whether a formula only states membership, inclusion or finiteness, as a type invariant does.
+pub(crate) fn is_typing(formula: &Term) -> bool {
+    match &formula.op {
+        Op::In | Op::Subset | Op::IsFinite => true,
+        Op::Forall => is_typing(&formula.args[1].args[0]),
+        _ => false,
+    }
+}
