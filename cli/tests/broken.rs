@@ -55,10 +55,12 @@ fn steps_to_violation(path: &Path, search: &[&str]) -> Option<usize> {
     args.extend(search);
     let report = String::from_utf8(paxprove(&args).stdout).expect("text");
     let (_, rest) = report.split_once("` is violated ")?;
-    let is_confirmed = report.contains("\nVIOLATED: ");
-    rest.strip_prefix("after ")
-        .map_or(Some(0), |rest| rest.split_whitespace().next()?.parse().ok())
-        .filter(|_| is_confirmed)
+    let n_steps = match rest.strip_prefix("after ") {
+        Some(rest) => rest.split_whitespace().next()?.parse().ok(),
+        // A lasso has no length to compare.
+        None => rest.starts_with("in an initial state").then_some(0),
+    };
+    n_steps.filter(|_| report.contains("\nVIOLATED: "))
 }
 
 #[test]

@@ -221,7 +221,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
 /// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only
 /// `None`.
 fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
-    let is_used = |it: &Hypothesis| it.role == Role::Premise || using.iter().any(|name| *name == it.name);
+    let is_used = |it: &Hypothesis| it.role == Role::Premise || using.contains(&it.name);
     let choosing = || goal.hypotheses.iter().copied().filter(|it| symbols(&it.formula).contains("Choose"));
     if !symbols(goal.formula).contains("Choose") && !choosing().any(is_used) {
         return vec![None];

@@ -44,9 +44,11 @@ pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
         let causes = causes(run, &finding);
         let is_new = match finding.priority {
             Priority::Consequence => digest.full.is_empty() && printed.is_empty(),
-            Priority::Refutation | Priority::Counterexample | Priority::Other | Priority::Undecided => {
-                !causes.iter().any(|cause| seen.contains(cause))
-            }
+            Priority::Refutation
+            | Priority::OutsideModel
+            | Priority::Counterexample
+            | Priority::Other
+            | Priority::Undecided => !causes.iter().any(|cause| seen.contains(cause)),
         };
         if show_all || is_new {
             seen.extend(causes);
@@ -67,8 +69,10 @@ fn causes(run: &Run, finding: &Finding) -> Vec<Span> {
     let obligation = &decomposition.tree.obligations[idx];
     match finding.priority {
         Priority::Other => Vec::new(),
-        Priority::Refutation | Priority::Counterexample | Priority::Undecided | Priority::Consequence => {
-            obligation.action.into_iter().chain([obligation.span]).collect()
-        }
+        Priority::Refutation
+        | Priority::OutsideModel
+        | Priority::Counterexample
+        | Priority::Undecided
+        | Priority::Consequence => obligation.action.into_iter().chain([obligation.span]).collect(),
     }
 }

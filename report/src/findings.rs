@@ -35,6 +35,8 @@ const MODEL_LINES: usize = 40;
 pub enum Priority {
     /// A theorem is false.
     Refutation,
+    /// A trace violates a theorem, but only with constants or states that the user may not intend.
+    OutsideModel,
     /// An obligation has a confirmed counterexample, but its theorem may still be true.
     Counterexample,
     /// Any other problem with a source location, such as contradictory hypotheses or a theorem without a
@@ -182,7 +184,9 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                     let help = finding.diagnostic.help;
                     finding.diagnostic = Diagnostic { help, ..violation_diagnostic(obligation, violation) };
                 } else if let Some(explained) = &mut finding.counterexample {
-                    explained.violation = None;
+                    if explained.violation.take().is_some() {
+                        finding.priority = finding.priority.min(Priority::OutsideModel);
+                    }
                 }
                 let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.trailing_notes.extend(left_out.filter(|_| finding.counterexample.is_some()).map(

@@ -517,6 +517,10 @@ fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(Obl
         Priority::Refutation => {
             format!("fix the specification or the property, then `{}`", request.command("", &run.front.file))
         }
+        Priority::OutsideModel => {
+            let command = request.command("", &run.front.file);
+            format!("exclude the trace with an `ASSUME`, or weaken the property, then `{command}`")
+        }
         Priority::Counterexample if is_induction => {
             format!("`{}` searches for the missing conjuncts", request.command("infer ", &run.front.file))
         }

@@ -20,7 +20,7 @@ fn certify(front: Front) -> (Front, Certificate) {
         outlines(&run, &engine::attempt::Solving { cache: Some(shared_cache()), ..local_solving(&stop) })
             .expect("outlines");
     let (certificate, report) =
-        search(&confirm::source(&run.front), &outlines, &InProcess, &Selective).expect("a certificate");
+        search(&confirm::source(&run.front), &outlines, &InProcess).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");
     (run.front, serde_json::from_str(&saved).expect("a certificate"))

@@ -215,7 +215,7 @@ fn enabled() {
             ("P == ENABLED Next", "INVARIANT P", "Invariant at 4"),
             (r"P == ~ENABLED <<x' = x>>_x", "INVARIANT P", "4 states"),
             (r"P == ~ENABLED (Next /\ x' = 2)", "INVARIANT P", "Invariant at 2"),
-            ("P == [][(ENABLED Next)']_x", "PROPERTY P", "Unsupported at 2"),
+            ("P == [][(ENABLED Next)']_x", "PROPERTY P", "ActionProperty at 4"),
         ],
     );
     assert_rows(

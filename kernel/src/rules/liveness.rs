@@ -26,7 +26,9 @@ pub(crate) fn liveness(
     // A guard keeps a lemma from adding cases and suffixes.
     let lemmas = known.iter().filter(|it| !it.liveness.is_empty()).flat_map(|it| &it.theorem);
     let mut open: Vec<Fact> = lemmas.rev().map(Fact::new).collect();
-    open.iter_mut().for_each(|lemma| lemma.scope.guards.push(truth(true)));
+    for lemma in &mut open {
+        lemma.scope.guards.push(truth(true));
+    }
     let initial = statement.premises.iter().filter(|it| !it.is_always).map(|it| &it.formula);
     open.extend(initial.chain(&statement.fairness).rev().map(Fact::new));
     let premises = top_conjuncts(&and(statement.antecedents.clone()));
