@@ -240,7 +240,8 @@ fn an_error_in_an_extended_module_is_refused() {
         exit(&run).code()
     };
     assert_eq!(extended("Sound"), 0);
-    assert_eq!(extended("IllSorted"), 2);
+    // Its lemma adds a set to a number, and is not proved.
+    assert_eq!(extended("IllSorted"), 3);
     assert_eq!(extended("Unreadable"), 2);
     assert_eq!(extended("Missing"), 2);
 }

@@ -122,7 +122,7 @@ impl Writer<'_> {
         });
         let term = self.text(&rank.term, &scope.0);
         let (rule, term) = match &rank.order {
-            Order::Truth => (TailRule::SettleNumber, format!("IF {term} THEN 1 ELSE 0")),
+            Order::Truth => (TailRule::SettleTruth, term),
             Order::Natural => (TailRule::SettleNumber, term),
             Order::Shrinking => (TailRule::SettleSet, term),
             Order::Growing(bound) => {

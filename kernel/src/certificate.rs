@@ -113,6 +113,8 @@ pub enum TailRule {
     SettleNumber,
     /// The same for finite sets that only shrink, or that only grow within a finite bound.
     SettleSet,
+    /// The same for predicates that stay false once they are.
+    SettleTruth,
     /// The region (by default, where this condition is enabled) is never entered: the condition would stay
     /// enabled and never be taken.
     Trap(usize),

@@ -92,10 +92,16 @@ impl Run<'_> {
                     (learned, next) = (and(members.chain([predicate, is_least])), LATER);
                     tail.fixed = names;
                 }
-                (TailRule::SettleNumber | TailRule::SettleSet, Some(rank)) => {
+                (TailRule::SettleTruth | TailRule::SettleNumber | TailRule::SettleSet, Some(rank)) => {
+                    let rank = &if rule == TailRule::SettleTruth {
+                        as_value(predicate.clone())
+                    } else {
+                        rank.clone()
+                    };
                     let (after, subset) = (prime(rank), |a, b| binary(Op::Subset, a, b));
                     let (is_number, finite) = (rule == TailRule::SettleNumber, |it| unary(Op::IsFinite, it));
                     let (is_ordered, never_grows) = match constants.first() {
+                        _ if rule == TailRule::SettleTruth => (truth(true), stays(&not(&predicate))),
                         _ if is_number => (is_natural(rank), binary(Op::LessEqual, &after, rank)),
                         None => (finite(rank), subset(&after, rank)),
                         Some(set) => (and([finite(set), subset(rank, set)]), subset(rank, &after)),

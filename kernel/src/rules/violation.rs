@@ -65,8 +65,8 @@ impl Violation {
             let is_plain = !fact.is_always && fact.scope.binders.is_empty() && fact.scope.guards.is_empty();
             let is_premise = |it: &Term| top_conjuncts(it).iter().all(|it| premises.contains(it));
             match (&formula.op, &formula.args[..]) {
-                _ if formula.level < Level::Temporal => self.facts.push(fact),
                 (Op::And, items) => open.extend(items.iter().rev().map(|it| fact.with(it))),
+                _ if formula.level < Level::Temporal => self.facts.push(fact),
                 (Op::Always, [inner]) => open.push(Fact { is_always: true, ..fact.with(inner) }),
                 (Op::Forall, [set, body]) if set.level == Level::Constant => {
                     let (variable, body) = open_fresh(body);

@@ -37,6 +37,8 @@ const MAX_UNDECIDED: usize = 3;
 /// The solver's budget for a premise before a counterexample is sought, and afterwards.
 const BRIEF_RLIMIT: u32 = 150_000;
 const FULL_RLIMIT: u32 = 2_000_000;
+/// The number of obligations that are attempted before the results are examined.
+const BATCH: usize = 24;
 /// The number of failed premises of one goal for which counterexamples are sought in a round.
 const MAX_REFUTED: usize = 3;
 /// The budget of each such search: instance sizes, SAT conflicts for each, and processor time as a backstop.
@@ -110,11 +112,12 @@ pub(super) fn prove_theorem(
             return Ok(Some(Failure { overridden: Some(name), ..Failure::default() }));
         }
         let mut results = Results::default();
-        let all = goals.iter().flat_map(|goal| goal.obligations()).collect();
-        solve(prover, &decomposition, all, BRIEF_RLIMIT, &mut results)?;
-        let is_open =
-            |goal: &&Goal| goal.obligations().any(|idx| !is_established(&decomposition, &results, idx));
-        if goals.iter().any(is_open) && !std::mem::replace(&mut has_invariants, true) {
+        let mut has_failed = false;
+        for goal in &goals {
+            has_failed =
+                has_failed || !first_failures(prover, &decomposition, goal, &mut results)?.is_empty();
+        }
+        if has_failed && !std::mem::replace(&mut has_invariants, true) {
             // Type invariants are the most common gap, and would take many counterexamples to close.
             if add_invariants(prover, state, &variant.module, &mut variant.guidance, fact)? {
                 continue;
@@ -199,33 +202,63 @@ fn review(
     results: &mut Results,
     may_assume_finite: bool,
 ) -> Result<Review> {
-    let unproved = |results: &Results, idx: &ObligationIdx| !is_established(decomposition, results, *idx);
-    let failed = |results: &Results| -> Vec<&Premise> {
-        let premises = goal.derivation.iter().flat_map(|it| &it.premises);
-        premises.filter(|premise| premise.obligations.iter().any(|idx| unproved(results, idx))).collect()
-    };
-    let open: BTreeSet<ObligationIdx> = goal.obligations().filter(|idx| unproved(results, idx)).collect();
-    let ids: Vec<&str> = open.iter().map(|idx| decomposition.tree.obligations[*idx].id.as_str()).collect();
     let lines = goal.derivation.as_ref().map(|it| it.lines.join("\n")).unwrap_or_default();
-    tracing::debug!(open = ?ids, "liveness proposal: {lines}");
-    if open.is_empty() {
-        return Ok(Review::Proved);
-    }
+    tracing::debug!("liveness proposal: {lines}");
     let module = module_of(&decomposition.program);
-    let refuted = failed(results).into_iter().filter_map(|premise| refute(prover, &module, goal, premise));
-    let counterexamples: Vec<Counterexample> = refuted.take(MAX_REFUTED).collect();
-    if !counterexamples.is_empty() {
-        return Ok(Review::Refuted(counterexamples));
+    loop {
+        let open = first_failures(prover, decomposition, goal, results)?;
+        if open.is_empty() {
+            return Ok(Review::Proved);
+        }
+        let premises = goal.derivation.iter().flat_map(|it| &it.premises);
+        let failed: Vec<&Premise> =
+            premises.filter(|it| it.obligations.iter().any(|idx| open.contains(idx))).collect();
+        tracing::debug!(failed = ?failed.iter().map(|it| &it.name).collect::<Vec<_>>(), "liveness premises");
+        let refuted = failed.iter().filter_map(|premise| refute(prover, &module, goal, premise));
+        let counterexamples: Vec<Counterexample> = refuted.take(MAX_REFUTED).collect();
+        if !counterexamples.is_empty() {
+            return Ok(Review::Refuted(counterexamples));
+        }
+        let needs_finiteness =
+            |it: &&Premise| expr::any(&it.formula, &mut |node| matches!(node.kind, ExprKind::IsFinite(_)));
+        if may_assume_finite && failed.iter().any(needs_finiteness) {
+            return Ok(Review::NeedsFiniteness);
+        }
+        results.attempts.retain(|idx, _| !open.contains(idx));
+        // One obligation that stays open is enough to reject the proposal.
+        for idx in open {
+            solve(prover, decomposition, [idx].into(), FULL_RLIMIT, results)?;
+            if !is_established(decomposition, results, idx) {
+                let premise = failed.iter().find(|it| it.obligations.contains(&idx));
+                return Ok(Review::Undecided(premise.map(|it| it.rule)));
+            }
+        }
     }
-    let needs_finiteness =
-        |it: &&Premise| expr::any(&it.formula, &mut |node| matches!(node.kind, ExprKind::IsFinite(_)));
-    if may_assume_finite && failed(results).iter().any(needs_finiteness) {
-        return Ok(Review::NeedsFiniteness);
+}
+
+/// Attempts the obligations of a goal in batches with the brief budget, and returns those that fail in the
+/// first batch that has any. Most proposals are wrong, and have hundreds of obligations.
+fn first_failures(
+    prover: &mut Prover<'_>,
+    decomposition: &Decomposition,
+    goal: &Goal,
+    results: &mut Results,
+) -> Result<BTreeSet<ObligationIdx>> {
+    let premises = goal.derivation.iter().flat_map(|it| &it.premises);
+    let mut groups = premises.map(|it| &it.obligations).chain([&goal.common_obligations]).peekable();
+    while groups.peek().is_some() {
+        let mut batch = BTreeSet::new();
+        while let Some(group) = groups.next_if(|_| batch.len() < BATCH) {
+            batch.extend(group.iter().filter(|idx| !is_established(decomposition, results, **idx)));
+        }
+        let untried = batch.iter().copied().filter(|idx| !results.attempts.contains_key(idx)).collect();
+        solve(prover, decomposition, untried, BRIEF_RLIMIT, results)?;
+        batch.retain(|idx| !is_established(decomposition, results, *idx));
+        if !batch.is_empty() {
+            return Ok(batch);
+        }
     }
-    results.attempts.retain(|idx, _| !open.contains(idx));
-    solve(prover, decomposition, open.clone(), FULL_RLIMIT, results)?;
-    let is_open = open.iter().any(|idx| unproved(results, idx));
-    Ok(if is_open { Review::Undecided(failed(results).first().map(|it| it.rule)) } else { Review::Proved })
+    Ok(BTreeSet::new())
 }
 
 /// Attempts obligations and the helper lemmas that they use.
