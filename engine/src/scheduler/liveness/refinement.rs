@@ -214,15 +214,17 @@ fn review(
         let failed: Vec<&Premise> =
             premises.filter(|it| it.obligations.iter().any(|idx| open.contains(idx))).collect();
         tracing::debug!(failed = ?failed.iter().map(|it| &it.name).collect::<Vec<_>>(), "liveness premises");
-        let refuted = failed.iter().filter_map(|premise| refute(prover, &module, goal, premise));
-        let counterexamples: Vec<Counterexample> = refuted.take(MAX_REFUTED).collect();
+        let mut counterexamples = Vec::new();
+        for premise in failed.iter().take(MAX_REFUTED) {
+            counterexamples.extend(refute(prover, &module, goal, premise));
+            let needs_finiteness =
+                expr::any(&premise.formula, &mut |it| matches!(it.kind, ExprKind::IsFinite(_)));
+            if counterexamples.is_empty() && needs_finiteness && may_assume_finite {
+                return Ok(Review::NeedsFiniteness);
+            }
+        }
         if !counterexamples.is_empty() {
             return Ok(Review::Refuted(counterexamples));
-        }
-        let needs_finiteness =
-            |it: &&Premise| expr::any(&it.formula, &mut |node| matches!(node.kind, ExprKind::IsFinite(_)));
-        if may_assume_finite && failed.iter().any(needs_finiteness) {
-            return Ok(Review::NeedsFiniteness);
         }
         results.attempts.retain(|idx, _| !open.contains(idx));
         // One obligation that stays open is enough to reject the proposal.
