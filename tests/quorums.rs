@@ -99,6 +99,9 @@ fn unproved_theorems_are_not_inherited() {
     let adob = spec("adob", "adob").replace("\n  /\\ NotLater(Q, p.time)\n", "\n");
     std::fs::write(folder.join("adob.pax"), adob).expect("a file");
     let front = read("benign", &spec("adob", "benign"), &[folder]);
-    let run = prove(front, &Setup { rlimit: Some(200_000), ..Setup::default() });
+    let run = prove(
+        front,
+        &Setup { rlimit: Some(200_000), may_redecompose: false, may_retry: false, ..Setup::default() },
+    );
     assert_eq!(exit(&run), ExitStatus::Undecided, "{}", render_run(&run));
 }

@@ -89,12 +89,13 @@ impl Lowering<'_> {
             return self.add(Op::Enabled(n..2 * n), [action], span);
         }
         let values = self.all(variables, env);
-        let marks = variables.iter().filter_map(|variable| match variable.kind {
-            ExprKind::Apply(mark, ..) => Some(mark),
+        let wrappers = variables.iter().filter_map(|variable| match variable.kind {
+            ExprKind::Apply(wrapper, ..) => Some(wrapper),
             _ => None,
         });
-        let registers: IndexMap<DefId, _> =
-            marks.map(|mark| (mark, self.graph.new_register(&self.module.defs[mark].name))).collect();
+        let registers: IndexMap<DefId, _> = wrappers
+            .map(|wrapper| (wrapper, self.graph.new_register(&self.module.defs[wrapper].name)))
+            .collect();
         let first_primed = self.graph.register_names.len();
         for register in registers.values() {
             let primed = self.graph.new_register(&format!("{}'", self.graph.register_names[*register]));
