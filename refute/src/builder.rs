@@ -269,7 +269,8 @@ impl<'m> Builder<'m> {
         self.atom(Atom::Int(integer))
     }
 
-    /// Builds a scalar from cases in any order, merging repeated atoms.
+    /// Builds a scalar from cases in any order, merging repeated atoms (concrete scalars). If `total`, one of
+    /// the guards holds.
     pub(crate) fn scalar(&mut self, mut cases: Vec<(Atom, Lit)>, total: bool) -> V {
         cases.retain(|(_, guard)| *guard != Lit::FALSE);
         if let Some((atom, _)) = cases.iter().find(|(_, guard)| *guard == Lit::TRUE) {

@@ -10,7 +10,7 @@ use crate::builder::{Builder, FixedOperator};
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// The maximum number of cases that a composite element is split into.
+/// The maximum number of cases that a composite element (here, a tuple) is split into.
 const MAX_CASES: usize = 1024;
 
 impl Builder<'_> {
@@ -142,8 +142,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Splits a tuple of scalars into its concrete cases, each with a guard; one of the guards holds. Any
-    /// other value is its own single case.
+    /// Splits a tuple of scalars into its concrete cases, each with a guard (the literal that selects it);
+    /// one of the guards holds. Any other value is its own single case.
     fn cases_of(&mut self, value: V) -> Vec<(V, Lit)> {
         let Node::Tuple(items) = self.node(value).clone() else { return vec![(value, Lit::TRUE)] };
         let mut rows: Vec<(Vec<V>, Lit)> = vec![(Vec::new(), Lit::TRUE)];

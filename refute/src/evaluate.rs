@@ -5,6 +5,9 @@
 //! too many values ranges over a sample of them. The caller states which polarity it needs. This allows
 //! Skolemization: a fresh unknown serves as the witness of a `\E` that is asserted true, or of a `\A` that is
 //! asserted false.
+//!
+//! An *unknown* is a symbolic value that the SAT solver chooses. Values are *composite* if they are sets,
+//! functions, records or tuples.
 #![allow(clippy::wildcard_enum_match_arm, reason = "formulas and terms are handled apart")]
 
 use std::rc::Rc;

@@ -92,7 +92,7 @@ impl Builder<'_> {
         self.circuit.or(there)
     }
 
-    /// The integer components or fields of a value, each with the guard under which the value has it.
+    /// The integer components or fields of a value, each with the literal under which the value has it.
     fn integer_components(&self, value: V) -> Vec<(usize, Lit)> {
         let is_number = |part: V| match self.node(part) {
             Node::Scalar(cases, _) => matches!(cases.first(), Some((Atom::Int(_), _))),
@@ -109,7 +109,8 @@ impl Builder<'_> {
                 for (component_idx, field) in fields.iter().enumerate() {
                     let has = |shape: usize| record.shapes[shape].binary_search(&component_idx).is_ok();
                     if field.is_some_and(is_number) {
-                        // If several shapes have the field, any of them will do.
+                        // If several shapes (possible field sets of the record) have the field, any of them
+                        // will do.
                         let guards = shapes.iter().filter(|(shape, _)| has(*shape));
                         found.extend(guards.map(|(_, guard)| (component_idx, *guard)));
                     }

@@ -11,15 +11,16 @@ use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
-/// An unknown subset gets one presence guard per possible composite element if there are at most this many
-/// elements per slot. Otherwise it gets slots.
+/// An unknown subset gets one presence guard per possible composite (non-scalar) element if there are at most
+/// this many elements per slot. Otherwise it gets slots.
 const MAX_LISTED_PER_SLOT: usize = 4;
-/// The corresponding limit in exhaustive mode, where it is independent of the number of slots.
+/// The corresponding limit in exhaustive mode (`Builder::is_exhaustive`), where it is independent of the
+/// number of slots.
 pub(crate) const MAX_LISTED: usize = 700;
 /// The maximum nesting depth of recursive record sorts.
 const MAX_DEPTH: usize = 2;
 
-/// A shape of a record sort, with sets for its fields.
+/// A shape of a record sort (one of its possible sets of fields), by index, with sets for its fields.
 type Shape = (usize, Box<[V]>);
 
 impl Builder<'_> {

@@ -55,7 +55,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The history entries of two elements for one variable, as one-hot guards over the same cases in
+    /// The history entries of two elements for one variable, as one-hot literals over the same cases in
     /// ascending order.
     fn histories(&self, variable: VariableId, pair: &Neighbors) -> Option<(Vec<Lit>, Vec<Lit>)> {
         let value = self.now[variable]?;
@@ -98,7 +98,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The guards of two scalars, aligned case by case.
+    /// The one-hot literals of two scalars, aligned case by case.
     fn aligned(&self, first: V, second: V) -> Option<(Vec<Lit>, Vec<Lit>)> {
         match (self.node(first), self.node(second)) {
             (Node::Truth(first), Node::Truth(second)) => {

@@ -1,4 +1,7 @@
 //! Merges guarded symbolic values into one, and encodes equality and definedness of values.
+//!
+//! A *guard* is the literal under which a case applies; a list of cases is *total* if one of its guards
+//! always holds. A *shape* of a record sort is one of the sets of fields that its records may have.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use indexmap::{IndexMap, IndexSet};
@@ -384,7 +387,8 @@ impl Builder<'_> {
             | Node::Within(..)
             | Node::Filter(..)
             | Node::Cases(_) => {
-                // A lazy set can be stored in a state only if its elements can be enumerated exactly.
+                // A set that is not an explicit list, such as `SUBSET S`, can be stored in a state only if
+                // its elements can be enumerated exactly.
                 match self.expand(value) {
                     Some((items, true)) => {
                         let listed = self.explicit_set(items);

@@ -22,7 +22,7 @@ use crate::vary::vary_model;
 
 /// The maximum number of composite elements (slots) of a symbolic set.
 const SLOTS: usize = 16;
-/// The number of slots in exhaustive mode, for top-level sets and for nested sets.
+/// The number of slots if `StepProblem::is_exhaustive` is set, for top-level sets and for nested sets.
 const FEW_SLOTS: usize = 6;
 const INNER_SLOTS: usize = 3;
 /// The conflict budget of each attempt to remove part of a state.
@@ -223,7 +223,8 @@ impl<'a> StepSolver<'a> {
         let mut model = self.model();
         let mut fixed = self.activation_literals(assumed);
         let mut present = self.builder.presence.clone();
-        // The number of guards to drop at once. Usually almost all can be dropped.
+        // The number of elements to drop at once, by making their presence literals false. Usually almost all
+        // can be dropped.
         let mut n_tried = present.len();
         loop {
             fixed.extend(present.extract_if(.., |guard| !model.holds(*guard)).map(|guard| !guard));

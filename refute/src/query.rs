@@ -1,4 +1,7 @@
 //! The interface of the counterexample search: the query, its budget and its outcome.
+//!
+//! A *size* is an `InstanceSize`: bounds on sorts, integers and sets. A candidate is *confirmed* if the
+//! caller's check, normally a replay on the evaluator, accepts it.
 
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;

@@ -1,4 +1,8 @@
 //! The search loop: tries increasing sizes, checks each candidate, and minimizes the first confirmed one.
+//!
+//! A *size* is an `InstanceSize`, and a *turn* is one run of the search at one size, under a conflict budget.
+//! A candidate counterexample is *confirmed* if the caller's `confirm` accepts it. A *choice* is one
+//! evaluation of a `CHOOSE`, whose *candidate set* holds the values that satisfy its predicate.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few goals have premises")]
 
 use std::collections::BTreeMap;
@@ -122,8 +126,9 @@ pub fn refute(
     }
 }
 
-/// Searches states whose sets may contain infinite families. Finite states have already been searched, and
-/// failure here does not count as exhausting a size.
+/// Searches states whose sets may contain infinite families: tuples or records in which one number ranges
+/// over all naturals. Finite states have already been searched, and failure here does not count as exhausting
+/// a size.
 fn search_with_families(
     query: &CounterexampleQuery<'_>,
     literals: &Literals,
@@ -345,8 +350,8 @@ pub(crate) struct MinimizeBudget {
     pub(crate) until: Option<Deadline>,
 }
 
-/// Minimizes a model greedily while `kept` holds: first removes elements and messages, then avoids large
-/// numbers.
+/// Minimizes a model greedily while `kept` holds: first removes elements of sets and entries of functions,
+/// then avoids large numbers.
 pub(crate) fn minimize(
     builder: &mut Builder<'_>,
     sat: &mut Sat<'_>,

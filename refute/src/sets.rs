@@ -15,7 +15,8 @@ type Row = (Vec<V>, Truth);
 pub(crate) type Elements = Option<(Vec<(V, Truth)>, bool)>;
 
 impl Builder<'_> {
-    /// Builds a set from elements and their presence conditions. Scalars are split into their atoms.
+    /// Builds a set from elements and their presence conditions. Scalars are split into their atoms, the
+    /// concrete values that they may take.
     pub(crate) fn explicit_set(&mut self, items: Vec<(V, Truth)>) -> V {
         let mut atoms: std::collections::BTreeMap<Atom, Vec<Truth>> = std::collections::BTreeMap::new();
         let mut truths: [Vec<Truth>; 2] = [Vec::new(), Vec::new()];
@@ -349,7 +350,8 @@ impl Builder<'_> {
         }
     }
 
-    /// The integers that quantifiers range over: the range of unknowns, extended by one at each end.
+    /// The integers that quantifiers range over: those that the SAT solver may choose for a value, extended
+    /// by one at each end.
     fn integers_from(&mut self, lowest: i64) -> Vec<(V, Truth)> {
         let mut all = self.integers.clone();
         if !self.is_choosing {

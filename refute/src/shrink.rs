@@ -1,5 +1,5 @@
-//! Removes the unused parts of a counterexample: elements that occur nowhere, and choices that equal the
-//! default.
+//! Removes the unused parts of a counterexample: elements that occur nowhere, and values of `CHOOSE` that
+//! equal the default.
 
 use eval::instance::Constant;
 use eval::replay::Counterexample;

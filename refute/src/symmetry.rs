@@ -14,8 +14,8 @@ use crate::value::{Node, V};
 const MAX_ORDERED: usize = 4;
 
 impl Builder<'_> {
-    /// Constrains the slots of one set to ascend. `items` are the slots with their presence guards; the slots
-    /// in use form a prefix.
+    /// Constrains the slots of one set to ascend. `items` are the slots with the literals under which they
+    /// are in use; the slots in use form a prefix.
     ///
     /// This speeds up an exhaustive search with few slots, but makes a counterexample with many slots harder
     /// to find.
@@ -31,7 +31,7 @@ impl Builder<'_> {
         }
     }
 
-    /// The sort key of a value: its leading scalars, each as the one-hot guards of its cases.
+    /// The sort key of a value: its leading scalars, each as the one-hot literals of its cases.
     fn key_of(&self, value: V) -> Vec<Vec<Lit>> {
         match self.node(value) {
             Node::Record(_, shapes, _, fields) => {
@@ -64,7 +64,8 @@ impl Builder<'_> {
         }
     }
 
-    /// Holds if `before` is lexicographically at most `after`. Keys of different shapes are not compared.
+    /// Holds if `before` is lexicographically at most `after`. Parts with different numbers of cases are not
+    /// compared.
     fn at_most(&mut self, before: &[Vec<Lit>], after: &[Vec<Lit>]) -> Lit {
         let ([left, before @ ..], [right, after @ ..]) = (before, after) else { return Lit::TRUE };
         if left.len() != right.len() {

@@ -32,7 +32,7 @@ const SLOTS: usize = 4;
 const INNER_SLOTS: usize = 2;
 /// Minimization is limited by conflicts, not time, so that its result is deterministic.
 const MINIMIZE_BUDGET: MinimizeBudget = MinimizeBudget { conflicts: 300, total: 20_000, until: None };
-/// The maximum number of unconfirmed candidates.
+/// The maximum number of candidate traces at one depth that the caller's `confirm` may reject.
 const MAX_UNCONFIRMED: usize = 12;
 
 /// The transition system to unroll, with the invariants to check.

@@ -1,8 +1,9 @@
-//! Symbolic values: guarded unions of concrete values.
+//! Symbolic values: guarded unions of concrete values. A *guard* is the literal under which a case applies. A
+//! *shape* of a record sort is one of the sets of fields that its records may have.
 //!
 //! Invariants: values are interned, so structurally equal values have equal ids. The guards of the cases of a
-//! scalar, and of the shapes of a record, are mutually exclusive. A guarded part (a field of a shape, the
-//! element in a slot, the value at a key) is meaningful only when its guard holds.
+//! scalar, and of the shapes of a record, are mutually exclusive. A guarded part (a field of a shape, an
+//! element of a set, the value at a key) is meaningful only when its guard holds.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use eval::hash::FastHash;

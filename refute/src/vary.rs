@@ -7,7 +7,7 @@ use crate::sat::Model;
 const MAX_ADDED: usize = 24;
 
 /// Returns two variants of the model, over the first `n_gates` gates, that keep `reasons` true: one with
-/// minimal sets and one with larger sets. `presence` holds the guards of set elements.
+/// minimal sets and one with larger sets. `presence` holds the literals under which set elements are present.
 pub(crate) fn vary_model(
     circuit: &Circuit,
     model: &Model,

@@ -9,6 +9,8 @@
 //! Invariants: a baseline is deterministic for a given program and source, so it contains no times and no
 //! paths. Each cost is that of solving the verification condition from scratch, so unsat cores from the cache
 //! must not be used. No verdict depends on a baseline.
+//!
+//! A *cost* is a number of Z3 resource units.
 
 pub mod compare;
 pub mod file;
@@ -57,7 +59,7 @@ pub struct Theorem {
     /// Whether this is an auxiliary lemma rather than a theorem, such as the termination of a recursive
     /// operator.
     pub is_helper: bool,
-    /// The needed obligations below its node, in the order of the tree.
+    /// The obligations that its proof needs, in proof tree order.
     pub entries: Vec<Entry>,
 }
 

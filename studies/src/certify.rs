@@ -2,9 +2,9 @@
 //! is sent as its verification condition; one that was proved without a solver is sent as the formula before
 //! any rewriting.
 //!
-//! Invariant: a query counts as agreed only if cvc5 returned unsat for exactly that condition, or for it with
-//! fewer hypotheses. If cvc5 finds a model where Z3 returned unsat, that is a disagreement, and the run ends
-//! with an internal error.
+//! Invariant: a query counts as agreed only if cvc5 returned unsat for exactly that verification condition,
+//! or for it with fewer hypotheses. If cvc5 finds a model where Z3 returned unsat, that is a disagreement,
+//! and the run ends with an internal error.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

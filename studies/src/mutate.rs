@@ -46,7 +46,7 @@ pub struct Mutant {
 struct MutationSite {
     /// The module, 0 for the root.
     module: usize,
-    /// The unit of the module.
+    /// The index of the unit (top-level declaration) in the module.
     unit: usize,
     /// The operand indices that lead from the unit's formula to the changed expression.
     path: Vec<usize>,

@@ -1,5 +1,5 @@
 //! Measures proof stability: retries each verification condition that the solver proved with other seeds, and
-//! with shuffled orders and names.
+//! with shuffled orders and names. Each such retry is a *trial*, and its *cost* is in Z3 resource units.
 //!
 //! No verdict depends on a trial. Invariant: the same module, seeds and budgets give the same figures.
 
@@ -180,7 +180,8 @@ fn summarize_trials(id: String, trials: &[Discharged]) -> Stability {
 }
 
 /// Searches for a change that makes a condition stable: keeping only its unsat core, using all hypotheses in
-/// a single stage, or dropping one hypothesis. Returns `None` if interrupted.
+/// a single stage (one solver call, rather than several with more and more hypotheses), or dropping one
+/// hypothesis. Returns `None` if interrupted.
 #[expect(clippy::option_option, reason = "distinguishes an interrupt from an unsuccessful search")]
 fn find_stabilizing_change(
     condition: &ProvedCondition,

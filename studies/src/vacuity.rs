@@ -46,7 +46,7 @@ pub enum VacuityKind {
     Domain,
     /// Conjuncts that follow from the others.
     Redundant,
-    /// Facts and conjuncts that no proof uses.
+    /// Assumptions, lemmas and conjuncts that no proof uses.
     Use,
 }
 
@@ -148,7 +148,7 @@ impl VacuityRow {
 /// Runs all vacuity checks on a module after a proof attempt.
 pub fn check_vacuity(run: &Run, selection: &Selection, solving: &Solving<'_>) -> Vec<VacuityRow> {
     let mut rows = contradiction_rows(run);
-    // Under contradictory assumptions, every probe would be provable.
+    // Under contradictory assumptions, every probe (a formula that should not be provable) would be provable.
     if !rows
         .iter()
         .any(|row| row.kind == VacuityKind::Assumptions && matches!(row.result, VacuityResult::Found(_)))

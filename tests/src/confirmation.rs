@@ -1,4 +1,5 @@
-//! A solver and an advisor with which tests run the kernel.
+//! A solver and an advisor with which tests run the kernel. An *advisor* is the untrusted code that proposes
+//! the hypotheses and settings of each solver query.
 
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, GoalView, Query, Role, Solver};

@@ -126,7 +126,7 @@ pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats
             .all(|(_, verdict)| verdict.status == TheoremStatus::Proved)
     };
     let program = &decomposition.program;
-    // Claims may mention the local names that decomposition introduced.
+    // Claims may mention the bound variables that decomposition introduced.
     let module = Module { locals: program.all_locals(), ..program.module.clone() };
     let Some(spec) = specification::main_spec(typed) else { return tally };
     let steps = SpecPlan::new(typed, &spec);
@@ -406,7 +406,8 @@ fn random_state(module: &Module, instance: &Instance, base: Option<&State>, rand
     Arc::new(state)
 }
 
-/// Returns a random value of a sort. Functions are usually total, and record tags usually match the shape.
+/// Returns a random value of a sort. Functions are usually total, and the string tag of a record usually
+/// matches its set of fields.
 fn random_value(module: &Module, instance: &Instance, sort: &Sort, random: &mut Random) -> Value {
     match sort {
         Sort::Bool => Value::Bool(random.chance(5)),

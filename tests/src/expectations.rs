@@ -3,7 +3,8 @@
 //! `\* proved: A, B` names theorems that must be proved, `\* not proved: C` false ones, `\* undecided: D`
 //! true ones that the prover cannot prove, and `\* vacuous: E` those with contradictory premises.
 //! `\* refused: code` names a diagnostic that rejects the module. Unless the module is rejected, every
-//! theorem must be annotated. A block without a header is the body of a module that extends `Integers`.
+//! theorem must be annotated. A *block* is the text of an example; one without a header is the body of a
+//! module that extends `Integers`.
 
 use engine::driver::Run;
 use engine::verdict::TheoremStatus;

@@ -104,9 +104,11 @@ struct Generator {
 /// A module, in which theorems and lemmas may be false.
 #[derive(Clone, Debug)]
 pub struct Spec {
+    /// The text before the definition of `Inv`.
     head: String,
     /// Conjuncts of the invariant.
     pub conjuncts: Vec<String>,
+    /// The text after it: the lemma and the theorems.
     tail: String,
 }
 

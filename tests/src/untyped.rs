@@ -97,7 +97,8 @@ impl Untyped {
     /// Name prefix of the definitions that hold the sort assumptions.
     const ASSUMPTION_PREFIX: &str = "SortSaidByReport";
 
-    /// Searches for a model in which a theorem is false.
+    /// Searches for a model in which a theorem is false, among `n_worlds` random models, each with a behavior
+    /// of `n_states` states.
     pub fn find_counterexample(
         &self,
         theorem: &str,

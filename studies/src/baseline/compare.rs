@@ -8,6 +8,9 @@
 //!
 //! Invariant: a comparison depends only on the two baselines and the thresholds, and its order is
 //! deterministic.
+//!
+//! A *cost* is a number of Z3 resource units. The *encoding* identifies the source code that translates
+//! verification conditions for the solver.
 
 use std::collections::BTreeSet;
 
@@ -279,7 +282,7 @@ impl BaselineComparer<'_> {
         self.total.1 = self.total.1.saturating_add(after.unwrap_or(0));
     }
 
-    /// Compares the recorded and current medians of a changed condition or conjunct.
+    /// Compares the recorded and current medians of a changed verification condition or conjunct.
     fn compare_costs(&mut self, subject: &str, before: u64, after: Option<u64>) {
         if !self.has_costs {
             return;

@@ -18,7 +18,7 @@ use super::{Baseline, Cost, Entry, FormulaKey, ProofMethod, Theorem};
 
 /// The version of the format, which changes whenever an older reader would misread a newer file.
 pub const VERSION: u32 = 1;
-/// The number of digits of a key that are written.
+/// The number of digits of a verification condition's cache key that are written.
 pub const KEY_DIGITS: usize = 16;
 /// The number of digits of a formula's digest.
 pub const ABOUT_DIGITS: usize = 8;

@@ -1,5 +1,6 @@
 //! Matches the obligations of a run to those of a baseline. Ids alone are not enough, because they number
-//! conjuncts and cases, and formulas get edited.
+//! conjuncts and cases, and formulas get edited. An id is a dotted *path* in the proof tree, such as
+//! `T.init.I.1`.
 //!
 //! Obligations are paired within a theorem: first those with the same verification condition, then those for
 //! the same formula and action, then those with the same id. The unpaired obligations of one formula form a
@@ -244,7 +245,7 @@ mod tests {
         Entry { id: id.to_owned(), formula_key: about, method: ProofMethod::Rewriting }
     }
 
-    /// A baseline of one theorem, from lines `id place formula`.
+    /// A baseline of one theorem, from lines `id action formula`.
     fn baseline(by: &str, lines: &[&str]) -> Baseline {
         let entries = lines.iter().map(|line| {
             let words: Vec<&str> = line.split(' ').collect();

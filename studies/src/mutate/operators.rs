@@ -3,8 +3,8 @@
 //!
 //! Each operator changes one location. Its [`Effect`] on the enclosing formula is computed from the operator
 //! and the polarity of the location; if it is uncertain, it is [`Effect::Changes`]. Uninformative mutants are
-//! not generated: an invariant or initial predicate is not negated where it is asserted, and a formula with
-//! primes is never negated, because the result would not be a meaningful action.
+//! not generated: an invariant or initial predicate is not negated in a part that it implies, such as a
+//! conjunct, and a formula with primes is never negated, because the result would not be a meaningful action.
 
 mod forms;
 mod formulas;
@@ -26,7 +26,8 @@ use super::{Effect, Mutant, Role};
 pub type Sorts = BTreeMap<Span, Sort>;
 
 /// Generates the candidate mutants of all modules; the root module comes first. `final_properties` holds the
-/// indices of the root's theorems that are final properties rather than lemmas or inductive invariants.
+/// indices of the root's theorems that are final properties (results that no other theorem uses) rather than
+/// lemmas or inductive invariants.
 pub fn candidate_mutants(modules: &[&Module], sorts: &Sorts, final_properties: &[usize]) -> Vec<Mutant> {
     let reach = DefinitionReach::new(modules.to_vec());
     let mut found = Vec::new();

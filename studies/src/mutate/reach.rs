@@ -65,7 +65,8 @@ pub enum UseRole {
     Statement(usize),
 }
 
-/// A unit of a module: the index of the module (0 for the root) and the index of the unit.
+/// A unit (top-level declaration) of a module: the index of the module (0 for the root) and the index of the
+/// unit.
 pub type UnitId = (usize, usize);
 
 /// The result of the reachability analysis for a set of modules.

@@ -1,5 +1,8 @@
-//! Diagnostics for contradictory premises: which premises are involved, their locations, and an instance that
-//! shows the contradiction.
+//! Diagnostics for contradictory premises: which premises are involved, their locations, and a quantifier
+//! instance that shows the contradiction.
+//!
+//! A premise is a *condition* (a guard of an action, or a conjunct of the initial predicate), a conjunct of
+//! the invariant, or a *fact* (an assumption, axiom, lemma or earlier invariant).
 
 use engine::driver::Proof;
 use engine::unfinished::is_untried;

@@ -20,7 +20,7 @@ use vcgen::program::Program;
 
 use super::{VacuityKind, VacuityResult, VacuityRow, interpret_non_unsat, new_row};
 
-/// The default resource limit of each stage of a probe.
+/// The default resource limit of each stage (solver call) of a probe.
 const BUDGET: u32 = 1_000_000;
 
 /// Runs the selected probes of a run's module.
@@ -232,7 +232,8 @@ fn is_definition(hypothesis: &Hypothesis) -> bool {
     matches!(hypothesis.sources.as_slice(), [Source::Definition(_), ..])
 }
 
-/// Whether a hypothesis is one of the probe's own conditions.
+/// Whether a hypothesis is one of the probe's own conditions: a premise, quantifier bound, guard or
+/// assignment from the formula that it examines.
 fn is_probe_condition(hypothesis: &Hypothesis) -> bool {
     let is_numbered = |prefix: &str| {
         hypothesis
@@ -243,7 +244,7 @@ fn is_probe_condition(hypothesis: &Hypothesis) -> bool {
     hypothesis.sources.is_empty() && (is_numbered("around.") || is_numbered("condition."))
 }
 
-/// The names of the facts and conjuncts among `reasons`.
+/// The names of the assumptions, theorems and conjuncts among `reasons`.
 fn hypothesis_names(program: &Program, theorem: &str, reasons: &[Hypothesis]) -> Vec<String> {
     let mut names: Vec<String> = Vec::new();
     for reason in reasons.iter().filter(|reason| !is_probe_condition(reason) && !is_definition(reason)) {

@@ -23,12 +23,12 @@ use super::{VacuityKind, VacuityResult, VacuityRow, new_row};
 /// An item that a proof may depend on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Item {
-    /// A fact of the module, by index.
+    /// A fact (an assumption or theorem) of the module, by index.
     Fact(usize),
     /// A conjunct of a theorem's invariant: the index of the theorem in the tree, and the index of the
     /// conjunct.
     Conjunct(usize, usize),
-    /// Another obligation, such as a continuity lemma.
+    /// Another obligation, such as a continuity lemma, which states that an action keeps a predicate true.
     Obligation(ObligationIdx),
 }
 

@@ -26,7 +26,7 @@ use vcgen::program::Program;
 
 /// The time limit of one search for a state.
 const SEARCH_TIME: Duration = Duration::from_secs(6);
-/// The number of default sizes that the search tries.
+/// The number of default instance sizes that the search tries.
 const N_SIZES: usize = 5;
 /// The number of random walks on each instance.
 const N_WALKS: usize = 24;

@@ -73,7 +73,7 @@ type Name = (String, Ty);
 struct Generator {
     random: Random,
     next: usize,
-    /// Whether values of different kinds are mixed.
+    /// Whether union sorts (`Ty::Either`) are generated.
     has_unions: bool,
 }
 
@@ -82,7 +82,7 @@ pub fn constant_theorem(seed: u64) -> RandomModule {
     generate_theorem(Generator::new(seed, false))
 }
 
-/// Generates a theorem about constants or a system, in which values of different kinds are mixed.
+/// Generates a theorem about constants or a system, in which a value may have either of two sorts.
 pub fn with_unions(seed: u64) -> RandomModule {
     let generator = Generator::new(seed, true);
     if seed.is_multiple_of(3) { system_module(generator) } else { generate_theorem(generator) }
@@ -335,7 +335,7 @@ impl Generator {
                     };
                     found.push(format!("{name}[{argument}]"));
                 }
-                // This may be a value of the other kind, which no proof may overlook.
+                // This may be a value of the other sort, which no proof may overlook.
                 Ty::Either(a, b) if **a == *wanted || **b == *wanted => found.push(name.clone()),
                 Ty::Sequence(of) if **of == *wanted => found.push(format!("Head({name})")),
                 Ty::Set(of) if **of == *wanted && self.random.chance(4) => {

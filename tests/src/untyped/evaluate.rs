@@ -196,7 +196,8 @@ impl<'m> Evaluator<'m> {
         }
     }
 
-    /// The only values that can satisfy a condition, if it lists them, as in `x = 1 \/ x = 2`.
+    /// The only values that can satisfy the predicate of a `CHOOSE`, if it lists them, as in
+    /// `x = 1 \/ x = 2`.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other forms do not list candidates")]
     fn candidates(&mut self, local: LocalId, body: &Expr, at: Moment) -> Option<EvalResult<Vec<Value>>> {
         let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(found, _) if found == local);
@@ -205,7 +206,7 @@ impl<'m> Evaluator<'m> {
             ExprKind::Equal(a, b) | ExprKind::Equal(b, a) if is_it(a) && !mentions(b, local) => {
                 Some(self.value(b, at).map(|value| vec![value]))
             }
-            // A condition that is false for every value has no candidates, even if parts of it cannot be
+            // A predicate that is false for every value has no candidates, even if parts of it cannot be
             // evaluated.
             ExprKind::And(items)
                 if items.iter().any(|item| !mentions(item, local) && self.truth(item, at) == Ok(false)) =>

@@ -3,6 +3,9 @@
 //! `x \in S` assigns a member to an unassigned `x`, `x' = e` assigns the next value, `\/` and `\E` choose at
 //! random, and everything else is arbitrary. This is only a heuristic: the evaluator checks each model
 //! afterwards.
+//!
+//! A *slot* is a constant, or a variable in one state. The *pool* is the list of values that a model draws
+//! from.
 
 use lang::resolved::{Binder, Expr, ExprKind};
 use lang::typed::{Quantifier, Time};

@@ -1,5 +1,5 @@
-//! Random modules in which a possibly undefined term reaches a theorem by one of the routes that a proof
-//! uses.
+//! Random modules in which a possibly undefined term reaches a theorem by one of several *routes*: an initial
+//! predicate, an action, an assumption, a premise and so on.
 //!
 //! Each theorem is true if every term has its sort. In untyped TLA+ it is true if the term is well defined,
 //! and usually false otherwise.

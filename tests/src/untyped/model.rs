@@ -2,7 +2,7 @@
 //!
 //! Constants and variables have values of any kind. An unspecified term (a function outside its domain,
 //! `CHOOSE` without a witness, `"a" < 1`) has a value that depends on the operator, its arguments and the
-//! model. `CHOOSE` takes its first candidate in a fixed order of all values, so equivalent conditions choose
+//! model. `CHOOSE` takes its first candidate in a fixed order of all values, so equivalent predicates choose
 //! the same value.
 
 use std::collections::BTreeMap;

@@ -36,7 +36,8 @@ fn first_refuted(proof: &Proof, tree: &ProofTree) -> Option<String> {
     Some(tree.obligations[*idx].id.clone())
 }
 
-/// The first needed obligation that failed, ignoring blocked and interrupted ones.
+/// The first failed obligation that a theorem needs, ignoring interrupted ones and blocked ones, whose proofs
+/// depend on something unproved.
 fn first_unproved_obligation(proof: &Proof, tree: &ProofTree) -> Option<String> {
     let needed = needed(proof);
     let is_failed = |verdict: &ObligationVerdict| match verdict {

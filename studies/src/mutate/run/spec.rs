@@ -9,7 +9,7 @@ use vcgen::obligation::ObligationKind;
 
 use crate::mutate::operators::Sorts;
 
-/// The indices of the root's final properties: theorems that no other theorem uses and that are not
+/// The indices of the root module's final properties: theorems that no other theorem uses and that are not
 /// themselves proved by induction. They are the purpose of the spec.
 pub(super) fn final_property_indices(run: &Run) -> Vec<usize> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {

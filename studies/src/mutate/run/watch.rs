@@ -33,8 +33,8 @@ impl FailureWatch {
             | ObligationKind::Implication
             | ObligationKind::Induction
             | ObligationKind::Simulation { .. } => true,
-            // A failed auxiliary lemma is withdrawn, and an obligation that waits for a termination proof may
-            // be proved another way.
+            // A failed auxiliary lemma is only removed from the hypotheses, and an obligation that waits for
+            // a termination proof may be proved another way.
             ObligationKind::Continuity { .. }
             | ObligationKind::Termination { .. }
             | ObligationKind::Vacuity => false,
