@@ -1,7 +1,8 @@
 //! Sort inference: gives every expression a sort (a type), and monomorphizes each operator for the sorts it
 //! is used at.
 //!
-//! Unification decides the sorts if it can ([`infer`]). Where values of different kinds meet, [`unions`] does.
+//! Unification decides the sorts if it can ([`infer`]). Where values of different sorts are mixed, as in
+//! `Nat \cup {Nil}`, [`unions`] does. An *instance* is a definition or a statement at particular sorts.
 //!
 //! Only the definitions that facts (assumptions and theorems) depend on must be well sorted. Any other
 //! definition without parameters is kept if it is well sorted, and dropped otherwise.
@@ -89,7 +90,7 @@ impl<'a> Solution<'a> {
     }
 }
 
-/// Infers the sorts of the facts at the positions `kept`. `is_partial` says that some fact has an error.
+/// Infers the sorts of the facts at the positions `kept`. `is_partial` means that some fact has an error.
 fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> Solution<'a> {
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
     let mut infer = Infer::new(module, is_partial);

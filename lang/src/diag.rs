@@ -1,4 +1,4 @@
-//! Diagnostics as plain data. Each stage converts its own errors; only the command line renders them.
+//! Diagnostics as plain data. Each stage converts its own errors; other crates render them.
 
 use crate::source::Span;
 

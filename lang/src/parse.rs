@@ -349,7 +349,8 @@ fn head_only(file: FileId, text: &str, unit: &[Token<'_>]) -> Item {
 /// Converts an error of the generated parser to a [`ParseError`].
 fn syntax_error(file: FileId, tokens: &[Token<'_>], error: Failure<'_>) -> ParseError {
     let end = tokens.last().map_or(Span { file, start: 0, end: 0 }, |last| {
-        // Virtual tokens are empty, so point at the last token that the user wrote.
+        // Virtual tokens, which the layout pass inserts, are empty, so point at the last token that the user
+        // wrote.
         let written = tokens.iter().rev().find(|token| !token.text.is_empty()).unwrap_or(last);
         Span { file, start: written.start, end: written.end }
     });

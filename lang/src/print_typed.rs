@@ -53,7 +53,7 @@ pub fn expr_naming(module: &Module, local: &dyn Fn(LocalId) -> String, e: &Expr)
     out
 }
 
-/// A sort in the notation of sort errors.
+/// A sort as text, such as `Set(Int)`.
 pub fn sort(sorts: &SortTable, s: &Sort) -> String {
     match s {
         Sort::Bool => "Bool".to_owned(),
@@ -71,7 +71,7 @@ pub fn sort(sorts: &SortTable, s: &Sort) -> String {
     }
 }
 
-/// Every constant, variable, operator and fact with its sort.
+/// Every constant, variable and operator with its sort, and every assumption and theorem.
 pub fn module(module: &Module) -> String {
     let mut out = format!("MODULE {}\n", module.name);
     for (name, _) in &module.sorts.uninterpreted {
@@ -140,7 +140,8 @@ fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
     }
 }
 
-/// The text of a formula that says that a value of the union sort lies in the sort of a variant.
+/// The text of a formula that states that a value of the union sort (which holds all values) belongs to a
+/// variant, one of the sorts that it includes.
 fn variant_test(names: &Names<'_>, e: &Expr) -> Option<String> {
     let (values, variant) = e.as_variant_test(&names.module.sorts)?;
     let [value, other] = values.map(|value| {
@@ -303,7 +304,7 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         }
         ExprKind::Not(inner) => match &inner.kind {
             ExprKind::Equal(a, b) => infix(names, a, "#", b, Precedence::Relation, out),
-            // Sort inference marks the operands of `<=>` in this way.
+            // Sort inference wraps the operands of `<=>` in a double negation.
             ExprKind::Not(value)
                 if matches!(
                     value.kind,

@@ -1,6 +1,10 @@
 //! Name resolution: replaces names by ids, removes syntactic sugar, pushes primes to the leaves, and expands
 //! instances and higher-order operators into first-order definitions.
 //!
+//! A *local* is a bound variable or a parameter. A name is *announced* if `RECURSIVE` declares it before its
+//! definition. A *primitive* is a built-in operator of a standard module, and a *template* is a higher-order
+//! definition.
+//!
 //! Invariant: every problem is reported once, and the faulty expression becomes [`ExprKind::Error`], which
 //! causes no follow-up errors. Legal TLA+ that the prover does not support becomes [`ExprKind::Unsupported`],
 //! which is reported only if a fact (an assumption or theorem) depends on it.

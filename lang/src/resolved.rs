@@ -1,5 +1,5 @@
 //! The resolved tree, which name resolution builds from the syntax tree. Names are ids and syntactic sugar is
-//! removed; sorts are not yet inferred.
+//! removed; sorts are not yet inferred. A *fact* is an assumption or a theorem.
 //!
 //! Invariants, established by `resolve`:
 //! - a body mentions only definitions with smaller ids, itself if it is [`Def::recursive`], and the bound
@@ -159,7 +159,8 @@ pub struct Def {
     pub body: Expr,
     /// Whether the body mentions the definition itself.
     pub recursive: bool,
-    /// `Module!Name`, if this is a definition of a standard module. For proofs, only random draws have it.
+    /// `Module!Name`, if this is a definition of a standard module. For proofs, only TLC's random operators,
+    /// such as `RandomElement`, have it.
     pub builtin: Option<String>,
     /// The name in its definition.
     pub span: Span,

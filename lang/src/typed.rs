@@ -1,4 +1,6 @@
-//! The typed tree: every expression has a sort, every name is an id, and there is no syntactic sugar.
+//! The typed tree: every expression has a sort, every name is an id, and there is no syntactic sugar. A
+//! *fact* is an assumption or a theorem. A *shape* is one of the sets of fields that the records of a sort
+//! can have.
 //!
 //! Invariants, established by `check_sorts`:
 //! - operators are monomorphic: an operator used at several sorts has one [`Operator`] for each;
@@ -71,7 +73,8 @@ pub struct Module {
     /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be
     /// enabled.
     pub may_disable_actions: bool,
-    /// Model values that an implicit assumption states to be distinct, so that they tell record shapes apart.
+    /// Model values that an implicit assumption states to be distinct, so that they distinguish the shapes
+    /// (variants) of a record sort.
     pub distinct_tags: BTreeSet<ConstantId>,
 }
 
@@ -231,7 +234,7 @@ pub struct Hints {
 /// The name of the operators `\A x \in S : e = e` that [`Hints::defs`] has for each hint `Rank(e)`.
 pub const RANK_HINT: &str = "Rank.term";
 
-/// `NatInduction(n)`, `Witness(e)`, ...
+/// A proof hint cited in a `BY`: `NatInduction(n)`, `Witness(e)`, ...
 #[derive(Clone, Debug)]
 pub struct Strategy {
     /// The pragma operator's name.

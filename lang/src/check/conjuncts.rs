@@ -62,7 +62,7 @@ pub(super) fn join(whole: &Expr, parts: &[Expr]) -> Expr {
     }
 }
 
-/// Describes a dropped conjunct of `fact`.
+/// Describes a dropped conjunct of the assumption `fact`.
 pub(super) fn describe_dropped(module: &Module, fact: &Fact, conjunct: &Expr) -> DroppedConjunct {
     let mut reached = vec![false; module.defs.len()];
     mark_mentioned(conjunct, &mut reached);

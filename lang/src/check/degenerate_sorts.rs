@@ -10,7 +10,7 @@ use super::unify::SortVar;
 use crate::source::Span;
 
 impl Infer<'_> {
-    /// Notes a conflict if a record sort has no values.
+    /// Records a unification failure if a record sort has no values.
     pub(super) fn reject_infinite_records(&mut self) {
         if self.store.has_infinite_record() {
             self.conflict();

@@ -1,6 +1,9 @@
 //! Builds typed trees from the result of sort inference, which has an *instance* of each definition for each
 //! use at new sorts. Fixes the sorts, and merges instances with equal sorts into one operator.
 //!
+//! A record *class* is a record sort during unification, and a *shape* is one of the sets of fields that its
+//! records can have. The *union sort* holds values of any sort; each sort that it includes is a *variant*.
+//!
 //! Invariant: this walk visits the same nodes as `Infer::infer`, in the same order.
 
 mod conversions;

@@ -9,13 +9,14 @@ use crate::source::Span;
 pub(crate) enum SortError {
     /// A tuple pattern ranges over values that are also used as sequences.
     Pattern { at: Span },
-    /// Monomorphization exceeds the limit on instances.
+    /// Monomorphization exceeds the limit on copies of definitions.
     TooManyInstances { at: Span },
     /// A tuple has too many components.
     TooLarge { at: Span },
 }
 
-/// A likely mistake. Kinds are stored as noun phrases: "a number".
+/// A likely mistake. The kind of a value is its outermost sort constructor, stored as a noun phrase: "a
+/// number".
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum SortWarning {
     /// The two sides of `=` or `\in` share no kind.

@@ -6,6 +6,9 @@
 //! no more progress, defaults apply: an unknown version takes the sort on which all known versions agree, a
 //! constant that is only accessed by fields is a record with those fields, a value indexed by a number is a
 //! function, and `<<a, b>>` is a tuple rather than a sequence.
+//!
+//! A record *class* is a record sort during unification. A *tag* is a literal in a field that distinguishes
+//! shapes, as in `type |-> "1b"`. A *literal* sort is that of `<<a, b>>`, a tuple or a sequence.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +32,7 @@ fn component_sort(parts: &[SortVar], index: i128) -> Option<SortVar> {
 }
 
 impl Infer<'_> {
-    /// Solves all deferred constraints, and notes a conflict if some remain.
+    /// Solves all deferred constraints, and records a unification failure if some remain.
     pub(crate) fn solve_constraints(&mut self) {
         self.solve_deferred();
         // A field that is only given `{}` and never read has no constraint, but gets the sort that it has

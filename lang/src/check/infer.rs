@@ -5,6 +5,10 @@
 //! variables, all its uses share that instance; otherwise each use at new sorts walks the body again. An
 //! [`Instance`] lists one sort variable for each expression and binder, and the called instances, in visiting
 //! order. Emission relies on that order.
+//!
+//! An *instance* is a definition, or the statement of a *fact* (an assumption or theorem), at particular
+//! sorts. A record *class* is a record sort under construction, and a *shape* is one of its sets of fields. A
+//! *tag* is a literal in a field that distinguishes shapes, as in `type |-> "1b"`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

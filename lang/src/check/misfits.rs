@@ -1,7 +1,11 @@
-//! Finds the values to which unification has given the sort of other values that they only stand beside, as
-//! `Nil` does in `Nat \cup {Nil}`. Such a module needs unions although unification succeeds.
+//! Finds the values to which unification has given the sort of other values that they are only mixed with, as
+//! `Nil` is in `Nat \cup {Nil}`. Such a module needs the union sort, which holds all values, although
+//! unification succeeds.
 //!
 //! Both readings are sound, so this only decides how much is proved, and under which assumptions.
+//!
+//! A *misfit* is such a value. An *outline* is the structure of the value that the TLC configuration gives to
+//! a constant; in it, an *atom* is a model value.
 
 use std::collections::BTreeSet;
 
@@ -11,8 +15,8 @@ use crate::ids::Id;
 use crate::resolved::{Expr, ExprKind, Module, Outline};
 use crate::typed::{BuiltinSet, FactKind, ImplicitAssumption, ImplicitAssumptionKind};
 
-/// Whether a model value, or a `CHOOSE v : v \notin S`, has a sort that it need not lie in. `reached` marks
-/// the definitions that the facts at the positions `kept` depend on.
+/// Whether a model value, or a `CHOOSE v : v \notin S`, has a sort that it need not belong to. `reached`
+/// marks the definitions that the assumptions and theorems at the positions `kept` depend on.
 pub(super) fn has_misfit(infer: &Infer<'_>, kept: &[usize], reached: &[bool]) -> bool {
     let (module, store) = (infer.module, &infer.store);
     let bodies =
@@ -28,7 +32,8 @@ pub(super) fn has_misfit(infer: &Infer<'_>, kept: &[usize], reached: &[bool]) ->
             .any(|(id, outline)| !fits(store, outline, infer.constants[id.index()].1, may_be_strings))
 }
 
-/// Whether an updated field holds a model value in one shape, and a value of another sort in another.
+/// Whether an updated field holds a model value in one shape (variant) of a record sort, and a value of
+/// another sort in another.
 fn replaces_model_value(infer: &Infer<'_>, record: SortVar, field: &str) -> bool {
     let store = &infer.store;
     let Node::Record(class) = *store.node(record) else { return false };
@@ -52,7 +57,7 @@ fn is_plain(store: &Store, sort: SortVar) -> bool {
         || matches!(node, Node::Set(element) if is_plain(store, *element))
 }
 
-/// Whether a configured value lies in a sort.
+/// Whether a configured value belongs to a sort.
 fn fits(store: &Store, outline: &Outline, sort: SortVar, may_be_strings: bool) -> bool {
     let part_fits = |outline: &Outline, sort: &SortVar| fits(store, outline, *sort, false);
     match (outline, store.node(sort)) {

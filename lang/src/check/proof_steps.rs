@@ -1,8 +1,8 @@
 //! Infers sorts for the steps of structured proofs, and drops the steps that are ill sorted.
 //!
-//! Invariant: a step never determines a sort that the facts leave unknown. Otherwise a theorem about
-//! arbitrary values could be proved for numbers only, because a step used one as a number. Such a step is
-//! dropped too.
+//! Invariant: a step never determines a sort that the assumptions and theorems leave unknown. Otherwise a
+//! theorem about arbitrary values could be proved for numbers only, because a step used one as a number. Such
+//! a step is dropped too.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +14,7 @@ use super::{define_all, mark_dependencies, mark_mentioned};
 use crate::resolved::{Expr, Level};
 use crate::steps::{Step, Steps};
 
-/// The inferred instance of each well-sorted step, by [`step_key`].
+/// The inferred sorts of each well-sorted step, by [`step_key`].
 pub(super) type StepInstances = BTreeMap<usize, InstanceId>;
 
 /// The identity of a step's formula: the address of its node. Generated steps may share a span.

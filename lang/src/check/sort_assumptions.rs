@@ -8,6 +8,9 @@
 //! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
 //! of all elements if it holds of numbers. Borrowing a finite sort, such as the Booleans, is unsound and is
 //! an error.
+//!
+//! A *fact* is an assumption or a theorem. A *shape* is one of the sets of fields that the records of a sort
+//! can have.
 
 mod indirect;
 
@@ -161,7 +164,7 @@ fn add_typed_by_formula(module: &Module, formula: &Expr, typed: &mut Symbols) {
     }
 }
 
-/// Adds the symbols that the premises of a lemma type.
+/// Adds the symbols that the premises of a lemma (a non-temporal theorem) type.
 #[expect(clippy::wildcard_enum_match_arm, reason = "few formulas have premises")]
 fn add_typed_by_premises(module: &Module, formula: &Expr, typed: &mut Symbols) {
     match &formula.kind {
@@ -210,7 +213,7 @@ struct Symbols {
     /// The bound variables whose domain is missing or untyped.
     untyped: BTreeSet<LocalId>,
     /// The expressions that are converted to another sort. A formula about such a value does not show that it
-    /// lies in its own sort.
+    /// belongs to its own sort.
     converted: Rc<BTreeSet<Span>>,
 }
 
@@ -385,7 +388,8 @@ pub(super) fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bo
 
 /// Infers sorts from only one theorem, the assumptions and the facts that its proof cites.
 fn infer_in_isolation<'a>(infer: &Infer<'a>, kept: &[usize], theorem: usize) -> Option<Infer<'a>> {
-    // Beside a union, a theorem can observe the sort of a value that it only compares: `c \in Int`.
+    // In a module with the union sort, a theorem can observe the sort of a value that it only compares:
+    // `c \in Int`.
     if infer.converted.is_some() {
         return None;
     }

@@ -1,5 +1,5 @@
-//! Tags: the literals in record fields that tell shapes apart. A tag is a string, or a model value in a
-//! field that the module fills with several model values and nothing else.
+//! Tags: the literals in record fields that distinguish the shapes (variants) of a record sort. A tag is a
+//! string, or a model value in a field that the module fills with several model values and nothing else.
 
 use std::collections::{BTreeMap, BTreeSet};
 

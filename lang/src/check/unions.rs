@@ -1,10 +1,11 @@
 //! Sort inference for modules in which values of different kinds meet, as in `Nat \cup {Nil}`.
 //!
 //! Unification would give one sort to all expressions that are related. Here values *flow* instead: a
-//! variable has the kinds of the values that it is given, and not those of the places that it is copied to.
-//! A place of several kinds has the union sort, and a value is converted where it enters or leaves such a
-//! place. This is Henglein's *dynamic typing* (1994), with conversions at the top of values and of set
-//! members only.
+//! variable has the kinds of the values that it is given, and not those of the places that it is copied to. A
+//! *place* is any holder of values (an expression, a variable, a field), and a *kind* is a sort constructor
+//! (number, set, record, ...). A place of several kinds has the union sort, which holds all values, and a
+//! value is converted where it enters or leaves such a place. This is Henglein's *dynamic typing* (1994),
+//! with conversions at the top of values and of set members only.
 //!
 //! No conversion is trusted: see "Unions" in `docs/soundness/sorts.md`.
 
@@ -26,8 +27,8 @@ use crate::resolved::{Expr, ExprKind, Level, Module};
 use crate::source::Span;
 use crate::typed::FactKind;
 
-/// Infers the sorts of the facts at the positions `kept`. The constants in `widened` may hold other values
-/// where they are only compared with Booleans. `span` is any span of the module.
+/// Infers the sorts of the assumptions and theorems at the positions `kept`. The constants in `widened` may
+/// hold other values where they are only compared with Booleans. `span` is any span of the module.
 pub(super) fn infer<'a>(
     module: &'a Module,
     kept: &[usize],

@@ -27,7 +27,7 @@ use crate::source::{FileId, Span};
 enum Context {
     /// A list of `/\` (or `\/`).
     List,
-    /// A bracket, at index `opening` in the unit and index `at` in the output. `arguments` is true if it
+    /// A bracket, at index `opening` in the input and index `at` in the output. `arguments` is true if it
     /// encloses the arguments of an operator. `outside` saves the counts of the enclosing bracket.
     Bracket { opening: usize, at: usize, arguments: bool, outside: WaitCounts },
     /// A construct that expects a particular keyword or symbol.
@@ -67,7 +67,7 @@ struct List {
     context: usize,
 }
 
-/// The tokens of one unit, laid out.
+/// The tokens of one declaration or proof step, after the layout pass.
 pub(super) struct Layout<'s> {
     /// The input for the grammar.
     pub(super) tokens: Vec<Token<'s>>,
@@ -424,7 +424,7 @@ impl<'s> LayoutPass<'_, 's> {
         self.wait(wait);
     }
 
-    /// The innermost bracket: its index in `contexts` and its index in the unit.
+    /// The innermost bracket: its index in `contexts` and its index in the input.
     fn bracket(&self) -> Option<(usize, usize)> {
         let position = *self.brackets.last()?;
         match self.contexts[position] {
@@ -584,7 +584,7 @@ impl<'s> LayoutPass<'_, 's> {
     }
 }
 
-/// A synthetic token with empty text, spanning from `start` to the end of `place`.
+/// A synthetic token with empty text, spanning from `start` to the end of `anchor`.
 pub(super) fn virtual_token(kind: Kind, start: u32, anchor: Token<'_>) -> Token<'_> {
     Token { kind, text: "", start, begins_definition: false, paired: false, ..anchor }
 }

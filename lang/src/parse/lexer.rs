@@ -407,7 +407,7 @@ fn command_kind(command: &str) -> Option<Kind> {
     }
 }
 
-/// The known command closest to a misspelled one, if any is close.
+/// The known command (an operator such as `\cup`) closest to a misspelled one, if any is close.
 fn closest_command(command: &str) -> Option<&'static str> {
     let best = operators::COMMANDS
         .iter()

@@ -2,6 +2,8 @@
 //!
 //! Labels are added whether or not the `label` option is set, since it may have been given on the command
 //! line. Invariant: afterwards every body of a routine and every `while` begins with a label.
+//!
+//! A *routine* is a process or a procedure, and a *step* is the statements from one label to the next.
 
 use std::collections::BTreeSet;
 

@@ -1,7 +1,7 @@
 //! Name resolution as the translator does it: renames clashing symbols, and closes the call graph.
 //!
-//! Invariant: a clashing symbol gets `_`, then letters of its routine's name, then digits, until it is
-//! unique.
+//! Invariant: a clashing symbol gets `_`, then letters of the name of its routine (process or procedure),
+//! then digits, until it is unique.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,5 @@
-//! Renders a lowered algorithm as the TLA+ record whose CRC-32 is `chksum(pcal)`.
+//! Renders an algorithm, after the rewriting in `lower.rs`, as the TLA+ record whose CRC-32 is
+//! `chksum(pcal)`.
 //!
 //! Invariant: the templates agree with the translator's output byte for byte, including its irregular
 //! spacing. In them, `\r` is a line break that is indented when nested; line breaks inside expressions are

@@ -322,7 +322,8 @@ impl<'a> Resolver<'a> {
         body
     }
 
-    /// Binds the name of a definition, or updates the binding that its `RECURSIVE` declaration created.
+    /// Binds the name of a definition or, if it is `announced`, updates the binding that its `RECURSIVE`
+    /// declaration created.
     fn bind_definition(&mut self, name: &ast::Name, meaning: Meaning, announced: bool) {
         if announced {
             self.scope.redeclare(&name.text, meaning, name.span);

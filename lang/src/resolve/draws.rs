@@ -44,7 +44,7 @@ struct Draws<'r, 'a> {
 }
 
 impl Resolver<'_> {
-    /// Replaces the draws that facts depend on.
+    /// Replaces the draws that assumptions and theorems depend on.
     pub(super) fn quantify_draws(&mut self) {
         let mut draws =
             Draws { resolver: self, is_random: Vec::new(), assumed: BTreeMap::new(), n_expansions: 0 };

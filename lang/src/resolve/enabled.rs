@@ -1,9 +1,10 @@
 //! `ENABLED` and fairness where substitution and priming cannot simply be pushed through them.
 //!
-//! In `INSTANCE M WITH a <- e`, an `ENABLED A` of `M` asks for a next value of `a`, whether or not `e` can have
-//! that value. So for proofs, the substitutes are marked while `M` is resolved. Afterwards, each primed mark in
-//! `A` becomes a bound variable, which gives `ENABLED \E next : ...`, and the marks are erased. A fairness
-//! condition gets that formula as its third operand.
+//! In `INSTANCE M WITH a <- e`, an `ENABLED A` of `M` asks for a next value of `a`, whether or not `e` can
+//! have that value. So for proofs, each substitute such as `e` is wrapped in a *mark*, an identity operator
+//! of its own, while `M` is resolved. Afterwards, each primed mark in `A` becomes a bound variable, which
+//! gives `ENABLED \E next : ...`, and the marks are erased. A fairness condition gets that formula as its
+//! third operand.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms prime their operands")]
 
 use indexmap::IndexMap;
@@ -152,7 +153,7 @@ impl Resolver<'_> {
         result
     }
 
-    /// The body of a definition at a time, with arguments that are already at that time.
+    /// The body of a definition, primed if `time` is the next state. The arguments are then primed already.
     fn inlined(&mut self, id: DefId, args: &[Expr], time: Time, span: Span) -> Option<Expr> {
         let def = self.out.defs[id].clone();
         if def.recursive || matches!(def.body.kind, K::Error) {

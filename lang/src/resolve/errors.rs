@@ -38,7 +38,7 @@ pub(crate) enum ResolveError {
     DoublePrime { at: Span, inner: Span },
     /// An action or temporal formula where a lower level is required.
     WrongLevel { found: Level, allowed: Level, context: &'static str, at: Span },
-    /// `BY` cites a name that is not a fact.
+    /// `BY` cites a name that is not an assumption or a theorem.
     UnknownFact { name: String, at: Span, similar: Option<String> },
     /// `@` outside `EXCEPT`.
     MisplacedAt { at: Span },

@@ -162,7 +162,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Whether the variables that `ENABLED` quantifies over are known here: they are variables of the root
-    /// module, or their substitutes are marked.
+    /// module, or their substitutes are wrapped in the marker operators that `enabled.rs` eliminates.
     fn can_express_enabled(&self) -> bool {
         self.scope.plain
             || self.is_model_checking()

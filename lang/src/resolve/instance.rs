@@ -6,7 +6,8 @@
 //! the scope of the `INSTANCE` and refer to names by id. Second, primes apply to substituted expressions too,
 //! since a prime is pushed down to the variables of any expression. `ENABLED` and the operators defined from
 //! it do not commute with substitution; unless the variables are replaced by distinct variables, each
-//! substitute is marked for them (see [`SUBSTITUTED_VARIABLE`] and [`super::enabled`]).
+//! substitute is wrapped in a *mark*, an identity operator that identifies its variable (see
+//! [`SUBSTITUTED_VARIABLE`] and [`super::enabled`]).
 //!
 //! Nothing is assumed: the assumptions and theorems of an instantiated module become named formulas.
 //!
@@ -548,8 +549,8 @@ impl<'a> Resolver<'a> {
         true
     }
 
-    /// Declares a nested module, which can then be extended or instantiated. It is also resolved once on
-    /// trial, so that its errors are reported even if it is never used.
+    /// Declares a nested module, which can then be extended or instantiated. It is also resolved once with
+    /// the result discarded, so that its errors are reported even if it is never used.
     pub(super) fn inner_module(&mut self, module: &'a ast::Module) {
         let inner = NestedModule { module, scope: self.scope.id, visible: self.scope.n_declared() };
         if matches!(self.scope.role, ResolutionRole::Direct { .. }) {

@@ -155,7 +155,8 @@ const THEOREMS: &[&str] = &[
     "WellFoundedInduction",
 ];
 
-/// Whether an operator of a module is a pragma, and if so, whether it is a strategy.
+/// Whether an operator of a module is a pragma, and if so, whether it is a strategy: a proof hint of the
+/// module `Strategies`. Other pragmas are accepted and ignored.
 pub(crate) fn pragma(module: &ast::Module, def: &ast::OperatorDef) -> Option<bool> {
     let is_true =
         |expr: &ast::Expr| matches!(expr.kind.as_ref(), ast::ExprKind::Name(name) if name.text == "TRUE");

@@ -24,7 +24,7 @@ pub struct UnparsedNames {
 }
 
 impl Resolver<'_> {
-    /// A new local.
+    /// A new local: a bound variable, or a parameter if `param`.
     pub(super) fn fresh(&mut self, name: &ast::Name, param: bool) -> LocalId {
         self.is_param.push(param);
         self.out.locals.push(super::name(name))

@@ -2,7 +2,8 @@
 //!
 //! A replacement may be defined after the name that it replaces, so the module is resolved twice. The first
 //! pass finds the declaration that each binding refers to ([`Resolver::plan_overrides`]). The second declares
-//! a *stub* in its place, and fills in the stub's body at the end ([`Resolver::fill_stubs`]).
+//! a *stub* (a definition without a body) in its place, and fills in the stub's body at the end
+//! ([`Resolver::fill_stubs`]).
 //!
 //! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules
 //! keep their own definitions: their theorems are about the real `Nat`.
@@ -27,7 +28,7 @@ pub(super) struct Override<'a> {
     bindings: Vec<&'a Binding>,
     /// The name without the prefix of an instance.
     name: &'a str,
-    /// Its declaration; primitives have none.
+    /// Its declaration; built-in operators have none.
     declared: Option<Span>,
     site: OverrideSite,
     arity: usize,

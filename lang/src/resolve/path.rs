@@ -129,7 +129,8 @@ impl<'a> Resolver<'a> {
         PathTarget::Whole { meaning, name, args, declared }
     }
 
-    /// Substitutes `values` for the instance's parameters in a meaning that the instance exports.
+    /// Substitutes `values` for the instance's parameters in a definition or other entity that the instance
+    /// exports.
     fn with_values(&mut self, meaning: &Meaning, values: &Values) -> Meaning {
         if values.is_empty() {
             return meaning.clone();

@@ -170,7 +170,8 @@ impl Resolver<'_> {
         }
     }
 
-    /// `expr` with locals replaced; `Local(p, Next)` becomes the primed replacement.
+    /// `expr` with locals (bound variables and parameters) replaced; `Local(p, Next)` becomes the primed
+    /// replacement.
     #[expect(clippy::wildcard_enum_match_arm, reason = "substitution goes through most forms")]
     pub(super) fn substitute(&mut self, expr: &Expr, map: &IndexMap<LocalId, Expr>) -> Expr {
         match &expr.kind {
@@ -308,8 +309,8 @@ pub(super) fn error(span: Span) -> Expr {
     Expr::new(ExprKind::Error, Level::Constant, span)
 }
 
-/// An expression that the prover does not support, which is an error only if a fact depends on it. Its
-/// operands are irrelevant and are dropped.
+/// An expression that the prover does not support, which is an error only if an assumption or theorem depends
+/// on it. Its operands are irrelevant and are dropped.
 pub(super) fn unsupported(construct: impl Into<String>, at: Span, help: &str) -> Expr {
     let help = (!help.is_empty()).then(|| help.to_owned());
     let why = Arc::new(Unsupported { what: construct.into(), help });

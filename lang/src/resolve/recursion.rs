@@ -9,7 +9,8 @@
 //! Two definitions that call both each other and themselves are merged into one, with an extra parameter that
 //! selects between them: `F(x)` becomes `F_G(0, x)`, and `G(x)` becomes `F_G(1, x)`.
 //!
-//! Invariant: after a module has been resolved without errors, no body and no fact mentions a placeholder.
+//! Invariant: after a module has been resolved without errors, no body and no fact (assumption or theorem)
+//! mentions a placeholder.
 
 use indexmap::IndexMap;
 

@@ -1,8 +1,8 @@
-//! Sorts definitions topologically after overrides have made some of them refer to later ones.
+//! Sorts definitions topologically after a configuration's overrides have made some of them refer to later
+//! ones.
 //!
 //! Each body is rebuilt with the constructors that the resolver uses, so that levels and primed parameters
-//! are those
-//! of the replacements.
+//! are those of the replacements.
 
 use indexmap::{IndexMap, IndexSet};
 

@@ -31,7 +31,7 @@ pub(crate) enum Meaning {
     Value(Expr),
     /// A definition; `captured` are its leading arguments.
     Def { id: DefId, captured: Vec<Expr>, arity: usize },
-    /// A higher-order definition, by its index among the templates; `values` are substituted for its free
+    /// A higher-order definition, called a template, by its index; `values` are substituted for its free
     /// locals.
     Template { template: usize, arity: usize, values: Values },
     /// An operator that a standard module provides.
@@ -42,9 +42,9 @@ pub(crate) enum Meaning {
     Opaque { arity: usize },
     /// `V(x) == INSTANCE M`.
     Instance(Rc<Instance>),
-    /// A pragma operator, which is meaningful only in `BY`.
+    /// A pragma operator, which is meaningful only in `BY`; a `strategy` is one of the module `Strategies`.
     Pragma { strategy: bool },
-    /// The name of a fact.
+    /// The name of a fact: an assumption or a theorem.
     Fact(usize),
     /// A construct that the prover does not support.
     Unsupported(Arc<Unsupported>),
@@ -330,7 +330,7 @@ impl<'a> Scope<'a> {
         self.bound.iter_mut().for_each(|(_, entry)| change(entry));
     }
 
-    /// Returns a mark for [`Scope::leave`].
+    /// Returns the height of the stack of bound names, for [`Scope::leave`].
     pub(crate) fn enter(&self) -> usize {
         self.bound.len()
     }

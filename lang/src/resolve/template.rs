@@ -62,7 +62,7 @@ struct Specialization {
 pub(super) struct Templates<'a> {
     all: Vec<DefinitionSource<'a>>,
     made: IndexMap<(usize, Vec<OperatorKey>), Specialization>,
-    /// Definitions that have no owner.
+    /// Definitions that have no owner, the enclosing definition that a `LET` definition records.
     free_standing: IndexSet<DefId>,
     /// The syntax of each resolved definition.
     sources: IndexMap<DefId, DefinitionSource<'a>>,

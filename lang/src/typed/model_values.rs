@@ -67,7 +67,8 @@ fn reads_state(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) ->
 #[derive(Default)]
 struct ConstantUses {
     seen: BTreeSet<ConstantId>,
-    /// The constants that appear to be members of some set, or that a constant-level fact mentions.
+    /// The constants that appear to be members of some set, or that an assumption or constant-level theorem
+    /// mentions.
     members: BTreeSet<ConstantId>,
     /// The pairs `(c, S)` for which `S \cup {c}` occurs.
     added_to: BTreeSet<(ConstantId, ConstantId)>,
@@ -116,7 +117,8 @@ impl ConstantUses {
         }
     }
 
-    /// Excludes all constants of a constant-level fact, since the module constrains them explicitly.
+    /// Excludes all constants of an assumption or constant-level theorem, since the module constrains them
+    /// explicitly.
     fn mark_all_members(&mut self, module: &Module, expr: &Expr) {
         self.mark_member(expr);
         if let ExprKind::Apply(operator, _, _) = &expr.kind

@@ -1,5 +1,5 @@
-//! Builds and recognizes the expressions that relate the union sort to its variants; see
-//! [`crate::sort::RecordSort::is_union`].
+//! Builds and recognizes the expressions that relate the union sort, which holds all values, to its variants,
+//! the sorts that it includes; see [`crate::sort::RecordSort::is_union`].
 
 use super::{Expr, ExprKind};
 use crate::sort::{RecordId, Sort, SortTable};
@@ -18,7 +18,7 @@ impl Expr {
         Self::new(ExprKind::RecordSet(union, variant, vec![self.clone()]), sort, self.span)
     }
 
-    /// The formula that this value of the union sort lies in the sort of a variant.
+    /// The formula that this value of the union sort belongs to the sort of a variant.
     #[must_use]
     pub fn has_variant(&self, sorts: &SortTable, union: RecordId, variant: usize) -> Self {
         let sort = &sorts.records[union].fields[variant].sort;

@@ -1,4 +1,5 @@
-//! Conversions between sorts, through the union sort.
+//! Conversions between sorts, through the union sort. That sort holds values of any sort, and is represented
+//! as a record sort with one *shape* (set of fields) for each sort that it includes, a *variant*.
 //!
 //! Invariant: wherever a conversion is well defined, it has the value of its operand.
 
@@ -45,7 +46,8 @@ impl Emit<'_> {
         found
     }
 
-    /// The sorts that an instance, or one that it calls, converts values from or to.
+    /// The sorts that an instance (a definition at particular sorts), or one that it calls, converts values
+    /// from or to.
     pub(super) fn conversion_sorts(&mut self, id: InstanceId) -> BTreeSet<Sort> {
         if let Some(sorts) = self.conversion_sorts.get(&id) {
             return sorts.clone();

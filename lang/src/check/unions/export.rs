@@ -1,5 +1,9 @@
 //! Turns a solved flow graph into sorts: a place of one kind has that kind's sort, and a place of several
 //! has the union sort.
+//!
+//! A *place* is a node of the flow graph: an expression, variable, field or other holder of values. Its
+//! *kinds* are the sort constructors of those values (number, set, record, ...). An *instance* is a
+//! definition at particular sorts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -113,7 +117,7 @@ impl Export<'_> {
         sort
     }
 
-    /// The written shapes, and one for the fields that are only read.
+    /// The shapes (sets of fields) that the module constructs, and one for the fields that are only read.
     fn shapes(&mut self, records: &Records) -> Vec<Shape> {
         let is_unwritten = |name: &&String| records.shapes.iter().all(|shape| !shape.contains(*name));
         let unwritten: BTreeSet<String> = records.fields.keys().filter(is_unwritten).cloned().collect();

@@ -1,5 +1,9 @@
 //! The flow graph of a module: places that hold values of some kinds, and the edges between them.
 //!
+//! A *place* is a node: an expression, variable, field or other holder of values. A *kind* is a sort
+//! constructor (number, set, record, ...) whose arguments are places. A *family* groups the kinds that are
+//! unified with each other, such as tuples and functions.
+//!
 //! Invariant: after [`Graph::propagate`], a place has at most one kind of each family, the target of a flow
 //! has every kind of its source, and kinds of one family at the two ends of any edge are unified.
 
@@ -36,7 +40,7 @@ pub(super) enum Kind {
     Record(Records),
 }
 
-/// The records of a kind. Fields of one name share a place, whatever their shape.
+/// The records of a kind. Fields of one name share a place, whatever the other fields of their record.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Records {
     /// The fields that are written or read.
@@ -336,7 +340,7 @@ impl Graph {
                 records.shapes.extend(others.shapes);
                 Kind::Record(records)
             }
-            // Tuples of different lengths, tuples beside sequences, and records beside functions.
+            // Tuples of different lengths, tuples mixed with sequences, and records mixed with functions.
             (first, second) => {
                 let (first, second) = (self.as_function(&first), self.as_function(&second));
                 self.join(first, second)

@@ -1,5 +1,9 @@
 //! Warnings about likely mistakes in a solved flow graph: values of different kinds that are compared, a
 //! value that is never of the kind it is used as, and a field that no record has.
+//!
+//! A *place* is a node of the flow graph: an expression, variable, field or other holder of values. Its
+//! *kinds* are the sort constructors of those values (number, set, record, ...). An *atom* is a value of
+//! unknown structure, such as a model value.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -42,7 +46,8 @@ pub(super) fn find_mistakes(walk: &Walk<'_>) -> Vec<SortWarning> {
     [in_all_instances(compared), in_all_instances(used), in_all_instances(read)].concat()
 }
 
-/// The warnings at the spans that have one in every instance. A definition may test what it is given.
+/// The warnings at the spans that have one in every monomorphic copy of their definition, since a definition
+/// may test the kind of its argument.
 fn in_all_instances(findings: impl Iterator<Item = (Span, Option<SortWarning>)>) -> Vec<SortWarning> {
     let mut by_span: BTreeMap<Span, Option<SortWarning>> = BTreeMap::new();
     for (span, warning) in findings {

@@ -2,6 +2,11 @@
 //!
 //! Propagation alternates with defaults, of which the first that applies is used. A default is never
 //! unsound: it can only choose a sort at which less is provable.
+//!
+//! A *place* is a node of the flow graph: an expression, variable, field or other holder of values. Its
+//! *kinds* are the sort constructors of those values (number, set, record, ...). An *atom* is a value of
+//! unknown structure, such as a model value. A place with several kinds is a *union*, so adding the atom kind
+//! to a place of another kind makes it one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -94,8 +99,9 @@ impl Walk<'_> {
         }
     }
 
-    /// A record within an arbitrary value, which only the reading of its fields describes, becomes a
-    /// union, and so do its fields. Nothing could show that they lie in any other sort.
+    /// A record within a universally quantified variable without a domain, which only the reading of its
+    /// fields describes, becomes a union, and so do its fields. Nothing could show that they belong to any
+    /// other sort.
     pub(super) fn widen_arbitrary_records(&mut self) {
         let graph = &mut self.graph;
         for place in with_parts(graph, self.arbitrary.clone()) {

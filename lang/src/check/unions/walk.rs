@@ -1,5 +1,10 @@
 //! Builds the flow graph of a module's formulas.
 //!
+//! A *place* is a node of the flow graph: an expression, variable, field or other holder of values. Its
+//! *kinds* are the sort constructors of those values (number, set, record, ...). An *instance* is one copy of
+//! a definition, for particular arguments. A *fact* is an assumption or a theorem. *Emission* is the later
+//! walk that builds the typed tree.
+//!
 //! Invariants: the walk visits the same nodes as emission, in the same order. The place of an expression
 //! that builds a value of one kind, and the target of a [`Relation::Use`], are never part of a kind and never
 //! the target of a flow, so they keep that one kind.
@@ -730,7 +735,7 @@ fn written_records(fields: Vec<(Name, Place)>) -> Kind {
     Kind::Record(Records { fields, shapes })
 }
 
-/// A new place with the kinds of some configured values.
+/// A new place with the kinds of some values of the TLC configuration, given by their structure.
 fn outlined<'o>(graph: &mut Graph, outlines: impl IntoIterator<Item = &'o Outline>, span: Span) -> Place {
     let place = graph.place(span);
     for outline in outlines {
