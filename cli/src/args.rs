@@ -1,4 +1,7 @@
 //! The command-line arguments as clap types. Their doc comments are the `--help` texts.
+//!
+//! A solver stage is one attempt at a verification condition, with its own hypotheses and budget. The `Stage`
+//! of `show` is unrelated: it is an intermediate representation.
 
 pub mod baseline;
 mod caching;

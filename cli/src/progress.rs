@@ -26,7 +26,7 @@ use events::Event as Line;
 /// The interval at which the bar is redrawn and the signal flag is polled.
 const TICK: Duration = Duration::from_millis(100);
 
-/// The time after which a notice is printed.
+/// The delay before a counterexample is announced, so that a run that ends at once prints no notice.
 const NOTICE_DELAY: Duration = Duration::from_millis(200);
 
 /// The progress display, after `--progress auto` is resolved.

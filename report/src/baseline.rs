@@ -153,7 +153,7 @@ pub fn render_comparison(module: &BaselineCheck, show_all: bool, request: &Reque
     out
 }
 
-/// Writes the findings, with at most `n_notes` notes of each kind.
+/// Writes the findings (differences from the baseline), with at most `n_notes` notes of each kind.
 fn write_findings(out: &mut String, findings: &[Finding], n_notes: usize) {
     let mut n_of_kind = 0;
     let mut last = None;

@@ -55,7 +55,7 @@ pub struct CounterexampleText {
     pub trace: Vec<String>,
     /// That trace in full, which a diagnostic shows instead of the counterexample to induction.
     pub violation: Option<Violation>,
-    /// The states as a trace in the ITF format.
+    /// The states as a trace in Apalache's Informal Trace Format (ITF).
     pub itf: serde_json::Value,
 }
 
@@ -83,7 +83,8 @@ pub struct VariableValue {
     pub is_relevant: bool,
 }
 
-/// Describes a counterexample to an obligation of the theorem at index `fact` in the module's facts.
+/// Describes a counterexample to an obligation of the theorem at index `fact` in the module's facts (its
+/// assumptions and theorems).
 pub fn describe_counterexample(
     module: &Module,
     program: &Program,

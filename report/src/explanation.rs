@@ -1,6 +1,10 @@
 //! The data behind `paxprove explain ID FILE`: an obligation's origin, statement, derivation and result, and
 //! the effect of dropping each hypothesis. These structs define the JSON output; [`text`] renders them as
 //! text.
+//!
+//! The solver attempts an obligation in stages, each with its own hypotheses and budget. A tier is the
+//! relevance rank of a hypothesis; 0 is the most relevant. A trail records the rewriting and splitting steps
+//! (moves) that lead to an obligation.
 
 pub mod derivation;
 pub mod drop_hypotheses;
@@ -115,7 +119,7 @@ pub struct ExplainedHypothesis {
     pub origin: String,
     /// The ids of the obligations that it depends on.
     pub rests_on: Vec<String>,
-    /// Its relevance rank (tier); the solver's first attempts include only the lowest tiers.
+    /// Its tier; the first stages include only the lowest tiers.
     pub tier: u8,
     /// Whether the proof uses it.
     pub is_used: bool,
@@ -137,10 +141,9 @@ pub struct ProofResult {
     pub means: Option<&'static str>,
     /// The result, as a sentence.
     pub how: &'static str,
-    /// The number of the last solver attempt (stage) that ran, and the number of stages; `None` if the solver
-    /// was not called.
+    /// The number of the last stage that ran, and the number of stages; `None` if the solver was not called.
     pub stage: Option<[usize; 2]>,
-    /// The highest relevance rank (tier) of the hypotheses in that stage.
+    /// The highest tier of the hypotheses in that stage.
     pub tier: Option<u8>,
     /// Resource units.
     pub rlimit: u64,
@@ -467,7 +470,7 @@ fn dependents(decomposition: &Decomposition, obligation_idx: ObligationIdx) -> V
     offers.collect()
 }
 
-/// Maps the key of each conjunct of a hypothesis to the label of that hypothesis.
+/// Maps the alpha-equivalence key of each conjunct of a hypothesis to the label of that hypothesis.
 fn labels_by_conjunct(obligation: &Obligation) -> BTreeMap<vcgen::alpha::Key, String> {
     let mut labels = BTreeMap::new();
     for hypothesis in &obligation.hypotheses {

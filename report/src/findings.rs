@@ -1,4 +1,5 @@
-//! Turns the results of a run into diagnostics. Every output format renders these same findings.
+//! Turns the results of a run into findings: diagnostics with a priority and perhaps a counterexample. Every
+//! output format renders these same findings.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -231,7 +232,8 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
     findings
 }
 
-/// Whether an obligation was skipped, and its theorem has another obligation that is reported.
+/// Whether an obligation was skipped (denied its full budget because others failed), and its theorem has
+/// another obligation that is reported.
 fn is_explained_elsewhere(proof: &Proof, obligation_idx: ObligationIdx, verdict: &ObligationVerdict) -> bool {
     let was_skipped =
         |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why));
@@ -293,7 +295,8 @@ fn obligation_diagnostic(
     show_all: bool,
 ) -> Option<Diagnostic> {
     let reason = match verdict {
-        // Blocked obligations are reported once per theorem, and interrupted ones once per run.
+        // Blocked obligations, which depend on unproved facts, are reported once per theorem, and interrupted
+        // ones once per run.
         ObligationVerdict::Proved(_)
         | ObligationVerdict::Blocked { .. }
         | ObligationVerdict::Undecided(UnknownReason::Interrupted) => return None,
@@ -483,7 +486,7 @@ fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diag
         | TheoremStatus::Partial
         | TheoremStatus::NotProved(_)
         | TheoremStatus::NotSelected => None,
-        // A behavior that violates a liveness theorem takes the place of the remark that it has no proof.
+        // A behavior that violates a liveness theorem replaces the diagnostic that it has no proof.
         TheoremStatus::Refuted(_) => plan.rejection.clone().filter(|it| it.code == Code("violated")),
         TheoremStatus::NoProof => plan.rejection.clone().or_else(|| {
             let message = format!("no proof rule applies to `{}`", plan.name);

@@ -1,4 +1,4 @@
-//! Annotations for GitHub Actions: one workflow command per finding.
+//! Annotations for GitHub Actions: one workflow command per finding (an error, warning or note).
 //!
 //! The runner reads `::error file=F,line=L,...::MESSAGE`, one command per line, with delimiters
 //! percent-encoded. It shows only ten annotations of each severity per step, so findings are sorted by

@@ -1,5 +1,5 @@
-//! The job summary for GitHub Actions: a Markdown table with a row per module, then all findings, since
-//! GitHub shows only some of them as annotations.
+//! The job summary for GitHub Actions: a Markdown table with a row per module, then all findings (errors,
+//! warnings and notes), since GitHub shows only some of them as annotations.
 
 use std::fmt::Write as _;
 

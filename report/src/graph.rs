@@ -1,5 +1,5 @@
-//! Draws states, and the dependency graphs and proof matrices of a run's [view model](super::picture), as SVG
-//! (inline or standalone), DOT and JSON.
+//! Draws states, and the dependency graphs and proof matrices (conjuncts by actions) of a run's
+//! [view model](super::picture), as SVG (inline or standalone), DOT and JSON.
 //!
 //! Invariant: all text that comes from a module is escaped, in each of these formats.
 

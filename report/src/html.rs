@@ -1,6 +1,8 @@
 //! The HTML report: one self-contained page, with no network access, no web fonts and little JavaScript. It
 //! renders the [view model](super::picture) of each run with the templates in `html/`.
 //!
+//! A mark is the result of an obligation: its proof method, or the way in which it failed.
+//!
 //! Invariants: the templates escape all text that comes from a module, and the page's content security policy
 //! allows only its own script. Each attempted obligation has an element with the obligation's id.
 
@@ -224,7 +226,7 @@ fn environment() -> Result<Environment<'static>> {
     Ok(environment)
 }
 
-/// The result marker with this name in the templates.
+/// The mark with this name in the templates.
 fn mark_of(name: &str) -> Option<Mark> {
     Mark::ALL.into_iter().find(|mark| class_of(*mark) == name)
 }

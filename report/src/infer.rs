@@ -61,7 +61,7 @@ fn configured_run(answer: &InferenceResult) -> Option<&Run> {
     run.model.as_ref().map(|_| run)
 }
 
-/// The result of the model check, if a violation that inference finds may be one of another model.
+/// The summary of the model check, if a violation that inference finds may not apply to the configured model.
 fn passed_check(answer: &InferenceResult) -> Option<String> {
     answer.model.as_ref().filter(|it| it.may_exclude_counterexample()).map(|it| it.check.summary())
 }

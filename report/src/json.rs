@@ -1,5 +1,7 @@
 //! The JSON report. These structs define its schema, so that internal types can change without affecting it.
 //!
+//! The solver attempts an obligation in stages, each with its own hypotheses and budget.
+//!
 //! Invariant: `verified` is true only if `complete` is, and then only if every theorem is proved.
 
 use std::time::Duration;

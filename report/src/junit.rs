@@ -85,7 +85,8 @@ fn obligations(
         let (word, detail) = describe_verdict(verdict);
         let status = match (verdict, needed.contains(obligation_idx)) {
             (ObligationVerdict::Proved(_), _) => TestCaseStatus::success(),
-            // An unproved alternative or an unused helper lemma does not affect the theorem.
+            // An unproved obligation of another proof rule or an unused helper lemma does not affect the
+            // theorem.
             (_, false) => {
                 let mut skipped = TestCaseStatus::skipped();
                 skipped.set_message(format!("{word}, and not needed"));

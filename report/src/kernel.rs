@@ -6,8 +6,8 @@ use engine::confirmation::Confirmation;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// One line for each added assumption and for each lemma that needs premises about the types of variables,
-/// then the summary.
+/// One line for each assumption that the module does not state and for each lemma that needs premises about
+/// the types of variables, then the summary.
 pub fn text(confirmation: &Confirmation) -> String {
     let mut out = String::new();
     for assumption in &confirmation.assumptions {

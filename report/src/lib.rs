@@ -186,7 +186,7 @@ pub fn render(form: OutputFormat, runs: &[Run], request: &Request, style: Style)
     Ok(text)
 }
 
-/// The exit status for one file. If it was only checked, only front-end errors count.
+/// The exit status for one file. If it was only parsed and type checked, only front-end errors count.
 pub fn exit_status(run: &Run, request: &Request) -> ExitStatus {
     match (request.is_check, run.front.has_errors()) {
         (false, _) => exit(run),
@@ -200,7 +200,8 @@ pub fn combined_exit_status(runs: &[Run], request: &Request) -> ExitStatus {
     runs.iter().map(|run| exit_status(run, request)).fold(ExitStatus::Proved, ExitStatus::and)
 }
 
-/// The index among the module's facts of the theorem whose proof contains an obligation.
+/// The index among the module's facts (assumptions and theorems) of the theorem whose proof contains an
+/// obligation.
 pub fn theorem_index_of(tree: &ProofTree, obligation_idx: ObligationIdx) -> Option<usize> {
     let has = |plan: &&TheoremPlan| {
         plan.alternatives

@@ -1,4 +1,7 @@
 //! The result of checking the model in a TLC configuration, in the form that all output formats share.
+//!
+//! The proofs cover a family of models, which generalizes the configured one: a generalized constant ranges
+//! over sets of any size, or over numbers.
 
 use engine::driver::Run;
 use engine::model::CheckEnd;

@@ -1,5 +1,9 @@
 //! The report of `paxprove mutate`, as text and JSON. It contains no times.
 //!
+//! A mutant is the spec with one small change. It survives if its theorems are still proved, and is killed if
+//! they are refuted, undecided or vacuous. Its `Fate` is this outcome, and its `Role` the part of the spec
+//! that it changes.
+//!
 //! Invariant: a mutant counts toward the score only if its outcome is informative. Mutants whose theorems
 //! follow from those of the original spec, such as those that only weaken a property, do not count.
 

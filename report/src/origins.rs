@@ -45,7 +45,7 @@ pub fn describe_origin(
     origin_from_label(obligation, label).to_owned()
 }
 
-/// Describes the origin of a hypothesis that has no sources, from its label.
+/// Describes the origin of a hypothesis that depends on no fact, definition or obligation, from its label.
 fn origin_from_label(obligation: &Obligation, label: &str) -> &'static str {
     let is_initial = obligation.kind == ObligationKind::Initiation;
     match label.split(['.', ':']).next().unwrap_or(label) {

@@ -1,9 +1,9 @@
-//! The view model of a run: statistics, theorems, matrices, graphs, the proof tree and counterexamples. The
-//! HTML report and all drawings of proofs are rendered from this data alone.
+//! The view model of a run, called a picture: statistics, theorems, matrices, graphs, the proof tree and
+//! counterexamples. The HTML report and all drawings of proofs are rendered from this data alone.
 //!
 //! Invariants: every attempted obligation occurs once in the tree, and every attempted obligation of an
 //! invariant occurs in one cell of that invariant's matrix. An obligation is shown as proved only if its
-//! [`mark`] names a proof method.
+//! [`mark`] (its displayed result) names a proof method.
 
 pub mod finding_view;
 pub mod graphs;
@@ -41,7 +41,7 @@ pub struct Picture {
     pub theorems: Vec<Theorem>,
     /// Errors, warnings and notes.
     pub stories: Vec<FindingView>,
-    /// A matrix for each invariant whose proof by induction was attempted.
+    /// A matrix of conjuncts by actions for each invariant whose proof by induction was attempted.
     pub matrices: Vec<Matrix>,
     /// The actions in the matrices, with their definitions.
     pub actions: Vec<Action>,

@@ -1,8 +1,8 @@
-//! The SARIF 2.1.0 report, for code scanning services and editors: one result per finding. Each diagnostic
-//! code is a rule, whose help text is the code's page in `docs/errors/`.
+//! The SARIF 2.1.0 report, for code scanning services and editors: one result per finding (an error, warning
+//! or note). Each diagnostic code is a rule, whose help text is the code's page in `docs/errors/`.
 //!
 //! Invariants: columns count UTF-16 code units, as the log declares. A fingerprint consists of the module,
-//! the code and the finding's subject, so it is stable when lines move.
+//! the code and the finding's subject (such as an obligation id), so it is stable when lines move.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

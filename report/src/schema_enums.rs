@@ -9,7 +9,8 @@ pub const SEVERITIES: &[&str] = &["error", "warning", "note"];
 /// Statuses of a theorem.
 pub const THEOREM_STATUSES: &[&str] =
     &["proved", "partial", "refuted", "failed", "no-proof", "blocked", "assumed", "vacuous", "not-selected"];
-/// Kinds of obligation.
+/// Kinds of obligation. `continuity` is a generated lemma that a step keeps a predicate true, or keeps it
+/// false.
 pub const KINDS: &[&str] = &[
     "initiation",
     "consecution",
@@ -26,7 +27,8 @@ pub const VERDICTS: &[&str] =
 /// Reasons why an obligation is undecided.
 pub const REASONS: &[&str] =
     &["resource-limit", "timeout", "memory", "gave-up", "interrupted", "solver-died"];
-/// Methods by which an obligation is proved.
+/// Methods by which an obligation is proved. `frame` means that the action changes nothing that the goal
+/// reads, and `increment` that the goal is about the existing elements of a growing set.
 pub const PROOF_METHODS: &[&str] = &["frame", "increment", "rewriting", "Z3"];
 /// Verdicts of a vacuity check.
 pub const VACUITY: &[&str] = &["no-contradiction-found", "contradictory", "not-checked", "not-selected"];

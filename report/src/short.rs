@@ -1,4 +1,4 @@
-//! The short format: one line per finding, `file:line:col: error[code]: message`, without times or costs.
+//! The short format: one line per diagnostic, `file:line:col: error[code]: message`, without times or costs.
 
 use std::fmt::Write as _;
 

@@ -40,7 +40,7 @@ const N_HARDEST: usize = 3;
 
 /// Length of a note, in bytes, beyond which only `-v` shows its formulas.
 const MAX_NOTE: usize = 200;
-/// Number of findings listed by their message only.
+/// Number of findings (errors and warnings) listed by their message only.
 const MAX_OTHER_FINDINGS: usize = 8;
 
 /// Verbosity and color settings of a human-readable report.
@@ -117,7 +117,7 @@ pub(crate) fn write_added_assumptions(out: &mut String, run: &Run) {
 
 /// The verdict line: the overall result, with the number of implicit assumptions that were added.
 pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
-    // The description of a proved family lists its assumptions.
+    // With a configuration, the line names the models that the proof covers, and so lists the assumptions.
     let is_listed = run.model.is_some() && status == ExitStatus::Proved;
     verdict_without_assumptions(run, status) + &if is_listed { String::new() } else { added_suffix(run) }
 }
@@ -481,7 +481,7 @@ fn abridge(note: &str) -> String {
     }
 }
 
-/// Writes the numbers of vacuity checks, hints and proof lines.
+/// Writes the numbers of vacuity checks, `BY` hints and proof lines.
 fn statistics(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomposition) {
     let tree = &decomposition.tree;
     let n_checks = proof

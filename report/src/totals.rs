@@ -1,4 +1,6 @@
 //! Summary statistics of a module's proofs: obligation counts by proof method, and total cost.
+//!
+//! A theorem needs all of its attempted obligations except unused helper lemmas, which the prover generates.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};

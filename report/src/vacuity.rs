@@ -1,4 +1,5 @@
-//! The report of `paxprove vacuity`: the findings, and a table of the checks that were run.
+//! The report of `paxprove vacuity`: the findings (diagnostics about vacuous parts of a spec), and a table of
+//! the checks that were run.
 
 use std::fmt::Write as _;
 

@@ -39,7 +39,7 @@ pub(crate) struct ProofId(pub(crate) i32);
 
 /// A message from a proof thread to the server loop.
 pub(crate) enum ProofEvent {
-    /// The proof has started.
+    /// The proof has started; the marks show its theorems as in progress in the editor's gutter.
     Begun(Vec<Mark>),
     /// `n_done` of `n_all` verification conditions are done.
     Done { n_done: usize, n_all: usize },
@@ -53,7 +53,7 @@ pub(crate) enum ProofEvent {
 pub(crate) struct ProofResult {
     /// The diagnostics other than name and sort errors, which the editor already has.
     pub(crate) diagnostics: Vec<Diagnostic>,
-    /// The status of each theorem, action and conjunct.
+    /// The status of each theorem, action and conjunct, for the editor's gutter.
     pub(crate) marks: Vec<Mark>,
     /// A one-line summary.
     pub(crate) conclusion: String,

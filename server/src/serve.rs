@@ -1,6 +1,8 @@
 //! The server's main loop: handles editor messages one at a time, interleaved with messages from proof
 //! threads.
 //!
+//! A mark is the proof status of a theorem, action or conjunct, which the editor shows in its gutter.
+//!
 //! Invariant: a request is answered from the editor's current version of the document, and never waits for a
 //! solver.
 

@@ -13,7 +13,7 @@ const GENERIC_CRATES: [&str; 14] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
     "infer", "report", "server", "liveness",
 ];
-/// Names of particular specs.
+/// Names from particular specs.
 const SPEC_NAMES: [&str; 10] = [
     "SafeAt", "VotedFor", "WontVote", "accVoted", "aVoted", "maxVBal", "MsgInv", "Phase1", "Phase2",
     "Acceptor",

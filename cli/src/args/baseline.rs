@@ -1,4 +1,4 @@
-//! Arguments of `baseline`.
+//! Arguments of `baseline`. A solver stage is one attempt at a query, with its own hypotheses and budget.
 
 use std::path::PathBuf;
 

@@ -57,8 +57,8 @@ fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervi
     Ok(Output { text: out, status })
 }
 
-/// Builds the baseline of a proved module, including all median costs. Returns the exit status if a median
-/// cannot be measured.
+/// Builds the baseline of a proved module, including the median cost of each query over several seeds.
+/// Returns the exit status if a median cannot be measured.
 fn measure_baseline(run: &Run, solving: &Solving<'_>) -> Result<Baseline, ExitStatus> {
     let (mut baseline, jobs) = observe(run, solving).ok_or(ExitStatus::Undecided)?;
     let all: Vec<String> = jobs.keys().cloned().collect();

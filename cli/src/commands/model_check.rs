@@ -59,11 +59,12 @@ struct ModelCheckResult {
     hints: Vec<String>,
     /// The predicates that could not be evaluated in some state.
     not_evaluated: Vec<String>,
-    /// The properties whose liveness part the model lacks.
+    /// The properties whose liveness part is left out of the compiled model.
     skipped_liveness: Vec<String>,
     /// The assumptions that could not be evaluated.
     unevaluated_assumptions: Vec<String>,
-    /// Whether a violation counts only if it is fully confirmed, since infinite sets were read as finite.
+    /// Whether a violation counts only if it is fully confirmed, since infinite sets were replaced by finite
+    /// ranges.
     needs_confirmation: bool,
     /// The extent of the bounded model check, if `--unroll` was given.
     unrolled: Option<UnrollResult>,

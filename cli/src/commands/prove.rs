@@ -47,7 +47,8 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         cache = Some(cache.unwrap_or_else(Cache::off).recording());
     }
     let mut session = session(supervisor, args.solving.options(), cache)?;
-    // `merge` replays only solver results, so a saved run cannot depend on a search for conjuncts.
+    // `merge` replays only solver results, so a saved run cannot depend on invariant inference by clause
+    // learning.
     if args.save.is_none() {
         session = session.with_learner(infer::learn);
     }
@@ -157,7 +158,7 @@ pub fn report_request(wanted: &ProofRequest, options: &Options, is_whole: bool) 
 /// Settings of a proof run other than the solver options.
 #[derive(Clone, Debug, Default)]
 pub struct ProveSettings<'a> {
-    /// The shards to prove; all if `None`.
+    /// The shards (subsets of the obligations) to prove; all if `None`.
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,

@@ -15,7 +15,7 @@ use vcgen::obligation::ObligationIdx;
 use super::Output;
 use crate::args::{Show, Stage};
 
-/// Shows a stage of each file.
+/// Shows one intermediate representation (a stage) of each file.
 pub fn run(args: &Show, style: Style) -> Result<Output> {
     let selection = Selection::new(&args.only)?;
     let until = match args.stage {

@@ -25,7 +25,7 @@ use crate::supervisor::Supervisor;
 const N_STABLE: usize = 5;
 
 /// Proves each file, then solves each proved verification condition again, with other solver seeds and with
-/// shuffled names and hypotheses.
+/// shuffled names and hypotheses. Each such attempt is a trial.
 pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let selection = Selection::new(&args.solving.only).context("invalid glob in `--only`")?;
     let session = session(supervisor, args.solving.options(), None)?;
@@ -60,7 +60,7 @@ struct ModuleTrials {
     status: ExitStatus,
 }
 
-/// The status is success only if the module is proved and every trial proved its condition.
+/// The status is success only if the module is proved and every trial proved its verification condition.
 fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
     let always = trials.is_some_and(|trials| trials.iter().all(|trial| trial.n_proved == trial.n_trials));
     exit(run).and(if always { ExitStatus::Proved } else { ExitStatus::Undecided })

@@ -1,5 +1,5 @@
-//! The status of a run: its waiting, running and finished verification conditions (solver queries), and the
-//! slowest one.
+//! The status board, which tracks the progress of a run: its waiting, running and finished verification
+//! conditions (solver queries), and the slowest one.
 //!
 //! Invariant: the caller supplies the current time, so the output is deterministic.
 

@@ -1,4 +1,6 @@
 //! The events of `--progress json`, one JSON object per line. These types define its schema.
+//!
+//! A condition is a verification condition. A stage is one solver attempt at it.
 
 use std::time::Duration;
 

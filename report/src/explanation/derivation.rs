@@ -1,5 +1,5 @@
-//! Turns a trail, the recorded sequence of transformations from a formula to an obligation, into readable
-//! derivation steps: a rule, with the formulas before and after.
+//! Turns a trail, the recorded sequence of transformations (moves) from a formula to an obligation, into
+//! readable derivation steps: a rule, with the formulas before and after.
 
 use std::collections::BTreeMap;
 

@@ -56,7 +56,8 @@ pub enum RetryOutcome {
     Undecided,
 }
 
-/// Retries a proved obligation without each hypothesis that its proof used.
+/// Retries a proved obligation without each hypothesis that its proof used. The `withdrawn` helper lemmas are
+/// not proved, so they are never hypotheses.
 pub fn retry_without_each_hypothesis(
     decomposition: &Decomposition,
     obligation_idx: ObligationIdx,

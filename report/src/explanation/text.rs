@@ -1,4 +1,6 @@
 //! Renders the explanation of an obligation as text.
+//!
+//! A tier is the relevance rank of a hypothesis; 0 is the most relevant.
 
 use std::fmt::Write as _;
 

@@ -9,8 +9,8 @@ use crate::picture::graphs::{Edge, Graph, NodeKind};
 /// The maximum horizontal extent of an arc.
 const REACH: f64 = 120.0;
 
-/// Draws a graph. Edges that only rewriting uses are omitted, because rewriting uses type invariants almost
-/// everywhere.
+/// Draws a graph. Dependencies that no solver proof uses are omitted, because rewriting uses type invariants
+/// almost everywhere.
 pub fn draw(title: String, graph: &Graph) -> Drawing {
     let is_drawn = |edge: &&Edge| edge.by_solver > 0;
     // Conjuncts are shown even if they have no edges.

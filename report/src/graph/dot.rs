@@ -1,4 +1,4 @@
-//! Renders graphs and matrices in Graphviz's DOT language.
+//! Renders dependency graphs and proof matrices (conjuncts by actions) in Graphviz's DOT language.
 
 use std::fmt::Write as _;
 

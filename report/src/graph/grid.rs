@@ -99,7 +99,7 @@ fn legend(body: &mut String, matrix: &Matrix, left: f64, top: f64) -> f64 {
     x.max(left + width_of(&signs) + 16.0)
 }
 
-/// The label of a cost class.
+/// The label of a cost class: a range of resource units that has one color.
 pub fn cost_label(class: usize) -> String {
     let short = |units: u64| match units {
         0..1_000_000 => format!("{}k", units / 1_000),

@@ -1,4 +1,5 @@
-//! Findings prepared for the HTML report, with source excerpts and counterexamples.
+//! Findings (errors, warnings and notes) prepared for the HTML report, with source excerpts and
+//! counterexamples.
 
 use engine::driver::Run;
 use eval::show::Names;
@@ -91,7 +92,8 @@ pub struct Counterexample {
     pub drawings: Vec<(&'static str, String)>,
 }
 
-/// The findings of a run: front-end diagnostics, then the others by priority, then remarks and notes.
+/// The findings of a run: front-end diagnostics, then the others by priority, then problems of the whole run,
+/// and notes.
 pub fn finding_views(run: &Run, request: &Request) -> Vec<FindingView> {
     let sources = &run.front.sources;
     let front_end = run.front.diagnostics.iter().map(|diagnostic| finding_view(sources, diagnostic));

@@ -1,5 +1,5 @@
 //! Dependency graphs derived from unsat cores: among the conjuncts of an invariant, and from theorems to the
-//! facts that they use.
+//! facts (assumptions and theorems) that they use.
 //!
 //! A core is sufficient but not necessarily minimal. Continuity lemmas, which the prover generates to show
 //! that a step keeps a predicate true, get no nodes: their dependencies are attributed to the obligations
@@ -162,7 +162,7 @@ fn conjunct_graph(
     Some(Graph::of(plan.name.clone(), nodes, &counts))
 }
 
-/// The items that an obligation's proof uses, directly or through helper lemmas.
+/// The facts, conjuncts and obligations that an obligation's proof uses, directly or through helper lemmas.
 fn transitive_uses(
     decomposition: &Decomposition,
     uses: &ProofUses<'_>,

@@ -1,5 +1,8 @@
 //! The summary sections of the HTML report: statistics, theorems, actions, the most expensive obligations,
 //! and assumptions.
+//!
+//! A mark is the result of an obligation: its proof method, or the way in which it failed. A theorem needs
+//! all of its attempted obligations except unused helper lemmas, which the prover generates.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -46,7 +49,7 @@ pub struct Statistics {
     pub n_checks: usize,
     /// The number of vacuity checks that found a contradiction.
     pub n_contradictory: usize,
-    /// The number of hints in the module's proofs.
+    /// The number of `BY` hints in the module's proofs.
     pub n_hints: usize,
     /// Lines of proof text in the module.
     pub n_proof_lines: usize,

@@ -18,7 +18,7 @@ pub struct SharedText {
     pub name: String,
     /// The text.
     pub text: String,
-    /// For a hypothesis, the facts and obligations that it depends on.
+    /// For a hypothesis, the facts (assumptions and theorems) and obligations that it depends on.
     pub from: Vec<Dependency>,
 }
 

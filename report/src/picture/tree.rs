@@ -1,6 +1,9 @@
 //! The attempted part of the proof tree, for the HTML report. Its levels are theorem, alternative (a proof
 //! rule that was tried), action, conjunct and obligation.
 //!
+//! A mark is the result of an obligation: its proof method, or the way in which it failed. A theorem needs
+//! all of its attempted obligations except unused helper lemmas, which the prover generates.
+//!
 //! Invariant: each attempted obligation is the leaf of exactly one node; the others are only counted.
 
 use std::collections::{BTreeMap, BTreeSet};

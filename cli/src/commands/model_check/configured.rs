@@ -112,7 +112,7 @@ pub(super) fn compile(
     })
 }
 
-/// Replaces the properties of the task by those of `--check`, if it is given. Returns the error in one of them.
+/// Replaces the properties to check by those of `--check`, if it is given. Returns the error in one of them.
 pub(super) fn apply_check_option(
     task: &mut Task,
     module: &mut Module,

@@ -1,7 +1,8 @@
 //! The liveness properties of a module without a configuration.
 //!
-//! Only the search without sorts checks them, so it is given the constants of the instance that the sorts
-//! suggest.
+//! The liveness part of a property is the conjuncts that no finite trace violates. Only the search without
+//! sorts (`configured`) checks them, so it is given the constants of the finite instance that is derived from
+//! the sorts.
 
 use anyhow::Result;
 use checker::{Named, Outcome, Task};
@@ -56,7 +57,7 @@ pub(super) fn check(
     }))
 }
 
-/// Records in the result of a search with sorts that it lacks these parts, and why.
+/// Records in the result of a search with sorts that it did not check these liveness parts, and why.
 pub(super) fn report_skipped(checked: &mut ModelCheckResult, parts: Vec<Named>, reason: &str) {
     for Named { name, formula } in parts {
         if !checked.skipped_liveness.contains(&name) {

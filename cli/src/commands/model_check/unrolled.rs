@@ -1,4 +1,5 @@
-//! Bounded model checking by a SAT solver. Each candidate is replayed by the evaluator before it is reported.
+//! Bounded model checking by a SAT solver. Each candidate trace is replayed by the evaluator before it is
+//! reported.
 
 use checker::{Limit, Outcome, Report, Violation, ViolationKind};
 use eval::compiled::Converter;

@@ -47,8 +47,8 @@ impl<'a> ReportStream<'a> {
         }
     }
 
-    /// Prints a violation. Any other counterexample may be superseded by a proof with a stronger invariant, so
-    /// the progress display only mentions it.
+    /// Prints a trace that violates a theorem. Any other counterexample may be superseded by a proof with a
+    /// stronger invariant, so the progress display only mentions it.
     pub(super) fn print(&self, found: EarlyCounterexample<'_>, watcher: &ProgressWatcher) {
         let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
         let file = &found.front.file;
