@@ -371,7 +371,7 @@ impl Heap {
         self.table[slot] = entry;
     }
 
-    /// Interns the words that were pushed since `mark`, and pops them.
+    /// Interns the words that were pushed since the stack had the length `mark`, and pops them.
     #[inline]
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
         let words = &self.stack[mark..];

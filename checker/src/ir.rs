@@ -204,7 +204,8 @@ pub(crate) struct Graph {
     pub(crate) n_variables: usize,
     /// The name of each register.
     pub(crate) register_names: Vec<Arc<str>>,
-    /// While the `ENABLED` of an instance is lowered: the primed register for that of each of its variables.
+    /// While an `ENABLED` of an instantiated module is lowered: maps the register of each of that module's
+    /// variables to the primed register.
     pub(crate) instance_variables: IndexMap<Reg, Reg>,
     primed: IndexMap<NodeId, NodeId>,
 }

@@ -41,7 +41,8 @@ pub(crate) struct Lowering<'m> {
     constants: IndexMap<ConstantId, Id>,
     /// The copy of each definition for each list of arguments.
     inlined: IndexMap<(DefId, Vec<NodeId>), NodeId>,
-    /// Under the `ENABLED` of an instance: the register of each of its variables (see [`temporal`]).
+    /// Under an `ENABLED` of an instantiated module: the register of each of its variables (see
+    /// [`temporal`]).
     substituted: IndexMap<DefId, Reg>,
     /// The definitions being inlined; meeting one of them again is recursion.
     open: IndexSet<DefId>,

@@ -72,7 +72,8 @@ pub struct Violation {
     pub starved: Vec<Starved>,
 }
 
-/// A condition `WF_v(A)` of the specification whose action is enabled somewhere in a loop, but never taken.
+/// A fairness condition `WF_v(A)` of the specification whose action is enabled somewhere in a loop, but never
+/// taken.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Starved {
     /// The condition.

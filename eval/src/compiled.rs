@@ -51,8 +51,8 @@ pub fn compile(task: SearchTask<'_>, symmetry: &Symmetry, converter: &Converter<
     Model::new(module, task, &settings)
 }
 
-/// Searches the states of a task. The checker cannot permute infinite values, so if a state has one, the
-/// search starts again without symmetry.
+/// Searches the states of a task: a specification, an instance and the predicates to check. The checker
+/// cannot permute infinite values, so if a state has one, the search starts again without symmetry.
 pub fn search(
     task: SearchTask<'_>,
     symmetry: &Symmetry,

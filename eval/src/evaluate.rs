@@ -1,8 +1,8 @@
 //! The evaluator: computes the value of a typed expression on a finite instance, in one state or a pair of
 //! states.
 //!
-//! Invariant: in strict mode, every result agrees with TLA+ semantics. An expression whose value cannot be
-//! determined is *stuck*; see [`Stuck`].
+//! Invariant: in strict mode (`Bounds::Strict`), every result agrees with TLA+ semantics. An expression whose
+//! value cannot be determined is *stuck*; see [`Stuck`].
 //!
 //! Formulas follow Kleene's strong three-valued logic: they are true, false or stuck, and a stuck
 //! subexpression propagates only if it affects the result. `FALSE /\ p` is false for any `p`, `x \in {}` is
@@ -103,7 +103,8 @@ pub struct Evaluator<'m> {
     module: &'m Module,
     instance: &'m Instance,
     bounds: Bounds,
-    /// Whether some record sort has two shapes with the same field names.
+    /// Whether some record sort has two variants with the same field names, whose records may be equal in
+    /// TLA+.
     is_confusable: bool,
     bounded_spans: RefCell<BTreeSet<Span>>,
     /// An empty environment, kept to reuse its allocation.
@@ -161,7 +162,7 @@ impl<'m> Evaluator<'m> {
     }
 
     /// The value of an expression. An infinite set is stuck unless it is `Nat`, `Int`, `STRING` or a set with
-    /// families.
+    /// *families*: infinite subsets such as `{<<a, n>> : n \in Nat}`.
     pub fn value(&self, expr: &Expr, moment: Moment<'_>) -> Result<Value, Stuck> {
         self.run(moment, |run| run.value(expr))
     }

@@ -94,7 +94,7 @@ impl From<Stuck> for SuccessorError {
 }
 
 impl<'m> SpecPlan<'m> {
-    /// Builds the execution plans of a specification.
+    /// Translates a specification to *execution plans*: trees of assignments, branches and guards.
     pub fn new(module: &'m Module, spec: &SafetySpec) -> Self {
         let reads = Reads::new(module);
         let (init, next) = formulas(module, spec);

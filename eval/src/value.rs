@@ -40,7 +40,8 @@ pub enum Value {
     Sparse(Arc<Sparse>),
     /// A tuple.
     Tuple(Arc<[Value]>),
-    /// A record: its sort, its shape, and a value for each field of the shape, in order.
+    /// A record: its sort, its *shape* (which of the sort's lists of fields it has), and a value for each
+    /// field of the shape, in order.
     Record(RecordId, usize, Arc<[Value]>),
 }
 

@@ -1,4 +1,9 @@
-//! Guesses finite constant sets that contain all members of a growing set.
+//! Proposes a finite constant superset for a set that grows from step to step, so that the set can serve as a
+//! ranking function.
+//!
+//! The bound comes from a type invariant, or is built to contain the sampled members. A *scope* is a list of
+//! variables that range over constant sets, and a *frame* is an instance with values for the Skolem constants
+//! (see `graph.rs`).
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms have bounds")]
 
 use std::collections::BTreeSet;

@@ -1,4 +1,9 @@
-//! Combines the terms into predicates and ranks, with their values on all samples.
+//! Combines the terms into predicates (*atoms*) and ranking functions (*ranks* or *measures*), with their
+//! values on all sampled states.
+//!
+//! A *scope* is a list of variables that range over constant sets. A term has a value in each *slot*: a
+//! sampled state with an assignment to the variables of its scope. A *code* is a value encoded as a number
+//! (see `table.rs`), and a *cost* estimates the complexity of a term.
 //!
 //! Of several candidates that agree on all samples, only the cheapest is kept.
 
@@ -22,7 +27,7 @@ const MAX_TRIED: usize = 4_000;
 const MAX_ATOMS: usize = 700;
 /// The maximum number of integer terms that are combined with each other.
 const MAX_NUMBERS: usize = 28;
-/// The cost of the predicate that a condition is enabled, and of a quantifier.
+/// The cost of the predicate that a fairness condition is enabled, and of a quantifier.
 const ENABLED_COST: u32 = 14;
 const QUANTIFIER_COST: u32 = 12;
 
@@ -35,7 +40,7 @@ pub(crate) struct Column {
     pub(crate) codes: Rc<[Code]>,
     /// Whether it depends on the state.
     is_changing: bool,
-    /// Whether it depends on a fixed name or on a variable of its scope.
+    /// Whether it depends on a Skolem constant or on a variable of its scope.
     has_names: bool,
 }
 
@@ -64,8 +69,9 @@ pub(crate) struct Candidates {
     pub(crate) atoms: Vec<Column>,
     /// Ranks with their scopes, cheapest first.
     pub(crate) measures: Vec<(Measure, usize)>,
-    /// For each use of a condition, where it is enabled.
+    /// For each instantiated fairness condition, where it is enabled.
     pub(crate) enabled: Vec<Column>,
+    /// The texts of the terms that the prover could not handle.
     pub(crate) banned: BTreeSet<String>,
 }
 

@@ -1,4 +1,7 @@
-//! The samples as one graph, with a copy of each world for each value of the fixed names.
+//! The sampled states and steps as one graph.
+//!
+//! A *world* holds the samples of one finite instance. The graph has a copy of it, a *frame*, for each
+//! assignment to the Skolem constants of the goal (`fixed`), such as the process that is assumed to starve.
 
 use std::ops::Range;
 
@@ -18,7 +21,7 @@ const MAX_WIDTH: usize = 32;
 /// Values of bound variables.
 pub(crate) type Assignment = Vec<(LocalId, Value)>;
 
-/// A world with values for the fixed names.
+/// A world with values for the Skolem constants.
 pub(crate) struct Frame {
     pub(crate) world: usize,
     pub(crate) names: Assignment,
@@ -45,10 +48,11 @@ pub(crate) struct Graph<'a> {
     pub(crate) edges: Vec<Edge>,
 }
 
-/// Variables that range over constant sets. A term in a scope has a *slot* for each assignment in each node.
+/// A *scope*: a list of variables that range over constant sets. A term in a scope has a *slot* for each
+/// assignment in each node.
 pub(crate) struct Scope {
     pub(crate) binders: Vec<Binder>,
-    /// Whether the assignments are all that there are.
+    /// Whether the domains of all variables are finite.
     pub(crate) is_finite: bool,
     /// The assignments in each frame, ascending.
     pub(crate) assignments: Vec<Vec<Assignment>>,

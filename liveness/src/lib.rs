@@ -4,8 +4,11 @@
 //! goal ─samples→ worlds ─graph→ steps ─vocabulary→ terms ─candidates→ moves ─planner→ plan ─proposal→ proof
 //! ```
 //!
-//! A rule is applied if its premises hold of the remaining samples, and it removes some. Cycles are not needed,
-//! so an instance may have infinitely many states.
+//! A *goal* describes a hypothetical fair behavior that violates the theorem. The *samples* are the states
+//! and steps that might occur in it, and a *world* holds those of one instance. A *move* is an application of
+//! a proof rule, and a *plan* is a sequence of moves that excludes all samples. A rule is applied if its
+//! premises hold of the remaining samples, and it removes some. Cycles are not needed, so an instance may
+//! have infinitely many states.
 //!
 //! Invariant: this crate is not trusted. `vcgen` checks the rules of a proposed proof, and its premises become
 //! obligations.
@@ -114,7 +117,7 @@ impl<'a> Search<'a> {
     }
 }
 
-/// Small instances of a goal's specification, in which to look for a violation.
+/// Small instances of a goal's specification, in which to look for a violating behavior.
 pub fn small_instances(program: &Program, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
     samples::small_instances(&module_of(program), goal, is_over)
 }

@@ -30,7 +30,8 @@ pub(crate) struct Material {
     pub(crate) domains: Vec<Expr>,
 }
 
-/// Mines the hints of a goal's theorem, the variables, the violation, the specification and the definitions.
+/// Mines the hints of a goal's theorem, the variables, the formulas about the violating behavior, the
+/// specification and the definitions.
 pub(crate) fn mine(program: &Program, goal: &Goal) -> Material {
     let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
     let mut miner =
@@ -72,6 +73,7 @@ pub(crate) fn is_constant(program: &Program, term: &Expr) -> bool {
 
 struct Miner<'p> {
     program: &'p Program,
+    /// The Skolem constants of the goal. They are not placeholders.
     fixed: BTreeSet<LocalId>,
     material: Material,
     seen: BTreeSet<Key>,

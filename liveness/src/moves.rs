@@ -1,4 +1,14 @@
-//! The liveness rules on samples: whether the premises of a rule hold of a tail, and what is left of it.
+//! The liveness rules on sampled states and steps (nodes and edges): whether the premises of a rule hold of a
+//! tail, and what is left of it.
+//!
+//! A proof refutes a hypothetical behavior that violates the theorem (`goal.violation`). A *tail* is a suffix
+//! of that behavior, represented by the samples that may still occur in it. A *move* applies a rule, which
+//! removes samples; the proof is complete when none is left. `vcgen/src/decompose/liveness/rules.rs`
+//! justifies the rules.
+//!
+//! A *usage* is a fairness condition with arguments, and a *rank* or *measure* is a ranking function. A
+//! *scope* is a list of variables that range over constant sets, a *slot* selects one assignment to them, and
+//! a *code* is a value encoded as a number.
 //!
 //! Invariant: premises only get easier as a tail shrinks, so a move that applies stays applicable.
 
@@ -18,12 +28,17 @@ const MAX_OFFSET: i64 = 2;
 /// The application of a rule. Numbers are positions in the vocabulary and the candidates.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum Move {
+    /// Assumes the facts of this suffix of the violating behavior.
     Enter(usize),
-    /// The conjunction of these literals, each for all members of its scope.
+    /// The conjunction of these literals, each for all assignments of its scope, is inductive in the tail.
     Keep(Vec<Literal>),
+    /// A rank never increases, so it is eventually constant. With a direction, its values for the assignments
+    /// of its scope are compared lexicographically.
     Settle(usize, Option<Direction>),
-    /// A use of a condition, with the literal that restricts the region in which it is enabled.
+    /// The states in which a fairness condition is enabled and the literal holds never occur: a behavior
+    /// would stay in them forever without taking the action.
     Trap(usize, Option<Literal>),
+    /// The action of a strong fairness condition is never taken, so it is eventually never enabled.
     Strong(usize),
 }
 
@@ -59,13 +74,13 @@ impl Tail {
     }
 }
 
-/// The samples with everything that is known about them.
+/// The context in which moves are applied: the samples, the goal, and the candidate terms with their values.
 pub(crate) struct Board<'a> {
     pub(crate) table: &'a Table<'a>,
     pub(crate) goal: &'a Goal,
     pub(crate) vocabulary: &'a Vocabulary,
     pub(crate) candidates: &'a Candidates,
-    /// For each suffix of the violation, whether it may start at each node.
+    /// For each suffix of the violating behavior, whether it may start at each node.
     may_start: Vec<Vec<bool>>,
     /// The number of nodes and edges that have been visited.
     pub(crate) n_steps: Cell<usize>,
@@ -101,7 +116,7 @@ impl<'a> Board<'a> {
         Some(Tail { start: rest.start.filter(|_| !is_moved), ..rest })
     }
 
-    /// Whether a condition is of the form `P ~> Q`.
+    /// Whether a fairness condition is of the form `P ~> Q`.
     pub(crate) fn is_response(&self, usage: usize) -> bool {
         let condition = self.vocabulary.usages[usage].arguments.condition;
         self.goal.violation.conditions[condition].kind == ConditionKind::Response
@@ -175,7 +190,7 @@ impl<'a> Board<'a> {
         (code != UNDEFINED).then_some((code == 1) == literal.is_true)
     }
 
-    /// Whether a literal is true at a node for all members of its scope.
+    /// Whether a literal is true at a node for all assignments of its scope.
     fn holds(&self, literal: Literal, node: usize) -> bool {
         let width = self.width(self.candidates.atoms[literal.atom].scope, node);
         (0..width).all(|slot| self.truth(literal, node, slot) == Some(true))
@@ -307,7 +322,7 @@ impl<'a> Board<'a> {
         Ok(has_fallen.then(rest))
     }
 
-    /// Whether a step may fulfill a condition.
+    /// Whether a step may fulfill a fairness condition.
     fn is_taken(&self, usage: usize, edge: Edge, slot: usize) -> bool {
         let is_enabled = self.code(&self.candidates.enabled[usage], edge.from, slot) != 0;
         let usage = &self.vocabulary.usages[usage];
@@ -318,14 +333,14 @@ impl<'a> Board<'a> {
         is_possible && self.table.code(&usage.taken, &self.vocabulary.scopes[usage.scope], edge, slot) != 0
     }
 
-    /// The scope of a condition that holds in the tail.
+    /// The scope of a fairness condition that holds in the tail.
     fn scope_of(&self, tail: &Tail, usage: usize) -> Result<usize, Obstacle> {
         let usage = &self.vocabulary.usages[usage];
         let suffix = self.goal.violation.conditions[usage.arguments.condition].suffix;
         tail.suffixes.contains(&suffix).then_some(usage.scope).ok_or(Obstacle::Rule)
     }
 
-    /// Whether a condition is enabled wherever a literal holds.
+    /// Whether a fairness condition is enabled wherever a literal holds.
     pub(crate) fn implies_enabled(&self, tail: &Tail, usage: usize, literal: Literal) -> bool {
         let enabled = &self.candidates.enabled[usage];
         let is_implied = |node, slot| match self.truth(literal, node, slot) {

@@ -1,5 +1,10 @@
 //! Finds a sequence of moves that leaves no sample, and drops the moves that it does not need.
 //!
+//! A *move* applies a liveness rule to a *tail*: the sampled states and steps that may still occur in a
+//! suffix of a hypothetical violating behavior. It removes some of them, or fails at an *obstacle*, a sample
+//! that falsifies a premise. `moves.rs` defines the moves, and `Board` applies them. An *atom* is a candidate
+//! state predicate.
+//!
 //! The search is greedy. It needs no backtracking, since no move keeps another from being applied.
 
 use std::cell::Cell;
@@ -15,11 +20,12 @@ use crate::vocabulary::UNSCOPED;
 
 /// The number of nodes and edges that the search may visit, and then the removal of moves.
 const MAX_STEPS: usize = 150_000_000;
-/// The maximum nesting of case splits in the last search and in an earlier one, and the number of predicates that are compared for one.
+/// The maximum nesting of case splits in the last search and in an earlier one, and the number of predicates
+/// that are compared for one.
 const MAX_DEPTH: usize = 5;
 const FIRST_DEPTH: usize = 2;
 const MAX_SPLITS: usize = 12;
-/// The number of the cheapest literals that may restrict the region of a trap.
+/// The number of the cheapest literals that may restrict the set of states that a `Move::Trap` excludes.
 const MAX_TRAP_LITERALS: usize = 400;
 
 /// Moves, followed by a case split on an atom or else by nothing.
@@ -114,7 +120,8 @@ impl<'a> Planner<'a> {
         self.board.n_steps.get() > self.limit.get() || (self.board.table.is_over)()
     }
 
-    /// Enters all suffixes of the violation, keeping what holds at the start of each if `may_keep`.
+    /// Assumes the facts of all suffixes of the violating behavior. If `may_keep`, also adds the literals
+    /// that hold by induction from the start of each.
     fn open(&self, first: &Tail, may_keep: bool) -> (Vec<Move>, Position) {
         let suffixes = &self.board.goal.violation.suffixes;
         let mut order: Vec<usize> = (0..suffixes.len()).collect();
@@ -138,7 +145,7 @@ impl<'a> Planner<'a> {
         (moves, Position { tail, is_spent: vec![false; self.moves.len()] })
     }
 
-    /// Plays the first move that removes a sample, until there is none.
+    /// Applies the first move that removes a sample, until there is none.
     fn saturate(&self, position: &mut Position) -> Vec<Move> {
         let banned = &self.board.candidates.banned;
         let (mut played, mut at) = (Vec::new(), 0);

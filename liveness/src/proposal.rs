@@ -1,4 +1,9 @@
 //! Turns the result of the search into a proof, or into an account of where it got stuck.
+//!
+//! The search yields a *plan*: rule applications (*moves*) and case splits. They are replayed on the `Board`
+//! to build the rules of the proof; a *tail* holds the sampled states and steps that remain after each (see
+//! `moves.rs`). To *ban* a move is to exclude it from later searches, because the prover could not handle its
+//! term.
 
 use eval::show::Names;
 use eval::successors::Stepper;
@@ -27,7 +32,7 @@ pub struct Proposal {
 /// The state of a search that found no proof. It describes the samples; nothing in it is proved.
 #[derive(Clone, Debug, Default)]
 pub struct Impasse {
-    /// The supposition, and the rules that apply.
+    /// The assumption of a violating behavior, and the rules that apply.
     pub lines: Vec<String>,
     /// The actions that may still be taken forever.
     pub actions: Vec<String>,

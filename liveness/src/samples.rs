@@ -19,7 +19,7 @@ use lang::typed::Module;
 use vcgen::decompose::liveness::Goal;
 
 /// The size of constant sets and the greatest integer of each instance, with the number of its states. On a
-/// single small instance, accidents would pass for ranks.
+/// single small instance, terms that decrease by accident would pass for ranking functions.
 const SIZES: [(u32, usize); 3] = [(3, 250), (2, 80), (4, 100)];
 /// The number of states of the configured instance, and of the only one if there are no others.
 const CONFIGURED_STATES: usize = 80;
@@ -35,7 +35,7 @@ const MAX_SCANNED: usize = 100;
 const N_PROBES: usize = 3;
 const PROBE_STATES: usize = 30;
 
-/// States and steps of one instance.
+/// A *world*: the sampled states and steps of one instance.
 pub(crate) struct World {
     pub(crate) instance: Instance,
     pub(crate) states: IndexSet<State, FastHash>,
@@ -109,7 +109,8 @@ struct Sampler<'a> {
 }
 
 impl Sampler<'_> {
-    /// The most natural instance of a size, unless another one shows much more activity.
+    /// The first enumerated instance of a size, unless random walks find many more states and actions in
+    /// another.
     fn pick_instance(&self, size: u32) -> Option<Instance> {
         let sizes = Sizes::all(self.module, size, -1..=i64::from(size));
         let n_tries = Cell::new(0);

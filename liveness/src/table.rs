@@ -1,4 +1,7 @@
 //! Evaluates terms on the graph. Values are encoded as numbers, so that the search compares no structures.
+//!
+//! The graph has the sampled states of several finite instances (*worlds*). A *scope* is a list of variables
+//! that range over constant sets, and a *slot* is a node with an assignment to them (see `graph.rs`).
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -91,7 +94,7 @@ impl Memo {
         !self.reads[0].is_empty()
     }
 
-    /// Whether it mentions a fixed name or a variable of its scope.
+    /// Whether it mentions a Skolem constant or a variable of its scope.
     pub(crate) fn has_names(&self) -> bool {
         !self.locals.is_empty()
     }

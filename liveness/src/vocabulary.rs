@@ -1,4 +1,14 @@
-//! The terms and the conditions that a proof may use, each with values or variables for its parameters.
+//! The terms and the fairness conditions that a proof may use, with their parameters instantiated.
+//!
+//! A proof refutes a hypothetical behavior that violates the theorem; `goal.violation` describes it. Its
+//! `fixed` variables are Skolem constants, such as the process that starves. Its `conditions` are fairness
+//! conditions, which here include `[]<>A` and `P ~> Q`; each has an `enabled` and a `taken` formula.
+//!
+//! A *placeholder* is a parameter of a fairness condition, or a free variable of a term that `mining`
+//! collected. It is replaced by a single value, or by a variable that ranges over a constant set. A *scope*
+//! is a list of such variables. For example, `pc[x]` yields `pc[self]` for a Skolem constant `self`, and
+//! `pc[p]` in the scope `p \in Proc`. The *cost* of a term estimates its complexity; cheap terms are tried
+//! first.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,12 +23,12 @@ use crate::graph::{Graph, Scope};
 use crate::mining::mine;
 use crate::table::Memo;
 
-/// The scope without variables.
+/// The position of the scope without variables.
 pub(crate) const UNSCOPED: usize = 0;
 /// The cost of each variable of a scope. A rule about all members of a set needs that set to be finite.
 pub(crate) const VARIABLE_COST: u32 = 10;
 
-/// The maximum numbers of terms, of placeholders in a term, and of uses of a condition.
+/// The maximum numbers of terms, of placeholders in a term, and of instantiations of a fairness condition.
 const MAX_TERMS: usize = 250;
 const MAX_PLACEHOLDERS: usize = 2;
 const MAX_USES: usize = 12;
@@ -33,7 +43,7 @@ pub(crate) struct Term {
     pub(crate) cost: u32,
 }
 
-/// A condition with its arguments.
+/// An instantiation of a fairness condition. `scope` is a position in `Vocabulary::scopes`.
 pub(crate) struct Usage {
     pub(crate) arguments: ConditionUse,
     pub(crate) scope: usize,
@@ -41,7 +51,8 @@ pub(crate) struct Usage {
     pub(crate) taken: Memo,
 }
 
-/// The facts of a suffix of the violation.
+/// The formulas that hold in a suffix of the violating behavior: in its first state, in each state, and of
+/// each step.
 pub(crate) struct SuffixFacts {
     pub(crate) start: Memo,
     pub(crate) states: Memo,
@@ -52,7 +63,7 @@ pub(crate) struct Vocabulary {
     pub(crate) scopes: Vec<Scope>,
     /// The terms, cheapest first.
     pub(crate) terms: Vec<Term>,
-    /// The uses of conditions, those without variables first.
+    /// The instantiated fairness conditions, those without variables first.
     pub(crate) usages: Vec<Usage>,
     pub(crate) suffixes: Vec<SuffixFacts>,
 }
@@ -71,7 +82,7 @@ struct Instantiation {
     values: BTreeMap<LocalId, Expr>,
     binders: Vec<Binder>,
     arguments: Vec<ConditionArgument>,
-    /// The formulas that the single values are in the domains of their placeholders.
+    /// For each single value, the formula that it is in the domain of its placeholder.
     guards: Vec<Expr>,
 }
 
@@ -109,8 +120,8 @@ struct Builder<'a> {
     goal: &'a Goal,
     graph: &'a Graph<'a>,
     scopes: Vec<Scope>,
-    /// The variable of each sort at each position of a scope. Sharing them lets a term of one scope be combined
-    /// with a condition whose domain is written differently.
+    /// The variable of each sort at each position of a scope. Sharing them lets a term of one scope be
+    /// combined with a fairness condition whose domain is written differently.
     names: BTreeMap<(Sort, usize), LocalId>,
 }
 
@@ -149,7 +160,7 @@ impl Builder<'_> {
         }))
     }
 
-    /// The fixed names and model values of a sort, and the members of those `domains` that list them.
+    /// The Skolem constants and model values of a sort, and the members of those `domains` that list them.
     fn single_values(&self, sort: &Sort, domains: &[Expr]) -> Vec<Choice> {
         let (program, span) = (self.program, self.goal.span);
         let mut values: Vec<Expr> =

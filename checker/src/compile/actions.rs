@@ -28,7 +28,7 @@ use crate::stack::with_stack;
 pub(crate) enum Target {
     Initial,
     Next,
-    /// The next values of the variables of an instance, under its `ENABLED`: a range of registers.
+    /// The next values of the variables of an instantiated module, under its `ENABLED`: a range of registers.
     Instance(Reg, Reg),
 }
 
@@ -298,7 +298,8 @@ impl Compiler<'_> {
         })
     }
 
-    /// The expression and the atom of a first conjunct `e = atom`.
+    /// The two sides of a first conjunct `e = c`, for a constant `c` that is encoded in its id, such as a
+    /// string.
     #[expect(clippy::wildcard_enum_match_arm, reason = "other formulas begin with no such test")]
     fn leading_test(&self, id: NodeId) -> Option<(NodeId, Id)> {
         let Node { op, args, is_volatile, .. } = &self.graph[id];
@@ -398,8 +399,8 @@ struct Staged {
 }
 
 impl Staged {
-    /// Takes the partial states after `mark`, whose production ended with `result`, and runs the rest on
-    /// each.
+    /// Takes the partial states from the position `mark` on, whose production ended with `result`, and runs
+    /// the rest on each.
     fn resume(&self, m: &mut Machine<'_>, mark: usize, mut result: Eval<bool>) -> Eval<bool> {
         let states = m.produced.split_off(mark);
         let saved = m.registers[self.registers.clone()].to_vec();

@@ -42,7 +42,7 @@ impl Form {
 }
 
 impl Operand {
-    /// The value, if it was folded.
+    /// The value, if it was computed at compile time.
     pub(crate) fn constant(&self) -> Option<Id> {
         if let Form::Const(value) = self.form { Some(value) } else { None }
     }

@@ -1,4 +1,5 @@
-//! Compiles fairness and liveness properties to propositional temporal formulas over atoms.
+//! Compiles fairness and liveness properties to propositional temporal formulas over *atoms*, which are state
+//! predicates and actions.
 //!
 //! A quantifier around a temporal formula is expanded into one instance for each element of its set, which
 //! must be constant. The instances share their code, and differ in the values of the bound registers.

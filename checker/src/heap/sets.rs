@@ -5,7 +5,8 @@ use std::cmp::Ordering;
 use super::{Heap, Id, Kind};
 
 impl Heap {
-    /// Interns the items that were pushed since `mark` as a set, in any order and with duplicates.
+    /// Interns the items on the stack from the position `mark` on as a set. They may be in any order and have
+    /// duplicates.
     pub(crate) fn finish_set(&mut self, mark: usize) -> Id {
         let Self { arena, stack, .. } = self;
         let items = &mut stack[mark..];

@@ -28,8 +28,8 @@ pub(super) struct AcceptedPath {
     pub(super) cycle: Vec<usize>,
 }
 
-/// A lasso that satisfies the case. Its prefix is a shortest path to its loop; the loop need not be the
-/// shortest.
+/// A lasso that satisfies the case, a disjunct of `Fairness /\ ~Property`. Its prefix is a shortest path to
+/// its loop; the loop need not be the shortest.
 pub(super) fn find_accepted_path(
     graph: &StateGraph,
     case: &Case,
@@ -244,7 +244,7 @@ impl CycleSearch<'_> {
         Ok(None)
     }
 
-    /// An accepting cycle in a component in which each literal of the condition occurs.
+    /// An accepting cycle in a component in which each literal of the acceptance condition occurs.
     fn within(
         &mut self,
         component: Component<'_>,
@@ -339,8 +339,8 @@ impl CycleSearch<'_> {
         self.mark(component, false);
     }
 
-    /// A cycle from the component's first node that satisfies a condition without `Avoid`, and postpones
-    /// nothing forever. It goes to the nearest arc that helps, again and again, and then back.
+    /// A cycle from the component's first node that satisfies an acceptance condition without `Avoid`, and
+    /// postpones no `<>F` forever. It goes to the nearest arc that helps, again and again, and then back.
     fn tour(&mut self, component: Component<'_>, mut wanted: Acceptance) -> Vec<Arc> {
         let (product, start) = (self.product, *component.nodes.iter().min().expect("a component has a node"));
         let (mut cycle, mut summary, mut at) = (Vec::new(), Summary::new(product.graph), start);

@@ -1,7 +1,8 @@
 //! The graph of the reachable states. It is recorded only for a model with liveness properties.
 //!
-//! A state is its number in the order of discovery. An edge has a *label*: one bit for each atom. The first
-//! edge of each state is its stuttering step.
+//! A state is its number in the order of discovery. An edge has a *label*: one bit for each *atom*, a state
+//! predicate or an action that occurs in the temporal formulas. The first edge of each state is its
+//! stuttering step.
 
 use std::hash::{BuildHasherDefault, Hasher};
 use std::ops::Range;

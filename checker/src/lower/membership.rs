@@ -1,4 +1,5 @@
 //! Membership tests that follow the structure of the set, so that large and infinite sets are never built.
+//! Such a set, like `Nat` or `SUBSET S`, is called *lazy*.
 
 use lang::source::Span;
 use lang::typed::Comparison;

@@ -2,8 +2,8 @@
 //!
 //! `ENABLED` does not commute with the substitution of an `INSTANCE`. In `INSTANCE M WITH a <- x + y`, an
 //! `ENABLED` of `M` asks for a next value of `a`, not of `x` and `y`. So while its action is lowered, each
-//! variable of `M` has two registers of its own: one holds the value of the substitute, and the action
-//! assigns the other.
+//! variable of `M` has two registers of its own: one holds the value of the substituted expression (`x + y`),
+//! and the action assigns the other.
 
 use indexmap::IndexMap;
 use lang::resolved::{DefId, Expr, ExprKind, Level};
@@ -74,8 +74,9 @@ impl Lowering<'_> {
         self.add(Op::Temporal(Modality::Eventually), [operand], span)
     }
 
-    /// `ENABLED` of the action that `lower_action` builds. `variables` are the marked substitutes of the
-    /// enclosing instance, if it has any (see [`lang::resolved::SUBSTITUTED_VARIABLE`]).
+    /// `ENABLED` of the action that `lower_action` builds. `variables` are the expressions that the enclosing
+    /// `INSTANCE`, if any, substitutes for its variables, each wrapped in an identity operator (see
+    /// [`lang::resolved::SUBSTITUTED_VARIABLE`]).
     fn enabled(
         &mut self,
         variables: &[Expr],

@@ -16,7 +16,7 @@ use crate::value::Value;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Unknown {
     Variable(usize),
-    /// A variable of an instance; see [`lang::resolved::SUBSTITUTED_VARIABLE`].
+    /// A variable of an instantiated module; see [`lang::resolved::SUBSTITUTED_VARIABLE`].
     Substituted(DefId),
 }
 
@@ -31,8 +31,9 @@ pub(super) struct Trial {
 type Rest<'r> = &'r dyn Fn() -> Outcome<bool>;
 
 impl<'a> Interpreter<'a> {
-    /// `ENABLED action`, or `ENABLED <<action>>_subscript`. `variables` are the operands that mark the
-    /// variables of the enclosing instance.
+    /// `ENABLED action`, or `ENABLED <<action>>_subscript`. `variables` are the expressions that the
+    /// enclosing `INSTANCE` substitutes for its variables, each wrapped in an identity operator that
+    /// identifies the variable.
     pub(super) fn enabled(
         &self,
         action: &'a Expr,

@@ -64,7 +64,7 @@ pub(super) struct Interpreter<'a> {
     states: [&'a [Value]; 2],
     fuel: Cell<usize>,
     depth: Cell<usize>,
-    /// Under `ENABLED`, this replaces the next state.
+    /// Under `ENABLED`, the next values that are being tried. They replace the next state.
     pub(super) trial: RefCell<Option<Trial>>,
     /// How often a value of the trial was read.
     pub(super) n_tried_reads: Cell<usize>,

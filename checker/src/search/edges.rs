@@ -1,4 +1,5 @@
-//! Records the edges of an expanded state for the liveness check, with the truth value of each atom.
+//! Records the edges of an expanded state for the liveness check, with the truth value of each *atom*: a
+//! state predicate or an action that occurs in the temporal formulas.
 
 use super::worker::{Finding, Worker};
 use crate::heap::Id;

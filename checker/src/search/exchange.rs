@@ -1,5 +1,10 @@
 //! The threads of a breadth-first search, and the one lock through which they communicate.
 //!
+//! A worker generates the successors of a *chunk* of queued states; the result is an *expansion*. The
+//! *ledger* is the shared record of all states. It commits expansions in order, and answers each with a
+//! *receipt*, which tells the worker which successors are new. A *parcel* carries chunks from one worker to
+//! another.
+//!
 //! There is no coordinating thread and no barrier. The worker that hands in the expansion that the ledger
 //! needs next commits it, together with those that were waiting behind it, while the others go on expanding.
 //! A worker waits only while its queue is empty, and the others give it chunks shortly before that.

@@ -22,8 +22,8 @@ pub(super) struct Seen {
     len: usize,
 }
 
-/// Read access to [`Seen`] without a lock. Once the set changes, a view may miss some fingerprints, which only
-/// makes a worker report a known state as a discovery.
+/// Read access to [`Seen`] without a lock. Once the set changes, a view may miss some fingerprints, which
+/// only makes a worker report a known state as possibly new.
 #[derive(Clone)]
 pub(super) struct SeenView(Arc<[Arc<[Table]>; N_SHARDS]>);
 

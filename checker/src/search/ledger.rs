@@ -1,6 +1,8 @@
 //! The record of a breadth-first search: which states exist, their numbers and their parents.
 //!
-//! Expansions are committed in the order of their states, so nothing here depends on the number of threads.
+//! An *expansion* is the result of generating and checking the successors of a *chunk*, a run of
+//! consecutively numbered states. Expansions are committed in the order of their states, so nothing here
+//! depends on the number of threads.
 
 use std::ops::Range;
 

@@ -1,5 +1,8 @@
 //! The states that a worker holds in full: its queue of chunks, and the discoveries that await their numbers.
 //!
+//! A *discovery* is a successor that is new as far as this worker knows. The *ledger*, the shared record of
+//! all states, numbers those that really are new, and reports them in a *receipt*.
+//!
 //! Their values are ids in the worker's own heap. So they are the roots of its garbage collection, and a chunk
 //! must be copied to move it to another worker.
 

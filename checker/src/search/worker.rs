@@ -1,4 +1,7 @@
 //! One thread of a search: it generates successors and checks them, in the order in which TLC does.
+//!
+//! It takes states from its queue in *chunks*. A successor that is new as far as it knows is a *discovery*,
+//! which it reports to the *ledger*, the shared record of all states.
 
 use std::collections::VecDeque;
 use std::time::Instant;
@@ -73,7 +76,7 @@ pub(super) struct Worker<'a> {
     /// The size of the heap after the last garbage collection, and the growth that triggers the next.
     pub(super) n_live_bytes: usize,
     pub(super) n_garbage_bytes: usize,
-    /// The labels of the last successors, if the fallback produced them.
+    /// The labels of the last successors, if the slower evaluator `Options::fallback` produced them.
     pub(super) fallback_labels: Vec<Label>,
     /// The state that is being expanded.
     pub(super) current: Vec<Id>,
@@ -352,7 +355,7 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
-    /// The limit that a tick has reached.
+    /// The limit that `Machine::tick` has reached.
     #[cold]
     pub(super) fn limit(&mut self) -> Finding {
         match self.m.recover() {

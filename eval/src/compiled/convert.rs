@@ -1,6 +1,7 @@
 //! Conversion between typed values and the checker's. An element of a sort is the model value with its name.
 //!
-//! A value of the union sort stays a record for the checker, because `{}` alone does not show its variant.
+//! The *union sort* is a tagged union for expressions that hold values of several kinds. A value of it stays
+//! a record for the checker, because `{}` alone does not show its variant.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;

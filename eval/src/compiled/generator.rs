@@ -22,8 +22,8 @@ use crate::value::{State, Value};
 /// The values of compiled code are discarded when they take this much memory.
 const MAX_BYTES: usize = 32 << 20;
 
-/// Generates the states of a task. Bound variables that range over `Nat` or `Int` take the instance's
-/// integers.
+/// Generates the states of a task's specification on its instance. Bound variables that range over `Nat` or
+/// `Int` take the instance's integers.
 pub struct Generator<'m> {
     task: SearchTask<'m>,
     converter: Converter<'m>,

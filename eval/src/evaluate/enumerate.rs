@@ -1,5 +1,8 @@
 //! Enumerates the members of a set: all of them, or a sample if it is infinite or too large.
 //!
+//! Evaluation is *stuck* if it cannot determine a value. A *family* is an infinite set such as
+//! `{<<a, n>> : n \in Nat}`.
+//!
 //! Invariant: every listed value is a member, and an incomplete list records why it is incomplete.
 #![allow(clippy::wildcard_enum_match_arm, reason = "rows of products are tuples and nothing else")]
 

@@ -1,8 +1,9 @@
 //! Equality of values.
 //!
 //! Invariant: two values are reported unequal only if they differ in TLA+, which does not specify whether
-//! values of different sorts are equal. The exception is the union sort: an instance is one interpretation
-//! of TLA+, and in it values of different kinds differ.
+//! values of different sorts are equal. The exception is the *union sort*, a tagged union for expressions
+//! that hold values of several kinds: an instance is one interpretation of TLA+, and in it values of
+//! different kinds differ.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of values and sets are special")]
 
 use std::rc::Rc;

@@ -1,6 +1,10 @@
 //! A static analysis that recognizes the fragment for which `integers.rs` decides quantifiers over all
 //! integers: expressions that use integers only through their order and bounded differences.
 //!
+//! The *known* integers are those in the states, the constants, the free locals and the source. An expression
+//! `moves` if it depends on a quantified integer. A *family* is an infinite set such as
+//! `{<<a, n>> : n \in Nat}`.
+//!
 //! Invariant: an accepted expression is *generic*: equivalent assignments to the quantified integers, as
 //! defined in `integers`, give values of the same structure with corresponding integers in the same
 //! positions. Any form that is not listed as generic is rejected.

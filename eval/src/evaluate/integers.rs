@@ -2,11 +2,11 @@
 //!
 //! **Theorem.** Let `P(n)` be a formula in which integers are only compared, shifted by offsets that do not
 //! depend on quantified integers, and stored in or looked up in finite structures (`fragment` recognizes
-//! these formulas). Let all integers in the states, the constants, the locals in scope and the source lie
-//! between `L` and `U`. Let `T` be the sum of all offsets in `P`, and `r` the nesting depth of its integer
-//! quantifiers. Then there is a `D`, depending only on `T` and `r`, such that `P` has one truth value for all
-//! `n > U + T + D`, and one for all `n < L - T - D`. So one integer beyond each end represents all the others
-//! there.
+//! these formulas). Let all integers in the states, the constants, the locals in scope and the source (the
+//! *known* integers) lie between `L` and `U`. Let `T` be the sum of all offsets in `P`, and `r` the nesting
+//! depth of its integer quantifiers. Then there is a `D`, depending only on `T` and `r`, such that `P` has
+//! one truth value for all `n > U + T + D`, and one for all `n < L - T - D`. So one integer beyond each end
+//! represents all the others there.
 //!
 //! **Proof**, by an Ehrenfeucht-Fraïssé (back-and-forth) argument. Call the integers from `L - T` to `U + T`
 //! fixed; they include every integer that does not depend on a quantified one. Let `D(0) = 2 T` and
@@ -107,8 +107,9 @@ impl Hull {
     }
 }
 
-/// A set of integers or of family members, represented by its membership on the candidates. Values beyond the
-/// candidates behave like the outermost ones.
+/// A set of integers or of family members, represented by its membership on a finite sample, the
+/// *candidates*. Values beyond the candidates behave like the outermost ones, so the set is finite apart from
+/// rays such as `{n : n >= k}`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Rays {
     /// Whether the set is infinite.

@@ -1,5 +1,9 @@
 //! Membership and inclusion.
 //!
+//! A test is *stuck* if its truth value cannot be determined. A *family* is an infinite set such as
+//! `{<<a, n>> : n \in Nat}`. A *shape* is one variant of a record sort; `is_confusable` says that records of
+//! different shapes may be equal (see `equality.rs`).
+//!
 //! Invariant: a set is not materialized if its structure decides the test.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of sets are special for each question")]
 

@@ -1,4 +1,7 @@
 //! Evaluates terms: expressions that are not formulas.
+//!
+//! Evaluation is *stuck* if it cannot determine a value. A *lazy* set or function is one whose members are
+//! not computed yet. A *shape* is one variant of a record sort: a list of fields.
 #![allow(
     clippy::wildcard_enum_match_arm,
     reason = "values of other sorts than the expression's do not occur"

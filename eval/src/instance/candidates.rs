@@ -1,4 +1,5 @@
-//! Enumerates candidate values for constants, most natural first.
+//! Enumerates candidate values for constants, most *natural* first: those that a user would write in a TLC
+//! configuration.
 //!
 //! The order is a heuristic and does not affect soundness: full sets come before their subsets, symmetric
 //! sets of sets before asymmetric ones, and large numbers before small ones.

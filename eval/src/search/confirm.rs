@@ -1,4 +1,5 @@
-//! Confirms traces with the strict evaluator, step by step, against the module's formulas.
+//! Confirms traces with the evaluator in strict mode (`Bounds::Strict`), step by step, against the module's
+//! formulas.
 //!
 //! Soundness: a trace is confirmed only if the instance satisfies every assumption, the first state satisfies
 //! the initial predicate, each step satisfies `[Next]_v`, and the predicate is false in the last state. All

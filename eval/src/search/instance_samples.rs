@@ -20,8 +20,8 @@ const N_SECONDARY_STATES: usize = 60;
 const FEW_STATES: usize = 40;
 /// The number of instances sampled per size.
 const N_INSTANCES: usize = 6;
-/// The main instance is the first, and so the most natural, whose sample is larger than the largest sample
-/// divided by this number.
+/// The main instance is the first in the order of enumeration, which puts typical ones first, whose sample is
+/// larger than the largest sample divided by this number.
 const SAMPLE_RATIO: usize = 2;
 /// The time limit for secondary instances.
 const SECONDARY_TIME: Duration = Duration::from_millis(200);

@@ -28,7 +28,8 @@ const SHORT_WALK_LENGTH: usize = 8;
 /// The weights assigned at random to actions. A walk accepts a step of an action with weight `n` once in `n`
 /// times.
 const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
-/// After this many rejected steps, the one with the lowest penalty is taken.
+/// After this many rejected steps, the one with the lowest *penalty* is taken. That is a random number below
+/// the weight of its action; a step is accepted at once if it is 0.
 const MAX_OFFERS: usize = 24;
 /// The search ends after this many consecutive walks without a new state.
 const MAX_FRUITLESS_WALKS: usize = 30;

@@ -42,8 +42,8 @@ const DRAWS: usize = 12;
 /// The maximum nesting depth of a random value for an unconstrained variable.
 const MAX_NESTING: usize = 4;
 
-/// Interprets the actions of a behavior on an instance. It labels steps, and computes the successors that
-/// compiled code cannot; searches use [`crate::compiled::Generator`].
+/// Interprets the actions of a specification on an instance. It labels steps, and computes the successors
+/// that compiled code cannot; searches use [`crate::compiled::Generator`].
 pub struct Stepper<'m> {
     steps: &'m SpecPlan<'m>,
     evaluator: Evaluator<'m>,
@@ -63,7 +63,7 @@ pub(super) struct Walk<'p> {
 
 /// The data shared by all paths through a plan. `B` is the result of an early exit.
 pub(super) struct WalkContext<'v, B> {
-    /// Whether the target variables are primed.
+    /// Whether the *target* variables, those to assign, are primed.
     pub(super) target: Time,
     /// The span of the whole formula.
     pub(super) span: Span,
@@ -564,7 +564,7 @@ impl Walker<'_, '_> {
             Value::Families(set) => {
                 let mut values = set.others().to_vec();
                 for family in set.families() {
-                    // Always include the least element of the family.
+                    // Always include the least element of a family such as `{<<a, n>> : n \in Nat}`.
                     let least = family.least().max(*integers.start());
                     let numbers = self.integers(span, least..=(*integers.end()).max(least))?;
                     values.extend(numbers.values.iter().map(|number| family.with(number)));

@@ -36,7 +36,7 @@ pub struct Families {
 }
 
 impl Family {
-    /// The family of values that agree with `value` except at the path `place`, where they have any integer
+    /// The family of values that agree with `value` except at `component_path`, where they have any integer
     /// from `least` on. Returns `None` if the path is empty or does not lead to an integer.
     pub fn new(value: &Value, component_path: &[usize], least: i64) -> Option<Self> {
         if component_path.is_empty() || !matches!(at(value, component_path)?, Value::Int(_)) {
