@@ -1,5 +1,8 @@
 //! Proposes solver queries for a goal of the kernel: a portfolio of hypothesis selections, trigger policies
 //! and budgets, cheapest first.
+//!
+//! The `path` of a goal holds its kind, its *branch* (a case of the next-state action) and its conjunct. A
+//! refinement *witness* is the abstract action that a branch simulates, with its arguments.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +17,7 @@ use crate::symbols::{is_typing, symbols};
 pub(crate) struct Portfolio<'a> {
     pub(crate) cores: &'a [Core],
     pub(crate) witnesses: &'a [(String, Witness)],
-    /// Whether to propose only the cheapest queries, because the step is a guess that may well fail.
+    /// Whether to propose only the cheapest queries, because the proof step is speculative and may well fail.
     pub(crate) is_brief: bool,
 }
 

@@ -1,5 +1,5 @@
 //! Extracts from a run how the prover proved each theorem: the method, inferred invariants, unsat cores and
-//! witnesses.
+//! refinement witnesses (the abstract action that each branch, or case, of the next-state action simulates).
 
 use std::collections::{BTreeMap, BTreeSet};
 

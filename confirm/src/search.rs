@@ -1,5 +1,6 @@
-//! Searches for steps that the kernel accepts, following the prover's outline, and records them as a
-//! certificate.
+//! Searches for steps that the kernel accepts, following the outline of the prover's proof, and records them
+//! as a certificate. A *step* here is the application of one proof rule to a theorem, assumption or recursive
+//! definition.
 
 use std::collections::BTreeSet;
 
@@ -79,7 +80,7 @@ struct Search<'a, 'k> {
     outline: &'a Outline,
     rejected: &'a BTreeSet<String>,
     steps: Vec<Step>,
-    /// The theorems and assumptions of instances that are confirmed.
+    /// The theorems and assumptions of instantiated modules that are confirmed.
     done: BTreeSet<String>,
 }
 

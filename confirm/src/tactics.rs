@@ -1,7 +1,10 @@
 //! Rewrites the prover's liveness proofs as tactics for the kernel.
 //!
-//! The kernel derives the cases, suffixes and conditions of a violation from the source, in the prover's order.
-//! A tactic refers to them by position, so a difference in that order loses the confirmation and nothing else.
+//! A proof assumes a behavior that violates the theorem (a `Violation`), and derives facts about its *tail*,
+//! the states from some point on, until they are contradictory. A *tactic* is one step of such a proof. The
+//! kernel derives the cases of the violating behavior, its suffixes and its fairness conditions from the
+//! source, in the prover's order. A tactic refers to them by position, so a difference in that order loses
+//! the confirmation and nothing else.
 
 use std::collections::BTreeMap;
 
@@ -57,7 +60,8 @@ impl Scope {
 struct Writer<'a> {
     module: &'a Module,
     violation: &'a Violation,
-    /// The names of the violation's fixed locals, which are numbered differently from those of the proof.
+    /// The names of the Skolem constants of the violating behavior, which are numbered differently from those
+    /// of the proof.
     fixed: BTreeMap<LocalId, String>,
     tactics: Vec<Tactic>,
 }
@@ -75,7 +79,8 @@ impl Writer<'_> {
         }
     }
 
-    /// Adds a tactic under the name that the prover gives to its obligations, so that their unsat cores are found.
+    /// Adds a tactic under the name that the prover gives to its obligations, so that their unsat cores are
+    /// found.
     fn push(&mut self, name: &str, tactic: Tactic) {
         self.tactics.push(Tactic { name: format!("{name}{}", self.tactics.len() + 1), ..tactic });
     }
@@ -133,7 +138,7 @@ impl Writer<'_> {
         Tactic { rule, formula: Some(scope.close(&term)), ..tactic }
     }
 
-    /// A tactic with a variable for each argument of the condition that stands for all values.
+    /// A tactic with a variable for each argument of the fairness condition that ranges over all values.
     fn condition(&self, usage: &ConditionUse, rule: TailRule, scope: &mut Scope) -> Tactic {
         let (mut tactic, mut names, mut values) =
             (Tactic { rule, ..Tactic::default() }, self.fixed.clone(), Vec::new());

@@ -1,9 +1,9 @@
 //! Decides which implicit assumptions the verdicts of a run depend on, and withholds those that may not be
-//! added.
+//! added. An *implicit assumption* is one that the prover adds to the module, such as that a set is finite.
 //!
-//! Invariant: after a proof, `assumed_sorts` of the decomposed module lists every implicit assumption that a
-//! proved theorem depends on, directly or through the listed theorems. None of them may conflict with the
-//! module, and a strict run has none.
+//! Invariant: after a proof, `implicit_assumptions` of the decomposed module lists every implicit assumption
+//! that a proved theorem depends on, directly or through the listed theorems. None of them may conflict with
+//! the module, and a strict run (`--strict`) has none.
 
 pub(crate) mod consistency;
 
@@ -55,7 +55,8 @@ pub(crate) fn retain_used_assumptions(decomposition: &mut Decomposition, verdict
         };
     }
     assumed.retain(|it| !it.theorems.is_empty());
-    // That tags differ is assumed for all theorems, and may be a fact for the solver as well.
+    // That tags (model values that tell kinds of record apart) differ is assumed for all theorems, and may be
+    // a fact for the solver as well.
     let of_sorts = assumed.iter().filter(|it| it.about == ImplicitAssumptionKind::Constant);
     let of_sorts: BTreeSet<String> = of_sorts.map(|it| it.statement.clone()).collect();
     assumed.retain(|it| it.about != ImplicitAssumptionKind::Value || !of_sorts.contains(&it.statement));

@@ -1,7 +1,11 @@
 //! Attempts obligations: lowers those that decomposition left open, and discharges them with the solver.
 //!
-//! Invariant: an attempt says "proved" only if decomposition closed the obligation or the solver's
-//! outcome for its condition was a proof.
+//! Invariant: an attempt says "proved" only if decomposition closed the obligation or the solver's outcome
+//! for its verification condition was a proof.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
+//! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier. A *branch*
+//! is one case of the next-state action.
 
 use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
@@ -135,7 +139,7 @@ pub struct Solving<'a> {
     pub cache: Option<&'a Cache>,
     /// The queries that stayed undecided in this run, which are not repeated.
     pub failures: Option<&'a UndecidedCache>,
-    /// The units that this run has spent in vain, if they are limited.
+    /// The resource units that this run has spent in vain, if they are limited.
     pub waste: Option<&'a Waste>,
     /// Receives progress events.
     pub on_event: Tell<'a>,
@@ -154,7 +158,7 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[&str]) -> Vec<usize> + 'a;
 pub struct AttemptContext<'a> {
     /// The solver settings.
     pub solving: &'a Solving<'a>,
-    /// The cached results of the whole module.
+    /// The cached results of the whole module, by obligation name.
     pub memo: Option<&'a Memo>,
     /// Decides which open queries get no larger budget.
     pub triage: Option<&'a Triage<'a>>,
@@ -229,7 +233,7 @@ impl<'a> Solving<'a> {
     }
 }
 
-/// The helper obligations that may no longer be used as hypotheses.
+/// The helper lemmas (obligations that the prover conjectures) that may no longer be used as hypotheses.
 #[derive(Clone, Debug, Default)]
 pub struct Withdrawn {
     /// Obligations that are not proved. Hypotheses that depend on them are omitted.
@@ -412,7 +416,8 @@ fn or_waiting(
     waiting.cloned().unwrap_or(found)
 }
 
-/// Whether the obligation is allowed to fail: it is a guess, or a vacuity check.
+/// Whether the obligation is allowed to fail: it belongs to a speculative proof that has a fallback, or is a
+/// vacuity check.
 fn is_failure_final(obligation: &Obligation) -> bool {
     match obligation.effort {
         Effort::Guess | Effort::Tentative | Effort::Likely => true,
@@ -474,7 +479,7 @@ pub fn without_withdrawn<'a>(
     Cow::Owned(less)
 }
 
-/// The condition of an obligation, with the budgets of this run.
+/// The verification condition of an obligation, with the budgets of this run.
 pub fn verification_condition(program: &Program, obligation: &Obligation, rlimit: Option<u32>) -> Vc {
     let mut vc = vcgen::lower::lower(program, obligation);
     let largest = vc.stages.iter().map(|stage| stage.rlimit).max().unwrap_or(1).max(1);

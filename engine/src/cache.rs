@@ -157,8 +157,8 @@ impl Cache {
         Self { sample, ..self }
     }
 
-    /// Sets the percentage of spot checks on results from a shared cache, whether fetched in this run or an
-    /// earlier one.
+    /// Sets the percentage of spot checks (solving again locally) on results from a shared cache, whether
+    /// fetched in this run or an earlier one.
     #[must_use]
     pub fn with_spot_checks(self, percent: u8) -> Self {
         Self { spot_checker: SpotChecker::new(percent), ..self }
@@ -177,7 +177,7 @@ impl Cache {
         Ok(self.with_shared(Shared::open(url, mode)?))
     }
 
-    /// Disables hints, so that each cost is that of solving the condition from scratch.
+    /// Disables hints, so that each cost is that of solving the query from scratch.
     #[must_use]
     pub fn without_hints(self) -> Self {
         Self { has_hints: false, ..self }
@@ -279,7 +279,8 @@ impl Cache {
         }
     }
 
-    /// Loads the memo of a whole module. Returns `None` if results must be looked up individually.
+    /// Loads the memo of a whole module: its results by obligation name. Returns `None` if results must be
+    /// looked up individually.
     pub fn memo(&self, identity: &MemoKey<'_>) -> Option<Memo> {
         let is_used = match self.mode {
             Mode::Off | Mode::Verify => false,
@@ -495,8 +496,8 @@ impl Cache {
     }
 }
 
-/// Whether an entry proves its condition. Returns `None` if the result is not deterministic, such as a
-/// timeout.
+/// Whether an entry proves its verification condition. Returns `None` if the result is not deterministic,
+/// such as a timeout.
 fn deterministic_verdict(entry: &Entry) -> Option<bool> {
     let is_proved = entry.is_proved();
     entry.clone().into_cacheable(true).map(|_| is_proved)

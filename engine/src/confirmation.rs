@@ -20,7 +20,7 @@ pub struct Confirmation {
 pub struct TheoremConfirmation {
     /// The theorem's name.
     pub name: String,
-    /// The type premises under which it is confirmed, or the reason why it is not.
+    /// The assumptions about the types of variables under which it is confirmed, or the reason why it is not.
     pub outcome: Result<Vec<String>, String>,
 }
 

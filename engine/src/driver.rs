@@ -1,6 +1,9 @@
 //! The pipeline: parse → resolve → check → decompose → lower → discharge → judge.
 //!
 //! Invariant: a module with an error is not decomposed, and only a decomposed module is judged.
+//!
+//! A *fact* is an assumption, axiom or theorem of the module. An *implicit assumption* is one that the prover
+//! adds, such as that a set is finite.
 
 mod strict;
 
@@ -111,7 +114,7 @@ pub struct Proof {
     pub evidence: Evidence,
     /// The contradictions that vacuity checks found.
     pub contradictions: BTreeMap<ObligationIdx, Contradiction>,
-    /// The helper obligations that the last attempts could not use.
+    /// The helper lemmas that are not proved, so that the last attempts could not use them.
     pub withdrawn: Withdrawn,
     /// The results for the imported modules whose theorems are used.
     pub imports: ImportedModules,

@@ -66,9 +66,9 @@ pub enum Phase {
 pub struct QueryDone<'a> {
     /// Whether the verification condition was proved.
     pub outcome: &'a Outcome,
-    /// Resource units of all stages.
+    /// Resource units of all its solver calls.
     pub rlimit: u64,
-    /// Wall time of all stages.
+    /// Wall time of all its solver calls.
     pub time: Duration,
     /// Whether the result came from the cache.
     pub is_cached: bool,

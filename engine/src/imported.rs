@@ -156,8 +156,9 @@ pub fn unproved_theorems(module: &typed::Module, imported_modules: &ImportedModu
     unproved.map(|(position, _)| position).collect()
 }
 
-/// Where a formula converts values to or from the union sort, and whether each conversion is a
-/// projection. A proof shows a sorted reading, which is only the same if these are.
+/// Where a formula converts values to or from the union sort (the sort of values of mixed kinds), and whether
+/// each conversion is a projection out of it. A proof is about the formula with its sorts, which means the
+/// same in both modules only if these are equal.
 type Conversions = BTreeSet<(Span, bool)>;
 
 fn conversions(module: &typed::Module, formula: &typed::Expr) -> Conversions {

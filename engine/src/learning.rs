@@ -13,7 +13,8 @@ use crate::driver::Front;
 /// for a [`Demand`], if there is one.
 pub type Learner = fn(&Front, &Solving<'_>, Option<&Demand>) -> Learned;
 
-/// Formulas that an invariant should imply, although no theorem states them: the premises of liveness proofs.
+/// Formulas that an invariant should imply, although no theorem states them: the premises of the rules in
+/// liveness proofs.
 #[derive(Clone, Debug)]
 pub struct Demand {
     /// The module as decomposition has prepared it, which declares the names in the premises.

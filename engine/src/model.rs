@@ -4,9 +4,9 @@
 //! configuration ─prepare→ family, theorems ─check→ model check ─prove→ verdicts ─conclude→ outcome
 //! ```
 //!
-//! Invariant: the family that is proved includes the configured model. Constants either keep their configured
-//! values ([`family`]) or are left free under assumptions that were evaluated to `TRUE` on the model
-//! ([`assumptions`]).
+//! The *family* is the set of models that a proof covers. Invariant: it includes the configured model.
+//! Constants either keep their configured values ([`family`]) or are *generalized*: left free under
+//! assumptions that were evaluated to `TRUE` on the model ([`assumptions`]).
 
 pub mod assumptions;
 mod backend;
@@ -37,9 +37,10 @@ use crate::wording::{counted, grouped};
 #[derive(Clone, Debug)]
 pub struct ConfiguredModel {
     shared: Arc<SharedModel>,
-    /// The assumptions that a proof starts with.
+    /// The strongest class of assumptions about the constants that a proof starts with.
     pub(crate) strength: Strength,
-    /// Whether the module still has the behaviors of the model; a mutant does not.
+    /// Whether the module still has the behaviors of the model; a mutant (a copy changed by mutation
+    /// analysis) does not.
     is_original: bool,
 }
 
@@ -176,7 +177,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
     }
 }
 
-/// The bindings to resolve a module with: those that its family keeps.
+/// The bindings (`C = v`, `C <- Def`) to resolve a module with: those that its family keeps.
 pub fn bindings(model: Option<&ConfiguredModel>) -> &[Binding] {
     model.map_or(&[], |model| &model.family().bindings)
 }

@@ -27,9 +27,9 @@ pub struct ProofRequest {
 pub struct Options {
     /// The number of parallel solver processes; by default, the number of cores.
     pub jobs: Option<u16>,
-    /// The largest budget of a stage, in resource units; by default, lowering chooses it.
+    /// The largest budget of a solver call, in resource units; by default, lowering chooses it.
     pub rlimit: Option<u32>,
-    /// Seconds of wall time after which a stage is stopped.
+    /// Seconds of wall time after which a solver call is stopped.
     pub timeout: u32,
     /// The solver's memory limit, in megabytes.
     pub memory: u32,

@@ -4,6 +4,9 @@
 //! Invariant: a formula counts as confirmed only if the solver returned unsat for its own verification
 //! condition. A model of that condition is a disagreement between two parts of this program, and ends the run
 //! as an internal error.
+//!
+//! The *cases* of a formula are the obligations that it was split into. The *old elements* of a set are those
+//! that it had before the step.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -22,7 +25,7 @@ use crate::driver::Run;
 use crate::resources::timed;
 use crate::wording::reason_text;
 
-/// The default for the largest budget of a stage. It is small because confirmations are found early.
+/// The default for the largest budget of a solver call. It is small because confirmations are found early.
 const BUDGET: u32 = 1_000_000;
 
 /// The results of rechecking a module.
@@ -45,9 +48,9 @@ pub struct RecheckedFormula {
     pub outcome: RecheckOutcome,
     /// The unsat core, as hypothesis labels, if the formula is confirmed in full or for the old elements.
     pub core: Vec<String>,
-    /// Resource units of all stages.
+    /// Resource units of all its solver calls.
     pub rlimit: u64,
-    /// Wall time of all stages.
+    /// Wall time of all its solver calls.
     pub time: Duration,
 }
 

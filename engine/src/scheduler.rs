@@ -3,6 +3,9 @@
 //! A strategy either works on the current obligations, or decomposes a variant of the module and proposes the
 //! result to [`ProofState::accept`]. Every state is built by [`Prover::solve`] and judged by
 //! [`crate::verdict`], so no strategy can make a verdict; it can only choose which obligations are tried.
+//!
+//! A *variant* is the module with added assumptions, invariants or proof steps. `Guidance` carries the
+//! findings of earlier attempts into its decomposition.
 
 mod alternatives;
 mod assumptions;
@@ -174,7 +177,8 @@ pub(crate) fn prove(
 }
 
 impl Prover<'_> {
-    /// Solves the obligations of the module as written, with the cache's memo for unchanged sources.
+    /// Solves the obligations of the module as written, with the cache's memo (results by obligation name)
+    /// for unchanged sources.
     fn first_pass(&mut self, module: Module, mut decomposition: Decomposition) -> Result<ProofState> {
         tracing::info!(n_obligations = decomposition.tree.obligations.len(), "strategy: SMT");
         // The memo does not record budgets, so it cannot serve obligations whose budget is reduced.

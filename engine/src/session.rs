@@ -6,7 +6,7 @@
 //! looked up by name.
 //!
 //! ```text
-//! Text, Texts ─analyse→ Front (diagnostics, trees, obligations) ─prove→ Run (verdicts, evidence)
+//! Text, SourceProvider ─analyse→ Front (diagnostics, trees, obligations) ─prove→ Run (verdicts, evidence)
 //! ```
 
 use std::path::Path;

@@ -1,8 +1,8 @@
 //! Shards: distributes a proof over machines by hashing the names of its obligations.
 //!
 //! Invariants: every obligation belongs to one shard, the same on every machine. A choice that depends on the
-//! results of other obligations (the alternative of a theorem, the candidate proof of a branch) is made
-//! within one shard.
+//! results of other obligations (which of its alternative proofs a theorem uses, which abstract step a branch
+//! of an action simulates) is made within one shard.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -84,8 +84,9 @@ impl Shards {
         (shard.count > 1).then(|| Self { count: shard.count, indices: BTreeSet::from([shard.index]) })
     }
 
-    /// The ids of the obligations in these shards, vacuity checks included. Helper lemmas belong to no
-    /// alternative of a theorem and so to no shard: they are attempted wherever they are used.
+    /// The ids of the obligations in these shards, vacuity checks included. Helper lemmas, which the prover
+    /// conjectures, belong to no alternative of a theorem and so to no shard: they are attempted wherever
+    /// they are used.
     pub fn included_ids(&self, tree: &ProofTree) -> BTreeSet<String> {
         self.filter_ids(tree, true)
     }

@@ -4,6 +4,13 @@
 //! proved, and everything that those proofs use is proved or an assumption, transitively. There is no other
 //! path to [`TheoremStatus::Proved`]. Dependencies are traced through hypothesis labels, and an unknown label
 //! ends the run as an internal error.
+//!
+//! An *alternative* is one way to prove a theorem, such as induction. In a refinement, an alternative has a
+//! *part* for each branch (case) of the action, and each *candidate* proof of a part names an abstract step
+//! that the branch may simulate. A *helper lemma* is an obligation that the prover conjectures and offers to
+//! others as a hypothesis, such as a *continuity lemma*: that a predicate, once true, stays true across an
+//! action. A *fact* is an assumption, axiom or theorem of the module. A `claim` is a node of the dependency
+//! graph: a fact, an imported theorem or an obligation.
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};

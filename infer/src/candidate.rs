@@ -26,7 +26,7 @@ pub(crate) struct Candidate {
 
 impl Candidate {
     /// Builds the formula, moving each literal out of as many quantifiers as possible (miniscoping) to keep
-    /// its circuit small.
+    /// its SAT encoding small.
     pub(crate) fn formula(&self, span: Span) -> Expr {
         let literal = |(atom, sign): &(Expr, bool)| if *sign { atom.clone() } else { not(atom) };
         let mut outer: Vec<Expr> = self.literals.iter().map(literal).collect();

@@ -6,6 +6,9 @@
 //!
 //! Invariant: the selection is inductive on a few finite instances, provided that their circuits are faithful
 //! to TLA+. Only the prover can establish it for all instances.
+//!
+//! A *circuit* is the SAT encoding of one step of a finite instance. `Claim` in names means a property to
+//! prove.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;

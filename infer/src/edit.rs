@@ -1,6 +1,8 @@
 //! Builds the edit that adds an inferred invariant, and a theorem that states it, to a module.
 //!
 //! Invariant: existing text is never changed. The new text is inserted before the theorem that needs it.
+//!
+//! `Claim` in names means a property to prove.
 #![allow(clippy::wildcard_enum_match_arm, reason = "only theorems and applications matter")]
 
 use std::collections::BTreeSet;
@@ -71,7 +73,8 @@ pub(crate) struct EditBuilder<'a> {
     pub(crate) typing: &'a [String],
     /// For each entry of `protocol.written`, whether it consists of type constraints only.
     pub(crate) is_typing: &'a [bool],
-    /// Whether the edit goes to the end of the module and restates the properties, because nobody will read it.
+    /// Whether the edit goes to the end of the module and restates the properties, because only the prover
+    /// reads it.
     pub(crate) is_appended: bool,
 }
 

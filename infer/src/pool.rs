@@ -1,6 +1,9 @@
-//! The pool of candidates generated so far, and the sample states in which they must hold.
+//! The pool of candidate invariants generated so far, and the sample states in which they must hold.
 //!
 //! Invariant: a live candidate is true in every state that was reached or is presumed reachable.
+//!
+//! A *language* is the set of clauses within the current size limits. A `Swarm` is a set of random walks,
+//! with the states that they have visited.
 
 use std::collections::BTreeSet;
 use std::panic::resume_unwind;
@@ -77,7 +80,8 @@ impl<'a> Pool<'a> {
             .collect()
     }
 
-    /// The name of a variable that holds a function with an infinite domain, which circuits cannot represent.
+    /// The name of a variable that holds a function with an infinite domain, which the SAT encoding cannot
+    /// represent.
     pub(crate) fn infinite_function(&self) -> Option<String> {
         let first = self.swarms.first()?.states().next()?;
         let (id, _) = first.iter_enumerated().find(|(_, value)| has_infinite_function(value))?;
@@ -143,7 +147,7 @@ impl<'a> Pool<'a> {
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);
         entry.or_insert((candidate, formula));
-        // If the candidate was already live, the circuit and the evaluator disagree about it, so it is
+        // If the candidate was already live, the SAT encoding and the evaluator disagree about it, so it is
         // unusable.
         if !self.alive.insert(id) {
             self.ban(id);

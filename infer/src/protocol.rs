@@ -1,5 +1,7 @@
 //! The input of inference: a specification, and the invariants and refinements that the module states about
 //! it.
+//!
+//! `claim` in names means a property to prove.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +27,8 @@ pub(crate) struct Protocol {
     pub(crate) next: Expr,
     /// The specification as the module names it, such as `Spec`.
     pub(crate) name: String,
-    /// The indices, among the module's facts, of the theorems that state the properties.
+    /// The indices, among the module's facts (assumptions and theorems), of the theorems that state the
+    /// properties.
     pub(crate) theorems: Vec<usize>,
     /// The top-level conjuncts of the invariants, as written.
     pub(crate) written: Vec<Expr>,

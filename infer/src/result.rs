@@ -108,7 +108,7 @@ pub struct PartialResult {
     pub induction_failure: Option<InductionFailure>,
     /// A variable that holds a function with an infinite domain, which rules out the search for conjuncts.
     pub infinite_function: Option<String>,
-    /// Whether the next-state relation is too large to encode as a circuit.
+    /// Whether the next-state relation is too large to encode for the SAT solver.
     pub is_too_large: bool,
     /// Why the search ended early, if it did.
     pub stopped: Option<engine::stop::Reason>,

@@ -2,6 +2,9 @@
 //! expressive clause languages.
 //!
 //! Invariant: after a timeout or an interrupt, the search ends promptly with its best result so far.
+//!
+//! A *stage* searches one *language*: the clauses within given limits on size, bound variables and literals.
+//! A *circuit* is the SAT encoding of one step of a finite instance.
 
 use std::panic::resume_unwind;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -99,7 +102,8 @@ pub fn infer(
     infer_for(front, solving, options, None, report_progress)
 }
 
-/// [`infer`], for a demand instead of the module's properties if there is one.
+/// [`infer`], for the premises of liveness proofs (`demand`) instead of the module's properties, if they are
+/// given.
 pub(crate) fn infer_for(
     front: &Front,
     solving: &Solving<'_>,

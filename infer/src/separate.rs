@@ -34,7 +34,8 @@ use grammar::Grammar;
 pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
 
-/// The cost penalty for a clause that does not also exclude the variations of the bad state.
+/// The cost penalty for a clause that does not also exclude the *variations* of the bad state: copies that
+/// differ only in parts on which the counterexample's step does not depend.
 const OVERFIT_PENALTY: u32 = 3;
 
 /// The cost of a literal, in addition to that of its atom.
@@ -44,7 +45,7 @@ const LITERAL_COST: u32 = 2;
 const MAX_STATE_DOMAINS: usize = 2;
 const MAX_CASES: usize = 200;
 
-/// The limits on the clauses of one stage.
+/// A clause language: the size limits on the clauses that are searched.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Language {
     /// The maximum cost of a clause. The next two fields limit its bound variables and literals.
@@ -137,7 +138,8 @@ impl<'m> Separator<'m> {
         self.banned.push(clause);
     }
 
-    /// Switches to another language, and forgets the bans and presumed states of the previous one.
+    /// Switches to another language, and forgets the previous one's bans and the states that it only presumed
+    /// reachable.
     pub(crate) fn set_language(&mut self, language: Language) {
         let mut all: Vec<_> = std::mem::take(&mut self.good).into_iter().map(Some).collect();
         self.good = self

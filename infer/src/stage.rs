@@ -1,4 +1,8 @@
 //! One stage of inference: selects conjuncts in one clause language, and runs the prover on them.
+//!
+//! A *language* is the set of clauses within given size limits, and a *selection* is a set of clauses that is
+//! inductive on small instances. A *circuit* is the SAT encoding of one step of a finite instance. `claim` in
+//! names means a property to prove.
 
 use anyhow::Result;
 use engine::driver::Run;

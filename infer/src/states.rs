@@ -1,4 +1,6 @@
 //! Picks small finite instances and samples their reachable states, from which clauses are learned.
+//!
+//! A `Swarm` is a set of random walks, with the states that they have visited.
 
 use std::cell::Cell;
 use std::time::Instant;
@@ -83,8 +85,8 @@ impl<'a> Explorer<'a> {
         for (entry, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
             let sizes = Sizes::all(module, entry, -1..=if has_numbers { highest } else { 2 });
             let probed = self.probe_instances(&sizes, &mut trouble);
-            // Instances are enumerated most natural first. Prefer the first, unless it shows much less
-            // activity than another.
+            // Instances are enumerated with the most typical constants first. Prefer the first, unless it
+            // shows much less activity than another.
             let most = probed.iter().map(|(_, score)| *score).max();
             let natural = probed.iter().position(|(_, score)| most.is_some_and(|most| 3 * score > 2 * most));
             for (position, (instance, _)) in probed.into_iter().enumerate() {

@@ -1,7 +1,10 @@
 //! Searches for traces that violate a property, by breadth-first search, random walks and bounded model
 //! checking.
 //!
-//! Invariant: the strict evaluator has confirmed every step of a returned trace.
+//! Invariant: the strict evaluator (which never approximates an infinite set) has confirmed every step of a
+//! returned trace.
+//!
+//! A `Swarm` is a set of random walks, with the states that they have visited.
 
 mod deep;
 

@@ -3,6 +3,10 @@
 //!
 //! Invariant: everything is extracted from the module in source order. Nothing is specific to a kind of
 //! protocol.
+//!
+//! A *role* is a class of values that the module compares with or assigns to each other, such as ballots. A
+//! *counter* is a number that is an operand of `+` or `-`. A *slot* is the position of a bound variable among
+//! the nested quantifiers of a clause.
 
 mod flow;
 pub(crate) mod roles;

@@ -1,6 +1,9 @@
 //! The interface to solvers: the [`Backend`] trait, its limits and its results.
 //!
 //! All types here are plain data that can cross threads and processes; no solver object outlives a check.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
+//! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier.
 
 use std::time::Duration;
 

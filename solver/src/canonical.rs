@@ -5,9 +5,9 @@
 //! first occurrence, and unused declarations are omitted. Each node is written with a tag and its number of
 //! children, which makes the serialization unambiguous.
 //!
-//! The key also covers the stages with their budgets, the schedule, the seed, the solver build and the sources
-//! of the encoding. It excludes the time and memory limits, which only decide whether there is a result to
-//! cache.
+//! The key also covers the stages (the solver calls planned for the condition) with their budgets, the
+//! schedule of these calls, the seed, the solver build and the sources of the encoding. It excludes the time
+//! and memory limits, which only decide whether there is a result to cache.
 
 use std::collections::BTreeMap;
 use std::env::consts::{ARCH, OS};

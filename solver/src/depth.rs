@@ -1,9 +1,9 @@
 //! In-process Z3 with breadth-first quantifier instantiation.
 //!
 //! Each instance of `\A x : \E y : ...` creates a new Skolem term, which triggers further instances. By
-//! default Z3 follows such a chain for ten generations before it turns to the next. In a stage with a depth,
-//! quantifiers that create witnesses get a higher weight, so that Z3 first exhausts all chains up to that
-//! depth. This changes only the order of instantiation.
+//! default Z3 follows such a chain for ten generations before it turns to the next. In a stage (one solver
+//! call) with a depth, quantifiers that create such terms, called witnesses, get a higher weight, so that Z3
+//! first exhausts all chains up to that depth. This changes only the order of instantiation.
 //!
 //! Z3 reads its instantiation thresholds from process-wide parameters when a solver receives its first
 //! formula. They are therefore set around the check, under a lock that excludes all other checks.

@@ -4,6 +4,10 @@
 //! Invariants: [`Outcome::Proved`] is constructed in one place, from a backend's unsat result for that same
 //! condition. Outcomes are returned in job order and depend neither on the number of workers nor on a
 //! worker's earlier jobs.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
+//! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier. A *round*
+//! is a pass over the open conditions, with larger budgets than the last.
 
 mod rounds;
 mod tactics;

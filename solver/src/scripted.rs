@@ -36,7 +36,7 @@ impl Scripted {
         self
     }
 
-    /// Adds a result for all queries whose stage asserts a hypothesis labeled `label`.
+    /// Adds a result for all queries whose stage (solver call) asserts a hypothesis labeled `label`.
     #[must_use]
     pub fn when_labelled(self, label: &str, answer: Answer) -> Self {
         let label = label.to_owned();

@@ -10,7 +10,7 @@ use rand_xoshiro::rand_core::{Rng, SeedableRng};
 use vcgen::vc::{Quant, Symbol, SymbolId, Term, Vc, VcSort, VcSortId};
 
 /// Permutes the sorts, symbols and hypotheses of `vc` according to `seed`, and renames the symbols and sorts.
-/// Labels, stages and the meaning of each hypothesis are unchanged.
+/// Labels, stages (the planned solver calls) and the meaning of each hypothesis are unchanged.
 #[must_use]
 pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
     let mut random = Random(SplitMix64::seed_from_u64(seed));

@@ -3,6 +3,9 @@
 //! Invariant: sorts and symbols are printed with a leading `$`, labels with `%`, quantifier names with `&`,
 //! and variables as `?v0`. Thus no name collides with a word reserved by SMT-LIB or a solver, and distinct
 //! names stay distinct.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
+//! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier.
 
 use std::collections::BTreeSet;
 

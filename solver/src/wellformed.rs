@@ -10,7 +10,7 @@ use vcgen::vc::{Quant, Stage, SymbolId, Term, VarId, Vc, VcSort};
 
 use crate::backend::SolverError;
 
-/// Checks the declarations and the goal of `vc`, and the hypotheses that `stage` asserts.
+/// Checks the declarations and the goal of `vc`, and the hypotheses that the solver call `stage` asserts.
 pub(crate) fn check(vc: &Vc, stage: &Stage) -> Result<(), SolverError> {
     let ctx = SortChecker { vc };
     let declared = vc.symbols.iter().all(|symbol| {

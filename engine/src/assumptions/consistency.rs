@@ -1,4 +1,4 @@
-//! Checks that an implicit assumption does not contradict the module.
+//! Checks that an implicit assumption (one that the prover adds) does not contradict the module.
 //!
 //! The solver cannot be relied on to find such a contradiction, so the burden of proof is reversed. That a
 //! set is finite is accepted if no connected formula has a form that can
@@ -52,7 +52,8 @@ pub(super) fn find_conflict(module: &Module, assumption: &ImplicitAssumption) ->
     (!has_finite_instance(module, &connected, &constants, 0)).then_some(suspect.span)
 }
 
-/// Finds an omitted conjunct that may constrain one of these constants.
+/// Finds a conjunct of an assumption that the typed module omits and that may constrain one of these
+/// constants.
 fn left_out_mentioning(module: &Module, constants: &BTreeSet<ConstantId>) -> Option<Span> {
     let mut left_out = module.left_out.iter();
     left_out.find(|it| !it.constants.is_disjoint(constants)).map(|it| it.span)

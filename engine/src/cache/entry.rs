@@ -23,9 +23,9 @@ pub struct Entry {
     pub by: SolverIdentity,
     /// Whether the entry came from a shared cache and has not been solved locally since.
     pub is_shared: bool,
-    /// Whether the condition holds.
+    /// Whether the verification condition is valid.
     pub answer: Answer,
-    /// The stages that ran.
+    /// The stages (solver calls) that ran.
     pub stages: Vec<StageReport>,
     /// Whether a previous unsat core was tried first, in which case the cost is not that of solving from
     /// scratch.
@@ -53,7 +53,7 @@ impl SolverIdentity {
     }
 }
 
-/// Whether a condition holds.
+/// Whether a verification condition is valid.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Answer {
@@ -149,7 +149,7 @@ impl Entry {
         }
     }
 
-    /// Whether the condition holds.
+    /// Whether the verification condition is valid.
     pub fn is_proved(&self) -> bool {
         matches!(self.answer, Answer::Proved { .. })
     }

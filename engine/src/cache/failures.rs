@@ -1,7 +1,8 @@
 //! An in-memory cache of one run's undecided verification conditions, so that they are not solved again when
 //! the module is decomposed differently.
 //!
-//! Invariant: only a result that all stages would give again is stored, and it is never a proof.
+//! Invariant: only a result that all stages (solver calls) would give again is stored, and it is never a
+//! proof.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -12,7 +13,7 @@ use solver::discharge::{Discharged, Job, NotProved, Outcome};
 
 use super::locked;
 
-/// The conditions that stayed undecided.
+/// The verification conditions that stayed undecided.
 #[derive(Debug, Default)]
 pub struct UndecidedCache(Mutex<BTreeMap<Key, Discharged>>);
 

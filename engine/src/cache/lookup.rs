@@ -2,6 +2,9 @@
 //!
 //! Invariant: results are returned in job order. If a cache hit is solved again as a check, the cached result
 //! is the one returned.
+//!
+//! A *job* is a verification condition with its solver settings. A *memo* holds the results of one module by
+//! obligation name.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;

@@ -3,8 +3,8 @@
 //!
 //! Invariants: a memo is looked up by a hash of everything that determines the verification conditions and
 //! their results: all source files read, the relevant options, the solver, and the source code of paxprove's
-//! own stages. An obligation tried without some of its hypotheses has a different name. A memo holds only
-//! cacheable results.
+//! own pipeline stages. An obligation tried without some of its hypotheses has a different name. A memo holds
+//! only cacheable results.
 
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -38,7 +38,7 @@ pub struct MemoKey<'a> {
     pub texts: &'a str,
     /// The name of the module.
     pub module: &'a str,
-    /// The largest resource limit of a stage, if it overrides the limits chosen by lowering.
+    /// The largest resource limit of a solver call, if it overrides the limits chosen by lowering.
     pub rlimit: Option<u32>,
     /// The solver's seed.
     pub seed: u32,

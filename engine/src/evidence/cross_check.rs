@@ -4,6 +4,9 @@
 //! A state or a step refutes an [`OriginalFormula`] if it satisfies the hypotheses about the pre-state and
 //! the action, and falsifies the goal. If the evaluator refutes a formula whose obligations are all proved,
 //! then either the prover or the evaluator has a bug, and neither result can be trusted.
+//!
+//! A `claim` is such an original formula: a goal with its hypotheses, before it was rewritten and split into
+//! obligations.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

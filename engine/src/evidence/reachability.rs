@@ -29,7 +29,7 @@ use refute::Deadline;
 use super::search::{Refuter, SearchEffort, Searches, Target};
 use super::{Reachability, Refutation, SearchFinding};
 
-/// The number of states of each turn. Each effort adds one turn.
+/// The number of states of each turn. Each level of `SearchEffort` adds one turn.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
 /// The processor time of a search of the last turn, as a backstop; earlier turns get their share.
 const MAX_TIME: Duration = Duration::from_secs(3);
@@ -87,7 +87,8 @@ pub(super) fn find_traces(
 }
 
 /// An instance with two elements of each sort, if one is found in time: assumptions may admit few among many.
-/// The first ones are often degenerate, such as one without quorums, so the one with most live actions wins.
+/// The first ones are often degenerate, such as one without quorums, so the one in which most actions are
+/// taken wins.
 fn default_instance(typed: &Module, spec: &SafetySpec, stop: &AtomicBool) -> Option<Instance> {
     let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
     let deadline = Deadline::after(MAX_TIME);
@@ -216,8 +217,8 @@ impl Tracer<'_> {
         Some(reach)
     }
 
-    /// Searches for a trace to the state before the counterexample's step, or else to any step that refines
-    /// nothing.
+    /// Searches for a trace to the state before the counterexample's step, or else to any step that the
+    /// abstract specification does not allow.
     fn reach_step(&self, refinement: &Refinement, counterexample: &Counterexample) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
         let (before, _) = before.as_ref().zip(after.as_ref())?;

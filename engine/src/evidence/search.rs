@@ -2,6 +2,9 @@
 //!
 //! Soundness: the search is not trusted. Each candidate is replayed on the typed module against the theorem's
 //! own statement, and only a confirmed one refutes an obligation.
+//!
+//! A *goal* (`claim` in the code) is a formula before it was split into obligations. A *suspect* is an
+//! obligation that the solver has not proved so far.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -26,17 +29,18 @@ use crate::verdict::{ObligationVerdict, Verdicts};
 const STACK_BYTES: usize = 256 << 20;
 /// The maximum number of goals that are searched for one report.
 const MAX_GOALS: usize = 24;
-/// Between solver rounds, the searches of one effort end after this many have found nothing: hard obligations
-/// are usually true. They run [`SUSPECTS_AT_ONCE`] at a time, whatever the number of threads.
+/// Between solver rounds (passes with growing budgets), the searches of one effort end after this many have
+/// found nothing: hard obligations are usually true. They run [`SUSPECTS_AT_ONCE`] at a time, whatever the
+/// number of threads.
 const MAX_FRUITLESS: usize = 4;
 const SUSPECTS_AT_ONCE: usize = 2;
 
 /// The budget of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SearchEffort {
-    /// Small instances and few SAT conflicts: comparable to a cheap solver stage.
+    /// Small instances and few SAT conflicts: comparable to a cheap solver call.
     Brief,
-    /// Comparable to a solver stage of a million resource units.
+    /// Comparable to a solver call of a million resource units.
     Moderate,
     /// All instance sizes, within the time limit of `--search`.
     Full,

@@ -1,7 +1,8 @@
 //! Assumptions that are read off the configured model: `Nil \notin Node`, `Boss \in Node`, `N >= 2`,
 //! `Room = 2`.
 //!
-//! Candidates are generated from the sorts and the configured values of the generalized constants.
+//! Candidates are generated from the sorts and the configured values of the *generalized* constants, which
+//! are those that the proof leaves free. The *family* is the set of models that the proof covers.
 //!
 //! Sound: a candidate is assumed only if its text evaluates to `TRUE` on the configured model, so the family
 //! still includes that model. The rules below therefore decide only how much is proved. Theorems depend on
@@ -36,7 +37,8 @@ const MAX_PAIRWISE: usize = 3;
 pub enum Strength {
     /// Model values are distinct, sets are not empty, numbers are natural.
     Basic,
-    /// Membership, inclusion, finiteness of counted sets, intersecting quorums, the types of functions, positive numbers.
+    /// Membership, inclusion, finiteness of counted sets, intersecting quorums, the types of functions,
+    /// positive numbers.
     Relations,
     /// Larger lower bounds, and inequalities between numbers and cardinalities.
     Bounds,
@@ -51,7 +53,7 @@ struct Candidate {
     formula: Expr,
 }
 
-/// A generalized constant that some fact mentions.
+/// A generalized constant that some assumption or theorem mentions.
 struct GeneralizedConstant<'a> {
     name: String,
     expr: Expr,

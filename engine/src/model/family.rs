@@ -1,5 +1,5 @@
-//! The family of models that is proved: which bindings of a configuration are kept, and which are
-//! generalized.
+//! The family of models that is proved: which bindings (`C = v`, `C <- Def`) of a configuration are kept, and
+//! which are generalized.
 //!
 //! Sound: a kept binding is substituted exactly as in the configured model, and a generalized one leaves a
 //! constant that may have any value, the configured one among them.

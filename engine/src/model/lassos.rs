@@ -15,7 +15,8 @@ use crate::attempt::Solving;
 use crate::driver::Front;
 use crate::verdict::{TheoremStatus, Verdicts};
 
-/// Marks the liveness theorems that a small instance violates as refuted, with the behavior as their rejection.
+/// Marks the liveness theorems that a small instance violates as refuted, with the behavior in their
+/// diagnostic (`rejection`).
 pub(crate) fn refute_on_small_instances(
     front: &Front,
     decomposition: &mut Decomposition,

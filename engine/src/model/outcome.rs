@@ -3,6 +3,9 @@
 //! Invariants: a theorem stays proved only if every implicit assumption that it depends on is true of the
 //! configured model; it stays refuted only if the configured model violates it, or the family has no other
 //! member; and the status is not success while a line of the configuration was not honored.
+//!
+//! The *family* is the set of models that the proof covers: the configured one, with its *generalized*
+//! constants left free. An *implicit assumption* is one that the prover adds to the module.
 
 use std::collections::BTreeSet;
 
@@ -34,7 +37,7 @@ pub struct ModelOutcome {
     pub values: Vec<String>,
     /// The constants that range over sets of any size, or over numbers.
     pub generalized: Vec<String>,
-    /// The bindings that keep their values.
+    /// The bindings of the configuration (`C = v`, `C <- Def`) that the proof keeps.
     pub kept: Vec<String>,
     /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
     pub assumptions: Vec<String>,
@@ -351,8 +354,8 @@ fn implies(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
         }
 }
 
-/// Whether an assumption says only that a constant is a string, in a module that has no union and never
-/// mentions `STRING`.
+/// Whether an assumption says only that a constant is a string, in a module that has no union sort (for
+/// values of mixed kinds) and never mentions `STRING`.
 ///
 /// Sound: such a module only compares strings, and there are infinitely many, so any other value can be
 /// mapped to a string that the module does not mention. This allows a model value to be mixed with strings.

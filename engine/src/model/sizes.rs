@@ -27,7 +27,7 @@ pub(crate) fn visit_reachable<'m>(
     }
 }
 
-/// The statements of all facts.
+/// The statements of all assumptions and theorems.
 pub(super) fn statements(module: &Module) -> impl Iterator<Item = &Expr> {
     module.facts.iter().map(|fact| &fact.statement)
 }

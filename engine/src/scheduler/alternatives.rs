@@ -1,4 +1,8 @@
 //! Chooses the alternative of each theorem to try next, and the one to report.
+//!
+//! An *alternative* is one way to prove a theorem, such as induction. In a refinement, an alternative has a
+//! *part* for each branch (case) of the action, and each *candidate* proof of a part names an abstract step
+//! that the branch may simulate.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,9 +41,9 @@ pub(super) fn first_choice(decomposition: &Decomposition, selection: &Selection)
         .collect()
 }
 
-/// Advances the theorems that are not proved: each unproved part to its next method, or else the theorem to
-/// its next alternative. Blocked theorems advance only when no other can, and those in `waiting` not at all.
-/// Returns whether any advanced.
+/// Advances the theorems that are not proved: each unproved part to its next candidate, or else the theorem
+/// to its next alternative. Blocked theorems advance only when no other can, and those in `waiting` not at
+/// all. Returns whether any advanced.
 pub(super) fn next_choice(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -76,7 +80,7 @@ pub(super) fn next_choice(
     false
 }
 
-/// Advances each unproved part of an alternative to its next method, if any. Returns whether any advanced.
+/// Advances each unproved part of an alternative to its next candidate, if any. Returns whether any advanced.
 fn next_candidates(
     tree: &ProofTree,
     selection: &Selection,

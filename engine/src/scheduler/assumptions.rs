@@ -1,6 +1,9 @@
 //! The strategies that add assumptions about constants: finiteness, and facts read off the configured model.
 //!
 //! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
+//!
+//! The *family* is the set of models that a proof covers: the configured one, with some constants left free.
+//! Each added assumption narrows it.
 
 use anyhow::Result;
 use lang::typed::{ImplicitAssumptionKind, Module};
@@ -20,8 +23,9 @@ fn may_assume(prover: &Prover<'_>, state: &ProofState) -> bool {
     !prover.solving.is_strict && !prover.selection.is_sharded() && has_open_theorem(&state.results.verdicts)
 }
 
-/// Proves again, assuming that counted sets are finite and that the relations of the configured model hold,
-/// unless that is contradictory. On a tie the assumptions stay, so that counterexamples satisfy them.
+/// Proves again, assuming that the sets passed to `Cardinality` are finite and that the relations of the
+/// configured model hold, unless that is contradictory. On a tie the assumptions stay, so that
+/// counterexamples satisfy them.
 pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     if !may_assume(prover, state) {
         return Ok(());

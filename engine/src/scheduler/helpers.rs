@@ -1,4 +1,8 @@
-//! Tracks helper obligations: one is attempted when a proof uses it, and withdrawn if it is not proved.
+//! Tracks helper lemmas: one is attempted when a proof uses it, and withdrawn if it is not proved.
+//!
+//! A *helper lemma* is an obligation that the prover conjectures and offers to others as a hypothesis, such
+//! as a *continuity lemma*: that a predicate, once true, stays true across an action. A *termination
+//! obligation* states that a recursive call decreases a measure.
 
 use std::collections::{BTreeMap, BTreeSet};
 

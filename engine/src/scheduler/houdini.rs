@@ -2,7 +2,8 @@
 //! predicates.
 //!
 //! The same strategy proves a refinement jointly with the invariants of the abstract module, and proves
-//! blocked theorems without the unproved ones. All three only guide another decomposition of the same module.
+//! blocked theorems without the unproved ones. A theorem is *blocked* if its proof uses an unproved one. All
+//! three only set the `Guidance`, the options for another decomposition of the same module.
 
 use std::collections::BTreeSet;
 
@@ -97,7 +98,7 @@ impl Houdini<'_, '_> {
         // A selection of single obligations asks for a quick answer about those.
         open.retain(|fact| selection.selects_theorem(&state.module.facts[*fact].name));
         if state.results.has_counterexample() {
-            // A blocked theorem gets no fallback: it is proved as soon as its blocker is.
+            // A blocked theorem is not tried another way: it is proved as soon as its blocker is.
             open = &open - &state.theorems(|status| matches!(status, TheoremStatus::Blocked { .. }));
         }
         self.guidance.use_abstract_invariants =

@@ -22,8 +22,8 @@ use crate::resources::timed;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
-/// Learns conjuncts for the invariants and refinements that are not proved. If a property is false in part of a configured model's
-/// family, it tries again for a narrower family.
+/// Learns conjuncts for the invariants and refinements that are not proved. If a property is false for some
+/// values of the constants, it tries again with stronger assumptions from the configured model.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
     let has_failed = !state

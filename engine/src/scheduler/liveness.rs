@@ -2,6 +2,9 @@
 //!
 //! If the premises are not proved, the strategy assumes more of the configured model, or asks the
 //! [`Learner`](crate::learning::Learner) for the invariants that they lack.
+//!
+//! A *proposal* is a candidate proof: a list of rules that fits the sampled steps of small instances. A
+//! *variant* is the module with added assumptions, invariants and proofs.
 
 mod refinement;
 
@@ -122,7 +125,8 @@ fn prove_open(prover: &mut Prover<'_>, state: &ProofState, variant: &mut Variant
     Ok(())
 }
 
-/// Tries again for a narrower family of models, if that excludes something that was in the way.
+/// Tries again with stronger assumptions from the configured model, if they exclude the instance of a sample
+/// or a premise was undecided.
 fn narrow(
     prover: &mut Prover<'_>,
     state: &ProofState,

@@ -3,6 +3,9 @@
 //! The usual cause is a matching loop: two quorums share a member, which has voted, for which there was a
 //! quorum, and so on. So the first retry limits the depth of quantifier instantiation, and the second doubles
 //! the budget.
+//!
+//! A *helper lemma* is an obligation that the prover conjectures and offers to others as a hypothesis, such
+//! as a *continuity lemma*: that a predicate, once true, stays true across an action.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,7 +29,7 @@ use crate::verdict::{self, ChosenAlternative, ObligationVerdict, TheoremStatus, 
 pub(super) struct Retry {
     /// Whether quantifiers are instantiated breadth-first.
     is_breadth_first: bool,
-    /// The budget of the last stage.
+    /// The budget of the last solver call for a query.
     rlimit: u32,
     /// A theorem with more open obligations is not retried.
     max_per_theorem: usize,
@@ -37,7 +40,7 @@ pub(super) struct Retry {
 /// Breadth-first quantifier instantiation.
 pub(super) const SHALLOW: Retry =
     Retry { is_breadth_first: true, rlimit: 4_000_000, max_per_theorem: 4, max_total: 12 };
-/// The usual stages with twice the budget.
+/// The usual solver calls with twice the budget.
 pub(super) const DOUBLE: Retry =
     Retry { is_breadth_first: false, rlimit: 8_000_000, max_per_theorem: 2, max_total: 4 };
 

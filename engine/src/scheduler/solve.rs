@@ -2,7 +2,11 @@
 //!
 //! The solver gives every query a small budget first. Queries that stay open get a counterexample search of
 //! similar cost before the budget grows, and a query with a confirmed counterexample is not solved further.
-//! Neither are the other queries of its theorem, and a theorem that it blocks gets no fallback.
+//! Neither are the other queries of its theorem, and a theorem that it blocks (whose proof uses it) is not
+//! tried another way.
+//!
+//! An *alternative* is one way to prove a theorem, such as induction. A *round* is a pass of the solver over
+//! the open queries, with a larger budget than the last.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -93,7 +97,7 @@ impl<'a> Prover<'a> {
     }
 
     /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper
-    /// lemmas that their proofs use. Continues from `results`.
+    /// lemmas (conjectured by the prover) that their proofs use. Continues from `results`.
     pub(super) fn solve(
         &mut self,
         module: &Module,
@@ -201,7 +205,8 @@ impl Triage<'_> {
         dropped
     }
 
-    /// Marks the theorems whose last alternative has a refuted obligation with no fallback.
+    /// Records as hopeless the theorems whose last alternative has a refuted obligation that no other can
+    /// replace.
     fn mark_refuted(refuter: &Refuter<'_>, state: &mut TriageState) {
         let tree = &refuter.decomposition.tree;
         let is_decisive = |idx: ObligationIdx| {

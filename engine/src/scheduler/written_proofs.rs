@@ -1,6 +1,8 @@
 //! Follows the written proofs of theorems that are not proved automatically.
 //!
 //! The module is resolved again with the steps of these proofs, which become obligations like any others.
+//!
+//! A *lemma* here is a theorem that is not proved by induction over the steps of a specification.
 
 use std::collections::BTreeSet;
 

@@ -2,6 +2,10 @@
 //!
 //! Soundness: the reported premises are contradictory, since the solver returned unsat for exactly those.
 //! They are minimal only as far as the solver can tell within its budget.
+//!
+//! A *vacuity check* is an obligation with the goal `FALSE`, so that its proof is a contradiction: in the
+//! assumptions, in an initial predicate, or between an action and the invariant. A *fact* is an assumption,
+//! axiom or theorem of the module.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -1,10 +1,10 @@
 //! Searches for values of an assumption's bound variables that falsify it, by enumeration with the evaluator.
 //!
 //! Soundness: only assumptions without constants and state variables are tried, so the result does not depend
-//! on their values. An instantiation counts only if the strict evaluator confirms that the values are in
-//! their domains and that the body is false. Where TLA+ leaves the result of `CHOOSE` unspecified, an
-//! arbitrary value is used. In that case the instantiation is only an illustration, and the solver
-//! establishes the contradiction.
+//! on their values. An instantiation counts only if the strict evaluator (which never approximates an
+//! infinite set) confirms that the values are in their domains and that the body is false. Where TLA+ leaves
+//! the result of `CHOOSE` unspecified, an arbitrary value is used. In that case the instantiation is only an
+//! illustration, and the solver establishes the contradiction.
 #![allow(clippy::wildcard_enum_match_arm, reason = "only a few expression kinds matter here")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -63,7 +63,8 @@ pub fn render_instantiation(
     }
 }
 
-/// Finds the smallest instantiation that falsifies a fact, among those that are tried.
+/// Finds the smallest instantiation that falsifies a fact (an assumption or theorem), among those that are
+/// tried.
 pub fn find_false_instantiation(module: &Module, fact_idx: usize) -> Option<RenderedInstantiation> {
     let statement = &module.facts[fact_idx].statement;
     if !is_model_independent(module, statement) {

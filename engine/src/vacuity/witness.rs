@@ -1,9 +1,9 @@
 //! Settles vacuity checks without the solver, by finding states of a small finite instance in which an action
 //! is enabled and all hypotheses of the proof hold.
 //!
-//! Soundness: a check is settled only if the strict evaluator confirms the guards of its branch and all other
-//! hypotheses, for the same values of the branch's bound variables. Checks without a witness go to the
-//! solver.
+//! Soundness: a check is settled only if the strict evaluator (which never approximates an infinite set)
+//! confirms the guards of its branch (a case of the action) and all other hypotheses, for the same values of
+//! the branch's bound variables. Checks without a witness go to the solver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};

@@ -1,5 +1,7 @@
 //! Names the bound variables of a conjunct, following the module's names for values of the same role and
 //! avoiding every name in scope.
+//!
+//! A *role* is a class of values that the module compares with or assigns to each other, such as ballots.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms bind names")]
 
 use std::collections::BTreeMap;

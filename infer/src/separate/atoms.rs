@@ -1,4 +1,8 @@
 //! Enumerates the atomic formulas over a list of bound variables, cheapest first.
+//!
+//! The *cost* of an atom measures its syntactic size. The *vocabulary* holds the module's own predicates and
+//! terms. A *role* is a class of values that the module compares with or assigns to each other, such as
+//! ballots. `names` are bound variables.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few sorts have atoms of their own")]
 
 use indexmap::IndexSet;

@@ -1,5 +1,5 @@
 //! Finds a minimum-cost hitting set by branch and bound: a few literals of which at least one is true in each
-//! row of a table.
+//! row of a table. Such a set is called a *cover*.
 
 use super::terms::set_bits;
 

@@ -3,6 +3,10 @@
 //!
 //! Invariant: a term has the value of its expression, or is undefined. As an approximation, `Nat` and `Int`
 //! are restricted to the numbers in the state and a few more.
+//!
+//! A *word* is an expression of the module that clauses may use, with its free variables as parameters. A
+//! *slot* is the position of a bound variable among the nested quantifiers of a clause. `names` are bound
+//! variables.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};

@@ -2,6 +2,10 @@
 //!
 //! Invariant: the cost of a term is roughly the number of state variables and vocabulary words in it. Bound
 //! variables and their fields cost nothing.
+//!
+//! A *word* is an expression of the module that clauses may use, with its free variables as parameters. A
+//! *role* is a class of values that the module compares with or assigns to each other, such as ballots.
+//! `names` are bound variables.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few sorts have parts")]
 
 use std::collections::BTreeMap;
@@ -16,7 +20,7 @@ use crate::vocabulary::roles::{Part, Role, Roles};
 use crate::vocabulary::{WordId, WordKind};
 
 /// The maximum cost of a term, the maximum depth of indexing and field access, and the maximum number of
-/// terms per scope.
+/// terms over one list of bound variables.
 const MAX_COST: u32 = 2;
 const MAX_DEPTH: usize = 4;
 const MAX_TERMS: usize = 200;
@@ -162,7 +166,8 @@ impl<'m> Grammar<'m> {
     }
 
     /// Enumerates the variables that can be bound after `names`. They range over constant sets, sets in the
-    /// state (such as messages), sequence indices, and intervals between counters.
+    /// state (such as messages), sequence indices, and intervals between counters (numbers that the module
+    /// adds to or subtracts from).
     pub(crate) fn next_bound_variables(&mut self, names: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut sets = self.domains.clone();

@@ -2,6 +2,11 @@
 //! evaluate millions of times, and each converts to a typed expression.
 //!
 //! Invariant: equal terms have equal ids, and a term's id is greater than those of its arguments.
+//!
+//! A *word* is an expression of the module that clauses may use, with its free variables as parameters. A
+//! *role* is a class of values that the module compares with or assigns to each other, such as ballots. A
+//! *slot* is the position of a bound variable among the nested quantifiers of a clause. A *tag* is a record
+//! field that identifies the kind of record, such as a message type.
 
 use std::ops::Index;
 

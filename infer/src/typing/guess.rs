@@ -1,5 +1,7 @@
 //! Guesses a type: a set, written in the module's vocabulary, that contains the values observed for a
 //! variable or one of its parts in all instances.
+//!
+//! A *role* is a class of values that the module compares with or assigns to each other, such as ballots.
 #![allow(clippy::wildcard_enum_match_arm, reason = "the observed values have the expected sort")]
 
 use std::collections::BTreeSet;
@@ -203,7 +205,7 @@ impl TypeGuesser<'_> {
     }
 
     /// Builds a union such as `[type : {"a", "b"}, by : S] \cup [type : {"c"}]`, with one record set for each
-    /// shape that the module constructs or that was observed.
+    /// shape (set of fields) that the module constructs or that was observed.
     fn record_type(
         &mut self,
         id: RecordId,

@@ -39,7 +39,8 @@ struct Rounds<'i> {
 }
 
 impl Explorer<'_> {
-    /// Searches the `natural` instance and others until a violation is found or inference stops.
+    /// Searches the main instance of inference (`natural`) and others until a violation is found or inference
+    /// stops.
     pub(crate) fn deep_violation(&self, natural: Option<&Instance>) -> Option<Box<Violation>> {
         let one_more = |source: &Instance| Instance {
             integers: *source.integers.start()..=source.integers.end() + 1,

@@ -3,6 +3,11 @@
 //!
 //! Invariant: an operator is analyzed again for each combination of argument roles, so generic operators such
 //! as `Max` and `Append` do not merge roles.
+//!
+//! A *role* is a class of values that the module compares with or assigns to each other, such as ballots. A
+//! *word* is an expression of the module that clauses may use, with its free variables as parameters. A
+//! *phrase* is a word other than a literal or a quantifier domain. A *counter* is a number that is an operand
+//! of `+` or `-`.
 #![allow(clippy::wildcard_enum_match_arm, reason = "no value flows through the other forms")]
 
 use std::collections::BTreeMap;

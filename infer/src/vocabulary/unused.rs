@@ -1,6 +1,6 @@
-//! Makes unused predicates available to the vocabulary, such as those written in preparation for an
-//! invariant. An unused operator gets no sorts, so a synthetic definition applies each one to quantified
-//! arguments.
+//! Makes unused predicates available to the vocabulary (the expressions that inferred clauses may use), such
+//! as those written in preparation for an invariant. An unused operator gets no sorts, so a synthetic
+//! definition applies each one to quantified arguments.
 //!
 //! Invariant: constants and variables keep their sorts, and the synthetic definitions never appear in the
 //! text that is proved.

@@ -1,6 +1,9 @@
 //! Weakens quorum conditions. "Every member of a quorum has acted in round `r`" becomes "every member has
 //! acted in round `r` or is not yet past it". The safety of round-based protocols depends on whether a quorum
 //! can still form, and no guard expresses that.
+//!
+//! A *word* is an expression of the module that clauses may use, with its free variables as parameters. A
+//! *role* is a class of values that the module compares with or assigns to each other, such as ballots.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are quorum conditions")]
 
 use eval::substitute::substitute;

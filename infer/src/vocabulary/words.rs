@@ -2,6 +2,10 @@
 //! anyway, abstracts free variables into parameters, and removes duplicates.
 //!
 //! Invariant: a word is valid at the top level of the module, because `LET` definitions are inlined.
+//!
+//! A *word* is an expression of the module that inferred clauses may use, and a *phrase* is a word other than
+//! a literal or a quantifier domain. A *window* is the interval between two counters. A *role* is a class of
+//! values that the module compares with or assigns to each other, such as ballots.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are words")]
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -3,6 +3,9 @@
 //! drop conditions that are not worth a larger budget.
 //!
 //! Invariant: the set of stages that run, and hence the outcomes, do not depend on the number of workers.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. A *probe* is
+//! an additional call with a small budget. A *job* is a condition with its settings.
 
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -61,7 +64,8 @@ pub enum Round {
     Full,
 }
 
-/// A job whose first budget exceeds this, which only a user can give, skips the probes and runs in the last round.
+/// A job whose first budget exceeds this, which only a user can give, skips the probes and runs in the last
+/// round.
 const MAX_PROBED: u32 = 50_000_000;
 
 /// The reasons why a job is given up.
@@ -168,8 +172,8 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         wanted
     }
 
-    /// Records the cost of a finished job. Guesses and checks, which only have small budgets, are expected to
-    /// fail and do not count.
+    /// Records the cost of a finished job. Speculative obligations and vacuity checks, which only have small
+    /// budgets, are expected to fail and do not count.
     fn account(&self, job_idx: usize, begun: &InProgress) {
         let job = self.jobs[job_idx].borrow();
         let is_proved = matches!(begun.so_far.outcome, Outcome::Proved { .. });

@@ -1,6 +1,11 @@
 //! The solver calls for one verification condition in each round: its stages, and cheaper probes before them.
 //!
 //! Soundness: every call asserts a subset of the condition's hypotheses, so an unsat result proves it.
+//!
+//! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
+//! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier. A
+//! hypothesis is *close* if it mentions only symbols of the goal, its premises and the guards of its action.
+//! A *hint* is the unsat core of a similar condition.
 
 use std::borrow::Cow;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,7 +21,8 @@ use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason}
 pub const CHEAP_BUDGET: u32 = 200_000;
 /// The largest budget of a solver call in the second round.
 const MODERATE_BUDGET: u32 = 1_500_000;
-/// The budgets of the close and the breadth-first probe in the second round.
+/// The budgets of two probes in the second round: with only the close hypotheses, and with breadth-first
+/// quantifier instantiation.
 const CLOSE_BUDGET: u32 = 500_000;
 const BREADTH_FIRST_BUDGET: u32 = 1_000_000;
 /// The budget for the attempt with the hinted hypotheses.

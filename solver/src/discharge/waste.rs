@@ -1,5 +1,8 @@
-//! Bounds the resource units that a run spends on conditions that it does not prove, so that a module that is
-//! far from a proof is answered about as soon as one that is close.
+//! Bounds the resource units that a run spends on verification conditions that it does not prove, so that a
+//! module that is far from a proof is answered about as soon as one that is close.
+//!
+//! These units are the *waste*. A *round* is a pass over the open conditions, with larger budgets than the
+//! last.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 

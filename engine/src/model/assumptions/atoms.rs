@@ -1,5 +1,8 @@
-//! What it means to be a model value, as assumptions: it is no value of another kind, and as a tag it
-//! differs from the other tags.
+//! Assumptions that express the meaning of a model value (an *atom*): it is no value of another kind, and as
+//! a tag it differs from the other tags.
+//!
+//! A *tag* is a field value that tells records of different *shapes* (sets of fields) apart. The *union sort*
+//! holds values of mixed kinds, and has one *variant* for each sort among them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

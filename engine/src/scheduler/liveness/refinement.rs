@@ -1,6 +1,8 @@
 //! Counterexample-guided search for the proof of one liveness theorem.
 //!
-//! Each round submits a proposal to the solver. A premise that fails yields a counterexample, which becomes a
+//! A *goal* is one case of a behavior that would violate the theorem, and a *proposal* is a list of proof
+//! rules that excludes it on the *samples*, which are steps of small instances. Each round submits the
+//! premises of these rules to the solver. A premise that fails yields a counterexample, which becomes a
 //! sample; if it has none, its rule is banned.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -62,7 +64,7 @@ pub(super) struct Failure {
     pub(super) is_undecided: bool,
 }
 
-/// Adds a proof of a theorem to a variant, with the invariants and assumptions that it needs.
+/// Adds a proof of a theorem to a variant of the module, with the invariants and assumptions that it needs.
 pub(super) fn prove_theorem(
     prover: &mut Prover<'_>,
     state: &ProofState,
