@@ -308,8 +308,8 @@ pub(crate) fn substitute_next_values(
 pub enum NextValue {
     /// The branch does not change its value.
     Same,
-    /// Its next-state value as a template over its parameters, with its current value as a disjunct or
-    /// conjunct.
+    /// Its next-state value as a *template*, an expression over its parameters, with its current value as a
+    /// disjunct or conjunct.
     Template(Expr),
     /// Neither: `Op'` is a separate symbol, with this rewritten definition over the parameters. `premises`
     /// are the domain memberships under which the definition could be simplified.
@@ -406,8 +406,8 @@ impl<'a> Step<'a> {
         }
     }
 
-    /// The trail entry for the substitution that turned `formula` into `forward`, with the next values of the
-    /// variables and opaque operators in it. `None` unless trails are recorded.
+    /// The step of the recorded derivation (trail) for the substitution that turned `formula` into `forward`,
+    /// with the next values of the variables and opaque operators in it. `None` unless trails are recorded.
     pub(crate) fn substitution_move(&self, formula: &Expr, forward: &Expr) -> Option<Move> {
         if !self.program.has_trails() {
             return None;

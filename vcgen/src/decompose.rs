@@ -6,6 +6,9 @@
 //! example `consecution` for invariants, `refinement` for refinements and `lemma` for formulas without
 //! temporal operators. All of them use `goal` to split formulas into cases, and `facts` to collect
 //! hypotheses.
+//!
+//! The *image* of a refinement is the invariants of its abstract specification, under the refinement mapping.
+//! A *claim* is a conjunct of a theorem's conclusion that is a liveness property.
 
 mod action_lemma;
 mod by_cases;

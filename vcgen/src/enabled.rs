@@ -1,7 +1,7 @@
 //! Expands `ENABLED A` to its definition, the state formula `\E x', y' : A` over all variables.
 //!
-//! A variable to which a branch of `A` assigns a next value is eliminated by the one-point rule. Each
-//! remaining primed variable becomes a bound variable. `<<A>>_v` expands to `A /\ v' # v`.
+//! A variable to which a branch (disjunct) of `A` assigns a next value is eliminated by the one-point rule.
+//! Each remaining primed variable becomes a bound variable. `<<A>>_v` expands to `A /\ v' # v`.
 
 mod one_point;
 mod witnesses;

@@ -2,6 +2,8 @@
 //!
 //! Invariant: substitution renames every binder that it passes, so no variable is captured. A caller that
 //! extends the scope of a binder must rename it first.
+//!
+//! A *local* is a bound variable, an operator's parameter or a Skolem constant.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -47,7 +47,8 @@ pub(crate) fn sufficient_conditions(program: &Program, binder: &Binder, body: &E
     let span = body.span;
     let has_some = expr::quantifier(Quantifier::Exists, vec![element.clone()], expr::bool(true, span));
     let finite = expr::formula(ExprKind::IsFinite(set.clone()), span);
-    // Finiteness is hard to prove for a set that depends on a bound variable, and easier for its sources.
+    // Finiteness is hard to prove for a set that depends on a bound variable, and easier for the sets that it
+    // is built from.
     let of_sources = Some(has_finite_sources(&set))
         .filter(|finiteness| expr::free_locals(finiteness).len() < expr::free_locals(&set).len());
     let mut suffices = vec![finite];
@@ -93,8 +94,8 @@ pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> 
 /// The parts of a sufficient condition for `\E x \in S : A(x) /\ \A y \in S : B(x, y) => e(y) =< e(x)`, which
 /// asks for the greatest element of its class, such as the latest vote for a slot.
 ///
-/// If `e` is bounded on the members with `A`, one of them maximizes it. That one is a witness, provided that
-/// a greater element of its class would have `A` too.
+/// The *class* of `x` is the set of the `y` with `B(x, y)`. If `e` is bounded on the members with `A`, one of
+/// them maximizes it. That one is a witness, provided that a greater element of its class would have `A` too.
 pub(crate) struct ClassMaximum {
     /// Some member has `A`, and so does every greater element of the class of one that has it.
     pub(crate) is_closed: Expr,

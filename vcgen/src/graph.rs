@@ -76,8 +76,8 @@ impl ProofGraph {
     }
 
     /// The nodes that depend, transitively, on a node of `unproved` or on a cycle. Each maps to its direct
-    /// dependencies that are unproved or blocked. A node of `unproved` is included only if it has such a
-    /// dependency.
+    /// dependencies that are unproved or are themselves such nodes. A node of `unproved` is included only if
+    /// it has such a dependency.
     pub fn blocked(&self, unproved: &BTreeSet<ProofNode>) -> BTreeMap<ProofNode, BTreeSet<ProofNode>> {
         let mut bad: BTreeSet<NodeIndex> =
             unproved.iter().filter_map(|claim| self.nodes.get(claim).copied()).collect();

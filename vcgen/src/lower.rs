@@ -19,6 +19,10 @@
 //! - `CHOOSE x \in S : P` satisfies `P` only if some element does.
 //!
 //! Quantifiers get their triggers in [`clauses`](self).
+//!
+//! A *stage* is one solver call, with some of the hypotheses and a budget. A *tier* is the relevance rank of
+//! a hypothesis; a stage asserts all tiers up to its own. A *shape* is one of the sets of fields that the
+//! records of a sort may have. An *opaque* operator is not unfolded, but stays a symbol for the solver.
 
 mod clauses;
 mod cone;
@@ -52,7 +56,7 @@ pub mod budget {
     pub const ALL: u32 = 4_000_000;
     /// All hypotheses, in the attempt that precedes the fallback strategies.
     pub const USUAL: u32 = 1_500_000;
-    /// The hypotheses that are close to the goal.
+    /// The hypotheses that are close to the goal: they mention only its symbols (see `relevance.rs`).
     pub const CLOSE: u32 = 100_000;
     /// All hypotheses, when another way to prove the same goal remains.
     pub const TENTATIVE: u32 = 1_000_000;
@@ -117,7 +121,7 @@ struct PreparedObligation<'o> {
 }
 
 /// Lowers the negated goal and the hypotheses. A description whose body is in `repeated` is named by a
-/// function of its parts.
+/// function of its parts (see `terms/instances.rs`).
 fn lower_formulas<'p>(
     program: &'p Program,
     prepared: &PreparedObligation<'_>,
@@ -216,7 +220,7 @@ fn stages(obligation: &Obligation, hypotheses: &[LabeledHypothesis]) -> Vec<Stag
     tiers.sort_unstable();
     tiers.dedup();
     if let (Effort::Guess, [.., before, EXTRA]) = (obligation.effort, tiers.as_slice()) {
-        // A guess gets no additional stage for the `EXTRA` tier: merge it with the one before.
+        // A guessed proof gets no additional stage for the `EXTRA` tier: merge it with the one before.
         let before = *before;
         tiers.retain(|tier| *tier != before);
     }

@@ -1,6 +1,9 @@
 //! Obligations, stated in the user's vocabulary, and the proof tree that holds them.
 //!
 //! Each node is named by a path of source names, which is stable under unrelated edits.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. An obligation is *closed* if it is
+//! proved without the solver. Otherwise it is *open*.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -303,7 +306,7 @@ pub enum Remedy {
 /// How much solver effort an obligation deserves.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Effort {
-    /// A small budget: it is a guess, and others follow.
+    /// A small budget: it belongs to a guessed proof or invariant, and other guesses follow.
     Guess,
     /// A reduced budget: another alternative follows if it is not proved.
     Tentative,
@@ -367,7 +370,7 @@ pub struct Recheck {
     pub rest: Option<Expr>,
 }
 
-/// The tier of hypotheses that are unlikely to be needed.
+/// The tier (relevance rank) of hypotheses that are unlikely to be needed.
 const LAST_TIER: u8 = 2;
 
 impl Recheck {

@@ -1,4 +1,7 @@
 //! Prints the proof tree, obligations and verification conditions, for users and for tests.
+//!
+//! An obligation is *closed* if it is proved without the solver. A *stage* is one solver call, with the
+//! hypotheses up to some *tier* (relevance rank).
 
 mod shared;
 

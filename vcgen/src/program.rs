@@ -2,9 +2,9 @@
 //! and which operators stay opaque.
 //!
 //! An operator is opaque if unfolding it everywhere would overwhelm a solver. That is a predicate or scalar
-//! with parameters whose definition has a quantifier, a `CHOOSE`, or membership in an image (a hidden
-//! existential). An operator that blows up when unfolded is opaque too (`growth.rs`). Rewriting unfolds all
-//! others.
+//! with parameters whose definition has a quantifier, a `CHOOSE`, or membership in an image `{e : x \in S}`
+//! (a hidden existential). An operator that blows up when unfolded is opaque too (`growth.rs`). Rewriting
+//! unfolds all others.
 //!
 //! NOTE(lifting): in an opaque predicate, an existential below a universal quantifier becomes a separate
 //! opaque predicate `Op.1(x, y)`, whose parameters are its free variables. This preserves the truth value,
@@ -58,8 +58,8 @@ pub struct Program {
     twins: BTreeMap<OperatorId, [OperatorId; 2]>,
     /// The uninterpreted synonyms of the operators that proofs cite.
     masks: BTreeMap<OperatorId, OperatorId>,
-    /// For each shape of each record sort, the first shape with the same field names, and whether there are
-    /// several.
+    /// For each shape (set of fields) of each record sort, the first shape with the same field names, and
+    /// whether there are several.
     domains: Vec<Vec<(usize, bool)>>,
     /// The cache of rewritten bodies.
     rewritten: RefCell<BTreeMap<OperatorId, Expr>>,
@@ -98,7 +98,7 @@ pub struct Recursion {
     pub(crate) selection: Option<Expr>,
     /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
-    /// The calls that a call may lead to.
+    /// The relation between the arguments of a call and those of the calls nested in it.
     pub(crate) descent: Descent,
     /// The obligations on which the equations depend: each recursive call decreases a measure.
     pub sources: Vec<Source>,

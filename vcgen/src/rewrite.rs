@@ -103,7 +103,7 @@ pub fn rewrite_closed(program: &Program, expr: &Expr) -> Expr {
 struct Rewriter<'p> {
     program: &'p Program,
     known: Layers<'p>,
-    /// The nesting depth of pattern side conditions being checked.
+    /// The nesting depth of pattern side conditions being checked (see `patterns.rs`).
     depth: usize,
     /// Identifies the current set of known formulas: equal versions mean equal knowledge.
     version: usize,
@@ -120,7 +120,7 @@ struct Rewriter<'p> {
     n_levels: usize,
     /// The number of copies of the current expression made by expanding the enclosing quantifiers.
     n_copies: u64,
-    /// The log of rewrite steps, if a trail is being recorded.
+    /// The log of rewrite steps, if the derivation (trail) is being recorded.
     log: Option<RefCell<Log>>,
 }
 
@@ -153,7 +153,7 @@ impl Rewriter<'_> {
         Checkpoint { known: self.known.mark(), version: self.version, n_shared: self.shared.len() }
     }
 
-    /// Retracts the formulas assumed since the mark, and the memoized rewrites that depend on them.
+    /// Retracts the formulas assumed since the checkpoint, and the memoized rewrites that depend on them.
     fn forget(&mut self, mark: Checkpoint) {
         self.known.forget(mark.known);
         self.version = mark.version;

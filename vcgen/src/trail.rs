@@ -1,9 +1,9 @@
 //! Trails: the derivation of an obligation, step by step, from the formula as written to its goal or to the
-//! reason why it was closed.
+//! reason why it needs no solver.
 //!
-//! Only `decompose_with_trails` records trails. Invariants: recording affects no decision and creates no
-//! locals, so the obligations are the same. Each move that satisfies [`Rule::is_equation`] is an equation
-//! between subformulas that holds under `known`.
+//! Trails are recorded only on request (`Extras::trails`). A *move* is one step of a trail. Invariants:
+//! recording affects no decision and creates no locals, so the obligations are the same. Each move that
+//! satisfies [`Rule::is_equation`] is an equation between subformulas that holds under `known`.
 
 use std::sync::Arc;
 
@@ -45,7 +45,8 @@ pub enum Rule {
     Step,
     /// The action changes nothing that the formula reads.
     Frame,
-    /// A continuity lemma is expanded with the operator's definitions in both states.
+    /// A continuity lemma (`P => P'` or its converse) is expanded with the operator's definitions in both
+    /// states.
     Continuity,
     /// A universal quantifier is Skolemized.
     Let,

@@ -97,7 +97,7 @@ pub enum VcSort {
 pub struct LabeledHypothesis {
     /// Unique within the condition.
     pub label: String,
-    /// The first tier that includes it. A stage asserts all tiers up to its own.
+    /// Its relevance rank; lower tiers are tried first. A stage asserts all tiers up to its own.
     pub tier: u8,
     /// Whether it mentions only symbols of the goal, its premises and the guards of its action.
     pub is_close: bool,

@@ -8,6 +8,9 @@
 //! Invariant: [`Walk::visit`] is the only traversal, and by default it demands that every subterm is defined.
 //! Every weaker demand is in `exemptions.rs`, with its argument. `docs/well-definedness.md` has the whole
 //! argument; `decompose/well_definedness.rs` turns the conditions into obligations.
+//!
+//! The many-sorted reading is also called the *sorted* reading. A variable is *typed* if its value is known
+//! to lie in its sort. An *opaque* operator is not unfolded, but stays a symbol for the solver.
 
 mod branches;
 mod choices;
@@ -109,7 +112,8 @@ pub(crate) fn holds_anything(program: &Program, sort: &Sort) -> bool {
     matches!(sort, Sort::Record(id) if program.module.sorts.records[*id].holds_anything())
 }
 
-/// Whether every value of TLA+ may be taken to lie in a sort, so that nothing follows from the sort.
+/// Whether every value of TLA+ may be taken to lie in a sort, so that nothing follows from the sort. Such a
+/// sort is called *plain*.
 pub(crate) fn is_plain(program: &Program, sort: &Sort) -> bool {
     match sort {
         Sort::Uninterpreted(_) => true,

@@ -3,6 +3,9 @@
 //! The action in the premise is equivalent to the disjunction of its branches, so the lemma holds if each
 //! branch implies the conclusion. The state predicates in the premise are hypotheses about the pre-state. A
 //! conjunct `C'` of the conclusion, where `C` is a premise, is proved like a conjunct of an invariant.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. A *leaf* is one conjunct of a formula,
+//! with its enclosing universal quantifiers and premises. An *alternative* is one way to prove a theorem.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

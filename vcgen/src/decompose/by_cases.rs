@@ -1,4 +1,5 @@
-//! Closes goals by case analysis on conditionals, such as `IF x = p THEN v ELSE f[x]` from a function update.
+//! Proves goals without the solver, by case analysis on conditionals, such as `IF x = p THEN v ELSE f[x]`
+//! from a function update.
 //!
 //! Where the condition holds, the goal is about the new value only. Where it does not, the goal is the same
 //! conjunct in the pre-state.

@@ -8,6 +8,9 @@
 //!
 //! The candidates and their names depend only on the module, so an eliminated candidate stays eliminated when
 //! the module is decomposed again.
+//!
+//! A *leaf* is one conjunct of a formula, with its enclosing universal quantifiers and premises. `IMAGE`
+//! names the invariants of an abstract specification, under the refinement mapping.
 
 use std::collections::BTreeSet;
 

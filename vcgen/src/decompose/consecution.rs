@@ -5,6 +5,9 @@
 //! earlier facts, continuity lemmas (that a predicate stays true across the branch), and the preceding
 //! conjuncts in the post-state. A proof that uses a post-state conjunct depends on the obligations of that
 //! conjunct for the same branch.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. A *leaf* is one conjunct of a formula,
+//! with its enclosing universal quantifiers and premises. An *alternative* is one way to prove a theorem.
 
 use std::collections::{BTreeMap, BTreeSet};
 

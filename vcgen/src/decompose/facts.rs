@@ -2,6 +2,10 @@
 //!
 //! If all conjuncts of `P` are among the available hypotheses, a lemma `P => Q` is added as `Q`. Applying
 //! modus ponens here saves the solver from doing it.
+//!
+//! A *leaf* is one conjunct of a formula, with its enclosing universal quantifiers and premises. A *key*
+//! identifies a formula up to alpha-equivalence. A *tier* is the relevance rank of a hypothesis; the solver
+//! gets the lowest tiers first.
 
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -18,8 +18,8 @@ pub fn with_finiteness(module: &Module) -> Option<Module> {
     assume_finite(module, counted_constant_sets(module))
 }
 
-/// The module with the assumption that each of these constants is finite, unless it states or claims
-/// whether that is so; `None` if there are none.
+/// The module with the assumption that each of these constants is finite, unless an assumption or theorem
+/// already mentions its finiteness; `None` if there are none.
 pub fn assume_finite(module: &Module, sets: impl IntoIterator<Item = ConstantId>) -> Option<Module> {
     let is_stated = |id: &ConstantId| {
         let is_it = |set: &Expr| matches!(set.kind, ExprKind::Constant(other) if other == *id);

@@ -9,6 +9,9 @@
 //! - A conjunction is proved conjunct by conjunct.
 //! - `\A x \in S \cup {e} : P(x)` is proved for an old element `x \in S`, and for the new element `e`.
 //! - `\A i \in 1..n + 1 : P(i)` is split in the same way if `n` is known to be nonnegative.
+//!
+//! A case is *closed* if it is proved without the solver. A *trail* is the recorded derivation of an
+//! obligation, and a *move* is one step of it.
 
 use std::collections::BTreeMap;
 

@@ -1,8 +1,12 @@
 //! Generates the obligations that a formula follows from facts, premises and definitions, without induction.
 //!
-//! A conjunct is closed here only if it repeats a hypothesis, rewrites to `TRUE`, has contradictory premises,
-//! equates two spellings of a disjunction, or is an instance of a recursive definition. The rest is left to
-//! the solver.
+//! A conjunct is *closed* here, that is, proved without the solver, only if it repeats a hypothesis, rewrites
+//! to `TRUE`, has contradictory premises, equates two spellings of a disjunction, or is an instance of a
+//! recursive definition. The rest is left to the solver.
+//!
+//! A *leaf* is one conjunct of a formula, with its enclosing universal quantifiers and premises. An *opaque*
+//! operator is not unfolded, but stays a symbol for the solver. A *recheck* is an extra obligation that
+//! validates how a formula was split.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

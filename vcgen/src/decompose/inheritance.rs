@@ -12,6 +12,9 @@
 //! by infinite stuttering, they form a behavior that satisfies the safety part of `V!Spec`. Invariants are
 //! proved without fairness, so `V!P` holds in that behavior, and thus in the pre-state. It may not be assumed
 //! in the post-state or in an initial state.
+//!
+//! The *image* of a refinement is the abstract invariants `V!P`. An *alternative* is one way to prove a
+//! theorem. A `Key` identifies a specification up to alpha-equivalence.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,6 +2,8 @@
 //!
 //! A lemma that quantifies over natural numbers, finite sets or sequences is also attempted by induction on
 //! them.
+//!
+//! Each rule yields an *alternative*: one way to prove the theorem.
 
 mod calls;
 mod induction_variable;
@@ -301,7 +303,7 @@ fn element_sort(set: &Expr) -> Sort {
     }
 }
 
-/// Whether a formula mentions a recursive operator after its transparent definitions are unfolded.
+/// Whether a formula mentions a recursive operator after rewriting has unfolded its definitions.
 fn mentions_recursion(program: &Program, formula: &Expr) -> bool {
     expr::any(
         &rewrite_closed(program, formula),

@@ -1,14 +1,17 @@
-//! Liveness theorems: assume a fair behavior that violates the conclusion, and learn facts about its tail
-//! until they are contradictory.
+//! Liveness theorems: assume a fair behavior that violates the conclusion, and learn facts about a suffix of
+//! it (its *tail*) until they are contradictory.
 //!
 //! ```text
 //! theorem ─violation→ facts about a violating behavior ─rules, with a proof→ premises ─premises→ obligations
 //! ```
 //!
-//! Decomposition finds no proof. The first one only lists the [`Goal`]s; the crate `liveness` proposes a proof
-//! for each, and [`Guidance`] passes it to the next decomposition.
+//! A *violation* is the set of facts about such a hypothetical behavior. The *premises* of a proof are the
+//! formulas about states or steps that its rules require. Decomposition does not search for proofs. The first
+//! decomposition only lists the [`Goal`]s; the crate `liveness` proposes a proof for each, and [`Guidance`]
+//! passes it to the next decomposition.
 //!
-//! Invariant: a theorem has a rejection, and so is not proved, unless each of its goals has a checked proof.
+//! Invariant: a theorem has an error (its `rejection`), and so is not proved, unless each of its goals has a
+//! checked proof.
 
 mod premises;
 mod proof;

@@ -9,6 +9,9 @@
 //!
 //! The hypotheses are the assumptions, the other conjuncts of the invariant, and definitions. Lemmas are left
 //! out, because they follow from these.
+//!
+//! A *leaf* is one conjunct of a formula, with its enclosing universal quantifiers and premises. A *branch*
+//! is one disjunct of an action, as guards and next values.
 
 use std::collections::{BTreeMap, BTreeSet};
 

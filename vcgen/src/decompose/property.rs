@@ -3,6 +3,8 @@
 //!
 //! Weakening a premise is sound, so only the safety part of a specification is kept (see `specification`),
 //! and only liveness properties use the rest. No part of a conclusion may be dropped.
+//!
+//! A *key* identifies a formula up to alpha-equivalence.
 
 use std::collections::BTreeSet;
 
@@ -28,7 +30,8 @@ pub(crate) enum Property {
         specification: Specification,
         init: Expr,
         simulated: Vec<AbstractAction>,
-        /// The key of the safety part of the abstract specification, if it has no parameters and no nested implications.
+        /// The key of the safety part of the abstract specification, if it has no parameters and no nested
+        /// implications.
         conclusion: Option<Key>,
     },
     /// A formula without temporal operators.

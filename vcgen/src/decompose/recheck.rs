@@ -6,6 +6,11 @@
 //! the source. Only transparent definitions are unfolded, primes are pushed to the variables, and `\subseteq`
 //! and `UNCHANGED` are expanded. The step is given by the equations `x' = e` of its branch. So an unsound
 //! rewrite rule, a wrong frame argument or a missing case leaves a recheck that is not provable.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. An *opaque* operator is not unfolded,
+//! but stays a symbol for the solver. All others are *transparent*. A *template* is the post-state value of
+//! an opaque operator, in terms of its parameters. A *tier* is the relevance rank of a hypothesis; the solver
+//! gets the lowest tiers first.
 
 mod equations;
 

@@ -9,10 +9,14 @@
 //! a set changes, some element is added or removed. That element gets a Skolem constant, which is often the
 //! argument of the abstract action.
 //!
-//! If rewriting shows that `v` is unchanged, the step is closed. Otherwise several *candidate proofs* are
+//! If rewriting shows that `v` is unchanged, the step is proved. Otherwise several *candidate proofs* are
 //! tried in order. Each picks one disjunct of `A`, guesses witnesses for its parameters (see `witness`), and
 //! proves its conjuncts one by one. The last one leaves both choices to the solver. Each proves `[A]_v` by
 //! itself, so a wrong guess costs only time.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. The `alternatives` of an abstract
+//! action are its disjuncts; an `Alternative` is one way to prove the theorem. A *typing conjunct* is a
+//! conjunct of an invariant that states the domain of a function, or membership in it.
 
 pub(super) mod singletons;
 mod witness;

@@ -27,8 +27,8 @@ pub(crate) struct Specification {
     pub(crate) always: Vec<Expr>,
     /// The conjuncts that are dropped although they might affect invariants.
     pub(crate) unused: Vec<Expr>,
-    /// Identifies the normal form. A result that is proved from it holds for every specification with this
-    /// key.
+    /// Identifies the normal form, up to alpha-equivalence. A result that is proved from it holds for every
+    /// specification with this key.
     pub(crate) key: Key,
     /// Identifies the whole formula, including the dropped conjuncts. A theorem with an omitted proof may
     /// depend on those, so it is recorded under this key.

@@ -7,6 +7,11 @@
 //!
 //! A *continuity lemma* states that a predicate that is true before the step is true after it. It is
 //! generated for opaque operators, which are not unfolded but stay symbols for the solver.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. A *leaf* is one conjunct of a formula,
+//! with its enclosing universal quantifiers and premises. An obligation is *closed* if it is proved without
+//! the solver. A *trail* is the recorded derivation of an obligation, and a *move* is one step of it. A
+//! *recheck* is an extra obligation that validates how a formula was split.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};

@@ -4,6 +4,8 @@
 //! Sound for any proof text: each step is a cut. Its hypothesis depends on obligations that prove it from a
 //! subset of the assumptions that hold where it is used. So a wrong or unsupported step can only make the
 //! theorem not proved.
+//!
+//! An *alternative* is one way to prove a theorem. A `Step` here is a proof step, not a step of a behavior.
 
 mod context;
 mod generic_lemmas;

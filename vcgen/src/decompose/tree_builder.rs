@@ -1,4 +1,7 @@
 //! The builder that collects the nodes and obligations of the proof tree.
+//!
+//! A *recheck* is an extra obligation that validates how a formula was split. A *trail* is the recorded
+//! derivation of an obligation, and a *move* is one step of it.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

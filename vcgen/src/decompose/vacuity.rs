@@ -5,6 +5,9 @@
 //! infinite set, which has no maximum, minimum or cardinality. The module need not mention either, so the
 //! axiom is also instantiated at `{}` and, if it ranges over subsets of `T`, at `T`. This is sound because
 //! the instances follow from the assumption.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. An *opaque* operator is not unfolded,
+//! but stays a symbol for the solver.
 
 use std::collections::BTreeMap;
 

@@ -10,6 +10,9 @@
 //!
 //! The conditions of an invariant or a lemma may assume that formula itself, since its sorted reading is
 //! proved without them. For the same reason, a theorem that a later proof uses needs no further conditions.
+//!
+//! A *condition* is a well-definedness condition. It is *open* if rewriting does not prove it. An
+//! *alternative* is one way to prove a theorem. A *cone* is a cone of influence.
 
 mod actions;
 mod assumptions;

@@ -1,7 +1,8 @@
 //! Eliminates unbounded existential quantifiers by the one-point rule: `\E x : x = e /\ P(x)` is `P(e)`.
 //!
-//! The `ENABLED` of an instance quantifies like this over the next values of its variables. Each step is an
-//! equivalence: a quantifier moves into the branches of a disjunction or conditional, and past another one.
+//! The `ENABLED` of an instantiated module quantifies like this over the next values of its variables. Each
+//! step is an equivalence: a quantifier moves into the branches of a disjunction or conditional, and past
+//! another one.
 
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier};

@@ -7,11 +7,11 @@ use crate::expr;
 use crate::extremes::sufficient_conditions;
 use crate::program::Program;
 
-/// The number of subformulas that are searched for extreme members.
+/// The number of subformulas that are searched for greatest or least members.
 const MAX_VISITED: usize = 5_000;
 
-/// Adds to the leading quantifiers `\E S \in SUBSET T : P(S)` the disjunct `\E x \in T : P({x})`. It is a special
-/// case, so the result is equivalent.
+/// Adds to the leading quantifiers `\E S \in SUBSET T : P(S)` the disjunct `\E x \in T : P({x})`. It is a
+/// special case, so the result is equivalent.
 pub(super) fn with_singletons(program: &Program, formula: &Expr) -> Expr {
     let K::Quantifier(Quantifier::Exists, binders, body) = &formula.kind else { return formula.clone() };
     let body = with_singletons(program, body);
@@ -36,8 +36,8 @@ fn base_set(sets: &Expr) -> Option<&Expr> {
     }
 }
 
-/// For each subformula `\E m \in S : P(m) /\ \A x \in S : e(x) =< e(m)`, the lemma that `S` has such a greatest
-/// or least member if it is finite and not empty. These lemmas are valid (see [`crate::extremes`]).
+/// For each subformula `\E m \in S : P(m) /\ \A x \in S : e(x) =< e(m)`, the lemma that `S` has such a
+/// greatest or least member if it is finite and not empty. These lemmas are valid (see [`crate::extremes`]).
 pub(crate) fn extreme_members(program: &Program, formula: &Expr) -> Vec<Expr> {
     let mut search = ExtremeSearch { program, binders: Vec::new(), lemmas: Vec::new(), n_visited: 0 };
     search.visit(formula);

@@ -5,6 +5,9 @@
 //! be moved out of a disjunction, and out of a conjunction that does not mention its variable; a variable
 //! that is fixed by an equation among the premises may be replaced by its value (the one-point rule); and an
 //! instance of a hypothesis follows from it.
+//!
+//! A *template* is the cached clauses of a hypothesis, which other verification conditions (VCs) reuse. A
+//! *tier* is the relevance rank of a hypothesis; the solver gets the lowest tiers first.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -139,7 +142,8 @@ fn with_unique_name(whole: Term, label: &str, counter: &mut usize) -> Term {
     }
 }
 
-/// The symbol that a hypothesis labeled as a definition defines: an opaque operator or a named description.
+/// The symbol that a hypothesis labeled as a definition defines: an operator that is not unfolded, or the
+/// fresh symbol for a set, function or `CHOOSE` expression.
 fn defined_symbol(vc: &Vc, label: &str) -> Option<SymbolId> {
     let name = label.strip_prefix("definition:")?;
     vc.symbols.iter_enumerated().find(|(_, symbol)| symbol.name == name).map(|(id, _)| id)

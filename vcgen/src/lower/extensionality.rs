@@ -48,7 +48,7 @@ struct Occurrences {
 }
 
 impl Occurrences {
-    /// Whether the equality of two elements could matter.
+    /// Whether the equality of two arguments could matter.
     fn differ(&self) -> bool {
         self.known.iter().any(|known| self.denied.iter().any(|denied| known != denied))
     }
@@ -181,7 +181,7 @@ fn next_variable(vc: &Vc) -> usize {
     vc.hypotheses.iter().map(|hypothesis| last(&hypothesis.formula)).max().unwrap_or(0) + 1
 }
 
-/// Declares the Skolem functions for a point at which two elements of a sort differ.
+/// Declares the Skolem functions for a point at which two sets or functions of a sort differ.
 fn difference(vc: &mut Vc, sort: VcSort, contents: &Accessors) -> Vec<SymbolId> {
     let args = &vc.symbols[contents.inside].args;
     let results: Vec<VcSort> = args[..args.len() - 1].to_vec();
@@ -194,7 +194,7 @@ fn difference(vc: &mut Vc, sort: VcSort, contents: &Accessors) -> Vec<SymbolId> 
         .collect()
 }
 
-/// The axiom that two elements at an argument position are equal unless their contents differ.
+/// The axiom that two sets or functions at an argument position are equal unless their contents differ.
 fn axiom(
     vc: &Vc,
     symbol: SymbolId,

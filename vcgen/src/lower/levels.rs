@@ -9,6 +9,8 @@
 //!
 //! For literal arguments the equation is instantiated until the recursion ends, or [`MAX_COMPUTED`] times.
 //! These instances follow from the equation.
+//!
+//! A *tier* is the relevance rank of a hypothesis; the solver gets the lowest tiers first.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -26,7 +28,7 @@ use crate::rewrite::rewrite_closed;
 /// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
 
-/// The tier (relevance rank) of the defining equations of sums.
+/// The tier of the defining equations of sums.
 const LAST: u8 = 3;
 
 /// Maximum number of equation instances computed for one obligation.
@@ -126,7 +128,7 @@ fn equations_between(formula: &Expr, operator: OperatorId, above: OperatorId, be
     Expr::new(kind, Sort::Bool, formula.span)
 }
 
-/// `\A x : own(x) = below(x)`; for recursive functions, pointwise equality.
+/// `\A x : above(x) = below(x)`; for recursive functions, pointwise equality.
 fn same_values(
     program: &Program,
     above: OperatorId,

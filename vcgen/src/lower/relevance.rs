@@ -1,9 +1,12 @@
 //! Relevance filtering: marks the hypotheses that are *close* to the goal. A close hypothesis mentions only
 //! symbols that occur in the goal, its premises, the guards of its step, or the definitions of those symbols.
 //!
-//! A separate stage asserts only these, so that unrelated assumptions (that a set is finite, the facts of a
-//! library) do not prevent a proof from being found. This is sound because a consequence of some hypotheses
-//! is a consequence of all.
+//! A separate solver call asserts only these, so that unrelated assumptions (that a set is finite, the facts
+//! of a library) do not prevent a proof from being found. This is sound because a consequence of some
+//! hypotheses is a consequence of all.
+//!
+//! A *description* is a set, record, function or `CHOOSE` expression, and its *name* is the fresh symbol that
+//! replaces it.
 
 use std::collections::BTreeSet;
 

@@ -16,7 +16,8 @@ use lang::typed::Expr;
 use super::clauses::{Clause, Vars};
 use crate::vc::{Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
 
-/// The cache key: the hypothesis's address, its label if it is a definition, and whether lengths matter.
+/// The cache key: the hypothesis's address, its label if it is a definition, and whether the obligation
+/// mentions `Len`.
 pub(super) type TemplateKey = (usize, String, bool);
 
 /// The templates of a program.

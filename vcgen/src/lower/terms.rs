@@ -51,7 +51,8 @@ pub(super) const DOMAIN: &str = "DOMAIN";
 /// A description up to alpha-equivalence, and its sort.
 type DescriptionKey = (Key, Sort);
 
-/// A set of description bodies: descriptions with their parts abstracted to parameters.
+/// A set of description bodies: descriptions with their *parts*, the plain values in them, abstracted to
+/// parameters.
 pub(super) type Bodies = BTreeSet<DescriptionKey>;
 
 /// The polarity of a formula: assumed, to be proved, or both.
@@ -96,7 +97,7 @@ pub(super) struct Lowering<'p> {
     strings: IndexSet<SymbolId>,
     /// Defining axioms of names, not yet labeled.
     axioms: Vec<(String, Term)>,
-    /// The axioms of the union sort that are stated for all values.
+    /// The axioms of the union sort (see `unions.rs`) that are stated for all values.
     stated_axioms: BTreeSet<String>,
     /// The set and function sorts over which some formula quantifies universally, after accounting for
     /// polarity.
@@ -247,8 +248,8 @@ impl<'p> Lowering<'p> {
 
     // Formulas.
 
-    /// Lowers a hypothesis, using its cached template if there is one. At its second occurrence, it is
-    /// recorded for caching.
+    /// Lowers a hypothesis, using its cached clauses (its template) if there are any. At its second
+    /// occurrence, it is recorded for caching.
     pub(super) fn hypothesis(&mut self, label: &str, formula: &Expr) -> Lowered {
         let templates = &self.program.templates;
         let identity = Templates::identity(formula, label, self.has_lengths);
@@ -382,7 +383,7 @@ impl<'p> Lowering<'p> {
             .collect()
     }
 
-    /// The components of an expression's value.
+    /// The components of an expression's value: one term, or several for a flattened tuple or record.
     fn term(&mut self, e: &Expr) -> Vec<Term> {
         if e.sort == Sort::Bool {
             return vec![self.formula(e, Polarity::Both)];

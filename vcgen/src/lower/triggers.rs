@@ -4,6 +4,10 @@
 //! (memberships, opaque operators) are preferred to functions, and one term to two, two to three. An integer
 //! variable that occurs only under arithmetic and comparisons has no such term; it is instantiated here, at
 //! the ground integer terms of the VC and their successors.
+//!
+//! An *opaque* operator is not unfolded, but stays a symbol for the solver. A *name* is the fresh symbol for
+//! a set, function or `CHOOSE` expression. The *premises* of a clause are its negated disjuncts, and the
+//! others are its *conclusions*. VC stands for verification condition.
 
 mod candidates;
 

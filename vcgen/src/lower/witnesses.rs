@@ -89,8 +89,8 @@ fn bounds(program: &Program, premises: &[&Expr], goal: &Expr) -> Vec<Expr> {
     found
 }
 
-/// The definition of an opaque predicate, if it is an existential over integers, sets or functions. The
-/// witness for such a formula need not be an existing term.
+/// The definition of an opaque (not unfolded) predicate, if it is an existential over integers, sets or
+/// functions. The witness for such a formula need not be an existing term.
 pub(super) fn existential_definition(program: &Program, formula: &Expr) -> Option<Expr> {
     let ExprKind::Apply(operator, args, time) = &formula.kind else { return None };
     if !program.is_opaque(*operator) || program.is_recursive(*operator) || formula.sort != Sort::Bool {

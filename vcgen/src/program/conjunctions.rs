@@ -1,6 +1,6 @@
 //! Finds the predicates that only group some conjuncts of an invariant, as `MsgInv2a` does in
-//! `\A m \in msgs : m.type = "2a" => MsgInv2a(m)`. They are not opaque, so that each conjunct gets
-//! obligations of its own.
+//! `\A m \in msgs : m.type = "2a" => MsgInv2a(m)`. They are not opaque (kept as symbols for the solver) but
+//! unfolded, so that each conjunct gets obligations of its own.
 
 use std::collections::{BTreeMap, BTreeSet};
 

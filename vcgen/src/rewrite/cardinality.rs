@@ -3,6 +3,8 @@
 //!
 //! Each rule is an equation of set theory. A size is computed only if the set is known to be finite: the
 //! `Cardinality` of an infinite set is an unspecified integer that depends only on the set.
+//!
+//! An *enumeration* is `{a, b}`, a *filter* is `{x \in S : P}`, and an *image* is `{e : x \in S}`.
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId};

@@ -4,6 +4,8 @@
 //! domain; otherwise the value is unspecified, and the application is unchanged. `[f EXCEPT ![i] = v]` has
 //! the domain of `f`, and equals `f` if `i` is outside it. That case needs no test, because for an argument
 //! `x` in the domain, `x = i` implies that `i` is in it.
+//!
+//! A *shape* is one of the sets of fields that the records of a sort may have.
 
 use std::sync::Arc;
 

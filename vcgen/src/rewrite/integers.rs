@@ -284,7 +284,8 @@ impl Rewriter<'_> {
                 known.extend(Linear::of(term).map(Arc::new));
             }
         }
-        // The side conditions of patterns are simple, so skip the search for pairs there.
+        // The side conditions of quantified facts (see `patterns.rs`) are simple, so skip the search for
+        // pairs there.
         let with_pairs = self.depth == 0;
         for sum in not_zero {
             for signed in [Some(sum.as_ref().clone()), sum.negated()].into_iter().flatten() {

@@ -19,7 +19,7 @@ pub struct Known {
     patterns: Vec<Pattern>,
     /// Known non-memberships, as pairs of an element and a set.
     absent: Vec<(Expr, Expr)>,
-    /// The conjuncts of the assumed formulas, which trails report.
+    /// The conjuncts of the assumed formulas, which recorded derivations report.
     formulas: Vec<Expr>,
 }
 

@@ -16,7 +16,7 @@ use crate::trail::{Move, Rule};
 #[derive(Debug, Default)]
 pub(super) struct Log {
     pub(super) moves: Vec<Move>,
-    /// For each rule application in progress, its last move, if any.
+    /// One *frame* for each rule application in progress: its last move, if any.
     frames: Vec<Option<Tail>>,
     /// The most recent snapshot of the known formulas, so that moves can share it.
     known: Option<(usize, usize, Arc<[Expr]>)>,

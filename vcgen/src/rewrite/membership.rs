@@ -147,7 +147,8 @@ impl Rewriter<'_> {
         }
     }
 
-    /// The membership `expr` of a conditional by cases, or that of a record of the only shape by fields.
+    /// The membership `expr` of a conditional by cases, or that of a record by fields if all records of its
+    /// sort have the same fields.
     fn membership_by_parts(&self, element: &Expr, id: RecordId, sets: &[Expr], expr: &Expr) -> Option<Expr> {
         let (sort, span) = (&self.program.module.sorts.records[id], expr.span);
         match (&element.kind, &expr.kind, sort.shapes.as_slice()) {

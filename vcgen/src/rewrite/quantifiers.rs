@@ -5,6 +5,8 @@
 //! condition becomes a premise; over an image, it ranges over the arguments; over `1..n + 1`, it splits into
 //! `1..n` and `n + 1` if `n` is known to be non-negative. The one-point rule eliminates a variable that an
 //! equation fixes: `\E x \in S : x = e /\ P(x)` is `e \in S /\ P(e)`.
+//!
+//! A *filter* is `{x \in S : P}`, and an *image* is `{e : x \in S}`.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -19,11 +19,12 @@ use crate::program::Program;
 pub(crate) struct Condition {
     /// The term.
     pub(crate) term: Expr,
-    /// The requirement; `FALSE` if nothing shows that the term lies in its sort.
+    /// The formula that must hold, such as `x \in DOMAIN f` for `f[x]`; `FALSE` if nothing shows that the
+    /// term lies in its sort.
     pub(crate) requirement: Expr,
-    /// Whether the term occurs in a premise of a lemma or in an opaque state predicate.
+    /// Whether the term occurs in a premise of a lemma or in an opaque (not unfolded) state predicate.
     pub(crate) is_indirect: bool,
-    /// Innermost first.
+    /// The enclosing quantifiers and premises, innermost first.
     pub(super) scopes: Vec<Scope>,
 }
 
@@ -170,7 +171,8 @@ impl Condition {
         }
     }
 
-    /// The condition where the guards of a branch hold, for all values of its parameters.
+    /// The condition where the guards of a branch (a disjunct of an action) hold, for all values of its
+    /// parameters.
     pub(crate) fn in_branch(mut self, params: &[LocalId], guards: &[Expr]) -> Self {
         let mut guards = guards.to_vec();
         let mut binders = Vec::new();

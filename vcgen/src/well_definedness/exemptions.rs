@@ -14,6 +14,11 @@
 //! `tests/soundness/exemptions.md` has a true theorem and a false twin for each exemption. The exemptions
 //! that are not here concern whole actions: `decompose/well_definedness/cone.rs` and `restated_invariant.rs`
 //! beside it.
+//!
+//! A `Demand` says how the two readings must be related: they agree (`Defined`), they agree after projection
+//! (`Projected`), or truth carries over from TLA+ (`Hypothesis`) or to it (`Goal`). The *union sort* holds
+//! the values of several other sorts, its *variants*. A *false twin* is a similar theorem that must not be
+//! proved.
 
 use std::rc::Rc;
 

@@ -2,6 +2,9 @@
 //!
 //! Invariant: the conditions of a premise assume that the conclusion is false only if the conclusion has none
 //! itself.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. An *opaque* operator is not unfolded,
+//! but stays a symbol for the solver.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -170,7 +173,8 @@ impl Walk<'_> {
             steps.iter().map(|branch| BranchWalk::new(self.clone(), branch)).collect();
         let mut is_typed = |id: &VariableId| {
             let of_value = |walk: &mut BranchWalk<'_>| walk.value_conditions(*id, Demand::Defined);
-            // The type of a variable in the current state may become a type premise.
+            // The type of a variable in the current state may become a type premise, which the lemma is
+            // reported to assume.
             let is_of_state = |it: &Condition| matches!(it.untyped_variable(), Some((_, Time::Now)));
             !walks.iter_mut().flat_map(of_value).any(|it| it.is_impossible() && !is_of_state(&it))
         };

@@ -195,7 +195,7 @@ impl Shapes {
         }
     }
 
-    /// Simplifies a requirement with the tags that the formulas in `holds` imply.
+    /// Simplifies a well-definedness condition with the tags that the formulas in `holds` imply.
     pub(crate) fn simplify_requirement(&self, program: &Program, need: &Expr, holds: &[Expr]) -> Expr {
         let mut tags = Vec::new();
         for formula in holds {

@@ -3,6 +3,9 @@
 //!
 //! Invariant: a fact counts only together with the well-definedness conditions of everything that it relies
 //! on: its set, its guards and the domains of its bound variables.
+//!
+//! A term is *defined* if it has the same value in untyped TLA+ and in many-sorted logic. An *opaque*
+//! operator is not unfolded, but stays a symbol for the solver.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;

@@ -9,7 +9,8 @@ use crate::program::Program;
 /// Bound variables, by depth. A sort that is nested more deeply, such as a recursive one, has no formula.
 const NAMES: [&str; 8] = ["e1", "e2", "e3", "e4", "e5", "e6", "e7", "e8"];
 
-/// A formula that implies that a value lies in its sort and has the record tags that the module writes.
+/// A formula that implies that a value lies in its sort and has the record tags, such as `type |-> "1b"`,
+/// that the module writes.
 pub(crate) fn type_text(program: &Program, shapes: &Shapes, value: &str, sort: &Sort) -> Option<String> {
     Some(conjunction(&Printer { program, shapes }.conjuncts(value, sort, 0)?))
 }
@@ -83,8 +84,8 @@ impl Printer<'_> {
         })
     }
 
-    /// One disjunct for each shape. A field whose sort is no set is written `f : {r.f}`, with further
-    /// conjuncts.
+    /// One disjunct for each shape (set of fields). A field whose sort is no set is written `f : {r.f}`, with
+    /// further conjuncts.
     fn record(&self, value: &str, id: RecordId, depth: usize) -> Option<Vec<String>> {
         let record = &self.program.module.sorts.records[id];
         let is_closed =

@@ -3,6 +3,9 @@
 //! A premise about states is proved as an invariant that follows from earlier ones, and a premise about steps
 //! for each branch of the next-state action and for stuttering. Both get their well-definedness conditions,
 //! and so do the steps that they depend on. So each premise is true in untyped TLA+.
+//!
+//! A *premise* is a formula that a rule of the proof requires. A *branch* is one disjunct of an action, as
+//! guards and next values.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -40,7 +43,8 @@ pub(super) struct PremiseProver<'a> {
 }
 
 impl PremiseProver<'_> {
-    /// Adds the obligations of each premise to it. Returns those that the specification is well defined.
+    /// Adds the obligations of each premise to it. Returns the obligations that the specification is well
+    /// defined.
     pub(super) fn prove(&self, out: &mut TreeBuilder, premises: &mut [Premise]) -> Vec<ObligationIdx> {
         let Self { program, library, index, specification, node, .. } = *self;
         let mut variables = BTreeSet::new();

@@ -1,4 +1,9 @@
 //! A liveness proof as data. It is not trusted: `rules` checks it, and turns it into premises.
+//!
+//! A *violation* is the set of facts about a hypothetical behavior that violates the theorem. The *tail* is
+//! the suffix of that behavior that the proof has reached. A *condition* is a fairness condition, `[]<>Q` or
+//! `P ~> Q`; the last two count as *strong*, as *taken* where `Q` holds, and as *enabled* always or where `P`
+//! holds.
 
 use lang::ids::IdVec;
 use lang::typed::{Binder, Expr, LocalId, Symbol};
@@ -8,7 +13,7 @@ use lang::typed::{Binder, Expr, LocalId, Symbol};
 pub struct Proof {
     /// The names and sorts of the locals in its terms. Each decomposition numbers locals differently.
     pub locals: IdVec<LocalId, Symbol>,
-    /// The locals that stand for the fixed names of the violation.
+    /// The locals that stand for the Skolem constants of the violation.
     pub fixed: Vec<LocalId>,
     /// The rules.
     pub argument: Argument,

@@ -1,10 +1,15 @@
 //! The liveness rules: checks a [`Proof`], and lists the premises that make it valid.
 //!
-//! A [`Tail`] holds facts about one suffix of a violating behavior. A rule may move to a later suffix, and adds
-//! a fact. Its premises say that something holds in each reachable state, or of each step, that satisfies the
-//! facts so far. The arguments below are about untyped TLA+, and steps include stuttering steps.
+//! A [`Tail`] holds facts about one suffix of a violating behavior. A rule may move to a later suffix, and
+//! adds a fact. Its premises say that something holds in each reachable state, or of each step, that
+//! satisfies the facts so far. The arguments below are about untyped TLA+, and steps include stuttering
+//! steps.
 //!
 //! Invariant: if all premises hold, no behavior of the specification satisfies the violation.
+//!
+//! A *violation* is the set of facts about a hypothetical behavior that violates the theorem. A *condition*
+//! is a fairness condition, `[]<>Q` or `P ~> Q`; the last two count as *strong*, as *taken* where `Q` holds,
+//! and as *enabled* always or where `P` holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +34,7 @@ pub struct Premise {
     /// The number of its rule, counted from 1 in the order of the argument. Case splits and contradictions
     /// count too.
     pub rule: usize,
-    /// The formula, which is closed over the fixed names.
+    /// The formula, which is universally quantified over the Skolem constants (`fixed`).
     pub formula: Expr,
     /// Whether it must hold of every step, rather than in every reachable state.
     pub is_step: bool,
@@ -72,7 +77,8 @@ pub fn derive(program: &Program, violation: &Violation, proof: &Proof, span: Spa
 struct Tail<'p> {
     terms: Importer<'p>,
     fixed: Vec<Binder>,
-    /// The facts about its first state; `None` once a rule has moved to a suffix that starts at an unknown time.
+    /// The facts about its first state; `None` once a rule has moved to a suffix that starts at an unknown
+    /// time.
     start: Option<Vec<Expr>>,
     states: Vec<Expr>,
     steps: Vec<Expr>,
@@ -252,7 +258,8 @@ impl<'p> Checker<'p> {
         Some(())
     }
 
-    /// A condition that holds in the tail, with its arguments. It is enabled only if these are in their domains.
+    /// A condition that holds in the tail, with its arguments. It is enabled only if these are in their
+    /// domains.
     fn instantiate(
         &mut self,
         tail: &Tail<'p>,
@@ -300,7 +307,7 @@ impl<'p> Checker<'p> {
         Some(())
     }
 
-    /// FIX, for the least witness among the natural numbers. It never grows, so it settles.
+    /// FIX, for the least witness among the natural numbers. It never grows, so it is eventually constant.
     fn fix_least(&mut self, tail: &mut Tail<'p>, name: LocalId, predicate: &Expr) -> Option<()> {
         let (program, span, local) = (self.program, self.span, tail.terms.bind(name));
         let (least, predicate) = (program.local_expr(local), tail.terms.predicate(predicate)?);

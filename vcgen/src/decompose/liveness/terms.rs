@@ -1,6 +1,7 @@
 //! Checks the terms of a liveness proof, and renames their locals to those of this decomposition.
 //!
-//! Invariant: a returned term reads no next state, is not temporal, and mentions only names that are in scope.
+//! Invariant: a returned term reads no next state, is not temporal, and mentions only names that are in
+//! scope.
 
 use std::collections::BTreeMap;
 
@@ -24,7 +25,7 @@ pub(super) struct Importer<'p> {
 }
 
 impl<'p> Importer<'p> {
-    /// The scope of the fixed names, unless the proof has other ones.
+    /// The scope of the Skolem constants `fixed`; `None` if those of the proof differ in number or sort.
     pub(super) fn new(program: &'p Program, proof: &'p Proof, fixed: &[Binder]) -> Option<Self> {
         let names: BTreeMap<_, _> =
             proof.fixed.iter().copied().zip(fixed.iter().map(|it| it.local)).collect();

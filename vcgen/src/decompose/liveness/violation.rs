@@ -1,7 +1,7 @@
 //! Describes a behavior that satisfies the premises of a liveness theorem and violates its conclusion.
 //!
 //! Sound: every such behavior satisfies one of the [`Violation`]s. Each step below pushes a negation inwards,
-//! splits a disjunction, names a witness, or drops a conjunct, which only admits more behaviors.
+//! splits a disjunction, Skolemizes an existential, or drops a conjunct, which only admits more behaviors.
 
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind as K, Quantifier};
@@ -20,7 +20,7 @@ const MAX_CASES: usize = 32;
 /// The known facts about a violating behavior. Its formulas may contain `ENABLED` and `<<A>>_v`.
 #[derive(Clone, Debug)]
 pub struct Violation {
-    /// The fixed names: constants, each of which has some value in its domain.
+    /// The Skolem constants, each of which has some value in its domain.
     pub fixed: Vec<Binder>,
     /// The facts about its suffixes. The first suffix is the whole behavior.
     pub suffixes: Vec<Suffix>,
@@ -182,7 +182,7 @@ impl Assumed {
         self.binders.is_empty() && self.guards.is_empty()
     }
 
-    /// Whether the formula may add names, cases, and facts on which every premise would depend.
+    /// Whether the formula may add Skolem constants, cases, and facts on which every premise would depend.
     fn is_of_theorem(&self) -> bool {
         !matches!(self.origin, Origin::Lemma(_))
     }

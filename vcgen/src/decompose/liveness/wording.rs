@@ -1,4 +1,7 @@
 //! The sentences with which a report explains a liveness proof. No verdict depends on them.
+//!
+//! A *violation* is the set of facts about a hypothetical behavior that violates the theorem. A *condition*
+//! is a fairness condition, `[]<>Q` or `P ~> Q`.
 
 use lang::typed::{Binder, Expr, ExprKind as K};
 

@@ -1,8 +1,8 @@
 //! Validates rewriting: each step of a recorded derivation (a *trail*) becomes an obligation that its two
 //! sides are equal.
 //!
-//! As in all rechecks, nothing is rewritten here, so an unsound rewrite rule leaves an equation that is not
-//! provable.
+//! As in all rechecks (the obligations that validate decomposition), nothing is rewritten here, so an unsound
+//! rewrite rule leaves an equation that is not provable.
 
 use std::collections::BTreeMap;
 

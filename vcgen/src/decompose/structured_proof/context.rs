@@ -2,6 +2,8 @@
 //! steps.
 //!
 //! Each declared variable is mapped to a fresh constant, which only the formulas in the context constrain.
+//!
+//! The *leaves* of a formula are its conjuncts, each with its enclosing universal quantifiers and premises.
 
 use std::collections::BTreeMap;
 
@@ -193,7 +195,7 @@ impl<'p> ProofContext<'p> {
             split_into_leaves(self.program, goal).into_iter().flat_map(|leaf| conjunct_keys(&leaf.formula));
         let is_repeated = wanted.all(|key| known_keys.contains(&key));
         let (mut premises, mut hypotheses) = (Vec::new(), Vec::new());
-        // A formula that rewrites to `TRUE` is useful only when its definitions are masked.
+        // A formula that rewrites to `TRUE` is useful only when its definitions are hidden (see `masks.rs`).
         for (position, known) in
             self.known.iter().enumerate().filter(|(_, entry)| !expr::is_bool(&entry.formula, true))
         {

@@ -3,7 +3,7 @@
 //!
 //! Sound: this is the usual inductive invariance rule, with the same initiation and well-definedness
 //! obligations. The consecution obligations for each branch and conjunct are replaced by one formula about
-//! all steps, which may assume earlier invariants in both states.
+//! all steps of the specification, which may assume earlier invariants in both states.
 
 use std::collections::BTreeSet;
 

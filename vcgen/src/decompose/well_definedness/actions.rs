@@ -1,10 +1,14 @@
-//! The well-definedness obligations of each branch: its guards, its next values, and the abstract step that
-//! it simulates.
+//! The well-definedness obligations of each branch of an action: its guards, its next values, and the
+//! abstract step that it simulates.
 //!
 //! NOTE(guards): where `f[x]` is undefined, a guard `f[x] \notin Int` may be true in TLA+, and so enable a
 //! step that the sorted reading, in which `f[x]` is always an integer, excludes. The conditions of the guards
 //! are proved from the invariants and from the guards that have no conditions, once for each specification.
 //! Later theorems depend on that proof ([`DefinedGuards`]).
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. A *condition* is a well-definedness
+//! condition. It is *open* if rewriting does not prove it. The *sorted reading* of a formula is its
+//! interpretation in many-sorted logic.
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;

@@ -7,6 +7,9 @@
 //! Sound: given a TLA+ behavior, let the sorted behavior, in which every value has its inferred sort, take
 //! the same branch wherever the cone changes, and stutter elsewhere. It is a behavior of the sorted
 //! specification, and it agrees with the given one on the cone.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values. `leaves` are the conjuncts of an
+//! invariant.
 
 use std::collections::BTreeSet;
 

@@ -22,7 +22,7 @@ use crate::{expr, print};
 pub(in crate::decompose) struct OpenConditions(Vec<(Expr, Option<Condition>)>);
 
 impl OpenConditions {
-    /// Keeps the conditions that neither record tags nor rewriting close.
+    /// Keeps the conditions that follow neither from record tags, such as `m.type = "1b"`, nor by rewriting.
     pub(super) fn new(program: &Program, shapes: &Shapes, known: &Known, conditions: Vec<Condition>) -> Self {
         Self::of(conditions, |formula| {
             Some(shapes.simplify_requirement(program, formula, &[]))
@@ -104,9 +104,9 @@ impl OpenConditions {
     }
 }
 
-/// Moves the facts that mention a `CHOOSE` to the last tier, so that the solver gets them last. They rarely
-/// show that a choice has a witness, and the definition of a maximum causes a matching loop that produces
-/// ever greater members.
+/// Moves the facts that mention a `CHOOSE` to the last tier (relevance rank), so that the solver gets them
+/// last. They rarely show that a choice has a witness, and the definition of a maximum causes a matching loop
+/// that produces ever greater members.
 fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
     let mut has_choice: Vec<bool> = Vec::new();
     let mentions_choice = |e: &Expr, has_choice: &[bool]| {

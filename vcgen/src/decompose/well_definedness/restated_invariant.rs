@@ -20,8 +20,8 @@ use crate::program::Program;
 use crate::rewrite::Known;
 use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
 
-/// Completes the alternative `implied` if every conjunct of the invariant occurs in an inherited theorem.
-/// Returns whether that is the case.
+/// Completes `implied`, the proof from earlier invariants, if every conjunct of the invariant occurs in an
+/// inherited theorem. Returns whether that is the case.
 pub(in crate::decompose) fn add_to_restated(
     program: &Program,
     out: &mut TreeBuilder,

@@ -101,7 +101,7 @@ fn without_premises(formula: &Expr, premises: &mut Vec<Expr>) -> Expr {
     }
 }
 
-/// Whether the conclusion of a formula is about a domain or a record shape that is still unknown.
+/// Whether the conclusion of a formula is about a domain or a record's set of fields that is still unknown.
 fn asks_for_type(formula: &Expr) -> bool {
     match &formula.kind {
         ExprKind::Quantifier(Quantifier::Forall, _, inner) | ExprKind::Implies(_, inner) => {

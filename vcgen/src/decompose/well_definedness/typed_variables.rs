@@ -5,6 +5,8 @@
 //! set such that the initial predicate and every step give each of them a value built from typed variables.
 //! The submodule `actions` proves that these values are well defined. A theorem that depends on the sort of
 //! an untyped variable is rejected.
+//!
+//! A *branch* is one disjunct of an action, as guards and next values.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,8 +1,9 @@
 //! Candidate invariants that say which variant a value of the union sort has, such as
 //! `pc = "done" => count \in Int`.
 //!
-//! No sort shows this, and few modules state it. The candidates are the well-definedness conditions
-//! themselves; like all candidates, they are proved before they are used.
+//! The *union sort* holds the values of several other sorts, its *variants*. No sort shows which variant a
+//! value has, and few modules state it. The candidates are the well-definedness conditions themselves; like
+//! all candidates, they are proved before they are used.
 
 use std::collections::BTreeSet;
 

@@ -40,7 +40,8 @@ impl Lowering<'_> {
         Some([not(unbounded), Self::quant(true, vars, axiom)])
     }
 
-    /// A sufficient condition for an existential in the goal that asks for the greatest element of a class.
+    /// A sufficient condition for an existential in the goal that asks for the greatest element of a class,
+    /// such as the latest vote for a slot.
     pub(super) fn has_class_maximum(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
         if !self.is_in_goal || !self.bound.is_empty() {
             return None;
@@ -59,7 +60,7 @@ impl Lowering<'_> {
         Some(Term::And(vec![is_closed, Term::Or(vec![is_finite, Self::quant(false, vars, is_bounded)])]))
     }
 
-    /// Marks the upper bounds of an obligation, if it needs a greatest element.
+    /// Asserts `bound!` of the upper bounds in an obligation, if it needs a greatest element.
     pub(in crate::lower) fn state_bounds(
         &mut self,
         obligation: &Obligation,

@@ -1,11 +1,12 @@
 //! Axioms for `Cardinality` and `IsFiniteSet`, by Venn region decomposition (as in BAPA).
 //!
-//! `Cardinality` and `IsFiniteSet` are an uninterpreted function and predicate on sets as elements. They are
-//! axiomatized by a Venn diagram for the *measured* sets, those to which the VC applies them. The atomic sets
-//! (at most five) divide their sort into regions. Each region has a size, a finiteness flag, and one or two
-//! witness elements if it is that large. The size of a finite set is the sum of the sizes of its regions, and
-//! a set is finite if its regions are. This decides the consequences of unions, intersections, differences,
-//! inclusions and sizes of finitely many sets, for example that two majorities intersect.
+//! `Cardinality` and `IsFiniteSet` are an uninterpreted function and predicate on sets as first-order terms.
+//! They are axiomatized by a Venn diagram for the *measured* sets, those to which the verification condition
+//! (VC) applies them. The atomic sets (at most five) divide their sort into regions. Each region has a size,
+//! a finiteness flag, and one or two witness elements if it is that large. The size of a finite set is the
+//! sum of the sizes of its regions, and a set is finite if its regions are. This decides the consequences of
+//! unions, intersections, differences, inclusions and sizes of finitely many sets, for example that two
+//! majorities intersect.
 //!
 //! This is sound because every model can interpret the new symbols: the size of a region is its number of
 //! elements, or 1 if it is infinite, and its witnesses are among its elements. A diagram of any sets may be

@@ -86,7 +86,7 @@ fn is_operand(part: &Expr, of: &Expr) -> bool {
 }
 
 /// Whether an expression is a part: a plain value, and not a formula, a literal or a description. Set-valued
-/// and function-valued variables and constants are not elements, so they stay in the body.
+/// and function-valued variables and constants are not first-order terms, so they stay in the body.
 fn is_part(part: &Expr) -> bool {
     use ExprKind as K;
     match &part.kind {

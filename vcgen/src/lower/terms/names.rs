@@ -1,5 +1,7 @@
 //! Introduces fresh symbols (*names*) for set, function and `CHOOSE` expressions (*descriptions*), with their
 //! defining axioms.
+//!
+//! The *parts* of a description are the plain values in it, and its *body* is the rest (see `instances.rs`).
 
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};

@@ -185,7 +185,8 @@ impl Lowering<'_> {
         Term::And(vec![lengths, sequences])
     }
 
-    /// The axiom for the length of a named function, if its description determines it.
+    /// The axiom for the length of a function that got a fresh symbol, if the expression `described`
+    /// determines it.
     pub(super) fn named_length(&mut self, name_term: &Term, described: &Expr) -> Option<Term> {
         use ExprKind as K;
         let is_determined = match &described.kind {

@@ -20,7 +20,7 @@ pub(super) struct Symbols {
     sorts: IndexMap<String, VcSortId>,
     /// A cache of the SMT sort for each sort.
     by_sort: IndexMap<Sort, VcSort>,
-    /// The recording for the current hypothesis's template; `None` if none is wanted or it has been canceled.
+    /// The recording for caching the current hypothesis; `None` if none is wanted or it has been canceled.
     start_recording: RefCell<Option<SymbolUses>>,
 }
 

@@ -1,4 +1,5 @@
-//! The union sort: for each variant, an injection, a projection and a test.
+//! The union sort, which holds the values of several other sorts, its *variants*: for each variant, an
+//! injection, a projection and a test.
 //!
 //! A model of the module interprets the sort as all values, an injection as the identity, and a test as
 //! membership in the variant's sort; a projection is the identity where the test holds. The axioms below are

@@ -35,7 +35,8 @@ pub(super) struct Candidate<'t> {
     pub(super) predicate: bool,
     /// Whether it occurs in a premise.
     pub(super) premise: bool,
-    /// Whether it is an opaque operator or a name, applied to variables and constants only.
+    /// Whether it is an operator that is not unfolded, or the fresh symbol for a set, function or `CHOOSE`
+    /// expression, applied to variables and constants only.
     pub(super) flat: bool,
     size: usize,
 }

@@ -1,10 +1,10 @@
 //! Axioms for sums over finite sets, that is, for recursive definitions recognized as sums
 //! ([`SumDefinition`]).
 //!
-//! The index sets of a VC's sums, and the single points at which functions are updated, divide their sort
-//! into Venn regions, as for cardinalities. Each region has an integer for its partial sum, and a sum over a
-//! set is the total of its regions. It follows that a sum is independent of the order, grows by the summand
-//! of an added element, and is additive over disjoint sets.
+//! The index sets of the sums in a verification condition (VC), and the single points at which functions are
+//! updated, divide their sort into Venn regions, as for cardinalities. Each region has an integer for its
+//! partial sum, and a sum over a set is the total of its regions. It follows that a sum is independent of the
+//! order, grows by the summand of an added element, and is additive over disjoint sets.
 //!
 //! This is sound because every model can interpret each partial sum as the sum over the region's elements, or
 //! 0 if the region is infinite. Each witness is an element of the region with the required property, if there
@@ -33,7 +33,7 @@ const MAX_SUMS: usize = 12;
 /// With more summands than this, only those that mention a common function are compared.
 const MAX_COMPARED: usize = 3;
 
-/// The tier of the axioms about individual elements.
+/// The tier (relevance rank) of the axioms about individual elements.
 const LATE: u8 = 2;
 
 /// The label of the axioms about sums.
@@ -97,8 +97,8 @@ impl Lowering<'_> {
         }
     }
 
-    /// Records an application of a recursive operator or function that is a sum. Also notices the integer
-    /// sets that are passed to a non-recursive operator, such as a maximum.
+    /// Records an application of a recursive operator or function that is a sum. Also records, for
+    /// cardinality axioms, the integer sets that are passed to a non-recursive operator, such as a maximum.
     pub(in crate::lower::terms) fn notice_sum(&mut self, value: &Expr) {
         let program = self.program;
         let applied = match &value.kind {
