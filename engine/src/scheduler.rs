@@ -209,6 +209,11 @@ impl Prover<'_> {
         self.solving.waste.is_some_and(Waste::is_excessive)
     }
 
+    /// Counts a search that led to no proof as this many wasted resource units.
+    fn charge(&self, units: u64) {
+        self.solving.waste.inspect(|waste| waste.charge(units));
+    }
+
     /// Decomposes a variant of the module. Returns `None` if the run was canceled or is exhausted.
     fn decompose(&mut self, module: &Module, guidance: &Guidance) -> Option<Decomposition> {
         if self.is_exhausted() {

@@ -68,7 +68,7 @@ pub fn search(
     if is_symmetric && converter.has_infinite_values() {
         return search(task, &Symmetry::none(), converter, options);
     }
-    let FallbackLog { undecided: unsettled, mut bounded, errors: troubles, .. } =
+    let FallbackLog { undecided, mut bounded, errors: troubles, .. } =
         std::mem::take(&mut *fallback.log());
     bounded.extend(&report.bounded);
     report.bounded = bounded.into_iter().collect();
@@ -76,7 +76,7 @@ pub fn search(
         if let checker::Outcome::EvaluationError(error, _) = &report.outcome { Some(error) } else { None };
     let trouble =
         troubles.into_iter().find(|trouble| Some(&evaluation_error(trouble, converter.names())) == error);
-    CompiledSearch { model, report, undecided: unsettled, error: trouble }
+    CompiledSearch { model, report, undecided, error: trouble }
 }
 
 /// The evaluator as the checker's fallback.

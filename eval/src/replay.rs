@@ -198,8 +198,8 @@ fn is_assumed(fact: &Fact) -> bool {
     }
 }
 
-/// The invariants that earlier theorems state for the same specification. Those with `ENABLED` are omitted:
-/// there is no proof rule for it, so no proof depends on them.
+/// The invariants that earlier theorems state for the same specification. Those with `ENABLED` are omitted,
+/// since it may be too costly to evaluate; so a counterexample to induction may violate one of those.
 pub fn earlier_invariants(module: &Module, fact: usize, of: &SafetySpec) -> Vec<Expr> {
     let wanted = spec_text(module, of);
     let earlier = module.facts[..fact].iter().filter(|earlier| !is_assumed(earlier));

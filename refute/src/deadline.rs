@@ -52,7 +52,8 @@ pub fn process_time() -> Option<Duration> {
     processor_time(UsageWho::RUSAGE_SELF)
 }
 
-fn thread_time() -> Option<Duration> {
+/// The processor time that this thread has used, or where that is unknown, this process.
+pub fn thread_time() -> Option<Duration> {
     #[cfg(target_os = "linux")]
     return processor_time(UsageWho::RUSAGE_THREAD);
     #[cfg(not(target_os = "linux"))]

@@ -36,7 +36,7 @@ mod value;
 mod vary;
 
 pub use builder::InstanceSize;
-pub use deadline::{Deadline, process_time};
+pub use deadline::{Deadline, process_time, thread_time};
 pub use one_step::{Gate, StepExample, StepProblem, StepSolver};
 pub use query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
 pub use replay::{rejecting_formula, replay};

@@ -82,7 +82,7 @@ pub struct StepSolver<'a> {
 
 impl std::fmt::Debug for StepSolver<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("OneStep").field("n_gates", &self.builder.circuit.len()).finish_non_exhaustive()
+        f.debug_struct("StepSolver").field("n_gates", &self.builder.circuit.len()).finish_non_exhaustive()
     }
 }
 

@@ -22,6 +22,9 @@ use crate::resources::timed;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
+/// The resource units that take about as long as a search that finds nothing.
+pub(super) const FAILURE_COST: u64 = 12_000_000;
+
 /// Learns conjuncts for the invariants and refinements that are not proved. If a property is false for some
 /// values of the constants, it tries again with stronger assumptions from the configured model.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
@@ -45,7 +48,10 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
         match timed(&mut prover.times.search, || learn(&front, solving, None)) {
             Learned::Invariant(proposal) => return propose(prover, state, front, &proposal),
             Learned::Violation => is_violated = true,
-            Learned::Nothing => break,
+            Learned::Nothing => {
+                prover.charge(FAILURE_COST);
+                break;
+            }
         }
     }
     Ok(())

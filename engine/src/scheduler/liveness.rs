@@ -6,21 +6,23 @@
 //! A *proposal* is a candidate proof: a list of rules that fits the sampled steps of small instances. A
 //! *variant* is the module with added assumptions, invariants and proofs.
 
-mod refinement;
+mod proposals;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Result;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use lang::source::SourceMap;
 use lang::typed::Module;
 use liveness::{Impasse, module_of};
+use refute::thread_time;
 use solver::discharge::Waste;
 use vcgen::decompose::liveness::{Goal, LIVENESS};
 use vcgen::decompose::{Decomposition, Guidance};
 
-use self::refinement::{Failure, prove_theorem};
+use self::proposals::{Failure, prove_theorem};
 use super::{ProofState, Prover, learning};
 use crate::attempt::Solving;
 use crate::driver::assume_configured;
@@ -31,6 +33,10 @@ use crate::resources::timed;
 use crate::select::glob_of;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
+
+/// The processor time for all liveness searches of a run, unless twice `--search` is more. It is a backstop for
+/// specifications whose terms are slow to evaluate.
+const BACKSTOP: Duration = Duration::from_secs(20);
 
 /// A variant of the module with the liveness proofs that have been found for it.
 #[derive(Clone)]
@@ -43,6 +49,18 @@ struct Variant {
     learned: Vec<String>,
     /// The theorems that need a proof; those that were attempted have the reason why they have none.
     open: BTreeMap<usize, Failure>,
+    /// The processor time of this thread at which the search ends.
+    deadline: Option<Duration>,
+}
+
+impl Variant {
+    fn is_out_of_budget(&self, prover: &Prover<'_>) -> bool {
+        prover.is_exhausted() || is_past(self.deadline)
+    }
+}
+
+fn is_past(deadline: Option<Duration>) -> bool {
+    deadline.is_some() && thread_time() >= deadline
 }
 
 /// The liveness theorems without a proof, up to the last selected one: it may use the others as lemmas.
@@ -91,28 +109,32 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
         guidance,
         learned: Vec::new(),
         open: theorems.iter().map(|fact| (*fact, Failure::default())).collect(),
+        deadline: thread_time().map(|now| now + BACKSTOP.max(2 * prover.solving.search.unwrap_or_default())),
     };
-    with_own_waste(prover, |prover| {
-        prove_open(prover, state, &mut variant)?;
-        narrow(prover, state, &mut variant, Strength::Relations)?;
-        // A theorem that becomes a lemma may let the next one get as far as its premises.
-        while learn(prover, state, &mut variant, &theorems)? {}
-        narrow(prover, state, &mut variant, Strength::Bounds)?;
-        narrow(prover, state, &mut variant, Strength::Values)
-    })?;
-    with_own_waste(prover, |prover| conclude(prover, state, variant))
-}
-
-/// Runs `work` with a new limit on the effort spent in vain, so that earlier failures do not cost it a proof.
-fn with_own_waste(prover: &mut Prover<'_>, work: impl FnOnce(&mut Prover<'_>) -> Result<()>) -> Result<()> {
+    prove_open(prover, state, &mut variant)?;
+    narrow(prover, state, &mut variant, Strength::Relations)?;
+    // A theorem that becomes a lemma may let the next one get as far as its premises.
+    while learn(prover, state, &mut variant, &theorems)? {}
+    narrow(prover, state, &mut variant, Strength::Bounds)?;
+    narrow(prover, state, &mut variant, Strength::Values)?;
+    if variant.is_out_of_budget(prover) {
+        for failure in variant.open.values_mut() {
+            *failure = Failure { is_cut_short: true, impasse: failure.impasse.take(), ..Failure::default() };
+        }
+    }
+    // The effort spent in vain must not cost the run the proofs that were found.
     let waste = Waste::new(0);
     let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
-    work(&mut Prover { front: prover.front, selection: prover.selection, solving, times: prover.times })
+    let (front, selection) = (prover.front, prover.selection);
+    conclude(&mut Prover { front, selection, solving, times: prover.times }, state, variant)
 }
 
 /// Attempts the open theorems in order, so that each can use those before it.
 fn prove_open(prover: &mut Prover<'_>, state: &ProofState, variant: &mut Variant) -> Result<()> {
     for fact in variant.open.keys().copied().collect::<Vec<_>>() {
+        if variant.is_out_of_budget(prover) {
+            break;
+        }
         let mut trial = variant.clone();
         match prove_theorem(prover, state, &mut trial, fact)? {
             None => {
@@ -175,7 +197,8 @@ fn learn(
 ) -> Result<bool> {
     let solving = prover.solving;
     let lacking = variant.open.iter().find(|(_, it)| it.has_counterexample && !it.first_proposal.is_empty());
-    let (Some(learner), Some((&theorem, _))) = (solving.learner.filter(|_| solving.may_infer), lacking)
+    let (Some(learner), Some((&theorem, _))) =
+        (solving.learner.filter(|_| solving.may_infer && !variant.is_out_of_budget(prover)), lacking)
     else {
         return Ok(false);
     };
@@ -191,6 +214,7 @@ fn learn(
     let Learned::Invariant(proposal) =
         timed(&mut prover.times.search, || learner(&front, solving, Some(&demand)))
     else {
+        prover.charge(learning::FAILURE_COST);
         return Ok(false);
     };
     let Some(module) = learning::with_definition(prover, &variant.module, &mut front, &proposal) else {
@@ -214,6 +238,7 @@ fn learn(
         guidance,
         learned: proposal.conjuncts,
         open: theorems.iter().map(|fact| (*fact, Failure::default())).collect(),
+        deadline: variant.deadline,
     };
     prove_open(prover, state, &mut stronger)?;
     let is_better = stronger.open.len() < variant.open.len();
@@ -261,6 +286,11 @@ fn conclude(prover: &mut Prover<'_>, state: &mut ProofState, variant: Variant) -
     for plan in &mut state.decomposition.tree.theorems {
         if let Some((rejection, failure)) = plan.rejection.as_mut().zip(open.get(&plan.fact)) {
             rejection.notes.extend(failure.impasse.iter().flat_map(describe));
+            if failure.is_cut_short {
+                rejection.notes.push(
+                    "the search ran out of budget; `--only` with a larger `--search` goes further".to_owned(),
+                );
+            }
             rejection.notes.extend(failure.overridden.iter().map(|name| {
                 format!(
                     "a proof would need `{name}` to be finite, but the configuration replaces its definition"
@@ -277,7 +307,7 @@ fn describe(impasse: &Impasse) -> Vec<String> {
     let rest = if actions.is_empty() {
         "nothing then keeps the behavior from stuttering forever".to_owned()
     } else {
-        format!("nothing then keeps {} from being taken forever", listed(actions))
+        format!("from there, a behavior may repeat {} forever", listed(actions))
     };
     vec![
         format!("judging by small instances, the argument gets this far:\n{}", lines.join("\n")),

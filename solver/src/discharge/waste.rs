@@ -43,6 +43,11 @@ impl Waste {
         }
     }
 
+    /// Adds the nominal cost of a search without the solver that led to no proof.
+    pub fn charge(&self, units: u64) {
+        self.unproved.fetch_add(units * self.n_conditions / SMALL_MODULE, Ordering::Relaxed);
+    }
+
     /// The units of unproved conditions, less the credit for proved ones, scaled to a small module.
     pub fn net(&self) -> u64 {
         let credit = CREDIT * self.proved.load(Ordering::Relaxed);

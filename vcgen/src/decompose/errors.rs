@@ -46,7 +46,7 @@ impl From<DecomposeError> for Diagnostic {
             .help("state it as `Spec => []P`, or as a formula without temporal operators"),
             DecomposeError::NoLivenessProof { theorem, at } => Diagnostic::error(
                 Code("no-liveness-proof"),
-                format!("`{theorem}` is not proved: found no reason why this must happen"),
+                format!("`{theorem}` is not proved: no liveness proof was found"),
                 at,
                 "a fair behavior may violate this",
             )

@@ -2,7 +2,7 @@
 
 #![expect(
     clippy::wildcard_enum_match_arm,
-    reason = "an operator has few forms of expressions; `Walk::term` names all"
+    reason = "an operator has few forms of expressions; `MutationWalk::term` names all"
 )]
 
 use lang::ast::{Bound, Expr, ExprKind, Name};

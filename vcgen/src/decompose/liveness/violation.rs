@@ -221,6 +221,14 @@ impl Assumed {
             K::Implies(left, right) => {
                 junction(!self.is_true, vec![self.part(left, false), self.part(right, true)])
             }
+            K::If(condition, then, otherwise) if !is_temporal(program, condition) => {
+                let case = |condition: Expr, branch: &Expr| {
+                    let branch = if self.is_true { branch.clone() } else { expr::not(branch) };
+                    let formula = expr::formula(K::And(vec![condition, branch]), formula.span);
+                    Self { formula, is_true: true, ..self.clone() }
+                };
+                Shape::Any(vec![case(condition.clone(), then), case(expr::not(condition), otherwise)])
+            }
             K::Quantifier(quantifier, written, body) => {
                 let mut binders = Vec::new();
                 let Ok(body) = freshen_binders(program, written, body, &mut binders) else {

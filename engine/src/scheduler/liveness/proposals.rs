@@ -5,6 +5,7 @@
 //! premises of these rules to the solver. A premise that fails yields a counterexample, which becomes a
 //! sample; if it has none, its rule is banned.
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,7 +24,7 @@ use vcgen::decompose::{Decomposition, assume_finite};
 use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
 
-use super::Variant;
+use super::{Variant, is_past};
 use crate::attempt::{AttemptContext, Solving, attempt};
 use crate::event::unwatched;
 use crate::model::sizes::visit_reachable;
@@ -39,6 +40,8 @@ const MAX_UNDECIDED: usize = 3;
 /// The solver's budget for a premise before a counterexample is sought, and afterwards.
 const BRIEF_RLIMIT: u32 = 150_000;
 const FULL_RLIMIT: u32 = 2_000_000;
+/// The resource units that take about as long as finding and refuting a proposal.
+const REFUTED_COST: u64 = 500_000;
 /// The number of obligations that are attempted before the results are examined.
 const BATCH: usize = 24;
 /// The number of failed premises of one goal for which counterexamples are sought in a round.
@@ -62,6 +65,8 @@ pub(super) struct Failure {
     /// Whether a premise had a counterexample, and whether one failed without.
     pub(super) has_counterexample: bool,
     pub(super) is_undecided: bool,
+    /// Whether the run gave up before the search had ended.
+    pub(super) is_cut_short: bool,
 }
 
 /// Adds a proof of a theorem to a variant of the module, with the invariants and assumptions that it needs.
@@ -71,8 +76,15 @@ pub(super) fn prove_theorem(
     variant: &mut Variant,
     fact: usize,
 ) -> Result<Option<Failure>> {
-    let stop = prover.solving.stop;
-    let is_over = || stop.is_set();
+    let (stop, deadline) = (prover.solving.stop, variant.deadline);
+    let (n_polls, is_late) = (Cell::new(0_u32), Cell::new(false));
+    let is_over = || {
+        // Reading the clock is a system call.
+        if n_polls.replace(n_polls.get().wrapping_add(1)).is_multiple_of(32) {
+            is_late.set(is_past(deadline));
+        }
+        stop.is_set() || is_late.get()
+    };
     let mut failure = Failure::default();
     let Some(first) = prover.decompose(&variant.module, &variant.guidance) else { return Ok(Some(failure)) };
     let configured = prover.front.model.as_ref().and_then(|model| model.instance(&variant.module));
@@ -94,7 +106,10 @@ pub(super) fn prove_theorem(
                 }
                 Err(impasse) => {
                     tracing::debug!(round, ?impasse, "no liveness proof");
-                    return Ok(Some(Failure { impasse: (round == 0).then_some(impasse), ..failure }));
+                    return Ok(Some(Failure {
+                        impasse: (round == 0 && !is_over()).then_some(impasse),
+                        ..failure
+                    }));
                 }
             }
         }
@@ -138,6 +153,7 @@ pub(super) fn prove_theorem(
                 }
                 Review::Refuted(counterexamples) => {
                     failure.has_counterexample = true;
+                    prover.charge(REFUTED_COST);
                     failure.instances.extend(counterexamples.iter().map(|it| it.instance.clone()));
                     for counterexample in &counterexamples {
                         search.add_counterexample(counterexample);
