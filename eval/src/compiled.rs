@@ -68,14 +68,13 @@ pub fn search(
     if is_symmetric && converter.has_infinite_values() {
         return search(task, &Symmetry::none(), converter, options);
     }
-    let FallbackLog { undecided, mut bounded, errors: troubles, .. } =
-        std::mem::take(&mut *fallback.log());
+    let FallbackLog { undecided, mut bounded, errors, .. } = std::mem::take(&mut *fallback.log());
     bounded.extend(&report.bounded);
     report.bounded = bounded.into_iter().collect();
     let error =
         if let checker::Outcome::EvaluationError(error, _) = &report.outcome { Some(error) } else { None };
     let trouble =
-        troubles.into_iter().find(|trouble| Some(&evaluation_error(trouble, converter.names())) == error);
+        errors.into_iter().find(|trouble| Some(&evaluation_error(trouble, converter.names())) == error);
     CompiledSearch { model, report, undecided, error: trouble }
 }
 
