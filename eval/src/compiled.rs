@@ -73,9 +73,9 @@ pub fn search(
     report.bounded = bounded.into_iter().collect();
     let error =
         if let checker::Outcome::EvaluationError(error, _) = &report.outcome { Some(error) } else { None };
-    let trouble =
-        errors.into_iter().find(|trouble| Some(&evaluation_error(trouble, converter.names())) == error);
-    CompiledSearch { model, report, undecided, error: trouble }
+    let failure =
+        errors.into_iter().find(|failure| Some(&evaluation_error(failure, converter.names())) == error);
+    CompiledSearch { model, report, undecided, error: failure }
 }
 
 /// The evaluator as the checker's fallback.
@@ -122,9 +122,9 @@ impl Fallback for EvaluatorFallback<'_> {
         };
         let mut notes = self.log();
         notes.bounded.extend(stepper.bounded_at());
-        result.map(|()| found).map_err(|trouble| {
-            let error = evaluation_error(&trouble, converter.names());
-            notes.errors.push(trouble);
+        result.map(|()| found).map_err(|failure| {
+            let error = evaluation_error(&failure, converter.names());
+            notes.errors.push(failure);
             error
         })
     }
@@ -153,8 +153,8 @@ impl Fallback for EvaluatorFallback<'_> {
     }
 }
 
-fn evaluation_error(trouble: &SuccessorError, names: &Names<'_>) -> EvaluationError {
-    match trouble {
+fn evaluation_error(failure: &SuccessorError, names: &Names<'_>) -> EvaluationError {
+    match failure {
         SuccessorError::Stuck(stuck) => EvaluationError {
             kind: ErrorKind::Undefined,
             message: stuck.reason.to_string(),

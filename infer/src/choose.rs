@@ -81,7 +81,7 @@ impl<'a> Chooser<'a> {
     }
 
     /// Sets whether the candidates must imply the properties, and returns the previous setting.
-    pub(crate) fn set_implied(&mut self, are_implied: bool) -> bool {
+    pub(crate) fn set_must_imply_claims(&mut self, are_implied: bool) -> bool {
         if self.are_implied != are_implied {
             self.supports.clear();
         }

@@ -2,7 +2,8 @@
 //!
 //! A *language* is the set of clauses within given size limits, and a *selection* is a set of clauses that is
 //! inductive on small instances. A *circuit* is the SAT encoding of one step of a finite instance. `claim` in
-//! names means a property to prove.
+//! names means a property to prove. The *support* of a property is a set of clauses relative to which it is
+//! inductive; `Unsupported` means that none was found.
 
 use anyhow::Result;
 use engine::driver::Run;
@@ -80,12 +81,12 @@ impl PrintedConjuncts {
 impl StageContext<'_> {
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
-        let mut may_imply = true;
-        self.chooser.set_implied(false);
+        let mut may_require_implication = true;
+        self.chooser.set_must_imply_claims(false);
         for _ in 0..N_ATTEMPTS.min(self.n_proofs_left) {
             let chosen = match self.chooser.choose() {
                 Ok(chosen) => chosen,
-                Err(_) if self.chooser.set_implied(false) => continue,
+                Err(_) if self.chooser.set_must_imply_claims(false) => continue,
                 Err(unsupported) => {
                     self.record_unfinished(unsupported);
                     break;
@@ -120,10 +121,13 @@ impl StageContext<'_> {
                 Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                 Err(gaps) => gaps,
             };
-            // The prover may succeed with a different formulation.
+            // If only the properties are unproved, retry once with conjuncts that imply them on their own.
             let mut failed = printed.unproved_candidates(&gaps);
-            if failed.is_empty() && form == InvariantForm::WithClaims && std::mem::take(&mut may_imply) {
-                self.chooser.set_implied(true);
+            if failed.is_empty()
+                && form == InvariantForm::WithClaims
+                && std::mem::take(&mut may_require_implication)
+            {
+                self.chooser.set_must_imply_claims(true);
                 continue;
             }
             if failed.is_empty() {

@@ -374,7 +374,9 @@ fn well_definedness_diagnostic(
             (format!("`{id}` is not proved: cannot show that `{term}` is defined"), "may be undefined")
         }
         None => (
-            format!("`{id}` is not proved: it may be false for values of another type"),
+            format!(
+                "`{id}` is not proved: it may be false if an unbounded variable has a value outside its inferred type"
+            ),
             "not proved for all values",
         ),
     };

@@ -140,7 +140,7 @@ pub(super) fn is_liveness(program: &Program, formula: &Expr) -> bool {
     }
 }
 
-/// Adds the obligations of a theorem's claims to each of its alternatives, or else rejects it.
+/// Adds the obligations of a theorem's claims to each of its alternative proofs, or else rejects it.
 pub(super) fn add_to_plan(
     program: &Program,
     out: &mut TreeBuilder,
