@@ -258,15 +258,13 @@ impl<'m> Separator<'m> {
             (entry.index(), *entry.or_insert(0) < u32::MAX)
         };
         for (values, mut row) in rows {
-            let (entry_value, true) = position(row.clone()) else { continue };
-            found[1].insert(entry_value);
+            let (case_index, true) = position(row.clone()) else { continue };
+            found[1].insert(case_index);
             let is_in_all = variations.iter().all(|other| {
                 let mut view = self.evaluator.view(&self.grammar.terms, other);
                 let has_them = view.assign(names, values);
                 if has_them {
-                    row.iter_mut()
-                        .zip(view.row(literals, false))
-                        .for_each(|(entry_value, other)| *entry_value &= other);
+                    row.iter_mut().zip(view.row(literals, false)).for_each(|(word, other)| *word &= other);
                 }
                 has_them
             });

@@ -27,7 +27,7 @@ const MAX_DEPTH: usize = 80;
 const SHORT_WALK_LENGTH: usize = 8;
 /// The weights assigned at random to actions. A walk accepts a step of an action with weight `n` once in `n`
 /// times.
-const RELUCTANCE: [usize; 5] = [1, 1, 2, 8, 32];
+const REJECTION_WEIGHTS: [usize; 5] = [1, 1, 2, 8, 32];
 /// After this many rejected steps, the one with the lowest *penalty* is taken. That is a random number below
 /// the weight of its action; a step is accepted at once if it is 0.
 const MAX_OFFERS: usize = 24;
@@ -146,13 +146,14 @@ impl<'m> Swarm<'m> {
     fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
         let actions = self.task().steps.actions.iter();
-        let reluctance: Vec<usize> = actions.map(|_| RELUCTANCE[self.dice.below(RELUCTANCE.len())]).collect();
+        let rejection_weights: Vec<usize> =
+            actions.map(|_| REJECTION_WEIGHTS[self.dice.below(REJECTION_WEIGHTS.len())]).collect();
         for _ in 0..if self.novelty.is_some() { SHORT_WALK_LENGTH } else { WALK_LENGTH } {
             let depth = self.states[at].depth + 1;
             if depth > MAX_DEPTH || is_over() {
                 break;
             }
-            let Some((action, state)) = self.step(at, &reluctance, is_over)? else { break };
+            let Some((action, state)) = self.step(at, &rejection_weights, is_over)? else { break };
             let (n_before, from) = (self.states.len(), at);
             at = self.record_state(state, Origin { parent: Some(at), depth });
             if at == n_before {
@@ -193,10 +194,10 @@ impl<'m> Swarm<'m> {
     fn step(
         &mut self,
         from: usize,
-        reluctance: &[usize],
+        rejection_weights: &[usize],
         is_over: &dyn Fn() -> bool,
     ) -> Result<Option<(ActionId, State)>, SuccessorError> {
-        let penalty = |action: ActionId| self.dice.below(reluctance[action.index()]);
+        let penalty = |action: ActionId| self.dice.below(rejection_weights[action.index()]);
         self.generator.pick(Some(&self.states.keys()[from]), &self.dice, MAX_OFFERS, &penalty, is_over)
     }
 

@@ -159,6 +159,7 @@ impl Printer<'_> {
         let Annotation { triggers, weight, seen } =
             self.policy.annotate(variables, body, self.triggers, self.is_hypothesis);
         self.text += "(and";
+        // `seen` is a dummy predicate, which lets triggers match its argument.
         for term in seen {
             self.application("seen", std::slice::from_ref(term));
         }

@@ -26,9 +26,10 @@ pub(super) fn step_key(step: &Step<Expr>) -> usize {
 pub(super) fn add_steps<'a>(
     infer: Infer<'a>,
     proofs: &[&Steps<Expr>],
+    /// For each definition, whether a fact or an accepted step depends on it.
     reached: Vec<bool>,
 ) -> (Infer<'a>, StepInstances) {
-    let mut sorted = StepInference { infer, reached, walks: StepInstances::new() };
+    let mut sorted = StepInference { infer, reached, step_instances: StepInstances::new() };
     if proofs.iter().any(|proof| !proof.is_empty()) {
         let open = open_sorts(&sorted.infer);
         for proof in proofs {
@@ -37,14 +38,14 @@ pub(super) fn add_steps<'a>(
             sorted.add(&steps, &open);
         }
     }
-    (sorted.infer, sorted.walks)
+    (sorted.infer, sorted.step_instances)
 }
 
 #[derive(Clone)]
 struct StepInference<'a> {
     infer: Infer<'a>,
     reached: Vec<bool>,
-    walks: StepInstances,
+    step_instances: StepInstances,
 }
 
 impl StepInference<'_> {
@@ -60,16 +61,16 @@ impl StepInference<'_> {
     }
 
     fn try_add(&self, steps: &[&Step<Expr>], open: &BTreeSet<SortVar>) -> Option<Self> {
-        let Self { mut infer, mut reached, mut walks } = self.clone();
+        let Self { mut infer, mut reached, mut step_instances } = self.clone();
         for step in steps {
             mark_mentioned(&step.formula, &mut reached);
         }
         mark_dependencies(infer.module, &mut reached);
         define_all(&mut infer, &reached);
-        walks.extend(steps.iter().map(|step| (step_key(step), infer.fact(&step.formula))));
+        step_instances.extend(steps.iter().map(|step| (step_key(step), infer.fact(&step.formula))));
         infer.solve_constraints();
-        let decides = open.iter().any(|sort| *infer.store.node(*sort) != Node::Free);
-        (!infer.has_errors() && !decides).then_some(Self { infer, reached, walks })
+        let determines_unknown_sort = open.iter().any(|sort| *infer.store.node(*sort) != Node::Free);
+        (!infer.has_errors() && !determines_unknown_sort).then_some(Self { infer, reached, step_instances })
     }
 }
 
