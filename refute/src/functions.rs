@@ -1,4 +1,6 @@
 //! Symbolic operations on functions, sequences and integers.
+//!
+//! A scalar is a list of guarded cases; it is *total* if one of the guards always holds.
 #![allow(clippy::wildcard_enum_match_arm, reason = "an operation is about few kinds of value")]
 
 use lang::typed::{Arithmetic, Comparison};

@@ -1,7 +1,7 @@
 //! Evaluates quantifiers.
 //!
 //! Invariant: a quantifier over a set that was not fully enumerated is decided only by a witness or
-//! counterexample, or by the arguments in `integers` and `narrow` about the remaining members.
+//! counterexample, or by the reasoning in `integers` and `narrow` about the remaining members.
 
 use std::rc::Rc;
 

@@ -783,7 +783,7 @@ mod tests {
     }
 
     #[test]
-    fn a_universal_that_is_refuted_is_an_existential() {
+    fn a_universal_that_is_negated_is_an_existential() {
         let t = Terms::new();
         let formula = not(t.all([1], t.app("p", [var(1)])));
         t.check(&[formula], &["symbol skolem!1(): S", "0 h: (not (p skolem!1))"]);
@@ -843,7 +843,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refuted_equivalence_holds_in_one_direction_only() {
+    fn a_negated_equivalence_holds_in_one_direction_only() {
         let t = Terms::new();
         let formula = not(equal(t.app("b", []), t.some([1], t.app("p", [var(1)]))));
         t.check(

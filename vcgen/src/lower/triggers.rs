@@ -7,7 +7,8 @@
 //!
 //! An *opaque* operator is not unfolded, but stays a symbol for the solver. A *name* is the fresh symbol for
 //! a set, function or `CHOOSE` expression. The *premises* of a clause are its negated disjuncts, and the
-//! others are its *conclusions*. VC stands for verification condition.
+//! others are its *conclusions*. A *value* is a non-Boolean application, such as `f[x]`. VC stands for
+//! verification condition.
 
 mod candidates;
 
@@ -76,7 +77,8 @@ pub(super) fn choose_triggers(
     let of_name = |candidate: &&Candidate<'_>| {
         !candidate.predicate
             && candidate.vars == wanted
-            && names.is_some_and(|symbol| is_of(candidate.term, symbol) || is_value(candidate.term))
+            && names
+                .is_some_and(|symbol| is_of(candidate.term, symbol) || has_only_variable_args(candidate.term))
     };
     let values: Vec<Vec<Term>> =
         candidates.iter().filter(of_name).map(|candidate| vec![candidate.term.clone()]).collect();
@@ -94,7 +96,7 @@ pub(super) fn choose_triggers(
                     candidates.iter().any(|entry| entry.term == term && (entry.premise || !entry.predicate))
                 };
                 if defined.is_none() && !found.iter().any(|trigger| trigger.iter().all(is_premise)) {
-                    found.extend(of_numbered(vars, &candidates, wanted));
+                    found.extend(integer_index_trigger(vars, &candidates, wanted));
                 }
                 if defined.is_none() && found.iter().all(|trigger| trigger.iter().any(is_of_witness(vc))) {
                     found.extend(of_operators(vc, &candidates, wanted));
@@ -133,22 +135,26 @@ fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Ve
         .collect()
 }
 
-/// A trigger for processes that are integers: applications of some function to them, such as `pc[i]` and
+/// A trigger for integer variables, such as process ids: applications of some function to them, such as `pc[i]` and
 /// `pc[j]`.
 ///
 /// Membership in `1..N` is arithmetic and cannot be a trigger, and the terms in one case of the clause's
 /// conclusion need not occur in the other cases.
-fn of_numbered(vars: &[(VarId, VcSort)], candidates: &[Candidate<'_>], wanted: VarSet) -> Option<Vec<Term>> {
+fn integer_index_trigger(
+    vars: &[(VarId, VcSort)],
+    candidates: &[Candidate<'_>],
+    wanted: VarSet,
+) -> Option<Vec<Term>> {
     if vars.iter().any(|(_, sort)| *sort != VcSort::Int) {
         return None;
     }
     // Avoid a matching loop: an instance for `pc[i]` that mentions `pc[next[i]]` would trigger the next one.
     let leads_on = |entry: &Candidate<'_>| {
-        candidates.iter().any(|other| matches!((entry.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !is_value(other.term)))
+        candidates.iter().any(|other| matches!((entry.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !has_only_variable_args(other.term)))
     };
     let values: Vec<&Candidate<'_>> = candidates
         .iter()
-        .filter(|entry| !entry.predicate && is_value(entry.term) && !leads_on(entry))
+        .filter(|entry| !entry.predicate && has_only_variable_args(entry.term) && !leads_on(entry))
         .collect();
     (1..=2).find_map(|size| covers(&values, wanted, size).into_iter().next())
 }
@@ -254,14 +260,14 @@ fn value_inside(vc: &Vc, trigger: &[Term], candidates: &[Candidate<'_>]) -> Opti
     if !vc.symbols[*symbol].name.starts_with(DOMAIN) {
         return None;
     }
-    let is_value = |candidate: &&Candidate<'_>| {
+    let is_matching_application = |candidate: &&Candidate<'_>| {
         !candidate.predicate && matches!(candidate.term, Term::App(_, arguments) if arguments == args)
     };
-    candidates.iter().find(is_value).map(|candidate| vec![candidate.term.clone()])
+    candidates.iter().find(is_matching_application).map(|candidate| vec![candidate.term.clone()])
 }
 
 /// Whether a term is an application whose arguments are all variables.
-fn is_value(term: &Term) -> bool {
+fn has_only_variable_args(term: &Term) -> bool {
     matches!(term, Term::App(_, args) if args.iter().all(|arg| matches!(arg, Term::Var(_))))
 }
 
@@ -397,9 +403,9 @@ pub(super) struct Instantiated {
 /// mention (`SafeAt(v, b) => \A c \in 0..b-1 : N(v, c)`) is replaced by the integer constants, and the clause
 /// is retained.
 pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Instantiated {
-    let is_open = |(_, sort): &(VarId, VcSort)| *sort == VcSort::Int;
+    let is_integer = |(_, sort): &(VarId, VcSort)| *sort == VcSort::Int;
     let as_it_is = |clause| Instantiated { clauses: vec![clause], extra: Vec::new(), depends: false };
-    if !clause.vars.iter().any(is_open) {
+    if !clause.vars.iter().any(is_integer) {
         return as_it_is(clause);
     }
     let candidates = Candidates::of(vc, &clause.body);
@@ -408,13 +414,13 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Insta
         let useful = all.filter(|found| !premises_only || found.premise || !found.predicate);
         useful.fold(VarSet::default(), |set, found| set.with(found.vars))
     };
-    let open = |covered: VarSet| -> Vec<VarId> {
-        let integers = clause.vars.iter().filter(|var| is_open(var)).map(|(id, _)| *id);
+    let uncovered_integers = |covered: VarSet| -> Vec<VarId> {
+        let integers = clause.vars.iter().filter(|var| is_integer(var)).map(|(id, _)| *id);
         let is_wanted = |id: &VarId| candidates.set([*id]).is_some_and(|var_set| !var_set.is_subset(covered));
         integers.filter(is_wanted).collect()
     };
-    let hidden = open(mentioned(false));
-    if !hidden.is_empty() {
+    let without_trigger = uncovered_integers(mentioned(false));
+    if !without_trigger.is_empty() {
         let successor =
             |term: &Term| Term::Arith(ArithOp::Add, Box::new(term.clone()), Box::new(Term::Int(1)));
         let values: Vec<Term> = integers
@@ -423,10 +429,10 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Insta
             .flat_map(|term| [term.clone(), successor(term)])
             .chain([Term::Int(0)])
             .collect();
-        let extra = instances(&clause, &hidden, &values);
+        let extra = instances(&clause, &without_trigger, &values);
         return Instantiated { clauses: Vec::new(), extra, depends: true };
     }
-    let concluded = open(mentioned(true));
+    let concluded = uncovered_integers(mentioned(true));
     if concluded.is_empty() || concluded.len() == clause.vars.len() {
         return as_it_is(clause);
     }
@@ -509,10 +515,10 @@ fn n_parts(term: &Term) -> usize {
     n_parts
 }
 
-fn instances(clause: &Clause, open: &[VarId], values: &[Term]) -> Vec<Clause> {
+fn instances(clause: &Clause, variables: &[VarId], values: &[Term]) -> Vec<Clause> {
     let n_instances = MAX_INSTANCES.min(MAX_PARTS / n_parts(&clause.body)).max(1);
     let mut maps = vec![BTreeMap::new()];
-    for id in open {
+    for id in variables {
         let grown: Vec<BTreeMap<VarId, Term>> = maps
             .iter()
             .flat_map(|map| {
@@ -687,7 +693,7 @@ mod tests {
     }
 
     #[test]
-    fn integers_that_a_condition_names_are_found() {
+    fn ground_integer_terms_are_collected() {
         let (vc, _) = condition();
         let found = integers(&vc);
         assert_eq!(found.constants, [app(&vc, "k", [])]);
@@ -697,7 +703,7 @@ mod tests {
     }
 
     #[test]
-    fn an_integer_that_nothing_mentions_is_replaced_by_named_ones_and_their_successors() {
+    fn an_integer_without_a_trigger_is_replaced_by_ground_terms_and_their_successors() {
         let (vc, sort) = condition();
         let clause = integer_clause(&vc, sort, false);
         let instantiated = instantiate(&vc, clause, &integers(&vc));
