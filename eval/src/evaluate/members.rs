@@ -5,6 +5,8 @@
 //! different shapes may be equal (see `equality.rs`).
 //!
 //! Invariant: a set is not materialized if its structure decides the test.
+//!
+//! A *ray* is an unbounded interval of integers, such as `{n \in Int : n >= k}`.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of sets are special for each question")]
 
 use std::sync::Arc;
@@ -141,7 +143,8 @@ impl Evaluation<'_> {
         }
     }
 
-    /// Succeeds if an enumeration was complete, or if bounded mode allows ignoring the missing members.
+    /// Succeeds if an enumeration was complete, or if the set is infinite and evaluation is restricted to the
+    /// instance's integers (`Bounds::Bounded`).
     pub(super) fn require_complete(&mut self, missing: Option<StuckReason>, span: Span) -> Result<(), Stuck> {
         match missing {
             None => Ok(()),

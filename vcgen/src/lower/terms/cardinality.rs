@@ -166,8 +166,8 @@ impl Lowering<'_> {
 
     fn notice_set(&mut self, set: Expr) {
         let depends = !self.parameters(&set).is_empty();
-        let is_rigid = |id: &lang::typed::LocalId| !self.env.contains_key(id);
-        if !depends && expr::free_locals(&set).iter().all(is_rigid) {
+        let is_unbound = |id: &lang::typed::LocalId| !self.env.contains_key(id);
+        if !depends && expr::free_locals(&set).iter().all(is_unbound) {
             self.symbols.noticed(&set);
             self.measured.noticed.entry(key(&set)).or_insert(set);
         }
@@ -203,7 +203,7 @@ impl Lowering<'_> {
     pub(super) fn finite(&mut self, set: &Expr) -> Term {
         self.measure(set);
         let element = self.one(set);
-        self.finite_element(&set.sort, element)
+        self.is_finite_set(&set.sort, element)
     }
 
     /// `Cardinality(set)`.
@@ -213,7 +213,7 @@ impl Lowering<'_> {
         self.cardinality_of(&set.sort, element)
     }
 
-    fn finite_element(&mut self, sort: &Sort, element: Term) -> Term {
+    fn is_finite_set(&mut self, sort: &Sort, element: Term) -> Term {
         let name = format!("finite:{}", self.sort_name(sort));
         self.predicate(&name, std::slice::from_ref(sort), vec![element])
     }
@@ -229,7 +229,8 @@ impl Lowering<'_> {
         Term::App(symbol, vec![element])
     }
 
-    /// Adds the axioms for the sets that were measured since the last call.
+    /// Adds the axioms for the sets that were measured since the last call. `tier` is their relevance rank: the
+    /// solver's first attempts get only the lowest tiers.
     pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
         // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
@@ -320,14 +321,14 @@ impl Lowering<'_> {
             return Vec::new();
         }
         let element = self.one(set);
-        let finite = self.finite_element(&set.sort, element.clone());
+        let finite = self.is_finite_set(&set.sort, element.clone());
         let size = self.cardinality_of(&set.sort, element);
         let of = parts(set);
         let mut premises = Vec::new();
         let mut sizes = Vec::new();
         for part in &of {
             let element = self.one(part);
-            premises.push(self.finite_element(&part.sort, element.clone()));
+            premises.push(self.is_finite_set(&part.sort, element.clone()));
             sizes.push(self.cardinality_of(&part.sort, element));
         }
         let premise = Term::And(premises.clone());
@@ -354,7 +355,7 @@ impl Lowering<'_> {
                 let var_terms: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
                 let Some(element) = var_terms.first().cloned() else { return out };
                 let is_member = self.membership(&set.sort, &var_terms, sets, Polarity::Both);
-                let is_finite = self.finite_element(&set.sort, element);
+                let is_finite = self.is_finite_set(&set.sort, element);
                 let members = Self::quant(true, vars, implies(is_member, is_finite));
                 out.push(implies(Term::And(vec![premise, members]), finite));
             }
@@ -396,7 +397,7 @@ impl Lowering<'_> {
         let Sort::Set(inner) = &set.sort else { return Term::Bool(true) };
         let set_term = self.one(set);
         let (finite, size) =
-            (self.finite_element(&set.sort, set_term.clone()), self.cardinality_of(&set.sort, set_term));
+            (self.is_finite_set(&set.sort, set_term.clone()), self.cardinality_of(&set.sort, set_term));
         let has_two = at_least(&size, 2);
         let different = |this: &mut Self| {
             let (mut vars, left) = this.element_variable(inner);
@@ -423,7 +424,7 @@ impl Lowering<'_> {
         let (vars, set_term) = self.set_variable(sort);
         let (element_vars, element) = self.element_variable(inner);
         let (finite, size) =
-            (self.finite_element(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
+            (self.is_finite_set(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
         let is_member = self.member(inner, &element, set_term.clone());
         let has_some = at_least(&size, 1);
         let some = Self::quant(false, element_vars, is_member);
@@ -432,18 +433,18 @@ impl Lowering<'_> {
         let (mut vars, set_term) = self.set_variable(sort);
         let (element_vars, element) = self.element_variable(inner);
         let (finite, size) =
-            (self.finite_element(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
+            (self.is_finite_set(sort, set_term.clone()), self.cardinality_of(sort, set_term.clone()));
         let is_member = self.member(inner, &element, set_term);
         vars.extend(element_vars);
         out.push(Self::quant(true, vars, implies(Term::And(vec![finite, is_member]), at_least(&size, 1))));
         for bound in bounds {
             let whole = self.one(bound);
-            let whole_finite = self.finite_element(sort, whole.clone());
+            let whole_finite = self.is_finite_set(sort, whole.clone());
             let whole_size = self.cardinality_of(sort, whole);
             // A subset of a finite set is finite and no larger.
             let (vars, set_term) = self.set_variable(sort);
             let size = self.cardinality_of(sort, set_term.clone());
-            let finite = self.finite_element(sort, set_term.clone());
+            let finite = self.is_finite_set(sort, set_term.clone());
             let included = self.included_in(inner, &set_term, bound);
             let premise = Term::And(vec![whole_finite.clone(), included]);
             let less = Term::And(vec![finite, at_least(&size, 0), at_most(&size, &whole_size)]);

@@ -217,7 +217,7 @@ impl Lowering<'_> {
                     }
                 }
             }
-            let is_finite = self.finite_element(&set.sort, element.clone());
+            let is_finite = self.is_finite_set(&set.sort, element.clone());
             let number = self.cardinality_of(&set.sort, element);
             out.push(equal(is_finite.clone(), and(finite)));
             out.push(implies(is_finite, equal(number, size)));

@@ -196,12 +196,12 @@ impl Lowering<'_> {
                 };
             }
             let set = self.one(&sum.set);
-            let mut premises = vec![self.finite_element(sort, set.clone())];
+            let mut premises = vec![self.is_finite_set(sort, set.clone())];
             if let Some(within) = &sum.within {
                 premises.push(self.included_in(inner, &set, &within.base_set));
                 if within.has_infinite_subsets {
                     let whole = self.one(&within.base_set);
-                    premises.push(self.finite_element(sort, whole));
+                    premises.push(self.is_finite_set(sort, whole));
                 }
             }
             let value = self.one(&sum.value);
