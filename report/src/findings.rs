@@ -184,10 +184,8 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
                 if let Some(violation) = violation.filter(|_| finding.priority == Priority::Refutation) {
                     let help = finding.diagnostic.help;
                     finding.diagnostic = Diagnostic { help, ..violation_diagnostic(obligation, violation) };
-                } else if let Some(explained) = &mut finding.counterexample {
-                    if explained.violation.take().is_some() {
-                        finding.priority = finding.priority.min(Priority::OutsideModel);
-                    }
+                } else if finding.counterexample.as_mut().and_then(|it| it.violation.take()).is_some() {
+                    finding.priority = finding.priority.min(Priority::OutsideModel);
                 }
                 let left_out = run.front.typed.as_ref().and_then(|typed| typed.left_out.first());
                 finding.trailing_notes.extend(left_out.filter(|_| finding.counterexample.is_some()).map(

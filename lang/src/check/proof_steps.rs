@@ -26,7 +26,6 @@ pub(super) fn step_key(step: &Step<Expr>) -> usize {
 pub(super) fn add_steps<'a>(
     infer: Infer<'a>,
     proofs: &[&Steps<Expr>],
-    /// For each definition, whether a fact or an accepted step depends on it.
     reached: Vec<bool>,
 ) -> (Infer<'a>, StepInstances) {
     let mut sorted = StepInference { infer, reached, step_instances: StepInstances::new() };
@@ -44,6 +43,7 @@ pub(super) fn add_steps<'a>(
 #[derive(Clone)]
 struct StepInference<'a> {
     infer: Infer<'a>,
+    /// For each definition, whether a fact or an accepted step depends on it.
     reached: Vec<bool>,
     step_instances: StepInstances,
 }
