@@ -69,12 +69,15 @@ fn a_liveness_theorem_is_confirmed() {
 #[test]
 fn a_theorem_without_a_rule_in_the_kernel_is_proved_but_not_confirmed() {
     let folder = folder("unconfirmed");
-    let file = &write_module(&folder, "VARIABLE x\nLEMMA Plain == 1 < 2\nLEMMA Enabled == ENABLED (x' = 1)");
+    let file = &write_module(
+        &folder,
+        "INSTANCE FiniteSets\nLEMMA Plain == 1 < 2\nLEMMA Finite == \\A S \\in SUBSET (1..5) : IsFiniteSet(S)",
+    );
     assert_outcome(&[file], 0, "PROVED: 2 theorems");
     assert_outcome(
         &[file, "--kernel"],
         3,
-        "kernel: confirmed 1 of 2 theorems; not confirmed: Enabled\nNOT CONFIRMED",
+        "kernel: confirmed 1 of 2 theorems; not confirmed: Finite\nNOT CONFIRMED",
     );
     assert_outcome(&[file, "--kernel", "--format", "short"], 3, "warning[not-confirmed]");
     let (_, json) = run(&[file, "--kernel", "--format", "json"]);

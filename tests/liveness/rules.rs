@@ -165,7 +165,7 @@ Left == s
 Inside == s \subseteq S
 LEMMA Uses == Left = Left /\ (Inside <=> Inside)
 Next == \E n \in s : s' = s \ {n}
-THEOREM T == s = S /\ [][Next]_s /\ WF_s(Next) => <>(s = {})";
+THEOREM T == IsFiniteSet(1..5) /\ s = S /\ [][Next]_s /\ WF_s(Next) => <>(s = {})";
     twins(body, "1..5", &["Nat"], |it| {
         argument(vec![it.keep("Inside"), it.settle("Left", Order::Shrinking), trap(0)])
     });
