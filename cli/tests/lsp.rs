@@ -196,7 +196,12 @@ fn saving_proves_the_document_and_marks_results() {
     let found = &published["diagnostics"][0];
     assert_eq!(found["range"]["start"]["line"], 8);
     assert!(found["message"].as_str().unwrap().contains("violated after 3 steps"), "{found}");
-    let step = editor.step_at(9);
+    // The violation is published before the proof ends.
+    let mut step = editor.step_at(9);
+    while step[0]["status"] == "progress" {
+        thread::sleep(Duration::from_millis(20));
+        step = editor.step_at(9);
+    }
     let first = &step[0]["obligations"][0];
     assert_eq!((&step[0]["kind"], &first["status"]), (&json!("theorem"), &json!("failed")), "{step}");
     assert!(first["normalized"].as_str().unwrap().contains("\n    x: 2 \u{2192} 3"), "{step}");

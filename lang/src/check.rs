@@ -1,8 +1,8 @@
 //! Sort inference: gives every expression a sort (a type), and monomorphizes each operator for the sorts it
 //! is used at.
 //!
-//! Unification decides the sorts if it can ([`infer`]). Where values of different sorts are mixed, as in
-//! `Nat \cup {Nil}`, [`unions`] does. An *instance* is a definition or a statement at particular sorts.
+//! Unification decides the sorts if it can (`infer`). Where values of different sorts are mixed, as in
+//! `Nat \cup {Nil}`, `unions` does. An *instance* is a definition or a statement at particular sorts.
 //!
 //! Only the definitions that facts (assumptions and theorems) depend on must be well sorted. Any other
 //! definition without parameters is kept if it is well sorted, and dropped otherwise.
