@@ -140,7 +140,7 @@ fn specs_get_invariants_again() {
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = FOUND.to_vec();
     for (name, path) in specs() {
-        let Some(time) = FOUND.contains(&name.as_str()).then_some(TIME_LIMIT).or_else(requested_time_limit)
+        let Some(time) = requested_time_limit().or(FOUND.contains(&name.as_str()).then_some(TIME_LIMIT))
         else {
             continue;
         };

@@ -591,6 +591,9 @@ pub struct Infer {
     /// Write the proved invariant into the module, and keep a backup next to it
     #[arg(long)]
     pub write: bool,
+    /// With `--write`, add the proved lemmas even if they do not prove every invariant
+    #[arg(long, requires = "write")]
+    pub partial: bool,
     /// Give up after S seconds
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub seconds: u32,

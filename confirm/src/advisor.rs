@@ -4,7 +4,7 @@
 //! The `path` of a goal holds its kind, its *branch* (a case of the next-state action) and its conjunct. A
 //! refinement *witness* is the abstract action that a branch simulates, with its arguments.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
@@ -90,12 +90,14 @@ impl Advisor for Portfolio<'_> {
             }
         }
         witnesses.push(None);
-        let (core, near) = self.labels(goal);
+        let [core, near] = self.labels(goal).map(|labels| Citations::new(&labels));
+        let mut selected: BTreeMap<Selection, Vec<String>> = BTreeMap::new();
         let mut attempts = Vec::new();
         let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
         for (selection, tactic, depth, budget) in ATTEMPTS.into_iter().take(n_attempts) {
-            let using = using(goal, selection, if selection <= Selection::Typed { &core } else { &near });
-            let extras = if selection == Selection::Typed { choice_lemmas(goal, &using) } else { vec![None] };
+            let cited = if selection <= Selection::Typed { &core } else { &near };
+            let using = &*selected.entry(selection).or_insert_with(|| using(goal, selection, cited));
+            let extras = if selection == Selection::Typed { choice_lemmas(goal, using) } else { vec![None] };
             for (extra, witness) in
                 extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness)))
             {
@@ -134,7 +136,7 @@ impl Advisor for Portfolio<'_> {
 impl Portfolio<'_> {
     /// The hypothesis labels in the prover's unsat cores: first for exactly this goal, then for all
     /// obligations with its branch or its conjunct.
-    fn labels(&self, goal: &GoalView<'_>) -> (BTreeSet<&str>, BTreeSet<&str>) {
+    fn labels(&self, goal: &GoalView<'_>) -> [BTreeSet<&str>; 2] {
         let [kind, branch, conjunct] = goal.path;
         let is_init = |core: &Core| core.id.contains(".init.");
         let of_kind: Vec<&Core> =
@@ -153,7 +155,6 @@ impl Portfolio<'_> {
         let near = [of_branch, of_conjunct].concat();
         [exact, near]
             .map(|cores| cores.into_iter().flat_map(|core| &core.labels).map(String::as_str).collect())
-            .into()
     }
 }
 
@@ -169,17 +170,13 @@ fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Cor
 }
 
 /// The names of the hypotheses and axioms for an attempt.
-fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> Vec<String> {
+fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Vec<String> {
     let typing = goal.hypotheses.iter().copied().filter(|it| is_typing(&it.formula) && it.role == Role::Fact);
     let type_invariants: BTreeSet<&str> = typing.map(|it| definition(&it.name)).collect();
-    // The prover marks further versions of a hypothesis with a suffix in parentheses.
-    let labels: Vec<&str> = labels.iter().filter_map(|label| label.split(['(', '#']).next()).collect();
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
             hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
-        let is_cited = labels
-            .iter()
-            .any(|label| label.ends_with('\'') == is_primed && cites(label.trim_end_matches('\''), name));
+        let is_cited = cited.cites(name, is_primed);
         // The kernel's own hypotheses have no label.
         let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
         let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {name}"));
@@ -205,9 +202,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, labels: &BTreeSet<&str>) -> 
     let mentioned: Vec<_> = formulas.map(symbols).collect();
     let mentions = |name: &str| mentioned.iter().any(|symbols| symbols.contains(name));
     // Cardinality axioms are costly, so the first selection has them only if the prover's unsat core does.
-    let is_counting = selection > Selection::Core
-        || labels.is_empty()
-        || labels.iter().any(|label| label.starts_with("background:cardinality"));
+    let is_counting = selection > Selection::Core || cited.may_count;
     let is_relevant = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" => false,
         "axiom Length" if selection == Selection::Core => false,
@@ -236,16 +231,47 @@ fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
     names.into_iter().chain(["axiom Greatest", "axiom Least"]).map(|name| Some(name.to_owned())).collect()
 }
 
-/// Whether the prover's label names this hypothesis, a part of it, or a conjunction that includes it.
-fn cites(label: &str, name: &str) -> bool {
-    let mut prefixes = name.match_indices('.').map(|(at, _)| &name[..at]);
-    has_component(label, name)
-        || prefixes.any(|prefix| label == prefix || label.ends_with(&format!(".{prefix}")))
+/// The hypothesis labels of unsat cores, which are dotted paths, indexed by whether they are primed.
+struct Citations<'a> {
+    /// Each run of consecutive components of a label.
+    runs: BTreeSet<(bool, &'a str)>,
+    /// The runs that end a label.
+    suffixes: BTreeSet<(bool, &'a str)>,
+    /// Whether the proof may need the axioms of cardinality.
+    may_count: bool,
+}
+
+impl<'a> Citations<'a> {
+    fn new(labels: &BTreeSet<&'a str>) -> Self {
+        let may_count = labels.is_empty() || labels.iter().any(|it| it.starts_with("background:cardinality"));
+        let (mut runs, mut suffixes) = (BTreeSet::new(), BTreeSet::new());
+        // The prover marks further versions of a hypothesis with a suffix in parentheses.
+        for label in labels.iter().filter_map(|label| label.split(['(', '#']).next()) {
+            let (is_primed, label) = (label.ends_with('\''), label.trim_end_matches('\''));
+            for suffix in label.match_indices('.').map(|(at, _)| &label[at + 1..]).chain([label]) {
+                suffixes.insert((is_primed, suffix));
+                runs.extend(prefixes(suffix).chain([suffix]).map(|run| (is_primed, run)));
+            }
+        }
+        Self { runs, suffixes, may_count }
+    }
+
+    /// Whether a label names this hypothesis, a part of it, or a conjunction that includes it.
+    fn cites(&self, name: &str, is_primed: bool) -> bool {
+        self.runs.contains(&(is_primed, name))
+            || prefixes(name).any(|prefix| self.suffixes.contains(&(is_primed, prefix)))
+    }
+}
+
+/// The proper prefixes of a dotted path.
+fn prefixes(path: &str) -> impl Iterator<Item = &str> {
+    path.match_indices('.').map(|(at, _)| &path[..at])
 }
 
 /// Whether a dotted path contains the components of `part` in a row.
 fn has_component(path: &str, part: &str) -> bool {
-    format!(".{path}.").contains(&format!(".{part}."))
+    let mut suffixes = path.match_indices('.').map(|(at, _)| &path[at + 1..]).chain([path]);
+    suffixes.any(|it| it.strip_prefix(part).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
 }
 
 /// Whether the prover's and the kernel's name for a branch are about the same action.

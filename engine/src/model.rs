@@ -243,7 +243,7 @@ impl ConfiguredModel {
     }
 
     /// The configured values of the generalized constants as an instance of a module, if they have its sorts.
-    pub(crate) fn instance(&self, module: &typed::Module) -> Option<Instance> {
+    pub fn instance(&self, module: &typed::Module) -> Option<Instance> {
         let found = eval::compiled::configured_instance(module, &self.family().values, -1..=3);
         found.ok().map(|(instance, _)| instance)
     }

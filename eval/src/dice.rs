@@ -7,23 +7,26 @@ use rand_xoshiro::rand_core::{Rng, SeedableRng};
 
 /// The state of the generator.
 #[derive(Debug)]
-pub(crate) struct Dice(RefCell<SplitMix64>);
+pub struct Dice(RefCell<SplitMix64>);
 
 impl Dice {
-    pub(crate) fn new(seed: u64) -> Self {
+    /// A generator whose sequence is determined by the seed.
+    pub fn new(seed: u64) -> Self {
         Self(RefCell::new(SplitMix64::seed_from_u64(seed)))
     }
 
-    pub(crate) fn roll(&self) -> u64 {
+    /// The next number.
+    pub fn roll(&self) -> u64 {
         self.0.borrow_mut().next_u64()
     }
 
     /// A number below `n`, or 0 if there is none.
-    pub(crate) fn below(&self, n: usize) -> usize {
+    pub fn below(&self, n: usize) -> usize {
         if n == 0 { 0 } else { usize::try_from(self.roll() % n as u64).unwrap_or(0) }
     }
 
-    pub(crate) fn pick<'i, T>(&self, items: &'i [T]) -> Option<&'i T> {
+    /// One of the items, if there are any.
+    pub fn pick<'i, T>(&self, items: &'i [T]) -> Option<&'i T> {
         items.get(self.below(items.len()))
     }
 

@@ -16,7 +16,7 @@
 #![warn(clippy::disallowed_methods)]
 
 pub mod compiled;
-mod dice;
+pub mod dice;
 pub mod env;
 pub mod evaluate;
 pub mod explain;

@@ -1,357 +1,367 @@
-//! Selects an inductive set of candidates, working backward from the properties.
+//! Selects an inductive set of candidates, working backward from the properties along the proof graph.
 //!
-//! The *support* of a goal is a set of candidates relative to which the goal is inductive. Each candidate in
-//! a support becomes a goal in turn. If a goal has a counterexample to induction, a candidate that excludes
-//! the state before the step is added, much as in IC3.
+//! The *support* of a goal is a set of candidates that excludes all of its known counterexamples to induction.
+//! Each candidate in a support becomes a goal in turn, much as in IC3. When every goal has a support, new
+//! counterexamples are searched for, and reopen only the goals that they falsify.
 //!
-//! Invariant: the selection is inductive on a few finite instances, provided that their circuits are faithful
-//! to TLA+. Only the prover can establish it for all instances.
+//! Invariant: the selection has no known counterexample. Only the prover can establish that it is inductive.
 //!
-//! A *circuit* is the SAT encoding of one step of a finite instance. `Claim` in names means a property to
-//! prove.
+//! `Claim` in names means a property to prove.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use eval::value::State;
-use lang::typed::Expr;
-use refute::{Gate, StepExample, StepSolver};
+use lang::typed::VariableId;
 
+use crate::counterexamples::circuit::{Answer, Circuit};
+use crate::counterexamples::sampling::Sampler;
+use crate::counterexamples::{Claims, Goal, Path, Query, StepId, Store};
 use crate::pool::{CandidateId, Pool};
 use crate::protocol::is_type_constraint;
-use crate::states::InstanceId;
+use crate::states::{Explorer, InstanceId};
 
-/// The SAT conflict budgets for checking that a goal is preserved, and for each attempt to drop a candidate.
-const CHECK_CONFLICTS: u64 = 300_000;
-const MINIMIZE_CONFLICTS: u64 = 20_000;
-/// The SAT conflict budget for checking an additional instance. A counterexample, if any, is usually found
-/// early.
-const PROBE_CONFLICTS: u64 = 1_500;
-
-/// A formula that every step must preserve.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Goal {
-    /// A property, by index: state properties come first, then step properties.
-    Claim(usize),
-    Candidate(CandidateId),
-}
+/// The number of states that sampling visits before a selection counts as inductive, if there is no circuit.
+const SAMPLING_BUDGET: usize = 20_000;
 
 /// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Unsupported {
     /// No set of candidates supports the property with this index.
     Claim(usize),
-    /// The time ran out.
+    /// The budget ran out.
     Budget,
-}
-
-/// The result of checking whether a goal is inductive relative to some candidates.
-enum Preservation {
-    /// The goal is preserved, and this subset of the candidates suffices (an unsat core).
-    Preserved(Vec<CandidateId>),
-    /// The circuit with this index has a counterexample to induction.
-    Counterexample(usize),
-    Unknown,
-}
-
-/// The properties to make inductive, with the initial predicate.
-#[derive(Clone, Copy)]
-pub(crate) struct Claims<'a> {
-    pub(crate) init: &'a Expr,
-    pub(crate) of_states: &'a [Expr],
-    pub(crate) of_steps: &'a [(String, Expr)],
 }
 
 /// The state of the backward search for an inductive set of candidates.
 pub(crate) struct Chooser<'a> {
     pub(crate) pool: Pool<'a>,
+    explorer: Explorer<'a>,
     claims: Claims<'a>,
-    /// The one-step circuit of each instance in use, smallest first.
-    circuits: Vec<(InstanceId, StepSolver<'a>)>,
-    /// The support of each goal that has one so far.
+    store: Store,
+    circuit: Option<Circuit<'a>>,
+    sampler: Sampler<'a>,
+    /// The goals that need a support for their own sake.
+    roots: Vec<Goal>,
     supports: BTreeMap<Goal, Vec<CandidateId>>,
     /// Whether the candidates must imply the properties. If not, the properties are also assumed before each
     /// step.
     are_implied: bool,
+    /// Whether a root without a support is dropped, instead of ending the search.
+    may_drop_roots: bool,
+    /// The last counterexample for which a new clause was needed.
+    open: Option<(Goal, StepId)>,
 }
 
 impl<'a> Chooser<'a> {
-    pub(crate) fn new(pool: Pool<'a>, claims: Claims<'a>, circuit: (InstanceId, StepSolver<'a>)) -> Self {
-        Self { pool, claims, circuits: vec![circuit], supports: BTreeMap::new(), are_implied: false }
+    pub(crate) fn new(
+        explorer: Explorer<'a>,
+        pool: Pool<'a>,
+        claims: Claims<'a>,
+        circuit: Option<Circuit<'a>>,
+    ) -> Self {
+        let mut chooser = Self {
+            pool,
+            explorer,
+            claims,
+            store: Store::default(),
+            circuit,
+            sampler: Sampler::new(explorer, claims),
+            roots: (0..claims.len()).map(Goal::Claim).collect(),
+            supports: BTreeMap::new(),
+            are_implied: false,
+            may_drop_roots: false,
+            open: None,
+        };
+        if chooser.circuit.is_none() {
+            chooser.require_definedness();
+        }
+        chooser
+    }
+
+    /// Makes it a goal that the next-state action is well defined, if it is in all sampled states.
+    pub(crate) fn require_definedness(&mut self) {
+        if !self.roots.contains(&Goal::Defined) && !self.pool.has_evaluation_error() {
+            self.roots.push(Goal::Defined);
+        }
     }
 
     /// Sets whether the candidates must imply the properties, and returns the previous setting.
     pub(crate) fn set_must_imply_claims(&mut self, are_implied: bool) -> bool {
-        if self.are_implied != are_implied {
-            self.supports.clear();
-        }
         std::mem::replace(&mut self.are_implied, are_implied)
     }
 
-    pub(crate) fn claims(&self) -> impl Iterator<Item = Goal> + use<> {
-        (0..self.claims.of_states.len() + self.claims.of_steps.len()).map(Goal::Claim)
+    /// From now on selects as much as is inductive, from the state properties and the candidates in `kept`.
+    pub(crate) fn settle_for_lemmas(&mut self, kept: &[CandidateId]) {
+        (self.may_drop_roots, self.are_implied) = (true, false);
+        self.roots.retain(|goal| !matches!(goal, Goal::Claim(at) if *at >= self.claims.of_states.len()));
+        self.roots.extend(kept.iter().copied().map(Goal::Candidate));
     }
 
-    /// Whether a goal is checked after a step, rather than in an arbitrary state.
-    pub(crate) fn is_after_step(&self, goal: Goal) -> bool {
-        let Goal::Claim(at) = goal else { return true };
-        !self.are_implied || self.claims.of_states.get(at).is_none_or(is_type_constraint)
+    /// Gives up on a goal.
+    pub(crate) fn drop_goal(&mut self, goal: Goal) {
+        self.roots.retain(|root| *root != goal);
+        if let Goal::Candidate(id) = goal {
+            self.pool.ban(id);
+        }
+    }
+
+    /// The properties that are still goals.
+    pub(crate) fn claims(&self) -> Vec<usize> {
+        (0..self.claims.len()).filter(|claim| self.roots.contains(&Goal::Claim(*claim))).collect()
+    }
+
+    /// The state properties that hold before each step.
+    fn assumed(&self) -> Rc<[usize]> {
+        let is_assumed = |claim: &usize| {
+            let property = self.claims.of_states.get(*claim);
+            property.is_some_and(|it| !self.are_implied || is_type_constraint(&it.formula))
+        };
+        self.claims().into_iter().filter(is_assumed).collect()
     }
 
     /// Selects a small set of candidates that is inductive together with the properties.
     pub(crate) fn choose(&mut self) -> Result<Vec<CandidateId>, Unsupported> {
         loop {
-            let (chosen, open) = self.dependencies();
-            let Some(goal) = open.first().copied() else { return Ok(self.remove_redundant(chosen)) };
-            if let Some(support) = self.find_support(goal, &chosen)? {
-                self.supports.insert(goal, support);
-            }
-        }
-    }
-
-    /// Returns the candidates that the properties transitively depend on, and the goals that still lack a
-    /// support.
-    pub(crate) fn dependencies(&self) -> (Vec<CandidateId>, Vec<Goal>) {
-        let (mut chosen, mut open) = (Vec::new(), Vec::new());
-        let mut work: Vec<Goal> = self.claims().collect();
-        let mut position = 0;
-        while let Some(goal) = work.get(position).copied() {
-            position += 1;
-            let support =
-                self.supports.get(&goal).filter(|ids| ids.iter().all(|id| self.pool.alive().contains(id)));
-            open.extend(support.is_none().then_some(goal));
-            for candidate in support.into_iter().flatten() {
-                if !chosen.contains(candidate) {
-                    chosen.push(*candidate);
-                    work.push(Goal::Candidate(*candidate));
-                }
-            }
-        }
-        (chosen, open)
-    }
-
-    /// Whether these candidates are inductive without the properties, and imply them.
-    pub(crate) fn implies_claims(&mut self, chosen: &[CandidateId]) -> bool {
-        let were_implied = std::mem::replace(&mut self.are_implied, true);
-        let mut goals = self.claims().chain(chosen.iter().copied().map(Goal::Candidate));
-        let holds = goals.all(|goal| {
-            matches!(self.check_preservation(goal, chosen, MINIMIZE_CONFLICTS), Preservation::Preserved(_))
-        });
-        self.are_implied = were_implied;
-        holds
-    }
-
-    /// Whether the circuit of an instance is in use.
-    pub(crate) fn has_circuit(&self, instance_id: InstanceId) -> bool {
-        self.circuits.iter().any(|(id, _)| *id == instance_id)
-    }
-
-    /// Adds the circuit of another instance if `chosen` does not preserve one of `goals` there. Returns
-    /// whether it was added.
-    pub(crate) fn add_circuit_if_needed(
-        &mut self,
-        circuit: (InstanceId, StepSolver<'a>),
-        goals: &[Goal],
-        chosen: &[CandidateId],
-    ) -> bool {
-        let known = std::mem::replace(&mut self.circuits, vec![circuit]);
-        let is_needed = goals.iter().any(|goal| {
-            matches!(self.check_preservation(*goal, chosen, PROBE_CONFLICTS), Preservation::Counterexample(_))
-        });
-        let new = std::mem::replace(&mut self.circuits, known);
-        if is_needed {
-            self.circuits.extend(new);
-            self.supports.clear();
-        }
-        is_needed
-    }
-
-    /// Finds a small support for a goal, preferring candidates in `chosen`. Returns `None` if the goal is a
-    /// candidate that must be discarded.
-    fn find_support(
-        &mut self,
-        goal: Goal,
-        chosen: &[CandidateId],
-    ) -> Result<Option<Vec<CandidateId>>, Unsupported> {
-        self.reset_circuits();
-        if let Some((instance_id, state)) = self.falsifying_initial_state(goal) {
-            return self.give_up(goal, Some((instance_id, state))).map(|()| None);
-        }
-        let mut offered = chosen.to_vec();
-        loop {
-            if self.pool.is_over() {
+            if self.explorer.stop.is_set() || self.pool.is_over() && !self.may_drop_roots {
                 return Err(Unsupported::Budget);
             }
-            if matches!(goal, Goal::Candidate(candidate_id) if !self.pool.alive().contains(&candidate_id)) {
-                return Ok(None);
-            }
-            offered.retain(|id| self.pool.alive().contains(id));
-            let counterexample = match self.check_preservation(goal, &offered, CHECK_CONFLICTS) {
-                Preservation::Preserved(core) => return Ok(Some(self.minimize_support(goal, core, chosen))),
-                Preservation::Counterexample(circuit) => self.counterexample_in(circuit, goal, &offered),
-                Preservation::Unknown if self.pool.is_over() => return Err(Unsupported::Budget),
-                Preservation::Unknown => None,
-            };
-            let Some((instance_id, case)) = counterexample else {
-                return self.give_up(goal, None).map(|()| None);
-            };
-            match self.pool.exclude(instance_id, &case, &offered) {
-                Some(candidate) => offered.push(candidate),
-                None if self.pool.is_over() => return Err(Unsupported::Budget),
-                None => return self.give_up(goal, Some((instance_id, case.after))).map(|()| None),
+            let (chosen, goals) = self.proof_graph();
+            if let Some(goal) = goals.into_iter().find(|goal| self.is_open(*goal)) {
+                self.find_support(goal, &chosen)?;
+            } else if !self.has_counterexample() && !self.remove_redundant(&chosen) {
+                return if self.explorer.stop.is_set() { Err(Unsupported::Budget) } else { Ok(chosen) };
             }
         }
     }
 
-    /// Abandons a goal: bans a candidate, or returns an error for a property. `state` falsifies the goal and
-    /// cannot be excluded.
-    fn give_up(&mut self, goal: Goal, state: Option<(InstanceId, State)>) -> Result<(), Unsupported> {
-        match goal {
-            Goal::Claim(claim) => Err(Unsupported::Claim(claim)),
-            Goal::Candidate(candidate) => {
-                if let Some(claim) =
-                    state.and_then(|(instance_id, state)| self.pool.presume_reachable(instance_id, state))
-                {
-                    return Err(Unsupported::Claim(claim));
-                }
-                self.pool.ban(candidate);
-                Ok(())
-            }
-        }
-    }
-
-    /// Searches for an initial state, missed by the random walks, that falsifies a candidate.
-    fn falsifying_initial_state(&mut self, goal: Goal) -> Option<(InstanceId, State)> {
-        let Goal::Candidate(candidate) = goal else { return None };
-        let (instance_id, step) = &mut self.circuits[0];
-        let assumed =
-            [step.before(self.claims.init), step.is_taken(), !step.before(self.pool.formula(candidate))];
-        let found = (step.is_satisfiable(&assumed, MINIMIZE_CONFLICTS) == Some(true)).then(|| step.states());
-        step.reset_solver();
-        Some((*instance_id, found??.0))
-    }
-
-    /// Minimizes a support by dropping the most expensive candidates first. Those in `chosen` are always
-    /// available.
-    fn minimize_support(
-        &mut self,
-        goal: Goal,
-        mut core: Vec<CandidateId>,
-        chosen: &[CandidateId],
-    ) -> Vec<CandidateId> {
-        let alive = chosen.iter().copied().filter(|id| self.pool.alive().contains(id));
-        let chosen: Vec<CandidateId> = alive.collect();
-        for redundant in self.costliest_first(&core) {
-            if core.contains(&redundant) && !chosen.contains(&redundant) {
-                let new = core.iter().filter(|id| **id != redundant && !chosen.contains(id));
-                let fewer: Vec<CandidateId> = chosen.iter().chain(new).copied().collect();
-                if let Preservation::Preserved(smaller) =
-                    self.check_preservation(goal, &fewer, MINIMIZE_CONFLICTS)
-                {
-                    core = smaller;
+    /// The live candidates that the roots transitively depend on, and all goals, in breadth-first order.
+    pub(crate) fn proof_graph(&self) -> (Vec<CandidateId>, Vec<Goal>) {
+        let is_live = |goal: &Goal| !matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(id));
+        let mut goals: Vec<Goal> = self.roots.iter().copied().filter(is_live).collect();
+        let mut position = 0;
+        while let Some(goal) = goals.get(position).copied() {
+            position += 1;
+            for needed in self.support_of(goal).into_iter().map(Goal::Candidate) {
+                if !goals.contains(&needed) {
+                    goals.push(needed);
                 }
             }
         }
-        core
+        let candidates = goals.iter().filter_map(|goal| match goal {
+            Goal::Candidate(id) => Some(*id),
+            Goal::Claim(_) | Goal::Defined => None,
+        });
+        (candidates.collect(), goals)
     }
 
-    fn costliest_first(&self, all: &[CandidateId]) -> Vec<CandidateId> {
-        let mut order = all.to_vec();
-        order.sort_by_key(|id| (Reverse(self.pool.candidate(*id).cost), *id));
-        order
+    /// The live candidates in the support of a goal.
+    pub(crate) fn support_of(&self, goal: Goal) -> Vec<CandidateId> {
+        let support = self.supports.get(&goal).into_iter().flatten().copied();
+        support.filter(|id| self.pool.alive().contains(id)).collect()
     }
 
-    /// Removes the candidates that the others do not need, most expensive first.
-    fn remove_redundant(&mut self, mut chosen: Vec<CandidateId>) -> Vec<CandidateId> {
-        for redundant in self.costliest_first(&chosen) {
-            let rest: Vec<CandidateId> = chosen.iter().copied().filter(|id| *id != redundant).collect();
-            let goals = self.claims().chain(rest.iter().copied().map(Goal::Candidate));
-            let users: Vec<Goal> = goals.filter(|goal| self.supports[goal].contains(&redundant)).collect();
-            self.reset_circuits();
-            let otherwise = |goal: Goal| match self.check_preservation(goal, &rest, MINIMIZE_CONFLICTS) {
-                Preservation::Preserved(core) => Some((goal, core)),
-                Preservation::Counterexample(_) | Preservation::Unknown => None,
-            };
-            if let Some(supports) = users.into_iter().map(otherwise).collect::<Option<Vec<_>>>() {
-                self.supports.extend(supports);
-                chosen = self.dependencies().0;
+    /// Whether a goal has a known counterexample that its support does not exclude.
+    pub(crate) fn is_open(&mut self, goal: Goal) -> bool {
+        self.known_counterexample(goal, &self.support_of(goal)).is_some()
+    }
+
+    /// A known counterexample to a goal that satisfies the candidates in `held`.
+    pub(crate) fn known_counterexample(&mut self, goal: Goal, held: &[CandidateId]) -> Option<Path> {
+        let assumed = self.assumed();
+        let steps = self.store.falsifying(&mut self.pool, goal, &assumed);
+        let step = steps.into_iter().find(|step| !self.store.is_excluded(&mut self.pool, *step, held))?;
+        Some(self.store.path(step, goal))
+    }
+
+    /// Searches for new counterexamples to the selection: on the circuit, or else by sampling.
+    pub(crate) fn has_counterexample(&mut self) -> bool {
+        let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
+        let query = Query { goals: &goals, assumed: &assumed, held: &held };
+        if std::env::var("SFIRST").is_ok() && self.sample(3000) {
+            return true;
+        }
+        match self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query)) {
+            Some(Answer::Preserved) if !goals.contains(&Goal::Defined) => return false,
+            Some(Answer::Preserved) | None => {}
+            Some(Answer::Counterexample(path)) if self.record([path.clone()]) => return true,
+            // The circuit is too hard, or it disagrees with the evaluator.
+            Some(Answer::Counterexample(_) | Answer::Unknown) => {
+                tracing::debug!("the circuit is abandoned");
+                self.circuit = None;
             }
         }
-        chosen
+        self.sample(SAMPLING_BUDGET)
     }
 
-    /// The support of a goal.
-    pub(crate) fn support_of(&self, goal: Goal) -> &[CandidateId] {
-        self.supports.get(&goal).map_or(&[], Vec::as_slice)
+    /// Searches for new counterexamples to the selection by sampling, visiting at most `budget` states.
+    pub(crate) fn sample(&mut self, budget: usize) -> bool {
+        let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
+        let query = Query { goals: &goals, assumed: &assumed, held: &held };
+        let paths = self.sampler.search(&mut self.pool, query, budget);
+        self.record(paths)
     }
 
-    /// Finds a counterexample to induction for a goal, with `held` assumed before the step.
-    pub(crate) fn find_counterexample(
-        &mut self,
-        goal: Goal,
-        held: &[CandidateId],
-    ) -> Option<(InstanceId, StepExample)> {
-        self.reset_circuits();
-        let Preservation::Counterexample(circuit) = self.check_preservation(goal, held, MINIMIZE_CONFLICTS)
-        else {
+    /// Records a state from the prover, with its successor, if it leads to a counterexample to the selection.
+    pub(crate) fn examine(&mut self, instance: InstanceId, before: &State, after: Option<&State>) -> bool {
+        let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
+        let query = Query { goals: &goals, assumed: &assumed, held: &held };
+        let path = self.sampler.examine(&mut self.pool, query, instance, before, after);
+        self.record(path)
+    }
+
+    /// Stores paths, and returns whether the selection admits one.
+    fn record(&mut self, paths: impl IntoIterator<Item = Path>) -> bool {
+        let (held, assumed, mut is_admitted) = (self.proof_graph().0, self.assumed(), false);
+        for path in paths {
+            let step = self.store.add(&mut self.pool, path, &assumed);
+            is_admitted |= !self.store.is_excluded(&mut self.pool, step, &held);
+        }
+        is_admitted
+    }
+
+    /// Whether the circuit shows that the selection is inductive without the properties, and implies them.
+    pub(crate) fn implies_claims(&mut self) -> bool {
+        let were_implied = self.set_must_imply_claims(true);
+        let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
+        let query = Query { goals: &goals, assumed: &assumed, held: &held };
+        self.are_implied = were_implied;
+        let answer = self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query));
+        were_implied || matches!(answer, Some(Answer::Preserved))
+    }
+
+    /// Finds a small support for a goal, preferring candidates in `chosen`, or gives the goal up.
+    fn find_support(&mut self, goal: Goal, chosen: &[CandidateId]) -> Result<(), Unsupported> {
+        let assumed = self.assumed();
+        let steps = self.store.falsifying(&mut self.pool, goal, &assumed);
+        let mut support: Vec<CandidateId> =
+            chosen.iter().copied().filter(|id| Goal::Candidate(*id) != goal).collect();
+        for step in &steps {
+            if !self.store.is_excluded(&mut self.pool, *step, &support) {
+                let found = self.exclude(goal, *step);
+                if matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(&id)) {
+                    return Ok(());
+                }
+                let Some(candidate) = found else { return self.give_up(goal, *step) };
+                support.push(candidate);
+                support.retain(|id| self.pool.alive().contains(id));
+            }
+        }
+        let mut order = support.clone();
+        order.sort_by_key(|id| (chosen.contains(id), Reverse(self.pool.candidate(*id).cost), *id));
+        for redundant in order {
+            let rest: Vec<CandidateId> = support.iter().copied().filter(|id| *id != redundant).collect();
+            let mut is_covered = |step: &StepId| {
+                !self.store.is_excluded(&mut self.pool, *step, &[redundant])
+                    || self.store.is_excluded(&mut self.pool, *step, &rest)
+            };
+            if steps.iter().all(&mut is_covered) {
+                support = rest;
+            }
+        }
+        self.supports.insert(goal, support);
+        Ok(())
+    }
+
+    /// Finds a candidate that is false before a step: the cheapest live one, or else a new one.
+    fn exclude(&mut self, goal: Goal, step: StepId) -> Option<CandidateId> {
+        let mut known: Vec<CandidateId> = self.pool.alive().iter().copied().collect();
+        known.retain(|id| Goal::Candidate(*id) != goal);
+        known.sort_by_key(|id| self.pool.candidate(*id).cost);
+        if let Some(found) = known.into_iter().find(|id| self.store.is_excluded(&mut self.pool, step, &[*id]))
+        {
+            return Some(found);
+        }
+        if self.pool.is_over() {
             return None;
+        }
+        self.open = Some((goal, step));
+        let path = self.store.path(step, goal);
+        let variations = match &path.variations {
+            Some(known) => known.clone(),
+            None => self.with_goal(&path, Sampler::variations),
         };
-        self.counterexample_in(circuit, goal, held)
+        loop {
+            let id = self.pool.learn(path.instance, path.states.last()?, &variations)?;
+            tracing::debug!(?goal, "learned {id:?}: {}", self.pool.text(id));
+            // The walks may have missed an initial state.
+            let (init, formula) = (&self.explorer.protocol.init, self.pool.formula(id));
+            let Some((instance, initial)) = self
+                .circuit
+                .as_mut()
+                .and_then(|it| Some((it.instance, it.falsifying_initial_state(init, formula)?)))
+            else {
+                return Some(id);
+            };
+            self.pool.presume_reachable(instance, initial);
+            self.pool.ban(id);
+        }
     }
 
-    fn counterexample_in(
+    /// Runs a function of the sampler on a path, assuming only the types and the path's own goal.
+    fn with_goal<T>(
         &mut self,
-        circuit: usize,
-        goal: Goal,
-        held: &[CandidateId],
-    ) -> Option<(InstanceId, StepExample)> {
-        let assumed = self.counterexample_assumptions(circuit, goal, held);
-        let n_reasons = 1 + usize::from(self.is_after_step(goal));
-        let (instance_id, step) = &mut self.circuits[circuit];
-        Some((*instance_id, step.minimal_example(&assumed, &assumed[..n_reasons])?))
+        path: &Path,
+        run: fn(&mut Sampler<'a>, &mut Pool<'a>, Query<'_>, &Path) -> T,
+    ) -> T {
+        let is_kept = |claim: &usize| {
+            path.falsified == Goal::Claim(*claim) || is_type_constraint(self.claims.formula(*claim))
+        };
+        let assumed = self.assumed().iter().copied().filter(is_kept).collect();
+        let held = if let Goal::Candidate(id) = path.falsified { vec![id] } else { Vec::new() };
+        run(
+            &mut self.sampler,
+            &mut self.pool,
+            Query { goals: &[path.falsified], assumed: &assumed, held: &held },
+            path,
+        )
     }
 
-    fn reset_circuits(&mut self) {
-        self.circuits.iter_mut().for_each(|(_, step)| step.reset_solver());
+    /// The last counterexample for which a new clause was needed.
+    pub(crate) fn open_counterexample(&self) -> Option<Path> {
+        self.open.map(|(goal, step)| self.store.path(step, goal))
     }
 
-    fn check_preservation(&mut self, goal: Goal, held: &[CandidateId], conflicts: u64) -> Preservation {
-        let mut core = Vec::new();
-        for circuit in 0..self.circuits.len() {
-            let assumed = self.counterexample_assumptions(circuit, goal, held);
-            let step = &mut self.circuits[circuit].1;
-            match step.is_satisfiable(&assumed, conflicts) {
-                Some(true) => return Preservation::Counterexample(circuit),
-                Some(false) => {
-                    let gates = held.iter().zip(&assumed[assumed.len() - held.len()..]);
-                    core.extend(gates.filter(|(_, gate)| step.is_in_core(**gate)).map(|(id, _)| *id));
+    /// The variables on which a counterexample depends, if tests can tell.
+    pub(crate) fn relevant_variables(&mut self, path: &Path) -> Option<Vec<VariableId>> {
+        self.with_goal(path, Sampler::relevant_variables)
+    }
+
+    /// Abandons a goal with a counterexample that no clause excludes.
+    fn give_up(&mut self, goal: Goal, step: StepId) -> Result<(), Unsupported> {
+        tracing::debug!(?goal, "no clause excludes a counterexample");
+        let Path { instance, after, .. } = self.store.path(step, goal);
+        let unsupported = match (goal, after) {
+            _ if self.pool.is_over() => Some(Unsupported::Budget),
+            (Goal::Claim(claim), _) => Some(Unsupported::Claim(claim)),
+            (Goal::Candidate(_), Some(after)) => {
+                self.pool.presume_reachable(instance, after).map(Unsupported::Claim)
+            }
+            (Goal::Candidate(_) | Goal::Defined, _) => None,
+        };
+        unsupported.filter(|_| !self.may_drop_roots).map_or(Ok(()), Err)?;
+        self.drop_goal(goal);
+        Ok(())
+    }
+
+    /// Removes candidates whose known counterexamples the others exclude too, most expensive first. Returns
+    /// whether there were any.
+    fn remove_redundant(&mut self, chosen: &[CandidateId]) -> bool {
+        let mut order = chosen.to_vec();
+        order.retain(|id| !self.roots.contains(&Goal::Candidate(*id)));
+        order.sort_by_key(|id| (Reverse(self.pool.candidate(*id).cost), *id));
+        for redundant in order {
+            let (mut rest, mut users) = self.proof_graph();
+            rest.retain(|id| *id != redundant);
+            users.retain(|goal| self.support_of(*goal).contains(&redundant));
+            if users.iter().all(|goal| self.known_counterexample(*goal, &rest).is_none()) {
+                for goal in users {
+                    // All counterexamples are excluded, so this only selects among the rest.
+                    let _ = self.find_support(goal, &rest);
                 }
-                None => return Preservation::Unknown,
             }
         }
-        Preservation::Preserved(held.iter().copied().filter(|id| core.contains(id)).collect())
-    }
-
-    /// Builds the SAT assumptions for a counterexample, in this order: the negated goal, the step, the
-    /// properties, and `held`.
-    fn counterexample_assumptions(&mut self, circuit: usize, goal: Goal, held: &[CandidateId]) -> Vec<Gate> {
-        let Claims { of_states, of_steps, .. } = self.claims;
-        let is_after_step = self.is_after_step(goal);
-        let step = &mut self.circuits[circuit].1;
-        let goal_gate = match goal {
-            Goal::Claim(at) if at >= of_states.len() => step.before(&of_steps[at - of_states.len()].1),
-            Goal::Claim(at) if !is_after_step => step.before(&of_states[at]),
-            Goal::Claim(at) => step.after(&of_states[at]),
-            Goal::Candidate(assumption) => step.after(self.pool.formula(assumption)),
-        };
-        let mut assumed = vec![!goal_gate];
-        assumed.extend(is_after_step.then(|| step.is_taken()));
-        let known = of_states.iter().filter(|claim| !self.are_implied || is_type_constraint(claim));
-        assumed.extend(
-            known
-                .chain(held.iter().map(|id| self.pool.formula(*id)))
-                .map(|assumption| step.before(assumption)),
-        );
-        assumed
+        self.proof_graph().0.len() < chosen.len()
     }
 }

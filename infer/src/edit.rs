@@ -61,6 +61,8 @@ pub(crate) enum InvariantForm {
     /// The invariant contains only the type invariant and the inferred conjuncts; the properties follow from
     /// it.
     WithoutClaims,
+    /// The invariant contains only the given conjuncts, and the properties are not proved.
+    Lemmas,
 }
 
 /// The inputs for building an edit.
@@ -99,7 +101,12 @@ impl EditBuilder<'_> {
         let invariant = fresh_name(&mut taken, "IndInv");
         let theorem = fresh_name(&mut taken, "Inductive");
         let claims = protocol.written.iter().zip(self.is_typing);
-        let claims = claims.filter(|(_, is_typing)| form == InvariantForm::WithClaims || **is_typing);
+        let claims = claims.filter(|(_, is_typing)| match form {
+            InvariantForm::WithClaims => true,
+            InvariantForm::WithoutClaims => **is_typing,
+            InvariantForm::Lemmas => false,
+        });
+        let proves_claims = form != InvariantForm::Lemmas;
         let claims: Vec<String> = claims.map(|(claim, _)| print(module, claim)).collect();
         // Leave a blank line before the insertion, and after it if a theorem follows.
         let gap = if self.text()[..at].ends_with("\n\n") { "" } else { "\n" };
@@ -124,7 +131,7 @@ impl EditBuilder<'_> {
         let spec = &protocol.name;
         let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
         let mut theorems = vec![theorem];
-        theorems.extend(declared.iter().map(|(fact, _)| fact.name.clone()));
+        theorems.extend(declared.iter().filter(|_| proves_claims).map(|(fact, _)| fact.name.clone()));
         if !is_all && form == InvariantForm::WithoutClaims && self.is_typing.contains(&false) {
             let name = fresh_name(&mut taken, "Claimed");
             let claims = protocol.written.iter().zip(self.is_typing).filter(|(_, is_typing)| !**is_typing);
@@ -138,7 +145,10 @@ impl EditBuilder<'_> {
                 |unit: Span| unit.file == span.file && (unit.start..unit.end).contains(&span.start);
             declared.iter().any(|(_, unit)| contains(unit.span))
         };
-        for refinement in protocol.refinements.iter().filter(|it| !is_all && !is_declared(it.conclusion.span))
+        for refinement in protocol
+            .refinements
+            .iter()
+            .filter(|it| proves_claims && !is_all && !is_declared(it.conclusion.span))
         {
             let name = fresh_name(&mut taken, "Refines");
             let _ = writeln!(text, "THEOREM {name} == {spec} => {}", print(module, &refinement.conclusion));

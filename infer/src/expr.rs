@@ -1,8 +1,9 @@
 //! Helpers that inspect and build typed expressions.
 
 use eval::substitute::substitute;
+use lang::ids::Id;
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind as K, LocalId, Module, Time};
+use lang::typed::{Expr, ExprKind as K, LocalId, Module, Time, VariableId};
 
 /// Builds a reference to a bound variable.
 pub(crate) fn local_expr(module: &Module, local: LocalId) -> Expr {
@@ -56,4 +57,9 @@ pub(crate) fn is_literal(e: &Expr) -> bool {
 /// Whether an operator name is a plain identifier: not a symbol, and not qualified by a `LET` or an instance.
 pub(crate) fn is_plain_name(name: &str) -> bool {
     name.chars().all(|c| c.is_alphanumeric() || c == '_')
+}
+
+/// A bit set that has a bit for each of these variables. Distant variables may share a bit.
+pub(crate) fn variable_mask(variables: impl IntoIterator<Item = VariableId>) -> u64 {
+    variables.into_iter().fold(0, |mask, variable| mask | 1 << (variable.index() % 64))
 }

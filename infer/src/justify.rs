@@ -1,50 +1,47 @@
-//! Justifies each inferred conjunct with a counterexample to induction that only this conjunct excludes.
+//! Describes counterexamples to induction for reports, and justifies each inferred conjunct with one that only
+//! this conjunct excludes.
 
-use eval::successors::{SpecPlan, Stepper};
-use refute::StepExample;
+use eval::successors::Stepper;
 
-use crate::choose::{Chooser, Goal};
+use crate::choose::Chooser;
+use crate::counterexamples::{Goal, Path};
 use crate::pool::CandidateId;
 use crate::result::{Falsified, InductionFailure};
-use crate::states::InstanceSet;
+use crate::states::Explorer;
 
 /// Finds the justification for the conjunct at `position`. Each conjunct is a group of merged candidates, and
-/// `claim` maps the index of a property to its name.
+/// `describe` names a goal that is not among them.
 pub(crate) fn justify_conjunct(
+    explorer: Explorer<'_>,
     chooser: &mut Chooser<'_>,
     conjuncts: &[Vec<CandidateId>],
     position: usize,
-    steps: &SpecPlan<'_>,
-    instances: &InstanceSet,
-    claim: &dyn Fn(usize) -> String,
+    describe: &dyn Fn(Goal) -> Falsified,
 ) -> Option<InductionFailure> {
-    let others = || conjuncts.iter().enumerate().filter(|(other, _)| *other != position);
-    let held: Vec<CandidateId> = others().flat_map(|(_, group)| group.iter().copied()).collect();
-    let claims = chooser.claims().enumerate().map(|(at, goal)| (goal, Falsified::Claim(claim(at))));
-    let rest = others().flat_map(|(other, group)| {
-        group.iter().map(move |candidate| (Goal::Candidate(*candidate), Falsified::Conjunct(other)))
-    });
-    claims.chain(rest).find_map(|(goal, falsified)| {
-        chooser.support_of(goal).iter().find(|id| conjuncts[position].contains(id))?;
-        find_induction_failure(chooser, goal, falsified, &held, steps, instances)
+    let (mut held, goals) = chooser.proof_graph();
+    held.retain(|id| !conjuncts[position].contains(id));
+    goals.into_iter().find_map(|goal| {
+        let own = conjuncts.iter().position(|group| group.iter().any(|id| goal == Goal::Candidate(*id)));
+        let path = chooser.known_counterexample(goal, &held).filter(|_| own != Some(position))?;
+        induction_failure(explorer, chooser, path, own.map_or_else(|| describe(goal), Falsified::Conjunct))
     })
 }
 
-/// Finds a counterexample to induction for a goal, with the candidates in `held` assumed before the step.
-pub(crate) fn find_induction_failure(
-    chooser: &mut Chooser<'_>,
-    goal: Goal,
-    broken: Falsified,
-    held: &[CandidateId],
-    steps: &SpecPlan<'_>,
-    instances: &InstanceSet,
+/// Describes the last step of a path.
+pub(crate) fn induction_failure(
+    explorer: Explorer<'_>,
+    chooser: &Chooser<'_>,
+    mut path: Path,
+    falsified: Falsified,
 ) -> Option<InductionFailure> {
-    let (instance_id, StepExample { before, after, .. }) = chooser.find_counterexample(goal, held)?;
-    let instance = &instances.instances[instance_id];
-    let label = if chooser.is_after_step(goal) {
-        Some(steps.label(&Stepper::new(steps, instance).step_to(&before, &after)?))
-    } else {
-        None
+    let (instance, before) = (chooser.pool.instance(path.instance), path.states.pop()?);
+    let label = match &path.after {
+        Some(after) => {
+            let steps = explorer.sampling_steps;
+            Some(steps.label(&Stepper::new(steps, instance).step_to(&before, after)?))
+        }
+        None => None,
     };
-    Some(InductionFailure { falsified: broken, label, instance: instance.clone(), before, after })
+    let after = path.after.unwrap_or_else(|| before.clone());
+    Some(InductionFailure { falsified, label, instance: instance.clone(), before, after, variables: None })
 }

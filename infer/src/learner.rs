@@ -5,6 +5,7 @@ use engine::driver::Front;
 use engine::event::unwatched;
 use engine::learning::{Demand, Learned, Proposal};
 
+use crate::edit::ModuleEdit;
 use crate::protocol::extract_protocol;
 use crate::result::InferenceOutcome;
 use crate::search::{Budget, Options, infer_for};
@@ -34,19 +35,29 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
         dump_smt: None,
         ..*solving
     };
+    let proposal = |change: ModuleEdit, learned: Vec<String>, theorems| {
+        Learned::Invariant(Proposal {
+            name: change.invariant,
+            definition: change.definition,
+            modules: change.modules,
+            conjuncts: change.typing.into_iter().chain(learned).collect(),
+            theorems,
+            assumed: change.assumed,
+        })
+    };
     match infer_for(front, &solving, options, demand, &|_| {}).map(|result| result.outcome) {
         Ok(InferenceOutcome::Invariant(found)) => {
-            let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text);
-            Learned::Invariant(Proposal {
-                name: found.change.invariant,
-                definition: found.change.definition,
-                modules: found.change.modules,
-                conjuncts: found.change.typing.into_iter().chain(learned).collect(),
-                theorems: theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
-                assumed: found.change.assumed,
-            })
+            let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text).collect();
+            proposal(
+                found.change,
+                learned,
+                theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
+            )
+        }
+        Ok(InferenceOutcome::Partial(found)) => {
+            found.lemmas.map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems))
         }
         Ok(InferenceOutcome::Violation(_)) => Learned::Violation,
-        Ok(InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Partial(_)) | Err(_) => Learned::Nothing,
+        Ok(InferenceOutcome::AlreadyProved(_)) | Err(_) => Learned::Nothing,
     }
 }

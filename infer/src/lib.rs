@@ -5,24 +5,27 @@
 //! - `protocol` and `typing` extract the specification, its properties and a type invariant.
 //! - `states` picks small finite instances and samples their reachable states.
 //! - `vocabulary` collects the terms and predicates that conjuncts may use.
-//! - `choose` finds a counterexample to induction, and `separate` learns a clause that excludes it but no
-//!   sampled state. Both repeat until the properties and clauses are inductive on the instances.
+//! - `counterexamples` finds a counterexample to induction, `separate` learns a clause that excludes it but
+//!   no sampled state, and `choose` repeats both until the properties and clauses appear inductive.
 //! - `merge` and `pretty` turn the clauses into readable conjuncts, and `edit` inserts them into the module.
-//! - `proof` runs the prover on the edited module.
+//! - `proof` runs the prover on the edited module, and `lemmas` on the inductive part of a failed search.
 //!
 //! Invariant: conjuncts count as an invariant only if the prover proves the edited text. All earlier steps
 //! are heuristics.
 
 mod candidate;
 mod choose;
+mod counterexamples;
 mod expr;
 mod justify;
 mod learner;
+mod lemmas;
 mod merge;
 mod pool;
 mod pretty;
 mod proof;
 mod protocol;
+mod relax;
 mod search;
 mod separate;
 mod stage;

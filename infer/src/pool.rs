@@ -6,20 +6,22 @@
 //! with the states that they have visited.
 
 use std::collections::BTreeSet;
-use std::panic::resume_unwind;
+use std::sync::atomic::Ordering;
 use std::thread;
 
+use eval::dice::Dice;
+use eval::instance::Instance;
 use eval::search::Swarm;
 use eval::value::{State, Value};
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
 use lang::typed::Expr;
-use refute::StepExample;
 
 use crate::candidate::Candidate;
+use crate::pretty::print_candidate;
 use crate::result::Violation;
-use crate::separate::{Clause, Language, Separator};
-use crate::states::{Explorer, InstanceId, InstanceSet, STACK_BYTES};
+use crate::separate::{Clause, InternedState, Language, Separator};
+use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR, STACK_BYTES};
 
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
@@ -36,10 +38,10 @@ define_id! {
 pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
     instance_set: &'a InstanceSet,
-    /// The random walks of each instance.
-    swarms: Vec<Swarm<'a>>,
+    /// The random walks of each instance, with the divisor of its sample size.
+    swarms: Vec<(Swarm<'a>, usize)>,
     n_states: usize,
-    /// The number of counterexamples that [`Self::exclude`] was given.
+    /// The number of counterexamples that [`Self::learn`] was given.
     n_counterexamples: usize,
     separator: Separator<'a>,
     candidates: IndexMap<Clause, (Candidate, Expr)>,
@@ -51,16 +53,11 @@ pub(crate) struct Pool<'a> {
 impl<'a> Pool<'a> {
     /// Creates a pool without candidates and samples the first states.
     pub(crate) fn new(explorer: Explorer<'a>, instances: &'a InstanceSet, separator: Separator<'a>) -> Self {
-        let swarms = instances
-            .instances
-            .iter()
-            .map(|instance| Swarm::new(explorer.task(instance), explorer.options.seed))
-            .collect();
         let (made, alive, violation) = Default::default();
         let mut pool = Self {
             explorer,
             instance_set: instances,
-            swarms,
+            swarms: Vec::new(),
             n_states: 0,
             n_counterexamples: 0,
             separator,
@@ -68,22 +65,69 @@ impl<'a> Pool<'a> {
             alive,
             violation,
         };
+        for (instance, divisor) in instances.instances.iter().zip(&instances.sample_divisors) {
+            pool.push_instance(instance, *divisor);
+        }
         pool.grow_to(FIRST_STATES);
         pool
     }
 
+    fn push_instance(&mut self, instance: &'a Instance, divisor: usize) -> InstanceId {
+        self.separator.add_instance(instance);
+        self.swarms
+            .push((Swarm::new(self.explorer.sampling_task(instance), self.explorer.options.seed), divisor));
+        InstanceId::from_index(self.swarms.len() - 1)
+    }
+
+    fn instance_ids(&self) -> impl Iterator<Item = InstanceId> + use<> {
+        (0..self.swarms.len()).map(InstanceId::from_index)
+    }
+
+    /// The id of an instance. A new one is sampled, unless there is no room for it.
+    pub(crate) fn adopt_instance(&mut self, instance: &Instance) -> Option<InstanceId> {
+        self.instance_ids().find(|id| self.instance(*id) == instance).or_else(|| {
+            let room = self.instance_set.spare.iter().find(|room| room.get().is_none())?;
+            let id = self.push_instance(room.get_or_init(|| instance.clone()), SAMPLE_DIVISOR / 4);
+            self.walk_all();
+            Some(id)
+        })
+    }
+
+    pub(crate) fn instance(&self, id: InstanceId) -> &'a Instance {
+        self.swarms[id.index()].0.task().instance
+    }
+
+    /// The instances that have states, each repeated in proportion to its sample size.
+    pub(crate) fn weighted_instances(&self) -> Vec<InstanceId> {
+        let sampled = self.instance_ids().zip(&self.swarms).filter(|(id, _)| self.n_reached(*id) > 0);
+        sampled.flat_map(|(id, (_, divisor))| std::iter::repeat_n(id, SAMPLE_DIVISOR / divisor)).collect()
+    }
+
+    /// The number of states that the walks have reached in an instance.
+    pub(crate) fn n_reached(&self, id: InstanceId) -> usize {
+        self.swarms[id.index()].0.states().len()
+    }
+
+    /// One of these states.
+    pub(crate) fn sample(&self, id: InstanceId, dice: &Dice) -> Option<&State> {
+        self.swarms[id.index()].0.states().nth(dice.below(self.n_reached(id)))
+    }
+
+    /// Whether a walk has met an expression that cannot be evaluated.
+    pub(crate) fn has_evaluation_error(&self) -> bool {
+        self.swarms.iter().any(|(swarm, _)| swarm.error.is_some())
+    }
+
     /// The states that the walks have reached.
     pub(crate) fn reached_states(&self) -> Vec<(InstanceId, &State)> {
-        let swarms = self.instance_set.instances.ids().zip(&self.swarms);
-        swarms
-            .flat_map(|(instance_id, swarm)| swarm.states().map(move |state| (instance_id, state)))
-            .collect()
+        let swarms = self.instance_ids().zip(&self.swarms);
+        swarms.flat_map(|(id, (swarm, _))| swarm.states().map(move |state| (id, state))).collect()
     }
 
     /// The name of a variable that holds a function with an infinite domain, which the SAT encoding cannot
     /// represent.
     pub(crate) fn infinite_function(&self) -> Option<String> {
-        let first = self.swarms.first()?.states().next()?;
+        let first = self.swarms.first()?.0.states().next()?;
         let (id, _) = first.iter_enumerated().find(|(_, value)| has_infinite_function(value))?;
         Some(self.explorer.module.variables[id].name.clone())
     }
@@ -94,6 +138,33 @@ impl<'a> Pool<'a> {
 
     pub(crate) fn formula(&self, id: CandidateId) -> &Expr {
         &self.candidates[id.index()].1
+    }
+
+    /// A candidate as TLA+.
+    pub(crate) fn text(&self, id: CandidateId) -> String {
+        print_candidate(self.explorer.module, self.separator.vocabulary(), self.candidate(id))
+    }
+
+    /// Prepares a state for [`Self::holds`].
+    pub(crate) fn intern(&mut self, instance: InstanceId, state: &State) -> InternedState {
+        self.separator.intern(instance, state)
+    }
+
+    /// Whether a candidate is true in a state.
+    pub(crate) fn holds(&mut self, id: CandidateId, state: &InternedState) -> bool {
+        self.separator.holds(&self.candidates.keys()[id.index()], state)
+    }
+
+    /// The first of these candidates that reads a variable in `mask` and is not true in a state.
+    pub(crate) fn first_false(
+        &mut self,
+        instance: InstanceId,
+        state: &State,
+        candidates: impl Iterator<Item = CandidateId>,
+        mask: u64,
+    ) -> Option<CandidateId> {
+        let clauses = candidates.filter_map(|id| Some((id, self.candidates.get_index(id.index())?.0)));
+        self.separator.first_false(instance, state, clauses, mask)
     }
 
     /// The candidates that are neither falsified nor banned.
@@ -117,41 +188,30 @@ impl<'a> Pool<'a> {
     pub(crate) fn is_over(&self) -> bool {
         let is_spent =
             self.explorer.options.budget.is_some_and(|it| self.n_counterexamples > it.n_counterexamples);
-        self.violation.is_some() || is_spent || self.explorer.stop.is_set()
+        let is_late = self.explorer.is_late.load(Ordering::Relaxed) || self.explorer.stop.is_set();
+        self.violation.is_some() || is_spent || is_late
     }
 
-    /// Finds a candidate outside `held` that excludes the state before a counterexample step: the cheapest
-    /// live one, or else a new one if the language has any.
-    pub(crate) fn exclude(
+    /// Learns a new candidate that is false in a state, and preferably in its variations, if the language has
+    /// one.
+    pub(crate) fn learn(
         &mut self,
-        instance_id: InstanceId,
-        case: &StepExample,
-        held: &[CandidateId],
+        instance: InstanceId,
+        state: &State,
+        variations: &[State],
     ) -> Option<CandidateId> {
         self.n_counterexamples += 1;
-        let state = &case.before;
-        let mut known: Vec<CandidateId> =
-            self.alive.iter().copied().filter(|id| !held.contains(id)).collect();
-        known.sort_by_key(|id| self.candidate(*id).cost);
-        let clauses = known.iter().filter_map(|id| Some(self.candidates.get_index(id.index())?.0));
-        if let Some(position) = self.separator.first_false(instance_id, state, clauses) {
-            return Some(known[position]);
-        }
         // When many candidates are generated, most are not invariants, and more states are the cheapest way
         // to find out.
         if self.candidates.len().pow(2) > self.n_states {
             self.grow();
         }
-        let (clause, candidate) = self.separator.separate(instance_id, state, &case.variations)?;
+        let (clause, candidate) = self.separator.separate(instance, state, variations)?;
         let entry = self.candidates.entry(clause);
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);
         entry.or_insert((candidate, formula));
-        // If the candidate was already live, the SAT encoding and the evaluator disagree about it, so it is
-        // unusable.
-        if !self.alive.insert(id) {
-            self.ban(id);
-        }
+        self.alive.insert(id);
         Some(id)
     }
 
@@ -159,7 +219,7 @@ impl<'a> Pool<'a> {
     /// holds for its successors. If one of these states falsifies a property, returns its index: this
     /// language cannot prove it.
     pub(crate) fn presume_reachable(&mut self, instance_id: InstanceId, state: State) -> Option<usize> {
-        let mut swarm = self.swarms[instance_id.index()].restarted(state, self.explorer.options.seed);
+        let mut swarm = self.swarms[instance_id.index()].0.restarted(state, self.explorer.options.seed);
         let violated = self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS);
         let n_good = self.separator.n_good();
         swarm.states().for_each(|state| self.separator.add_good_state(instance_id, state, false));
@@ -177,37 +237,32 @@ impl<'a> Pool<'a> {
     /// Samples up to `n_states` states of the first instance, and a proportional number of each other
     /// instance.
     pub(crate) fn grow_to(&mut self, n_states: usize) {
-        if self.n_states >= n_states {
-            return;
+        if self.n_states < n_states {
+            self.n_states = n_states;
+            self.walk_all();
+            tracing::debug!(n_states = self.separator.n_good(), "sampled reachable states");
         }
-        self.n_states = n_states;
-        let n_good = self.separator.n_good();
-        let (explorer, instances) = (self.explorer, self.instance_set);
-        let walked: Vec<_> = thread::scope(|scope| {
-            let threads =
-                instances.instances.ids().zip(self.swarms.iter_mut()).map(|(instance_id, swarm)| {
-                    let n_known = swarm.states().len();
-                    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, move || {
-                        (n_known, explorer.walk(swarm, n_states / instances.sample_divisors[instance_id]))
-                    })
-                });
-            let threads: Vec<_> = threads.collect();
-            threads
-                .into_iter()
-                .map(|handle| {
-                    handle.expect("a thread starts").join().unwrap_or_else(|panic| resume_unwind(panic))
-                })
-                .collect()
+    }
+
+    /// Continues the walks of each instance up to its sample size.
+    fn walk_all(&mut self) {
+        let (explorer, n_states, n_good) = (self.explorer, self.n_states, self.separator.n_good());
+        let mut swarms: Vec<_> = self.instance_ids().map(|id| (id, self.n_reached(id), None)).collect();
+        thread::scope(|scope| {
+            for ((swarm, divisor), (_, _, violated)) in self.swarms.iter_mut().zip(&mut swarms) {
+                let walk = move || *violated = explorer.walk(swarm, n_states / *divisor);
+                thread::Builder::new()
+                    .stack_size(STACK_BYTES)
+                    .spawn_scoped(scope, walk)
+                    .expect("a thread starts");
+            }
         });
-        for (instance_id, (n_known, violated)) in instances.instances.ids().zip(walked) {
-            let swarm = &self.swarms[instance_id.index()];
+        for (id, n_known, violated) in swarms {
+            let swarm = &self.swarms[id.index()].0;
             if let (Some((state, claim)), None) = (violated, &self.violation) {
                 self.violation = self.explorer.violation_from_walk(swarm, state, claim);
             }
-            swarm
-                .states()
-                .skip(n_known)
-                .for_each(|state| self.separator.add_good_state(instance_id, state, true));
+            swarm.states().skip(n_known).for_each(|state| self.separator.add_good_state(id, state, true));
         }
         self.drop_false(n_good);
     }

@@ -1,20 +1,24 @@
 //! Runs the prover on the original or edited module, and maps unproved obligations back to conjuncts.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use anyhow::Result;
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Run, Until};
+use engine::evidence::SearchFinding;
+use engine::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches};
 use engine::load::{LoadedModule, add_standard};
 use engine::resources::StageTimes;
 use engine::select::{Selection, glob_of};
 use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use eval::replay::Counterexample;
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
-use lang::typed::{FactKind, Proof};
+use lang::typed::{FactKind, Module, Proof};
 use lang::{ast, parse};
-use vcgen::obligation::{ObligationIdx, ObligationKind, VacuitySubject};
+use vcgen::obligation::{Obligation, ObligationIdx, ObligationKind, VacuitySubject};
 
 use crate::edit::ModuleEdit;
 
@@ -22,6 +26,10 @@ use crate::edit::ModuleEdit;
 const BRIEF_RLIMIT: u32 = 300_000;
 /// The budget for conjuncts that have no counterexample on any small instance.
 const FULL_RLIMIT: u32 = 2_000_000;
+/// The number of unproved obligations for which counterexamples are searched, and the time limit of a full
+/// search, of which each gets a small share.
+const MAX_SUSPECTS: usize = 12;
+const SEARCH_TIME: Duration = Duration::from_secs(10);
 
 /// The operators of each standard module that a conjunct may use although the user's module does not import
 /// them.
@@ -59,6 +67,18 @@ pub(crate) struct ProofGaps {
     pub(crate) open: Vec<String>,
     /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
     pub(crate) dead_actions: Vec<String>,
+    /// Whether an obligation about well-definedness is among the unproved ones.
+    pub(crate) has_undefined: bool,
+    /// The run, unless the edited module was rejected.
+    run: Option<Box<Run>>,
+}
+
+/// A counterexample of the prover.
+#[derive(Debug)]
+pub(crate) struct ProverCounterexample {
+    pub(crate) states: Counterexample,
+    /// Whether its state is an initial state.
+    pub(crate) is_initial: bool,
 }
 
 impl ProofGaps {
@@ -107,26 +127,72 @@ impl Prover<'_> {
         let run = self.with_effort(effort).prove(&sources, &root, &change.theorems, false)?;
         // A single property of the TLC configuration may be rejected regardless of the edit.
         let is_refused = run.front.has_errors() && (run.proof.is_none() || !self.front.has_errors());
-        let open = if is_refused {
+        let open: Vec<(String, Span)> = if is_refused {
             let errors =
                 run.front.diagnostics.iter().filter(|diagnostic| diagnostic.severity == Severity::Error);
             errors.map(|diagnostic| (diagnostic.message.clone(), diagnostic.primary.span)).collect()
         } else if is_proved(&run, &change.theorems) {
             return Ok(Ok(run));
         } else {
-            unproved_obligations(&run)
+            let failed = failed_obligations(&run);
+            failed.map(|(idx, it)| (it.id.clone(), conjunct_span(&run, idx).unwrap_or(it.span))).collect()
         };
         let of_conjunct = |span: Span| {
             let holds = |range: &std::ops::Range<usize>| range.contains(&(span.start as usize));
             change.conjunct_ranges.iter().position(holds).filter(|_| span.file == file)
         };
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
+        let has_undefined = failed_obligations(&run).any(|(_, it)| it.undefined.is_some());
         let dead = contradictory_premises(&run);
         Ok(Err(ProofGaps {
             unproved_conjuncts: failed,
             open: open.into_iter().map(|(id, _)| id).collect(),
             dead_actions: dead,
+            has_undefined,
+            run: (!is_refused).then(|| Box::new(run)),
         }))
+    }
+
+    /// Searches for counterexamples to the unproved obligations, on instances that the search chooses. There
+    /// are none if the edit has changed the sorts of `module`, whose values they must be.
+    pub(crate) fn counterexamples(&self, gaps: &ProofGaps, module: &Module) -> Vec<ProverCounterexample> {
+        let Some(run @ Run { front, proof: Some(proof), .. }) = gaps.run.as_deref() else {
+            return Vec::new();
+        };
+        let (Some(edited), Some(decomposition)) = (&front.typed, &front.decomposition) else {
+            return Vec::new();
+        };
+        if !has_same_values(module, edited) {
+            tracing::debug!("the edit has changed the sorts");
+            return Vec::new();
+        }
+        let Solving { n_workers, stop, .. } = self.solving;
+        let refuter = Refuter {
+            module: edited,
+            decomposition,
+            limits: SearchLimits { time: SEARCH_TIME, n_workers, stop: stop.flag() },
+            is_exhaustive: false,
+            front,
+            on_counterexample: &|_| {},
+        };
+        let suspects: Vec<ObligationIdx> =
+            failed_obligations(run).map(|(idx, _)| idx).take(MAX_SUSPECTS).collect();
+        let (mut searches, mut found) = (Searches::default(), Vec::<ProverCounterexample>::new());
+        for effort in [SearchEffort::Brief, SearchEffort::Moderate] {
+            refuter.refute_suspects(&mut searches, &suspects, effort);
+            for (idx, search) in searches.evidence(decomposition, &proof.verdicts) {
+                if let SearchFinding::Refuted(refutation) = search.finding
+                    && found.iter().all(|it| it.states != refutation.counterexample)
+                {
+                    let is_initial = decomposition.tree.obligations[idx].kind == ObligationKind::Initiation;
+                    found.push(ProverCounterexample { states: refutation.counterexample, is_initial });
+                }
+            }
+            if !found.is_empty() {
+                break;
+            }
+        }
+        found
     }
 
     /// Proves `theorems` and, if that succeeds and `wants_all` is set, the module's other theorems.
@@ -220,28 +286,33 @@ fn is_proved(run: &Run, theorems: &[String]) -> bool {
         && theorems.iter().all(is_proved)
 }
 
-/// The ids and spans of the needed obligations that are not proved, except those that are merely blocked.
-fn unproved_obligations(run: &Run) -> Vec<(String, Span)> {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-        return Vec::new();
+/// Whether the states and instances of one module are also those of the other.
+fn has_same_values(one: &Module, other: &Module) -> bool {
+    let sorts = |module: &Module| {
+        module.constants.iter().chain(&module.variables).map(|it| it.sort.clone()).collect::<Vec<_>>()
     };
-    let mut obligations = Vec::new();
-    let needed = driver::needed(proof);
-    for (idx, verdict) in &proof.verdicts.obligations {
-        let has_failed = match verdict {
-            ObligationVerdict::Proved(_) | ObligationVerdict::Blocked { .. } => false,
-            ObligationVerdict::Refuted(_)
-            | ObligationVerdict::PossibleCounterexample(_)
-            | ObligationVerdict::Undecided(_)
-            | ObligationVerdict::Failed(_) => true,
-        };
-        let obligation = &decomposition.tree.obligations[*idx];
+    sorts(one) == sorts(other)
+        && one.sorts.uninterpreted.len() == other.sorts.uninterpreted.len()
+        && one.sorts.records.iter().zip(&other.sorts.records).all(|(one, other)| {
+            // Variants are added to the union sort at the end.
+            one == other
+                || one.is_union() && one.fields.iter().zip(&other.fields).all(|(one, other)| one == other)
+        })
+}
+
+/// The needed obligations that are not proved, except those that are merely blocked.
+fn failed_obligations(run: &Run) -> impl Iterator<Item = (ObligationIdx, &Obligation)> {
+    run.proof.iter().zip(&run.front.decomposition).flat_map(|(proof, decomposition)| {
+        let needed = driver::needed(proof);
+        let failed = proof.verdicts.obligations.iter().filter(move |(idx, verdict)| {
+            needed.contains(idx)
+                && !matches!(verdict, ObligationVerdict::Proved(_) | ObligationVerdict::Blocked { .. })
+        });
         // A vacuity check is expected to be unprovable.
-        if has_failed && obligation.kind != ObligationKind::Vacuity && needed.contains(idx) {
-            obligations.push((obligation.id.clone(), conjunct_span(run, *idx).unwrap_or(obligation.span)));
-        }
-    }
-    obligations
+        failed
+            .map(|(idx, _)| (*idx, &decomposition.tree.obligations[*idx]))
+            .filter(|(_, it)| it.kind != ObligationKind::Vacuity)
+    })
 }
 
 /// Describes the actions and other premises that the vacuity checks found contradictory.

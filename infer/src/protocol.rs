@@ -3,7 +3,7 @@
 //!
 //! `claim` in names means a property to prove.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use engine::learning::Demand;
 use eval::search::{Predicate, conjuncts};
@@ -37,6 +37,10 @@ pub(crate) struct Protocol {
     /// For each refinement, its text and the formula that every step must satisfy: `[Next]_vars` of the
     /// abstract specification.
     pub(crate) step_claims: Vec<(String, Expr)>,
+    /// Whether the step properties must also hold of stuttering steps.
+    pub(crate) includes_stuttering: bool,
+    /// For each invariance theorem, its index among the facts and the indices of its `claims`.
+    pub(crate) claims_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
     pub(crate) implicit_assumption: Option<Expr>,
     /// The refinements as the theorems state them.
@@ -103,7 +107,7 @@ pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Prot
     };
     let protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
     let step_claims = demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
-    Some(Protocol { next, step_claims, ..protocol })
+    Some(Protocol { next, step_claims, includes_stuttering: true, ..protocol })
 }
 
 /// Collects the properties of the specification called `name`, from the wanted theorems.
@@ -123,10 +127,12 @@ fn protocol_of(
         written: Vec::new(),
         claims: Vec::new(),
         step_claims: Vec::new(),
+        includes_stuttering: false,
+        claims_of_theorems: Vec::new(),
         implicit_assumption: distinctness_assumption(module),
         refinements: Vec::new(),
     };
-    let mut known = BTreeSet::new();
+    let mut known = BTreeMap::new();
     for (position, fact) in module.facts.iter().enumerate() {
         if premise(module, fact).as_ref() != Some(&found.name) || !is_wanted(position) {
             continue;
@@ -135,14 +141,17 @@ fn protocol_of(
         found.theorems.push(position);
         found.step_claims.extend(claimed.refined);
         found.refinements.extend(claimed.refinement);
-        for invariant in &claimed.invariants {
-            for part in flatten_conjunction(invariant) {
-                if known.insert(print(module, part)) {
-                    found.written.push(part.clone());
-                    found.claims.extend(conjuncts(module, &fact.name, part));
-                }
-            }
+        let mut own = Vec::new();
+        for part in claimed.invariants.iter().flat_map(flatten_conjunction) {
+            let range = known.entry(print(module, part)).or_insert_with(|| {
+                let first = found.claims.len();
+                found.written.push(part.clone());
+                found.claims.extend(conjuncts(module, &fact.name, part));
+                first..found.claims.len()
+            });
+            own.extend(range.clone());
         }
+        found.claims_of_theorems.extend((!own.is_empty()).then_some((position, own)));
     }
     found
 }

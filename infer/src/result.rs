@@ -5,7 +5,7 @@ use eval::instance::Instance;
 use eval::search::Trace;
 use eval::successors::Label;
 use eval::value::State;
-use lang::typed::Module;
+use lang::typed::{Module, VariableId};
 
 use crate::edit::ModuleEdit;
 
@@ -68,6 +68,8 @@ pub struct InductionFailure {
     pub before: State,
     /// The state after the step.
     pub after: State,
+    /// The variables that the failure depends on, if they are known.
+    pub variables: Option<Vec<VariableId>>,
 }
 
 /// The formula that a counterexample to induction falsifies.
@@ -77,6 +79,8 @@ pub enum Falsified {
     Claim(String),
     /// Another inferred conjunct, by index.
     Conjunct(usize),
+    /// The next-state action is not well defined in the state.
+    Definedness,
 }
 
 /// A trace that violates a property.
@@ -104,16 +108,27 @@ pub struct PartialResult {
     pub dead_actions: Vec<String>,
     /// The property for which no supporting conjuncts were found, if that ended the search.
     pub unsupported: Option<String>,
-    /// A counterexample to induction for the properties alone, without inferred conjuncts.
+    /// The counterexample to induction at which the search ended, or else one for the properties alone.
     pub induction_failure: Option<InductionFailure>,
     /// A variable that holds a function with an infinite domain, which rules out the search for conjuncts.
     pub infinite_function: Option<String>,
-    /// Whether the next-state relation is too large to encode for the SAT solver.
-    pub is_too_large: bool,
+    /// The part of the properties and candidates that the prover has proved.
+    pub lemmas: Option<Lemmas>,
     /// Why the search ended early, if it did.
     pub stopped: Option<engine::stop::Reason>,
     /// The number of reachable states that random walks visited.
     pub n_states: usize,
     /// Whether the state space of the first instance was searched exhaustively for violations.
     pub is_exhaustive: bool,
+}
+
+/// Invariants that are proved for all sizes, although they do not imply all properties.
+#[derive(Clone, Debug)]
+pub struct Lemmas {
+    /// Their TLA+ text.
+    pub texts: Vec<String>,
+    /// The edit that adds them to the module as a theorem, from which another search continues.
+    pub change: ModuleEdit,
+    /// The theorems of the module that they imply.
+    pub theorems: Vec<String>,
 }

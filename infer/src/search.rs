@@ -7,6 +7,7 @@
 //! A *circuit* is the SAT encoding of one step of a finite instance.
 
 use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -23,10 +24,13 @@ use lang::typed::{Expr, FactKind};
 use refute::{StepProblem, StepSolver, process_time};
 use solver::backend::Limits;
 
-use crate::choose::{Chooser, Claims};
+use crate::choose::Chooser;
+use crate::counterexamples::Claims;
+use crate::counterexamples::circuit::Circuit;
 use crate::pool::Pool;
 use crate::proof::{Effort, Prover};
 use crate::protocol::{demanded_protocol, extract_protocol};
+use crate::relax::relax_choices;
 use crate::result::{InferenceOutcome, InferenceResult, PartialResult};
 use crate::separate::{Language, Separator};
 use crate::stage::{StageContext, StageOutcome};
@@ -47,11 +51,16 @@ const SHARE_FOR_VIOLATIONS: u32 = 20;
 /// The delay after which a second thread searches for violations far from the initial states.
 const DEEP_SEARCH_DELAY: Duration = Duration::from_secs(2);
 
+/// The share of the time, in percent, after which no more clauses are learned.
+const LEARNING_PERCENT: u32 = 85;
+/// The size beyond which sampling finds counterexamples faster than a circuit does.
+const MAX_GATES: usize = 300_000;
+
 /// The clause language of each stage, from least to most expressive.
 const STAGES: [Language; 3] = [
-    Language { cost: 13, n_names: 3, n_literals: 4, n_scopes: 200, n_atoms: 400 },
-    Language { cost: 17, n_names: 4, n_literals: 4, n_scopes: 300, n_atoms: 1_200 },
-    Language { cost: 24, n_names: 5, n_literals: 6, n_scopes: 600, n_atoms: 3_000 },
+    Language { cost: 13, n_names: 3, n_literals: 4, n_state_domains: 2, n_scopes: 200, n_atoms: 400 },
+    Language { cost: 17, n_names: 4, n_literals: 4, n_state_domains: 3, n_scopes: 400, n_atoms: 1_200 },
+    Language { cost: 24, n_names: 5, n_literals: 6, n_state_domains: 4, n_scopes: 800, n_atoms: 3_000 },
 ];
 
 /// The options of invariant inference.
@@ -111,18 +120,23 @@ pub(crate) fn infer_for(
     demand: Option<&Demand>,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    let deadline = Instant::now() + options.time;
-    let last_time = options.budget.and_then(|budget| Some(process_time()? + budget.processor_time));
-    let stop = Stop::default();
+    let (start, first_time) = (Instant::now(), process_time());
+    // Whether this share of the time, or of the budget's processor time, is spent.
+    let is_spent = move |percent: u32| {
+        let used = process_time().zip(first_time).map(|(now, first)| now.saturating_sub(first));
+        start.elapsed() >= options.time * percent / 100
+            || options.budget.zip(used).is_some_and(|(it, used)| used >= it.processor_time * percent / 100)
+    };
+    let clock =
+        &Clock { stop: Stop::default(), is_late: AtomicBool::new(false), deadline: start + options.time };
     let (done, is_done) = mpsc::channel::<()>();
-    let (inference_stop, user) = (&stop, solving.stop);
+    let user = solving.stop;
     thread::scope(|scope| {
         scope.spawn(move || {
             while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                let is_spent = last_time.is_some_and(|last| process_time().is_some_and(|now| now >= last));
-                let is_late = (Instant::now() >= deadline || is_spent).then_some(Reason::Time);
-                if let Some(reason) = user.reason().or(is_late) {
-                    inference_stop.set(reason);
+                clock.is_late.store(is_spent(LEARNING_PERCENT), Ordering::Relaxed);
+                if let Some(reason) = user.reason().or(is_spent(100).then_some(Reason::Time)) {
+                    clock.stop.set(reason);
                     break;
                 }
             }
@@ -131,22 +145,29 @@ pub(crate) fn infer_for(
         let limits = Limits { timeout, ..solving.limits };
         let prover = Prover {
             front,
-            solving: Solving { stop: &stop, limits, ..*solving },
+            solving: Solving { stop: &clock.stop, limits, ..*solving },
             wants_all: options.budget.is_none(),
             restated: &[],
         };
-        let answer = run_inference(prover, options, demand, &stop, deadline, report_progress);
+        let answer = run_inference(prover, options, demand, clock, report_progress);
         drop(done);
         answer
     })
+}
+
+/// The time limits of a run.
+struct Clock {
+    stop: Stop,
+    /// Set a little earlier, when no more clauses may be learned.
+    is_late: AtomicBool,
+    deadline: Instant,
 }
 
 fn run_inference(
     prover: Prover<'_>,
     options: Options,
     demand: Option<&Demand>,
-    stop: &Stop,
-    deadline: Instant,
+    clock: &Clock,
     on_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
@@ -181,10 +202,27 @@ fn run_inference(
     let prover = Prover { restated: &restated, ..prover };
     let found = {
         let steps = SpecPlan::new(&module, &protocol.safety_spec);
-        let n_workers = prover.solving.n_workers;
-        let explorer =
-            Explorer { module: &module, protocol: &protocol, steps: &steps, options, stop, n_workers };
-        Inference { prover, explorer, deadline, report_progress: on_progress }.run(&vocabulary)?
+        let relaxed = relax_choices(&module);
+        let relaxed_steps = relaxed.as_ref().map(|relaxed| SpecPlan::new(relaxed, &protocol.safety_spec));
+        let mut explorer = Explorer {
+            module: &module,
+            protocol: &protocol,
+            steps: &steps,
+            sampling_steps: relaxed_steps.as_ref().unwrap_or(&steps),
+            options,
+            is_late: &clock.is_late,
+            stop: &clock.stop,
+            n_workers: prover.solving.n_workers,
+        };
+        on_progress("sampling reachable states");
+        let configured = prover.front.model.as_ref().and_then(|model| model.instance(&module));
+        let instances = explorer.pick_instances(&prover.front.sources, configured);
+        let first = instances.as_ref().ok().and_then(|it| it.instances.iter().next());
+        if relaxed.is_some() && !first.is_some_and(|it| explorer.tolerates_relaxation(it)) {
+            explorer.sampling_steps = &steps;
+        }
+        Inference { prover, explorer, deadline: clock.deadline, report_progress: on_progress }
+            .run(&vocabulary, instances)?
     };
     let model = prover
         .front
@@ -205,11 +243,9 @@ struct Inference<'a> {
 }
 
 impl Inference<'_> {
-    fn run(&self, vocabulary: &Vocabulary) -> Result<InferenceOutcome> {
-        let Self { prover, explorer, report_progress: on_progress, .. } = *self;
+    fn run(&self, vocabulary: &Vocabulary, instances: Result<InstanceSet>) -> Result<InferenceOutcome> {
+        let explorer = self.explorer;
         let Explorer { options, stop, .. } = explorer;
-        on_progress("sampling reachable states");
-        let instances = explorer.pick_instances(&prover.front.sources);
         let natural =
             instances.as_ref().ok().and_then(|instances| instances.instances.iter().next().cloned());
         let search = || match instances {
@@ -239,11 +275,7 @@ impl Inference<'_> {
                 thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, deep_search)?;
             let outcome = search();
             let grace_period = match &outcome {
-                Ok(InferenceOutcome::Partial(partial))
-                    if partial.is_too_large || partial.infinite_function.is_some() =>
-                {
-                    options.time
-                }
+                Ok(InferenceOutcome::Partial(partial)) if partial.infinite_function.is_some() => options.time,
                 Ok(InferenceOutcome::Partial(_)) | Err(_) => options.time / SHARE_FOR_VIOLATIONS,
                 Ok(
                     InferenceOutcome::AlreadyProved(_)
@@ -259,7 +291,7 @@ impl Inference<'_> {
         })
     }
 
-    /// Searches for conjuncts, starting with the circuit of the first instance only.
+    /// Searches for conjuncts, with the circuit of the first instance if that is small.
     fn infer_conjuncts(&self, vocabulary: &Vocabulary, instances: &InstanceSet) -> Result<InferenceOutcome> {
         let Some(first) = instances.instances.ids().next() else {
             return Ok(self.partial_outcome(PartialResult::default()));
@@ -267,11 +299,8 @@ impl Inference<'_> {
         let Self { prover, explorer, report_progress: on_progress, deadline, .. } = *self;
         let Explorer { module, protocol, stop, .. } = explorer;
         let is_over = || stop.is_set();
-        let pool = Pool::new(
-            explorer,
-            instances,
-            Separator::new(module, vocabulary, &instances.instances, &is_over),
-        );
+        let is_late = || stop.is_set() || explorer.is_late.load(Ordering::Relaxed);
+        let pool = Pool::new(explorer, instances, Separator::new(module, vocabulary, &is_late));
         if let Some(violation) = pool.violation {
             return Ok(InferenceOutcome::Violation(violation));
         }
@@ -286,24 +315,20 @@ impl Inference<'_> {
         let typing = &infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
         let mut claims = protocol.claims.clone();
         claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
-        let claims: &[Expr] = &claims.into_iter().map(|claim| claim.formula).collect::<Vec<_>>();
-        let circuit = &|instance_id: InstanceId| {
-            let (instance, next) = (&instances.instances[instance_id], &protocol.next);
-            let of = StepProblem { module, instance, typing: &typing.constraints, next, is_exhaustive: true };
-            let step = StepSolver::new(&of, stop.flag(), deadline.into(), &is_over);
-            (!step.is_incomplete()).then_some((instance_id, step))
+        let claims = Claims { of_states: &claims, of_steps: &protocol.step_claims };
+        let problem = StepProblem {
+            module,
+            instance: &instances.instances[first],
+            typing: &typing.constraints,
+            next: &protocol.next,
+            is_exhaustive: true,
+            max_gates: std::env::var("GATES").map_or(MAX_GATES, |it| it.parse().unwrap_or(0)),
         };
-        let Some(step) = circuit(first) else {
-            return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| {
-                self.partial_outcome(PartialResult { is_too_large: !is_over(), ..best })
-            }));
-        };
-        let mut chooser = Chooser::new(
-            pool,
-            Claims { init: &protocol.init, of_states: claims, of_steps: &protocol.step_claims },
-            step,
-        );
-        let is_inductive = chooser.claims().all(|claim| chooser.find_counterexample(claim, &[]).is_none());
+        let step = StepSolver::new(&problem, stop.flag(), deadline.into(), &is_over);
+        tracing::debug!(n_instances = instances.instances.len(), "{step:?}");
+        let circuit = (!step.is_incomplete()).then(|| Circuit::new(first, step, claims));
+        let mut chooser = Chooser::new(explorer, pool, claims, circuit);
+        let is_inductive = !chooser.has_counterexample();
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
         let is_asked = is_inductive && explorer.options.budget.is_none();
         if is_asked
@@ -314,7 +339,8 @@ impl Inference<'_> {
         }
         // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
         // other facts that could help.
-        if (is_inductive || protocol.has_unused_facts(module))
+        if std::env::var("SKIP").is_err()
+            && (is_inductive || protocol.has_unused_facts(module))
             && let Some(outcome) =
                 self.prove_unchanged(if is_inductive { Effort::Full } else { Effort::Brief })?
         {
@@ -328,8 +354,6 @@ impl Inference<'_> {
                 vocabulary,
                 typing,
                 claims,
-                instance_set: instances,
-                circuit,
                 chooser,
                 best,
                 n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
@@ -356,11 +380,20 @@ impl Inference<'_> {
     /// Runs the stages. If none finds a proof, searches the first instance for a violation.
     fn run_stages(&self, mut context: StageContext<'_>, first: InstanceId) -> Result<InferenceOutcome> {
         let Options { n_names, n_literals, time, .. } = self.explorer.options;
-        context.record_induction_failure();
+        let goals = context.chooser.proof_graph().1;
+        if let Some(path) = goals.into_iter().find_map(|goal| context.chooser.known_counterexample(goal, &[]))
+        {
+            context.record_induction_failure(path);
+        }
+        let limited = |it: Language| Language {
+            n_names: it.n_names.min(n_names),
+            n_literals: it.n_literals.min(n_literals),
+            ..it
+        };
         for (number, language) in STAGES.into_iter().enumerate() {
+            tracing::debug!("stage {}", number + 1);
             (self.report_progress)(&format!("inferring conjuncts, stage {} of {}", number + 1, STAGES.len()));
-            let (n_names, n_literals) = (language.n_names.min(n_names), language.n_literals.min(n_literals));
-            context.chooser.pool.set_language(Language { n_names, n_literals, ..language });
+            context.chooser.pool.set_language(limited(language));
             match context.run_stage()? {
                 StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
                 StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
@@ -370,13 +403,23 @@ impl Inference<'_> {
                 StageOutcome::NotFound => context.chooser.pool.grow(),
             }
         }
-        let best = PartialResult { n_states: context.chooser.pool.reached_states().len(), ..context.best };
+        let stopped = self.explorer.is_late.load(Ordering::Relaxed).then_some(Reason::Time);
+        let mut lemmas = None;
+        if context.chooser.pool.violation.is_none()
+            && !self.explorer.protocol.includes_stuttering
+            && !self.explorer.stop.is_set()
+        {
+            context.chooser.pool.set_language(limited(STAGES[0]));
+            lemmas = context.prove_lemmas()?;
+        }
+        let n_states = context.chooser.pool.reached_states().len();
+        let best = PartialResult { n_states, lemmas, stopped, ..context.best };
         if self.explorer.options.budget.is_some() && context.chooser.pool.violation.is_none() {
             return Ok(self.partial_outcome(best));
         }
         (self.report_progress)("searching for a violation");
-        let search =
-            || self.explorer.search_violation(&context.instance_set.instances[first], usize::MAX, time);
+        let instance = context.chooser.pool.instance(first);
+        let search = || self.explorer.search_violation(instance, usize::MAX, time);
         Ok(match context.chooser.pool.violation.map_or_else(search, ViolationSearch::Violated) {
             ViolationSearch::Violated(violation) => InferenceOutcome::Violation(violation),
             ViolationSearch::Exhausted => self.partial_outcome(PartialResult { is_exhaustive: true, ..best }),
@@ -385,6 +428,9 @@ impl Inference<'_> {
     }
 
     fn partial_outcome(&self, best: PartialResult) -> InferenceOutcome {
-        InferenceOutcome::Partial(Box::new(PartialResult { stopped: self.explorer.stop.reason(), ..best }))
+        InferenceOutcome::Partial(Box::new(PartialResult {
+            stopped: self.explorer.stop.reason().or(best.stopped),
+            ..best
+        }))
     }
 }

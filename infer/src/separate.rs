@@ -21,7 +21,6 @@ use eval::hash::FastHash;
 use eval::instance::Instance;
 use eval::value::State;
 use indexmap::{IndexMap, IndexSet};
-use lang::ids::IdVec;
 use lang::typed::Module;
 
 use crate::candidate::Candidate;
@@ -29,7 +28,8 @@ use crate::expr::is_scalar;
 use crate::states::InstanceId;
 use crate::vocabulary::Vocabulary;
 use cover::{CoverLimits, NoCover, cheapest_cover};
-use evaluate::{InternedState, TermEvaluator};
+pub(crate) use evaluate::InternedState;
+use evaluate::TermEvaluator;
 use grammar::Grammar;
 pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
@@ -40,9 +40,7 @@ const OVERFIT_PENALTY: u32 = 3;
 
 /// The cost of a literal, in addition to that of its atom.
 const LITERAL_COST: u32 = 2;
-/// The maximum number of bound variables of a clause whose domain depends on the state, and the maximum
-/// number of cases of a bad state per scope.
-const MAX_STATE_DOMAINS: usize = 2;
+/// The maximum number of cases of a bad state per scope.
 const MAX_CASES: usize = 200;
 
 /// A clause language: the size limits on the clauses that are searched.
@@ -52,6 +50,8 @@ pub(crate) struct Language {
     pub(crate) cost: u32,
     pub(crate) n_names: usize,
     pub(crate) n_literals: usize,
+    /// The maximum number of bound variables whose domain depends on the state.
+    pub(crate) n_state_domains: usize,
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
     pub(crate) n_scopes: usize,
     pub(crate) n_atoms: usize,
@@ -77,6 +77,8 @@ struct Scope {
 pub(crate) struct Separator<'m> {
     grammar: Grammar<'m>,
     evaluator: TermEvaluator<'m>,
+    /// The evaluator for states that are looked at only once. It is cleared when it grows large.
+    scratch: TermEvaluator<'m>,
     language: Language,
     scopes: Vec<Scope>,
     /// The good states, each with whether it is known to be reachable.
@@ -88,17 +90,32 @@ pub(crate) struct Separator<'m> {
 }
 
 impl<'m> Separator<'m> {
-    /// Creates a separator with no states and an empty language.
-    pub(crate) fn new(
-        module: &'m Module,
-        vocabulary: &'m Vocabulary,
-        instances: &'m IdVec<InstanceId, Instance>,
-        is_over: &'m dyn Fn() -> bool,
-    ) -> Self {
-        let (grammar, truths) =
-            (Grammar::new(Terms::new(module, vocabulary)), TermEvaluator::new(module, instances));
+    /// Creates a separator with no instances and an empty language.
+    pub(crate) fn new(module: &'m Module, vocabulary: &'m Vocabulary, is_over: &'m dyn Fn() -> bool) -> Self {
+        let grammar = Grammar::new(Terms::new(module, vocabulary));
+        let (evaluator, scratch) = (TermEvaluator::new(module), TermEvaluator::new(module));
         let (language, scopes, good, order, banned) = Default::default();
-        Self { grammar, evaluator: truths, language, scopes, good, order, banned, is_over }
+        Self { grammar, evaluator, scratch, language, scopes, good, order, banned, is_over }
+    }
+
+    pub(crate) fn vocabulary(&self) -> &'m Vocabulary {
+        self.grammar.terms.vocabulary
+    }
+
+    /// Adds the instance with the next id.
+    pub(crate) fn add_instance(&mut self, instance: &'m Instance) {
+        self.evaluator.add_instance(instance);
+        self.scratch.add_instance(instance);
+    }
+
+    /// Prepares a state for [`Self::holds`].
+    pub(crate) fn intern(&mut self, instance: InstanceId, state: &State) -> InternedState {
+        self.evaluator.intern_state(instance, state)
+    }
+
+    /// Whether a clause is true in a state.
+    pub(crate) fn holds(&mut self, clause: &Clause, state: &InternedState) -> bool {
+        !self.evaluator.view(&self.grammar.terms, state).violates(clause)
     }
 
     /// Adds a good state, which either was reached (`is_reached`) or cannot be excluded in this language.
@@ -122,15 +139,22 @@ impl<'m> Separator<'m> {
             .all(|(interned, _)| !self.evaluator.view(&self.grammar.terms, interned).violates(clause))
     }
 
-    /// The index of the first clause that is false in a state.
-    pub(crate) fn first_false<'c>(
+    /// The label of the first clause that reads a variable in `mask` and is not true in a state.
+    pub(crate) fn first_false<'c, T>(
         &mut self,
-        instance_id: InstanceId,
+        instance: InstanceId,
         state: &State,
-        mut clauses: impl Iterator<Item = &'c Clause>,
-    ) -> Option<usize> {
-        let interned = self.evaluator.intern_state(instance_id, state);
-        clauses.position(|clause| self.evaluator.view(&self.grammar.terms, &interned).violates(clause))
+        clauses: impl Iterator<Item = (T, &'c Clause)>,
+        mask: u64,
+    ) -> Option<T> {
+        let terms = &self.grammar.terms;
+        let mut clauses = clauses.filter(|(_, clause)| terms.variables(clause) & mask != 0).peekable();
+        clauses.peek()?;
+        self.scratch.clear_if_large();
+        let interned = self.scratch.intern_state(instance, state);
+        clauses
+            .find(|(_, clause)| self.scratch.view(terms, &interned).violates(clause))
+            .map(|(label, _)| label)
     }
 
     /// Prevents this clause, and any that extends it, from being returned.
@@ -162,11 +186,13 @@ impl<'m> Separator<'m> {
             } {
                 let terms = &self.grammar.terms;
                 let longer = [&names[..], &[name]].concat();
-                let n_of_state = longer.iter().filter(|term| terms[**term].reads_state).count();
-                if n_of_state <= MAX_STATE_DOMAINS && longer.is_sorted_by_key(|term| terms.node(*term).1) {
+                let n_of_state = longer.iter().filter(|term| terms[**term].reads_state()).count();
+                if n_of_state <= language.n_state_domains
+                    && longer.is_sorted_by_key(|term| terms.node(*term).1)
+                {
                     open.insert((
                         cost + 1
-                            + u32::from(terms[name].reads_state || !is_scalar(&terms[name].sort))
+                            + u32::from(terms[name].reads_state() || !is_scalar(&terms[name].sort))
                             + u32::from(names.len() > 2),
                         longer,
                     ));

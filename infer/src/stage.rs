@@ -1,9 +1,10 @@
 //! One stage of inference: selects conjuncts in one clause language, and runs the prover on them.
 //!
-//! A *language* is the set of clauses within given size limits, and a *selection* is a set of clauses that is
-//! inductive on small instances. A *circuit* is the SAT encoding of one step of a finite instance. `claim` in
-//! names means a property to prove. The *support* of a property is a set of clauses relative to which it is
-//! inductive; `Unsupported` means that none was found.
+//! A *language* is the set of clauses within given size limits, and a *selection* is a set of clauses without a
+//! known counterexample to induction. `claim` in names means a property to prove. The *support* of a property
+//! is a set of clauses relative to which it is inductive; `Unsupported` means that none was found.
+
+use std::collections::BTreeMap;
 
 use anyhow::Result;
 use engine::driver::Run;
@@ -11,26 +12,27 @@ use engine::wording::counted;
 use eval::search::conjuncts;
 use lang::print_typed::expr as print;
 use lang::typed::Expr;
-use refute::StepSolver;
 
 use crate::candidate::Candidate;
-use crate::choose::{Chooser, Goal, Unsupported};
+use crate::choose::{Chooser, Unsupported};
+use crate::counterexamples::{Claims, Goal, Path};
 use crate::edit::{EditBuilder, InvariantForm, ModuleEdit};
-use crate::justify::{find_induction_failure, justify_conjunct};
+use crate::justify::{induction_failure, justify_conjunct};
 use crate::merge::{Merged, merge_candidates};
 use crate::pool::CandidateId;
 use crate::pretty::print_candidate;
-use crate::proof::{Effort, ProofGaps, Prover};
+use crate::proof::{Effort, ProofGaps, Prover, ProverCounterexample};
 use crate::protocol::is_type_constraint;
-use crate::result::{Conjunct, Falsified, Invariant, PartialResult};
-use crate::states::{Explorer, InstanceId, InstanceSet};
+use crate::result::{Conjunct, Falsified, InductionFailure, Invariant, PartialResult};
+use crate::states::Explorer;
 use crate::typing::TypeInvariant;
 use crate::vocabulary::Vocabulary;
 
 /// The maximum number of sets of conjuncts that a stage submits to the prover.
 const N_ATTEMPTS: usize = 10;
-/// The number of states to sample after an unsuccessful proof attempt.
+/// The numbers of reachable and of mutated states to sample after an unsuccessful proof attempt.
 const STATES_AFTER_FAILED_PROOF: usize = 800;
+const MUTANTS_AFTER_FAILED_PROOF: usize = 40_000;
 
 /// The state shared by all stages.
 pub(crate) struct StageContext<'a> {
@@ -40,10 +42,7 @@ pub(crate) struct StageContext<'a> {
     pub(crate) vocabulary: &'a Vocabulary,
     pub(crate) typing: &'a TypeInvariant,
     /// The properties and the type invariant.
-    pub(crate) claims: &'a [Expr],
-    pub(crate) instance_set: &'a InstanceSet,
-    /// Builds the one-step circuit of an instance, unless it is too large.
-    pub(crate) circuit: &'a dyn Fn(InstanceId) -> Option<(InstanceId, StepSolver<'a>)>,
+    pub(crate) claims: Claims<'a>,
     pub(crate) chooser: Chooser<'a>,
     /// The best unproved result so far.
     pub(crate) best: PartialResult,
@@ -63,9 +62,9 @@ pub(crate) enum StageOutcome {
 }
 
 /// The text of each conjunct, and the candidates that were merged into it.
-struct PrintedConjuncts {
-    texts: Vec<String>,
-    groups: Vec<Vec<CandidateId>>,
+pub(crate) struct PrintedConjuncts {
+    pub(crate) texts: Vec<String>,
+    pub(crate) groups: Vec<Vec<CandidateId>>,
 }
 
 impl PrintedConjuncts {
@@ -95,10 +94,11 @@ impl StageContext<'_> {
             self.n_proofs_left -= 1;
             let printed = self.print_conjuncts(&chosen);
             let texts = &printed.texts;
+            tracing::debug!("proving {texts:#?}");
             (self.report_progress)(&format!("proving with {}", counted(texts.len(), "conjunct")));
             // Properties that the conjuncts imply only slow the solver down if they are part of the
             // invariant.
-            let form = if !chosen.is_empty() && self.chooser.implies_claims(&chosen) {
+            let form = if !chosen.is_empty() && self.chooser.implies_claims() {
                 InvariantForm::WithoutClaims
             } else {
                 InvariantForm::WithClaims
@@ -114,7 +114,7 @@ impl StageContext<'_> {
             if self.explorer.stop.is_set() {
                 break;
             }
-            if self.has_new_counterexample(&chosen, &printed.unproved_candidates(&gaps)) {
+            if self.has_new_counterexample(&chosen, &gaps) {
                 continue;
             }
             let gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
@@ -131,11 +131,12 @@ impl StageContext<'_> {
                 continue;
             }
             if failed.is_empty() {
-                let used = self.chooser.claims().flat_map(|claim| self.chooser.support_of(claim));
-                let Some(costliest) = used.max_by_key(|id| self.chooser.pool.candidate(**id).cost) else {
+                let claims = self.chooser.claims().into_iter().map(Goal::Claim);
+                let used = claims.flat_map(|claim| self.chooser.support_of(claim));
+                let Some(costliest) = used.max_by_key(|id| self.chooser.pool.candidate(*id).cost) else {
                     break;
                 };
-                failed.push(*costliest);
+                failed.push(costliest);
             }
             for id in failed {
                 self.chooser.pool.ban(id);
@@ -144,37 +145,49 @@ impl StageContext<'_> {
         Ok(StageOutcome::NotFound)
     }
 
-    /// Whether more states, or the circuit of another instance, show that the selection is not an inductive
+    /// Whether the prover's counterexamples, or more states, show that the selection is not an inductive
     /// invariant.
-    fn has_new_counterexample(&mut self, chosen: &[CandidateId], failed: &[CandidateId]) -> bool {
-        self.chooser.pool.grow_to(STATES_AFTER_FAILED_PROOF);
-        if chosen.iter().any(|id| !self.chooser.pool.alive().contains(id)) {
-            return true;
+    pub(crate) fn has_new_counterexample(&mut self, chosen: &[CandidateId], gaps: &ProofGaps) -> bool {
+        tracing::debug!("not proved: {:?}", gaps.open);
+        let is_falsified = |chooser: &Chooser<'_>| chosen.iter().any(|id| !chooser.pool.alive().contains(id));
+        let chooser = &mut self.chooser;
+        if gaps.has_undefined {
+            chooser.require_definedness();
         }
-        let mut goals: Vec<Goal> = failed.iter().copied().map(Goal::Candidate).collect();
-        if goals.is_empty() {
-            goals.extend(self.chooser.claims());
+        chooser.pool.grow_to(STATES_AFTER_FAILED_PROOF);
+        let mut is_found = is_falsified(chooser);
+        for ProverCounterexample { states, is_initial } in
+            self.prover.counterexamples(gaps, self.explorer.module)
+        {
+            let Some((before, instance)) = states.before.zip(chooser.pool.adopt_instance(&states.instance))
+            else {
+                continue;
+            };
+            if is_initial {
+                chooser.pool.presume_reachable(instance, before);
+            } else {
+                is_found |= chooser.examine(instance, &before, states.after.as_ref());
+            }
+            tracing::debug!(is_found, "counterexample of the prover");
         }
-        self.instance_set.instances.ids().any(|instance_id| {
-            !self.chooser.has_circuit(instance_id)
-                && (self.circuit)(instance_id)
-                    .is_some_and(|circuit| self.chooser.add_circuit_if_needed(circuit, &goals, chosen))
-        })
+        is_found || is_falsified(chooser) || chooser.sample(MUTANTS_AFTER_FAILED_PROOF)
     }
 
-    /// Records a counterexample to induction for the properties, to report if no invariant is found.
-    pub(crate) fn record_induction_failure(&mut self) {
-        self.best.induction_failure = self.chooser.claims().enumerate().find_map(|(at, goal)| {
-            let falsified = Falsified::Claim(self.claim_text(at));
-            find_induction_failure(
-                &mut self.chooser,
-                goal,
-                falsified,
-                &[],
-                self.explorer.steps,
-                self.instance_set,
-            )
-        });
+    /// Records a counterexample to induction, to report if no invariant is found.
+    pub(crate) fn record_induction_failure(&mut self, path: Path) {
+        let (falsified, variables) = (self.describe(path.falsified), self.chooser.relevant_variables(&path));
+        if let Some(failure) = induction_failure(self.explorer, &self.chooser, path, falsified) {
+            self.best.induction_failure = Some(InductionFailure { variables, ..failure });
+        }
+    }
+
+    /// Names a goal in a report.
+    fn describe(&self, goal: Goal) -> Falsified {
+        match goal {
+            Goal::Claim(claim) => Falsified::Claim(self.claim_text(claim)),
+            Goal::Defined => Falsified::Definedness,
+            Goal::Candidate(id) => Falsified::Claim(self.chooser.pool.text(id)),
+        }
     }
 
     /// Records these conjuncts as the best result if they leave fewer obligations unproved than any earlier
@@ -198,7 +211,11 @@ impl StageContext<'_> {
         if let Unsupported::Claim(claim) = unsupported {
             self.best.unsupported = Some(self.claim_text(claim));
         }
-        let (chosen, open) = self.chooser.dependencies();
+        if let Some(path) = self.chooser.open_counterexample() {
+            self.record_induction_failure(path);
+        }
+        let (chosen, mut open) = self.chooser.proof_graph();
+        open.retain(|goal| self.chooser.is_open(*goal));
         if !chosen.is_empty() {
             let printed = self.print_conjuncts(&chosen);
             let is_open =
@@ -209,17 +226,17 @@ impl StageContext<'_> {
     }
 
     /// The name or text of a property. For a step property, that of its refinement.
-    fn claim_text(&self, claim: usize) -> String {
+    pub(crate) fn claim_text(&self, claim: usize) -> String {
         let Explorer { module, protocol, .. } = self.explorer;
-        match self.claims.get(claim) {
-            Some(_) if claim < protocol.claims.len() => protocol.claim_text(module, claim),
-            Some(claim) => print(module, claim),
-            None => protocol.step_claims[claim - self.claims.len()].0.clone(),
+        match claim.checked_sub(self.claims.of_states.len()) {
+            None if claim < protocol.claims.len() => protocol.claim_text(module, claim),
+            None => print(module, self.claims.formula(claim)),
+            Some(step_claim) => protocol.step_claims[step_claim].0.clone(),
         }
     }
 
     /// Merges candidates into as few conjuncts as possible, and prints them.
-    fn print_conjuncts(&self, chosen: &[CandidateId]) -> PrintedConjuncts {
+    pub(crate) fn print_conjuncts(&self, chosen: &[CandidateId]) -> PrintedConjuncts {
         let module = self.explorer.module;
         let selection: Vec<&Candidate> = chosen.iter().map(|id| self.chooser.pool.candidate(*id)).collect();
         let one = |selection: Merged| {
@@ -239,31 +256,33 @@ impl StageContext<'_> {
         change: ModuleEdit,
         run: Run,
     ) -> StageOutcome {
-        let claims: Vec<String> = (0..self.chooser.claims().count()).map(|at| self.claim_text(at)).collect();
+        let goals =
+            self.chooser.proof_graph().1.into_iter().filter(|goal| !matches!(goal, Goal::Candidate(_)));
+        let names: BTreeMap<Goal, Falsified> = goals.map(|goal| (goal, self.describe(goal))).collect();
+        let describe = |goal| names[&goal].clone();
         let with_reason = |(position, text)| Conjunct {
             text,
-            justification: justify_conjunct(
-                &mut self.chooser,
-                &groups,
-                position,
-                self.explorer.steps,
-                self.instance_set,
-                &|at| claims[at].clone(),
-            ),
+            justification: justify_conjunct(self.explorer, &mut self.chooser, &groups, position, &describe),
         };
         let conjuncts = texts.into_iter().enumerate().map(with_reason).collect();
         StageOutcome::Proved(Box::new(Invariant { conjuncts, change, run }))
     }
 
     /// Runs the prover on the module with these conjuncts, importing standard modules if they are needed.
-    fn prove_conjuncts(
+    pub(crate) fn prove_conjuncts(
         &self,
         texts: &[String],
         form: InvariantForm,
         effort: Effort,
     ) -> Result<Result<(ModuleEdit, Run), ProofGaps>> {
         let Explorer { module, protocol, .. } = self.explorer;
-        let added: Vec<String> = self.typing.added.iter().map(|added| print(module, added)).collect();
+        let added: Vec<String> = self
+            .typing
+            .added
+            .iter()
+            .filter(|_| form != InvariantForm::Lemmas)
+            .map(|added| print(module, added))
+            .collect();
         let is_typing = |written: &Expr| {
             conjuncts(module, "claim", written).iter().all(|part| is_type_constraint(&part.formula))
         };

@@ -3,6 +3,8 @@
 //! A `Swarm` is a set of random walks, with the states that they have visited.
 
 use std::cell::Cell;
+use std::sync::OnceLock;
+use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use anyhow::{Result, bail};
@@ -29,12 +31,16 @@ pub(crate) const STACK_BYTES: usize = 256 << 20;
 const N_INSTANCES: usize = 5;
 const MAX_TRIES: u32 = 20_000;
 const PROBE_STATES: usize = 60;
+/// The number of states on which relaxed choices are tested.
+const RELAXED_STATES: usize = 1_000;
 /// The maximum number of instances scanned while skipping those in which a constant set is empty.
 const MAX_SCANNED: usize = 200;
 /// The divisors of the sample size, relative to the first instance: for the preferred instance of each other
 /// size, and for all remaining instances.
 const PREFERRED_SAMPLE_DIVISOR: usize = 2;
-const SAMPLE_DIVISOR: usize = 16;
+pub(crate) const SAMPLE_DIVISOR: usize = 16;
+/// The maximum number of instances that the prover contributes.
+const N_SPARE_INSTANCES: usize = 24;
 
 define_id! {
     /// The index of an instance in an [`InstanceSet`].
@@ -47,6 +53,8 @@ pub(crate) struct InstanceSet {
     pub(crate) instances: IdVec<InstanceId, Instance>,
     /// For each instance, the divisor of its sample size relative to the first instance.
     pub(crate) sample_divisors: IdVec<InstanceId, usize>,
+    /// Room for the instances of the prover's counterexamples.
+    pub(crate) spare: [OnceLock<Instance>; N_SPARE_INSTANCES],
 }
 
 /// The context for exploring the states of a protocol.
@@ -55,7 +63,11 @@ pub(crate) struct Explorer<'a> {
     pub(crate) module: &'a Module,
     pub(crate) protocol: &'a Protocol,
     pub(crate) steps: &'a SpecPlan<'a>,
+    /// The specification with relaxed choices, which is used for everything but violations.
+    pub(crate) sampling_steps: &'a SpecPlan<'a>,
     pub(crate) options: Options,
+    /// Set when no more clauses may be learned, to leave time for proving the inductive ones.
+    pub(crate) is_late: &'a AtomicBool,
     pub(crate) stop: &'a Stop,
     pub(crate) n_workers: usize,
 }
@@ -69,8 +81,28 @@ impl<'a> Explorer<'a> {
         SearchTask { steps: self.steps, instance, predicates: &self.protocol.claims }
     }
 
+    /// Like [`Self::task`], with relaxed choices.
+    pub(crate) fn sampling_task<'i>(&self, instance: &'i Instance) -> SearchTask<'i>
+    where
+        'a: 'i,
+    {
+        SearchTask { steps: self.sampling_steps, ..self.task(instance) }
+    }
+
+    /// Whether a sample of the states with relaxed choices satisfies the properties. If not, these may depend
+    /// on the same choice being made twice.
+    pub(crate) fn tolerates_relaxation(&self, instance: &Instance) -> bool {
+        let mut swarm = Swarm::new(self.sampling_task(instance), self.options.seed);
+        self.walk(&mut swarm, RELAXED_STATES).is_none()
+    }
+
     /// Picks instances of several sizes, since a formula that holds for only one size is not an invariant.
-    pub(crate) fn pick_instances(&self, sources: &SourceMap) -> Result<InstanceSet> {
+    /// `configured` is the instance of the TLC configuration.
+    pub(crate) fn pick_instances(
+        &self,
+        sources: &SourceMap,
+        configured: Option<Instance>,
+    ) -> Result<InstanceSet> {
         let (module, size) = (self.module, self.options.size);
         let has_numbers = module
             .variables
@@ -85,6 +117,10 @@ impl<'a> Explorer<'a> {
         for (entry, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
             let sizes = Sizes::all(module, entry, -1..=if has_numbers { highest } else { 2 });
             let probed = self.probe_instances(&sizes, &mut trouble);
+            if probed.is_empty() && picked.is_empty() && configured.is_some() {
+                // The assumptions are hard to satisfy by enumeration.
+                break;
+            }
             // Instances are enumerated with the most typical constants first. Prefer the first, unless it
             // shows much less activity than another.
             let most = probed.iter().map(|(_, score)| *score).max();
@@ -100,6 +136,8 @@ impl<'a> Explorer<'a> {
                 }
             }
         }
+        let configured = configured.and_then(|instance| self.probe(instance, &mut trouble));
+        picked.extend(configured.map(|(instance, _)| (PREFERRED_SAMPLE_DIVISOR, instance)));
         // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
         // enumerated.
         let is_finite = |(_, entry): &(usize, Instance)| {
@@ -133,25 +171,18 @@ impl<'a> Explorer<'a> {
         Ok(InstanceSet {
             instances: picked.into_iter().map(|(_, instance)| instance).collect(),
             sample_divisors: fewer,
+            spare: Default::default(),
         })
     }
 
-    /// Returns the first instances of a size that have states, each with a score for its states and actions.
+    /// Returns the first instances of a size that have states, each with its score.
     fn probe_instances(&self, sizes: &Sizes, trouble: &mut Option<SuccessorError>) -> Vec<(Instance, usize)> {
-        let until = Instant::now() + self.options.time / TIME_DIVISOR;
-        let is_over = || self.is_past(until);
         let n_tries = Cell::new(0);
         let half_way = Instant::now() + self.options.time / TIME_DIVISOR / 2;
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
         let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
-        let mut probe = |instance: Instance| {
-            let mut swarm = Swarm::new(SearchTask::unchecked(self.steps, &instance), self.options.seed);
-            swarm.grow(PROBE_STATES, &is_over);
-            let is_stuck = swarm.error.is_some() && swarm.n_actions() == 0;
-            *trouble = trouble.take().or(swarm.error.take());
-            let score = swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4);
-            (score > 0 && !is_stuck).then_some((instance, score))
-        };
+        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let mut probe = |instance| if self.is_past(until) { None } else { self.probe(instance, trouble) };
         // If constant sets are disjoint, the first instances give all elements to one of them and leave the
         // others empty.
         let mut degenerate = Vec::new();
@@ -173,6 +204,17 @@ impl<'a> Explorer<'a> {
         }
         probed.extend(degenerate.into_iter().take(n_left).filter_map(probe));
         probed
+    }
+
+    /// An instance with a score for its states and actions, if it has states.
+    fn probe(&self, instance: Instance, trouble: &mut Option<SuccessorError>) -> Option<(Instance, usize)> {
+        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let mut swarm = Swarm::new(SearchTask::unchecked(self.sampling_steps, &instance), self.options.seed);
+        swarm.grow(PROBE_STATES, &|| self.is_past(until));
+        let is_stuck = swarm.error.is_some() && swarm.n_actions() == 0;
+        *trouble = trouble.take().or(swarm.error.take());
+        let score = swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4);
+        (score > 0 && !is_stuck).then_some((instance, score))
     }
 
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the

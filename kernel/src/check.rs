@@ -267,6 +267,11 @@ impl<'a> Checker<'a> {
         let Loaded { module, sources, .. } = self.loaded;
         let is_meant = |id: &DefId| module.defs[*id].recursive && module.defs[*id].name == name;
         let id = module.defs.ids().find(is_meant).ok_or_else(|| format!("`{name}` is not recursive"))?;
+        // The rule treats other operators as given, so none of them may depend on this one.
+        let is_mutual = |it| it != id && module.defs[it].recursive && callees(module, it).contains(&id);
+        if callees(module, id).into_iter().any(is_mutual) {
+            return Err("there is no rule for mutual recursion".to_owned());
+        }
         let span = module.defs[id].span;
         let after_name = sources.files[span.file].text.get(span.end as usize..).unwrap_or_default();
         let params = self.translator.parameters(id);
@@ -285,11 +290,9 @@ impl<'a> Checker<'a> {
             return Err("it is not a theorem of an instantiated module".to_owned());
         };
         let all = &self.loaded.module.inherited;
-        let inherited = &all[position];
-        let exports =
-            self.checked.get(&inherited.module).filter(|exports| exports.theorems.contains(&inherited.span));
-        let exports = exports
-            .ok_or_else(|| format!("`{}` is not confirmed in `{}`", inherited.fact, inherited.module))?;
+        let (inherited, name) = (&all[position], &all[position].module);
+        let exports = self.checked.get(name).filter(|exports| exports.theorems.contains(&inherited.span));
+        let exports = exports.ok_or_else(|| format!("`{}` is not confirmed in `{name}`", inherited.fact))?;
         // A module without variables may be instantiated with variables, which priming and `[]` would then
         // affect.
         if self.loaded.has_overrides || (!exports.has_variables && theorem.level > Level::State) {
@@ -300,10 +303,7 @@ impl<'a> Checker<'a> {
                 .filter(|at| all[*at].prefix == inherited.prefix && all[*at].span == *span)
                 .peekable();
             if copies.peek().is_none() || !copies.all(|at| self.is_confirmed(Subject::Inherited(at))) {
-                return Err(format!(
-                    "an assumption of `{}` is not confirmed for the instance",
-                    inherited.module
-                ));
+                return Err(format!("an assumption of `{name}` is not confirmed for the instance"));
             }
         }
         Ok(())
@@ -413,6 +413,18 @@ impl<'a> Checker<'a> {
     }
 }
 
+/// The definitions that a definition calls, directly or not.
+fn callees(module: &Module, id: DefId) -> BTreeSet<DefId> {
+    let (mut found, mut work) = (BTreeSet::new(), vec![&module.defs[id].body]);
+    while let Some(expr) = work.pop() {
+        if let resolved::ExprKind::Apply(callee, ..) = expr.kind {
+            work.extend(found.insert(callee).then_some(&module.defs[callee].body));
+        }
+        expr.kind.for_each_child(|child| work.push(child));
+    }
+    found
+}
+
 fn is_assumed(fact: &resolved::Fact) -> bool {
     fact.kind != FactKind::Theorem || matches!(fact.proof, Proof::Omitted(_))
 }
@@ -438,15 +450,10 @@ fn formula(
 /// The axiom for the model values of a TLC configuration: they are distinct, and are not Booleans, numbers or
 /// strings.
 fn model_values(module: &Module) -> Term {
-    let constant = |id: &_| {
-        Term::leaf(Op::Symbol(
-            Symbol::Constant(Id::index(*id)),
-            module.constants[*id].name.text.as_str().into(),
-        ))
-    };
+    let symbol = |id| Op::Symbol(Symbol::Constant(Id::index(id)), module.constants[id].name.text[..].into());
     let mut others: Vec<Term> = [true, false].map(Op::Bool).map(Term::leaf).into();
     let mut facts = Vec::new();
-    for value in module.model_values.iter().map(constant) {
+    for value in module.model_values.iter().copied().map(symbol).map(Term::leaf) {
         facts.extend([SetOp::Int, SetOp::Strings].map(|set| not(&member(&value, &Term::leaf(Op::Set(set))))));
         facts.extend(others.iter().map(|other| not(&equal(&value, other))));
         others.push(value);

@@ -164,13 +164,8 @@ impl<'a> Discharger<'a> {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
         };
-        let script = script(
-            &mut self.encoders[usize::from(attempt.unfold)],
-            &hypotheses,
-            &claim,
-            attempt,
-            self.policy,
-        )?;
+        let encoder = &mut self.encoders[usize::from(attempt.unfold)];
+        let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;
         Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
     }
 }

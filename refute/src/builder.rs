@@ -139,6 +139,8 @@ pub(crate) struct Builder<'m> {
     pub(crate) is_over: &'m dyn Fn() -> bool,
     pub(crate) n_steps: u64,
     pub(crate) has_stopped: bool,
+    /// The size at which construction stops.
+    pub(crate) max_gates: usize,
 }
 
 impl<'m> Builder<'m> {
@@ -202,6 +204,7 @@ impl<'m> Builder<'m> {
             is_over,
             n_steps: 0,
             has_stopped: false,
+            max_gates: MAX_GATES,
         }
     }
 
@@ -210,8 +213,7 @@ impl<'m> Builder<'m> {
     pub(crate) fn is_stopped(&mut self) -> bool {
         self.n_steps += 1;
         if !self.has_stopped
-            && (self.circuit.len() > MAX_GATES
-                || self.values.len() > MAX_GATES
+            && (self.circuit.len().max(self.values.len()) > self.max_gates
                 || (self.n_steps.is_multiple_of(256) && (self.is_over)()))
         {
             self.has_stopped = true;

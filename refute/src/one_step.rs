@@ -41,6 +41,8 @@ pub struct StepProblem<'m> {
     pub next: &'m Expr,
     /// Whether most queries are expected to be unsatisfiable, which calls for a different encoding.
     pub is_exhaustive: bool,
+    /// The size of the circuit, with all formulas, at which construction stops.
+    pub max_gates: usize,
 }
 
 /// The symbolic truth value of a formula in the pre-state or the post-state. It takes a concrete value only
@@ -95,7 +97,7 @@ impl<'a> StepSolver<'a> {
         deadline: Deadline,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
-        let StepProblem { module, instance, typing, next, is_exhaustive } = *of;
+        let StepProblem { module, instance, typing, next, is_exhaustive, max_gates } = *of;
         let literals = literals_among(module, typing.iter().chain([next]).cloned().collect());
         let highest = *instance.integers.end();
         let size = InstanceSize {
@@ -107,6 +109,7 @@ impl<'a> StepSolver<'a> {
         };
         let mut builder = Builder::new(module, size, &literals, is_over);
         builder.is_state = true;
+        builder.max_gates = max_gates;
         builder.fix_instance(instance);
         builder.is_exhaustive = is_exhaustive;
         let mut typed = vec![builder.make_variables(typing)];

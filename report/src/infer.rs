@@ -79,7 +79,10 @@ pub fn render_text(inference: InferenceReport<'_>, style: Style) -> String {
                 write_notes(&mut out, &found.run);
             }
             InferenceOutcome::Violation(found) => write_violation(&mut out, &answer.module, found),
-            InferenceOutcome::Partial(found) => write_partial(&mut out, answer, found),
+            InferenceOutcome::Partial(found) => {
+                write_partial(&mut out, answer, found);
+                write_next_steps(&mut out, &answer.module, found, written);
+            }
         }
     }
     let _ = writeln!(out, "{}", verdict_line(inference.answer));
@@ -137,20 +140,29 @@ fn write_reasons(out: &mut String, module: &Module, conjuncts: &[Conjunct]) {
 fn write_counterexample(out: &mut String, module: &Module, need: &InductionFailure) {
     let (names, broken) = (Names::new(module, &need.instance), format_falsified(&need.falsified));
     let _ = match &need.label {
+        _ if need.falsified == Falsified::Definedness => {
+            writeln!(out, "the next-state action could be undefined in a state such as")
+        }
         Some(label) => {
             writeln!(out, "{} could falsify {broken} from a state such as", format_action(&names, label))
         }
         None => writeln!(out, "{broken} could be false in a state such as"),
     };
-    for line in names.state(&need.before) {
-        let _ = writeln!(out, "     {line}");
+    for (variable, line) in module.variables.ids().zip(names.state(&need.before)) {
+        if need.variables.as_ref().is_none_or(|relevant| relevant.contains(&variable)) {
+            let _ = writeln!(out, "     {line}");
+        }
     }
 }
+
+/// The name of the goal that every step is well defined.
+const DEFINEDNESS: &str = "well-definedness";
 
 fn format_falsified(broken: &Falsified) -> String {
     match broken {
         Falsified::Claim(claim) => format!("`{claim}`"),
         Falsified::Conjunct(position) => format!("conjunct {}", position + 1),
+        Falsified::Definedness => DEFINEDNESS.to_owned(),
     }
 }
 
@@ -193,11 +205,6 @@ fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResu
         "random walks through {states} found no violation of {}{all}\n",
         format_invariants(answer)
     );
-    if let Some(need) = &found.induction_failure {
-        out.push_str("not inductive: ");
-        write_counterexample(out, &answer.module, need);
-        out.push('\n');
-    }
     if found.induction_failure.is_none() && found.open.is_empty() && found.dead_actions.is_empty() {
         let _ = writeln!(
             out,
@@ -210,8 +217,6 @@ fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResu
             "inference was skipped because `{name}` is a function with an infinite domain; use a constant \
              set as its domain\n"
         );
-    } else if found.is_too_large {
-        let _ = writeln!(out, "an action is too large for the search; try a smaller instance (`--size`)\n");
     } else if let Some(claim) = &found.unsupported {
         let _ = writeln!(out, "found no conjuncts that make this inductive: {claim}\n");
     }
@@ -239,6 +244,34 @@ fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResu
     } else {
         let _ = writeln!(out, "obligations not proved: {}\n", listed(&found.open));
     }
+}
+
+/// Writes the proved lemmas of a failed search, its open counterexample, and how to continue.
+fn write_next_steps(out: &mut String, module: &Module, found: &PartialResult, written: Option<&str>) {
+    if let Some(lemmas) = &found.lemmas {
+        let _ = writeln!(out, "these lemmas are proved for all sizes:\n");
+        for text in &lemmas.texts {
+            let _ = writeln!(out, "    /\\ {text}");
+        }
+        let _ = match written {
+            Some(copy) => writeln!(out, "\nadded them to the module; the original is saved as `{copy}`\n"),
+            None => writeln!(
+                out,
+                "\n`--write --partial` adds them to the module, and the next run starts from them\n"
+            ),
+        };
+    }
+    let Some(need) = &found.induction_failure else { return };
+    out.push_str("not inductive: ");
+    write_counterexample(out, module, need);
+    let variables: Vec<String> =
+        need.variables.iter().flatten().map(|id| module.variables[*id].name.clone()).collect();
+    let about = if variables.is_empty() { String::new() } else { format!(" about {}", listed(&variables)) };
+    let _ = writeln!(
+        out,
+        "\nhelp: before the theorem, define a predicate{about} that tells why this state is unreachable; \
+         inference uses every definition\n"
+    );
 }
 
 /// The root module's theorems that remain unproved although the invariants are proved.
@@ -351,6 +384,9 @@ pub struct Report<'a> {
     conjuncts: Vec<OneConjunct<'a>>,
     /// The change to the module, if the invariants are proved with it.
     change: Option<Change<'a>>,
+    /// Invariants that are proved, if `result` is `not-found`.
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    lemmas: &'a [String],
     /// The ids of the obligations that are not proved.
     open: &'a [String],
     /// The trace that violates an invariant, one line per step and per change.
@@ -412,6 +448,7 @@ pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String>
         needed: conjunct.justification.as_ref().map(|need| {
             let breaks = match &need.falsified {
                 Falsified::Claim(claim) => claim,
+                Falsified::Definedness => DEFINEDNESS,
                 Falsified::Conjunct(other) => &found[*other].text,
             };
             Reason { breaks, action, state }
@@ -427,6 +464,7 @@ pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String>
         left_out: unproved_theorems(answer),
         conjuncts: conjuncts.collect(),
         change: None,
+        lemmas: &[],
         open: &[],
         behaviour: Vec::new(),
         violated: None,
@@ -443,7 +481,10 @@ pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String>
             report.behaviour = format_trace(module, &names, &found.trace);
             report.violated = Some(&found.claim);
         }
-        InferenceOutcome::Partial(found) => report.open = &found.open,
+        InferenceOutcome::Partial(found) => {
+            report.open = &found.open;
+            report.lemmas = found.lemmas.as_ref().map_or(&[], |it| &it.texts);
+        }
     }
     Ok(serde_json::to_string_pretty(&report)? + "\n")
 }
@@ -463,6 +504,7 @@ pub fn render_model_check_json(file: &str, run: &Run) -> serde_json::Result<Stri
         left_out: Vec::new(),
         conjuncts: Vec::new(),
         change: None,
+        lemmas: &[],
         open: &[],
         behaviour: notes.flat_map(|note| note.lines()).map(str::to_owned).collect(),
         violated: summary.as_deref(),

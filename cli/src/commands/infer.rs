@@ -15,6 +15,7 @@ use engine::exit::ExitStatus;
 use engine::model::assumptions::Strength;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
+use infer::edit::ModuleEdit;
 use infer::result::InferenceOutcome;
 use report::infer::{InferenceReport, render_json, render_short, render_text, status};
 use report::text::{Style, render_diagnostics};
@@ -89,16 +90,16 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         }
     }
     watcher.finish();
-    let backup = match &answer.outcome {
-        InferenceOutcome::Invariant(found) if args.write => {
-            let text = &front.sources.files[front.ast.span.file].text;
-            Some(overwrite_module(&front.file, &found.change.apply(text))?)
+    let change = match &answer.outcome {
+        InferenceOutcome::Invariant(found) => Some(&found.change),
+        InferenceOutcome::Partial(found) => {
+            found.lemmas.as_ref().filter(|_| args.partial).map(|it| &it.change)
         }
-        InferenceOutcome::Invariant(_)
-        | InferenceOutcome::AlreadyProved(_)
-        | InferenceOutcome::Violation(_)
-        | InferenceOutcome::Partial(_) => None,
+        InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Violation(_) => None,
     };
+    let original = &front.sources.files[front.ast.span.file].text;
+    let write = |change: &ModuleEdit| overwrite_module(&front.file, &change.apply(original));
+    let backup = change.filter(|_| args.write).map(write).transpose()?;
     let file = front.file.display().to_string();
     let backup = backup.map(|backup| backup.display().to_string());
     let inference = InferenceReport { file: &file, answer: &answer, written: backup.as_deref() };

@@ -29,6 +29,8 @@ const TIME: Duration = Duration::from_millis(300);
 /// The time limit of all SAT queries about steps, and the conflict budget of each.
 const TIME_FOR_STEPS: Duration = Duration::from_secs(2);
 const CONFLICTS: u64 = 100_000;
+/// The size limit of the circuit for these queries.
+const MAX_GATES: usize = 1_000_000;
 
 /// For each specification worth strengthening, the names of the candidates that are ruled out. A theorem is
 /// skipped if its own invariant is ruled out, or if an earlier invariant of its specification is
@@ -151,6 +153,7 @@ impl Explorer<'_> {
             typing: &typing,
             next: &next,
             is_exhaustive: false,
+            max_gates: MAX_GATES,
         };
         let mut step = StepSolver::new(&of, self.stop.flag(), deadline, &is_over);
         let with_gates = |(name, formula): (String, Expr)| {

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use checker::{Handle, Model, Order};
+use checker::{Handle, Model, Order, Successor};
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::{Id, IdVec};
 use lang::typed::VariableId;
@@ -21,6 +21,8 @@ use crate::value::{State, Value};
 
 /// The values of compiled code are discarded when they take this much memory.
 const MAX_BYTES: usize = 32 << 20;
+/// The number of successors that compiled code computes for each that [`Generator::random_steps`] returns.
+const OFFERS_PER_STEP: usize = 6;
 
 /// Generates the states of a task's specification on its instance. Bound variables that range over `Nat` or
 /// `Int` take the instance's integers.
@@ -89,7 +91,7 @@ impl<'m> Generator<'m> {
         self.task
     }
 
-    /// How many calls needed the interpreter for successors.
+    /// How many calls needed the interpreter.
     pub fn n_interpreted(&self) -> usize {
         self.n_interpreted
     }
@@ -157,6 +159,64 @@ impl<'m> Generator<'m> {
             penalty == 0 || n_offers == limit
         });
         best.map_or(ended.map(|()| None), |(_, action, state)| Ok(Some((action, state))))
+    }
+
+    /// Up to `limit` random steps that change the state, of as many actions as possible. The state need not be
+    /// reachable, so a failure of compiled code does not count against that code.
+    pub fn random_steps(
+        &mut self,
+        from: &State,
+        dice: &Dice,
+        limit: usize,
+        is_over: &dyn Fn() -> bool,
+    ) -> Result<Vec<(ActionId, State)>, SuccessorError> {
+        let handles = self.import(from);
+        let order = Order::Random { seed: dice.roll(), limit: OFFERS_PER_STEP * limit };
+        let offers = self.compiled.successors(Some(&handles), order).map(|mut offers| {
+            dice.shuffle(&mut offers);
+            let mut n_taken = vec![0; self.actions.len()];
+            let distinct: IndexMap<_, _, FastHash> =
+                offers.into_iter().map(|it| (it.state, it.action)).collect();
+            let mut offers: Vec<_> =
+                distinct.into_iter().map(|(state, action)| Successor { state, action }).collect();
+            offers.sort_by_cached_key(|offer| {
+                n_taken[offer.action] += 1;
+                n_taken[offer.action]
+            });
+            offers.truncate(limit);
+            offers
+        });
+        let mut export = |it: Successor| Some((self.actions[it.action], self.export(&it.state)?));
+        if let Some(steps) = offers.and_then(|offers| offers.into_iter().map(&mut export).collect()) {
+            return Ok(steps);
+        }
+        self.n_interpreted += 1;
+        let mut steps = Vec::new();
+        let stepper = Stepper::new(self.task.steps, self.task.instance).until(is_over);
+        stepper.offer_at_random(Some(from), dice, &mut |step| {
+            steps.extend((step.state != *from).then_some((step.action, step.state)));
+            steps.len() == limit
+        })?;
+        Ok(steps)
+    }
+
+    /// The first of the predicates at these positions that is false or undefined in a state, which need not be
+    /// reachable. Infinite sets are read as the instance's integers.
+    pub fn first_failing(
+        &mut self,
+        positions: impl IntoIterator<Item = usize>,
+        state: &State,
+        is_over: &dyn Fn() -> bool,
+    ) -> Option<usize> {
+        let (SearchTask { steps, instance, predicates }, handles) = (self.task, self.import(state));
+        positions.into_iter().find(|position| {
+            !self.compiled.holds(*position, &handles).unwrap_or_else(|| {
+                self.n_interpreted += 1;
+                let evaluator = Evaluator::new(steps.module(), instance, Bounds::Bounded).until(is_over);
+                let moment = Moment { now: Some(state), next: None };
+                evaluator.formula(&predicates[*position].formula, moment) == Ok(true)
+            })
+        })
     }
 
     /// The position of the first predicate that is false in a state, with infinite sets read as the

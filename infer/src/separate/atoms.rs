@@ -12,6 +12,7 @@ use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
 use super::terms::{Literal, Op, Term, set_bits};
 use crate::expr::is_scalar;
+use crate::vocabulary::roles::Part;
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
@@ -72,7 +73,7 @@ impl Grammar<'_> {
     }
 
     fn is_constant(&self, term: Term) -> bool {
-        self.terms[term].slots == 0 && !self.terms[term].reads_state
+        self.terms[term].slots == 0 && !self.terms[term].reads_state()
     }
 
     /// Builds the emptiness tests, membership tests and comparisons over these terms.
@@ -85,7 +86,7 @@ impl Grammar<'_> {
                 all.push(one);
                 continue;
             }
-            if info.reads_state && (is_sequence || matches!(info.sort, Sort::Set(_))) {
+            if info.reads_state() && (is_sequence || matches!(info.sort, Sort::Set(_))) {
                 all.push(self.atom(Op::IsEmpty, &[one], 0));
             }
             if let Some((sort, role)) = self.element(one) {
@@ -97,6 +98,7 @@ impl Grammar<'_> {
                     }
                 }
             }
+            self.add_union_equations(one, values, &mut all);
             let related = self.matching_terms(&values[..position], &info.sort, info.role);
             for &other in &values[..position] {
                 let are_constant = [one, other].map(|term| self.is_constant(term));
@@ -114,6 +116,30 @@ impl Grammar<'_> {
         all
     }
 
+    /// Builds the equations between a value of the union sort and the values of its variants. Unlike those
+    /// about its projections, they are defined whichever variant it has.
+    fn add_union_equations(&mut self, whole: Term, values: &[Term], all: &mut Vec<Term>) {
+        let (sorts, info) = (&self.terms.module.sorts, self.terms[whole].clone());
+        let Some(union) = sorts.union().filter(|_| sorts.is_union(&info.sort) && !self.is_constant(whole))
+        else {
+            return;
+        };
+        for (variant, field) in sorts.records[union].fields.iter().enumerate() {
+            let role = self.roles.part(info.role, Part::Field(variant));
+            for other in self.matching_terms(values, &field.sort, role) {
+                if !self.is_projection(other) {
+                    let (op, cost) = (Op::Inject(union, variant), self.terms[other].cost);
+                    let injected = self.terms.intern(op, &[other], info.sort.clone(), info.role, cost);
+                    all.push(self.atom(Op::Equal, &[whole, injected], 0));
+                }
+            }
+        }
+    }
+
+    fn is_projection(&self, term: Term) -> bool {
+        matches!(self.terms.node(term), (Op::Part(_), [whole]) if self.terms.module.sorts.is_union(&self.terms[*whole].sort))
+    }
+
     fn add_comparisons(&mut self, [one, other]: [Term; 2], more: u32, all: &mut Vec<Term>) {
         let order = match self.terms[one].sort {
             Sort::Int => Some(Op::Less),
@@ -123,7 +149,9 @@ impl Grammar<'_> {
         let more = more + u32::from(order == Some(Op::Subset));
         // A comparison with a constant bound is often true only in small instances.
         let is_bound = self.is_constant(other);
-        all.push(self.atom(Op::Equal, &[one, other], more));
+        if !self.is_projection(one) && !self.is_projection(other) {
+            all.push(self.atom(Op::Equal, &[one, other], more));
+        }
         for pair in [[one, other], [other, one]] {
             all.extend(order.map(|order| self.atom(order, &pair, more + u32::from(is_bound))));
         }
@@ -230,7 +258,7 @@ impl Grammar<'_> {
         let role = self.roles.fresh();
         let mut all = Vec::new();
         for &set in values {
-            if self.terms[set].reads_state && self.element(set).is_some() {
+            if self.terms[set].reads_state() && self.element(set).is_some() {
                 all.push(self.terms.intern(Op::Size, &[set], Sort::Int, role, 1));
             }
         }
@@ -297,7 +325,7 @@ impl Grammar<'_> {
             atoms.extend([1, 2].into_iter().flat_map(|cost| self.predicate_atoms(&values, cost)));
             atoms.retain(|atom| {
                 let info = &self.terms[*atom];
-                info.reads_state && info.depth() == slot + 1 && (1..=2).contains(&info.cost)
+                info.reads_state() && info.depth() == slot + 1 && (1..=2).contains(&info.cost)
             });
             (name, atoms)
         };

@@ -28,12 +28,14 @@ use crate::vocabulary::{N_SLOTS, WordId};
 
 /// The maximum number of arguments of a term.
 pub(crate) const MAX_ARGS: usize = 8;
+/// The number of values and cached results that count as many.
+const MAX_CACHED: usize = 500_000;
 
 /// A state with its values interned.
 #[derive(Debug)]
 pub(crate) struct InternedState {
-    instance_id: InstanceId,
-    state: State,
+    pub(crate) instance_id: InstanceId,
+    pub(crate) state: State,
     variables: IdVec<VariableId, Val>,
     /// The finite substitutes for `Int` and `Nat`.
     integers: Rc<[Val]>,
@@ -42,6 +44,7 @@ pub(crate) struct InternedState {
 
 /// The term evaluator, with its caches.
 pub(crate) struct TermEvaluator<'m> {
+    module: &'m Module,
     evaluators: IdVec<InstanceId, Evaluator<'m>>,
     values: ValueTable<'m>,
     /// The cached values of each word, keyed by a hash of its inputs. A collision can only mislead the
@@ -63,17 +66,27 @@ pub(crate) struct StateView<'a, 'm> {
 }
 
 impl<'m> TermEvaluator<'m> {
-    pub(crate) fn new(module: &'m Module, instances: &'m IdVec<InstanceId, Instance>) -> Self {
+    pub(crate) fn new(module: &'m Module) -> Self {
         Self {
-            evaluators: instances
-                .iter()
-                .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
-                .collect(),
+            module,
+            evaluators: IdVec::new(),
             values: ValueTable::new(&module.sorts),
             word_cache: Vec::new(),
             assignment: [Val::NONE; N_SLOTS],
             stamps: [0; N_SLOTS + 1],
             term_cache: Vec::new(),
+        }
+    }
+
+    /// Adds the instance with the next id.
+    pub(crate) fn add_instance(&mut self, instance: &'m Instance) {
+        self.evaluators.push(Evaluator::new(self.module, instance, Bounds::Bounded));
+    }
+
+    /// Forgets all values if there are many, which invalidates the interned states.
+    pub(crate) fn clear_if_large(&mut self) {
+        if self.values.len() + self.word_cache.iter().map(IndexMap::len).sum::<usize>() > MAX_CACHED {
+            *self = Self { evaluators: std::mem::take(&mut self.evaluators), ..Self::new(self.module) };
         }
     }
 
@@ -230,6 +243,10 @@ impl StateView<'_, '_> {
                 values.intern(&Value::Tuple(items))
             }
             Op::Part(at) => values.part(a, at),
+            Op::Inject(union, variant) => {
+                let injected = Value::Record(union, variant, [values.value(a)?.clone()].into());
+                values.intern(&injected)
+            }
             Op::Domain => values.part(a, 0),
             Op::Size => values.intern(&Value::Int(size(values)?.try_into().ok()?)),
             Op::Successor => values.intern(&Value::Int(values.number(a)?.checked_add(1)?)),

@@ -127,6 +127,11 @@ impl<'m> Grammar<'m> {
             _ => (0..sorts.len()).collect::<Vec<_>>(),
         };
         for at in fields {
+            if self.terms.module.sorts.is_union(&info.sort)
+                && !vocabulary.roles.has_part(info.role, Part::Field(at))
+            {
+                continue;
+            }
             let role = self.roles.part(info.role, Part::Field(at));
             let part = self.terms.intern(Op::Part(at), &[whole], sorts[at].clone(), role, info.cost);
             self.add_parts(part, keys, depth, all);
@@ -176,7 +181,7 @@ impl<'m> Grammar<'m> {
         sets.extend(vocabulary.words_of_kind(WordKind::Window).map(|(id, _)| self.apply_word(id, &[])));
         for term in self.enumerate_terms(names) {
             let info = self.terms[term].clone();
-            if !info.reads_state || info.cost > 1 || matches!(self.terms.node(term).0, Op::Word(_)) {
+            if !info.reads_state() || info.cost > 1 || matches!(self.terms.node(term).0, Op::Word(_)) {
                 continue;
             }
             match &info.sort {
@@ -301,7 +306,7 @@ impl<'m> Grammar<'m> {
     fn cost_as_argument(&self, term: Term) -> u32 {
         let info = &self.terms[term];
         let is_of_field = matches!(self.terms.node(term), (Op::Index, [_, key]) if matches!(self.terms.node(*key).0, Op::Part(_)));
-        if info.slots == 0 && !info.reads_state && is_scalar(&info.sort) {
+        if info.slots == 0 && !info.reads_state() && is_scalar(&info.sort) {
             info.cost + 2
         } else {
             info.cost.max((info.slots == 0).into()) + u32::from(is_of_field)

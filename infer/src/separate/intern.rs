@@ -71,6 +71,10 @@ impl<'m> ValueTable<'m> {
         Val::from_index(self.all.insert_full(value.clone(), parts.into()).0)
     }
 
+    pub(crate) fn len(&self) -> usize {
+        self.all.len()
+    }
+
     pub(crate) fn value(&self, id: Val) -> Option<&Value> {
         self.all.get_index(id.index()).map(|(value, _)| value)
     }

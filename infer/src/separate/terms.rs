@@ -14,14 +14,14 @@ use eval::hash::FastHash;
 use eval::substitute::substitute;
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
-use lang::sort::Sort;
+use lang::sort::{RecordId, Sort};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
 use vcgen::expr::{and, equal, not};
 
 use crate::candidate::{BoundVariable, Candidate};
-use crate::expr::{is_literal, local_expr, project};
+use crate::expr::{is_literal, local_expr, project, variable_mask};
 use crate::vocabulary::roles::Role;
 use crate::vocabulary::{N_SLOTS, Vocabulary, WordId};
 
@@ -45,6 +45,8 @@ pub(crate) enum Op {
     Tuple,
     /// A field or component.
     Part(usize),
+    /// The argument as a value of the union sort, of which it has this variant.
+    Inject(RecordId, usize),
     Domain,
     /// The length of a sequence, or the number of members of a set.
     Size,
@@ -73,10 +75,15 @@ pub(crate) struct TermInfo {
     pub(crate) cost: u32,
     /// The bit set of the slots of its free bound variables.
     pub(crate) slots: u8,
-    pub(crate) reads_state: bool,
+    /// The bit set of the state variables that it reads.
+    pub(crate) variables: u64,
 }
 
 impl TermInfo {
+    pub(crate) fn reads_state(&self) -> bool {
+        self.variables != 0
+    }
+
     /// The number of leading slots that need values before the term can be evaluated.
     pub(crate) fn depth(&self) -> usize {
         (u8::BITS - self.slots.leading_zeros()) as usize
@@ -132,19 +139,26 @@ impl<'m> Terms<'m> {
 
     pub(crate) fn intern(&mut self, op: Op, args: &[Term], sort: Sort, role: Role, cost: u32) -> Term {
         let mut slots = args.iter().fold(0, |slots, arg| slots | self[*arg].slots);
-        let mut reads_state = args.iter().any(|arg| self[*arg].reads_state);
+        let mut variables = args.iter().fold(0, |variables, arg| variables | self[*arg].variables);
         if let Op::Bound { slot, .. } = op {
             slots |= 1 << slot;
         } else if let Op::Exists | Op::Count = op {
             slots &= !(1 << (self[args[0]].depth() - 1));
         } else if let Op::Word(word) = op {
-            reads_state |= !self.vocabulary.words[word].variables.is_empty();
+            variables |= variable_mask(self.vocabulary.words[word].variables.iter().copied());
+        } else if let Op::Variable(id) = op {
+            variables = variable_mask([id]);
         }
-        reads_state |= matches!(op, Op::Variable(_));
         let entry = self.all.entry((op, args.into()));
         let term = Term::from_index(entry.index());
-        entry.or_insert(TermInfo { sort, role, cost, slots, reads_state });
+        entry.or_insert(TermInfo { sort, role, cost, slots, variables });
         term
+    }
+
+    /// The bit set of the state variables that a clause reads.
+    pub(crate) fn variables(&self, clause: &Clause) -> u64 {
+        let terms = clause.literals.iter().map(|(atom, _)| atom).chain(&clause.bound_variables);
+        terms.fold(0, |variables, term| variables | self[*term].variables)
     }
 
     /// Whether every bound variable of a clause occurs in a literal or has a tag.
@@ -204,6 +218,7 @@ impl<'m> Terms<'m> {
                 );
             }
             Op::Part(at) => return project(self.module, &args[0], at),
+            Op::Inject(union, variant) => return args[0].injected(union, variant),
             Op::Not => return not(&args[0]),
             Op::Equal => return equal(&args[0], &args[1]),
             Op::Bound { slot, .. } => K::Local(self.vocabulary.bound_variables[&self[term].sort][slot]),

@@ -8,7 +8,7 @@
 
 use std::collections::BTreeMap;
 
-use lang::ids::{IdVec, define_id};
+use lang::ids::{Id, IdVec, define_id};
 
 define_id! {
     /// A class of values that flow into each other.
@@ -53,6 +53,11 @@ impl Roles {
         let fresh = self.fresh();
         self.parts[whole].insert(part, fresh);
         fresh
+    }
+
+    /// Whether any value flows into this part of a role.
+    pub(crate) fn has_part(&self, whole: Role, part: Part) -> bool {
+        whole.index() < self.parts.len() && self.parts[self.root(whole)].contains_key(&part)
     }
 
     /// Creates a role with these parts.

@@ -15,7 +15,7 @@ use indexmap::IndexMap;
 use lang::print_typed::{expr as print, expr_naming};
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind as K, LocalId, Module, Quantifier, Symbol, Time};
-use vcgen::expr::{any, conjuncts, free_locals, map_children, quantifier};
+use vcgen::expr::{any, conjuncts, free_locals, is_in, map_children, quantifier};
 
 use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
 use super::roles::{Part, Role};
@@ -112,8 +112,33 @@ impl VocabularyBuilder<'_> {
         }
     }
 
+    /// Adds the predicate `x \in S` for each operand `S` of a union of constant sets, such as a type with a
+    /// model value for "none".
+    fn add_alternatives(&mut self, occurrence: &Occurrence) {
+        let e = &occurrence.expr;
+        let (K::Union(left, right), Sort::Set(of)) = (&e.kind, &e.sort) else { return };
+        if !free_locals(e).is_empty() || !self.reads.of(e, Time::Now).is_empty() {
+            return;
+        }
+        let role = self.facts.roles.part(occurrence.role, Part::Element);
+        for set in [left, right] {
+            let plain = set.as_conversion(&self.module.sorts).unwrap_or(set);
+            let is_covered = matches!(plain.kind, K::Union(..) | K::SetEnum(_) | K::RecordSet(..));
+            if let Some(set) = inline_local_operators(self.module, set).filter(|_| !is_covered) {
+                let param = self.module.locals.push(Symbol {
+                    name: "x".to_owned(),
+                    sort: (**of).clone(),
+                    span: e.span,
+                });
+                let (body, params) = (is_in(&local_expr(self.module, param), &set), vec![(param, role)]);
+                self.add(Word { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost: 1 });
+            }
+        }
+    }
+
     fn add_phrase(&mut self, occurrence: &Occurrence) {
         let e = &occurrence.expr;
+        self.add_alternatives(occurrence);
         if e.sort == Sort::Bool && !self.reads.of(e, Time::Now).is_empty() {
             // A condition on a quorum variable is quantified existentially over the quorums.
             let binders = self.facts.binders.iter().map(|(binder, _)| binder);
@@ -157,6 +182,9 @@ impl VocabularyBuilder<'_> {
     fn is_phrase(&self, e: &Expr) -> bool {
         let reads_state = !self.reads.of(e, Time::Now).is_empty();
         let is_closed = free_locals(e).is_empty();
+        if e.as_conversion(&self.module.sorts).is_some() {
+            return false;
+        }
         let is_enumerated = |set: &Expr| matches!(set.kind, K::SetEnum(_));
         match (&e.kind, &e.sort) {
             (K::Constant(_), _) => true,

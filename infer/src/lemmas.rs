@@ -1,0 +1,59 @@
+//! Proves the inductive part of a search that has failed, so that its work is not lost.
+//!
+//! `claim` in names means a property to prove.
+
+use anyhow::Result;
+
+use crate::counterexamples::Goal;
+use crate::edit::InvariantForm;
+use crate::proof::Effort;
+use crate::result::Lemmas;
+use crate::stage::StageContext;
+
+/// The number of times that the prover runs. Each run drops the formulas that the last did not prove.
+const N_ATTEMPTS: usize = 3;
+
+impl StageContext<'_> {
+    /// Proves as many properties and selected candidates as are inductive together. As a strategy of the prover
+    /// it does so only if that completes a theorem.
+    pub(crate) fn prove_lemmas(&mut self) -> Result<Option<Lemmas>> {
+        let (module, protocol) = (self.explorer.module, self.explorer.protocol);
+        let is_strategy = self.explorer.options.budget.is_some();
+        let kept = if is_strategy { Vec::new() } else { self.chooser.proof_graph().0 };
+        self.chooser.settle_for_lemmas(&kept);
+        (self.report_progress)("proving the inductive conjuncts");
+        for _ in 0..N_ATTEMPTS {
+            let Ok(chosen) = self.chooser.choose() else { break };
+            let (claims, printed) = (self.chooser.claims(), self.print_conjuncts(&chosen));
+            let mut complete = protocol.claims_of_theorems.clone();
+            complete.retain(|(_, own)| own.iter().all(|claim| claims.contains(claim)));
+            let needs_conjuncts = |claim: &usize| !self.chooser.support_of(Goal::Claim(*claim)).is_empty();
+            let is_useful = complete.iter().flat_map(|(_, own)| own).any(needs_conjuncts);
+            if if is_strategy { !is_useful } else { chosen.is_empty() } {
+                break;
+            }
+            let texts: Vec<String> =
+                claims.iter().map(|claim| self.claim_text(*claim)).chain(printed.texts).collect();
+            match self.prove_conjuncts(&texts, InvariantForm::Lemmas, Effort::Brief)? {
+                Ok((change, _)) => {
+                    let theorems =
+                        complete.iter().map(|(fact, _)| module.facts[*fact].name.clone()).collect();
+                    return Ok(Some(Lemmas { texts, change, theorems }));
+                }
+                Err(gaps) if gaps.unproved_conjuncts.is_empty() => break,
+                Err(gaps) => {
+                    for position in gaps.unproved_conjuncts {
+                        let goals = match position.checked_sub(claims.len()) {
+                            Some(group) => {
+                                printed.groups[group].iter().copied().map(Goal::Candidate).collect()
+                            }
+                            None => vec![Goal::Claim(claims[position])],
+                        };
+                        goals.into_iter().for_each(|goal| self.chooser.drop_goal(goal));
+                    }
+                }
+            }
+        }
+        Ok(None)
+    }
+}
