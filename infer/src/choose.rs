@@ -179,9 +179,6 @@ impl<'a> Chooser<'a> {
     pub(crate) fn has_counterexample(&mut self) -> bool {
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
-        if std::env::var("SFIRST").is_ok() && self.sample(3000) {
-            return true;
-        }
         match self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query)) {
             Some(Answer::Preserved) if !goals.contains(&Goal::Defined) => return false,
             Some(Answer::Preserved) | None => {}

@@ -26,6 +26,8 @@ use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR, STACK_BYT
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
 const MAX_STATES: usize = 25_600;
+/// The number of new candidates after which more states are sampled, as long as these falsify some.
+const CANDIDATES_PER_GROWTH: usize = 8;
 /// The number of states explored from a state that is presumed reachable.
 const PRESUMED_SUCCESSORS: usize = 40;
 
@@ -38,9 +40,11 @@ define_id! {
 pub(crate) struct Pool<'a> {
     explorer: Explorer<'a>,
     instance_set: &'a InstanceSet,
-    /// The random walks of each instance, with the divisor of its sample size.
+    /// The random walks of each instance, with the divisor of its sample size. An instance may occur twice.
     swarms: Vec<(Swarm<'a>, usize)>,
     n_states: usize,
+    /// The number of candidates at which more states are sampled next.
+    next_growth: usize,
     /// The number of counterexamples that [`Self::learn`] was given.
     n_counterexamples: usize,
     separator: Separator<'a>,
@@ -59,23 +63,23 @@ impl<'a> Pool<'a> {
             instance_set: instances,
             swarms: Vec::new(),
             n_states: 0,
+            next_growth: CANDIDATES_PER_GROWTH,
             n_counterexamples: 0,
             separator,
             candidates: made,
             alive,
             violation,
         };
-        for (instance, divisor) in instances.instances.iter().zip(&instances.sample_divisors) {
-            pool.push_instance(instance, *divisor);
+        for (instance, divisor) in instances.instances.iter().zip(instances.sample_divisors.iter().copied()) {
+            pool.push_swarm(Swarm::new(explorer.sampling_task(instance), explorer.options.seed), divisor);
         }
         pool.grow_to(FIRST_STATES);
         pool
     }
 
-    fn push_instance(&mut self, instance: &'a Instance, divisor: usize) -> InstanceId {
-        self.separator.add_instance(instance);
-        self.swarms
-            .push((Swarm::new(self.explorer.sampling_task(instance), self.explorer.options.seed), divisor));
+    fn push_swarm(&mut self, swarm: Swarm<'a>, divisor: usize) -> InstanceId {
+        self.separator.add_instance(swarm.task().instance);
+        self.swarms.push((swarm, divisor));
         InstanceId::from_index(self.swarms.len() - 1)
     }
 
@@ -87,7 +91,8 @@ impl<'a> Pool<'a> {
     pub(crate) fn adopt_instance(&mut self, instance: &Instance) -> Option<InstanceId> {
         self.instance_ids().find(|id| self.instance(*id) == instance).or_else(|| {
             let room = self.instance_set.spare.iter().find(|room| room.get().is_none())?;
-            let id = self.push_instance(room.get_or_init(|| instance.clone()), SAMPLE_DIVISOR / 4);
+            let task = self.explorer.sampling_task(room.get_or_init(|| instance.clone()));
+            let id = self.push_swarm(Swarm::new(task, self.explorer.options.seed), SAMPLE_DIVISOR / 4);
             self.walk_all();
             Some(id)
         })
@@ -203,7 +208,7 @@ impl<'a> Pool<'a> {
         self.n_counterexamples += 1;
         // When many candidates are generated, most are not invariants, and more states are the cheapest way
         // to find out.
-        if self.candidates.len().pow(2) > self.n_states {
+        if self.candidates.len() >= self.next_growth {
             self.grow();
         }
         let (clause, candidate) = self.separator.separate(instance, state, variations)?;
@@ -229,14 +234,41 @@ impl<'a> Pool<'a> {
         violated.map(|(_, claim)| claim)
     }
 
-    /// Doubles the number of sample states.
+    /// Samples more states, unless that has been done.
+    pub(crate) fn grow_once(&mut self) {
+        if self.n_states == FIRST_STATES {
+            self.grow();
+        }
+    }
+
+    /// Doubles the number of sample states, and again while that falsifies several candidates.
     pub(crate) fn grow(&mut self) {
-        self.grow_to(MAX_STATES.min(2 * self.n_states));
+        // Plain walks soon stop finding states of a new kind, so the main instances get novelty-guided ones too.
+        if self.n_states == FIRST_STATES {
+            for id in self.instance_ids() {
+                if self.swarms[id.index()].1 < SAMPLE_DIVISOR {
+                    let swarm =
+                        Swarm::with_novelty(self.swarms[id.index()].0.task(), self.explorer.options.seed);
+                    self.push_swarm(swarm, 2 * self.swarms[id.index()].1);
+                }
+            }
+        }
+        let n_before = self.alive.len();
+        loop {
+            let n_alive = self.alive.len();
+            self.grow_to(MAX_STATES.min(2 * self.n_states));
+            if self.alive.len() + 1 >= n_alive {
+                break;
+            }
+        }
+        let n_candidates = self.candidates.len();
+        self.next_growth =
+            CANDIDATES_PER_GROWTH + if self.alive.len() < n_before { n_candidates } else { 2 * n_candidates };
     }
 
     /// Samples up to `n_states` states of the first instance, and a proportional number of each other
     /// instance.
-    pub(crate) fn grow_to(&mut self, n_states: usize) {
+    fn grow_to(&mut self, n_states: usize) {
         if self.n_states < n_states {
             self.n_states = n_states;
             self.walk_all();

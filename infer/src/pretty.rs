@@ -33,6 +33,7 @@ pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidat
             == 1
     };
     implication.narrow_domains(&is_only_set);
+    let guards = implication.take_domain_guards();
     let binders = std::mem::take(&mut implication.binders);
     let Some(body) = implication.body().or_else(|| Some(formula(K::Bool(false), &binders.last()?.1))) else {
         return "FALSE".to_owned();
@@ -48,15 +49,17 @@ pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidat
     let binders: Vec<(LocalId, Expr)> =
         binders.iter().map(|(local, set)| (*local, namer.name_binders(set))).collect();
     let body = namer.name_binders(&body);
+    let guards: Vec<Option<Expr>> = guards.iter().map(|it| Some(namer.name_binders(it.as_ref()?))).collect();
     // Print `\A x \in S : x \in T` as `S \subseteq T`.
     if let ([outer @ .., (name, set)], K::In(element, other)) = (&binders[..], &body.kind)
         && matches!(element.kind, K::Local(local) if local == *name)
         && !mentions_free(other, *name)
+        && guards[outer.len()].is_none()
     {
-        return quantifier_prefix(&module, outer)
+        return quantifier_prefix(&module, outer, &guards)
             + &print(&module, &formula(K::SubsetEq(set.clone(), other.clone()), &body));
     }
-    quantifier_prefix(&module, &binders) + &print(&module, &body)
+    quantifier_prefix(&module, &binders, &guards) + &print(&module, &body)
 }
 
 /// A universally quantified implication from a conjunction of premises to a disjunction of conclusions.
@@ -107,6 +110,25 @@ impl Implication {
                 Some(_) | None => true,
             }
         });
+    }
+
+    /// For each bound variable, removes and conjoins the premises that must precede it: those about the
+    /// variables that its domain mentions, since the domain may be undefined without them.
+    fn take_domain_guards(&mut self) -> Vec<Option<Expr>> {
+        let Self { binders, premises, conclusions } = self;
+        let guard = |at: usize| {
+            let (earlier, later) = binders.split_at(at);
+            let is_guard = |premise: &mut Expr| {
+                earlier
+                    .iter()
+                    .any(|(local, _)| mentions_free(&binders[at].1, *local) && mentions_free(premise, *local))
+                    && later.iter().all(|(local, _)| !mentions_free(premise, *local))
+            };
+            // At least one literal must remain.
+            let n_movable = premises.len().saturating_sub(conclusions.is_empty().into());
+            join_formulas(premises.extract_if(..n_movable, is_guard).collect(), K::And)
+        };
+        (0..binders.len()).map(guard).collect()
     }
 
     /// Builds the body, which is an implication if there are several literals.
@@ -178,9 +200,13 @@ fn negate(e: &Expr) -> Expr {
     }
 }
 
-/// Prints the quantifier prefix, such as `\A p, q \in Proc : \A m \in inbox[p] : `.
-fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)]) -> String {
-    let is_free = |at: &usize| binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name));
+/// Prints the quantifier prefix with the guard of each variable, such as
+/// `\A p, q \in Proc : up[p] => \A m \in inbox[p] : `.
+fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)], guards: &[Option<Expr>]) -> String {
+    let is_free = |at: &usize| {
+        (*at == 0 || guards[*at].is_none())
+            && binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name))
+    };
     let (outer, inner) = binders.split_at((0..binders.len()).take_while(is_free).count());
     if outer.is_empty() {
         return String::new();
@@ -191,5 +217,10 @@ fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)]) -> String {
     }
     let groups: Vec<String> =
         groups.iter().map(|(set, names)| format!("{} \\in {set}", names.join(", "))).collect();
-    format!("\\A {} : {}", groups.join(", "), quantifier_prefix(module, inner))
+    // Printing an implication gives its premise the parentheses that it needs.
+    let implication =
+        |it: &Expr| print(module, &formula(K::Implies(it.clone(), formula(K::Bool(true), it)), it));
+    let guard = guards[0].as_ref().map(implication).unwrap_or_default();
+    let rest = quantifier_prefix(module, inner, &guards[outer.len()..]);
+    format!("{}\\A {} : {rest}", guard.trim_end_matches("TRUE"), groups.join(", "))
 }

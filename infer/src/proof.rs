@@ -25,7 +25,7 @@ use crate::edit::ModuleEdit;
 /// The budget, in resource units, for an attempt that is likely to fail.
 const BRIEF_RLIMIT: u32 = 300_000;
 /// The budget for conjuncts that have no counterexample on any small instance.
-const FULL_RLIMIT: u32 = 2_000_000;
+const FULL_RLIMIT: u32 = 1_500_000;
 /// The number of unproved obligations for which counterexamples are searched, and the time limit of a full
 /// search, of which each gets a small share.
 const MAX_SUSPECTS: usize = 12;

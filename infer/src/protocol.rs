@@ -57,7 +57,7 @@ struct TheoremClaims {
 
 impl TheoremClaims {
     fn from_fact(module: &Module, fact: &Fact) -> Option<Self> {
-        if !fact.root || fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
+        if fact.kind != FactKind::Theorem || premise(module, fact).is_none() {
             return None;
         }
         if let Some(InvarianceClaim { spec: safety_spec, invariants }) =
@@ -87,6 +87,7 @@ pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
         .facts
         .iter()
         .rev()
+        .filter(|fact| fact.root)
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
     Some(protocol_of(module, claimed.safety_spec, premise(module, last)?, &|_| true))
 }
@@ -110,7 +111,8 @@ pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Prot
     Some(Protocol { next, step_claims, includes_stuttering: true, ..protocol })
 }
 
-/// Collects the properties of the specification called `name`, from the wanted theorems.
+/// Collects the properties of the specification called `name`, from the wanted theorems about it or about
+/// one that differs only in fairness.
 fn protocol_of(
     module: &Module,
     safety_spec: SafetySpec,
@@ -133,11 +135,13 @@ fn protocol_of(
         refinements: Vec::new(),
     };
     let mut known = BTreeMap::new();
+    let text_of = |spec: &SafetySpec| <[Expr; 2]>::from(formulas(module, spec)).map(|it| print(module, &it));
     for (position, fact) in module.facts.iter().enumerate() {
-        if premise(module, fact).as_ref() != Some(&found.name) || !is_wanted(position) {
+        let claimed = is_wanted(position).then(|| TheoremClaims::from_fact(module, fact)).flatten();
+        let Some(claimed) = claimed.filter(|it| text_of(&it.safety_spec) == text_of(&found.safety_spec))
+        else {
             continue;
-        }
-        let Some(claimed) = TheoremClaims::from_fact(module, fact) else { continue };
+        };
         found.theorems.push(position);
         found.step_claims.extend(claimed.refined);
         found.refinements.extend(claimed.refinement);

@@ -197,8 +197,10 @@ fn run_inference(
     let other_sources: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
     let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources);
     let claims = protocol.claim_texts(&module);
-    let restated = protocol.theorems.iter().filter(|_| options.budget.is_some());
-    let restated: Vec<String> = restated.map(|position| module.facts[*position].name.clone()).collect();
+    // The edit cannot precede the theorems of an extended module.
+    let restated = protocol.theorems.iter().map(|position| &module.facts[*position]);
+    let restated = restated.filter(|fact| options.budget.is_some() || !fact.root);
+    let restated: Vec<String> = restated.map(|fact| fact.name.clone()).collect();
     let prover = Prover { restated: &restated, ..prover };
     let found = {
         let steps = SpecPlan::new(&module, &protocol.safety_spec);
@@ -216,6 +218,11 @@ fn run_inference(
         };
         on_progress("sampling reachable states");
         let configured = prover.front.model.as_ref().and_then(|model| model.instance(&module));
+        tracing::debug!(
+            is_configured = configured.is_some(),
+            is_relaxed = relaxed.is_some(),
+            "picking instances"
+        );
         let instances = explorer.pick_instances(&prover.front.sources, configured);
         let first = instances.as_ref().ok().and_then(|it| it.instances.iter().next());
         if relaxed.is_some() && !first.is_some_and(|it| explorer.tolerates_relaxation(it)) {
@@ -265,6 +272,9 @@ impl Inference<'_> {
         let (deep_search_running, deep_search_ends) = mpsc::channel::<()>();
         let deep_search = move || {
             let _ = search_ends.recv_timeout(DEEP_SEARCH_DELAY);
+            if std::env::var("SKIP").is_ok() {
+                return None;
+            }
             let violation = explorer.deep_violation(natural.as_ref());
             stop.set(Reason::Time);
             drop(deep_search_running);
@@ -300,7 +310,7 @@ impl Inference<'_> {
         let Explorer { module, protocol, stop, .. } = explorer;
         let is_over = || stop.is_set();
         let is_late = || stop.is_set() || explorer.is_late.load(Ordering::Relaxed);
-        let pool = Pool::new(explorer, instances, Separator::new(module, vocabulary, &is_late));
+        let pool = Pool::new(explorer, instances, Separator::new(module, vocabulary, &is_late, &is_over));
         if let Some(violation) = pool.violation {
             return Ok(InferenceOutcome::Violation(violation));
         }
@@ -322,7 +332,7 @@ impl Inference<'_> {
             typing: &typing.constraints,
             next: &protocol.next,
             is_exhaustive: true,
-            max_gates: std::env::var("GATES").map_or(MAX_GATES, |it| it.parse().unwrap_or(0)),
+            max_gates: MAX_GATES,
         };
         let step = StepSolver::new(&problem, stop.flag(), deadline.into(), &is_over);
         tracing::debug!(n_instances = instances.instances.len(), "{step:?}");
@@ -371,8 +381,7 @@ impl Inference<'_> {
         (self.report_progress)("proving the module without new conjuncts");
         let facts: Vec<String> =
             protocol.theorems.iter().map(|position| module.facts[*position].name.clone()).collect();
-        Ok(self
-            .prover
+        Ok(Prover { restated: &[], ..self.prover }
             .prove_unchanged(&facts, effort)?
             .map(|run| InferenceOutcome::AlreadyProved(Box::new(run))))
     }

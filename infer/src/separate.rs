@@ -34,9 +34,19 @@ use grammar::Grammar;
 pub(crate) use terms::Clause;
 use terms::{Literal, Term, Terms};
 
-/// The cost penalty for a clause that does not also exclude the *variations* of the bad state: copies that
-/// differ only in parts on which the counterexample's step does not depend.
-const OVERFIT_PENALTY: u32 = 3;
+/// The cost penalty of each [`Generality`], in its order.
+const PENALTIES: [u32; 3] = [0, 3, 7];
+
+/// How far the failure of a clause in a bad state extends to its *variations*: copies that differ only in parts
+/// on which the counterexample's step does not depend.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Generality {
+    /// The clause is false in all of them.
+    AllVariations,
+    /// Its bound variables take elements that the first variation has, whose sets are minimal.
+    NeededElements,
+    Any,
+}
 
 /// The cost of a literal, in addition to that of its atom.
 const LITERAL_COST: u32 = 2;
@@ -90,10 +100,17 @@ pub(crate) struct Separator<'m> {
 }
 
 impl<'m> Separator<'m> {
-    /// Creates a separator with no instances and an empty language.
-    pub(crate) fn new(module: &'m Module, vocabulary: &'m Vocabulary, is_over: &'m dyn Fn() -> bool) -> Self {
+    /// Creates a separator with no instances and an empty language. It learns no clause once `is_over`, and
+    /// abandons evaluation once `is_stopped`.
+    pub(crate) fn new(
+        module: &'m Module,
+        vocabulary: &'m Vocabulary,
+        is_over: &'m dyn Fn() -> bool,
+        is_stopped: &'m dyn Fn() -> bool,
+    ) -> Self {
         let grammar = Grammar::new(Terms::new(module, vocabulary));
-        let (evaluator, scratch) = (TermEvaluator::new(module), TermEvaluator::new(module));
+        let (evaluator, scratch) =
+            (TermEvaluator::new(module, is_stopped), TermEvaluator::new(module, is_stopped));
         let (language, scopes, good, order, banned) = Default::default();
         Self { grammar, evaluator, scratch, language, scopes, good, order, banned, is_over }
     }
@@ -232,10 +249,11 @@ impl<'m> Separator<'m> {
             .chain(variations)
             .map(|state| self.evaluator.intern_state(instance_id, state))
             .collect();
-        let mut cases: Vec<Option<[IndexSet<usize>; 2]>> = vec![None; self.scopes.len()];
-        let turns = (0..=self.language.cost + OVERFIT_PENALTY)
-            .flat_map(|cost| [(0, cost), (1, cost.saturating_sub(OVERFIT_PENALTY))]);
-        for (turn, cost) in turns {
+        let mut cases: Vec<[Option<IndexSet<usize>>; 3]> = vec![Default::default(); self.scopes.len()];
+        let levels = [Generality::AllVariations, Generality::NeededElements, Generality::Any];
+        let turns = (0..=self.language.cost + PENALTIES[2])
+            .flat_map(|cost| levels.map(|level| (level, cost.saturating_sub(PENALTIES[level as usize]))));
+        for (level, cost) in turns {
             for (scope, cases) in cases.iter_mut().enumerate() {
                 // A clause needs several literals to relate several bound variables.
                 let Scope { bound_variables: names, cost: scope_cost, .. } = &self.scopes[scope];
@@ -243,7 +261,9 @@ impl<'m> Separator<'m> {
                 if !(least..=self.language.cost).contains(&cost) {
                     continue;
                 }
-                for case in &cases.get_or_insert_with(|| self.record_cases(scope, &bad))[turn] {
+                for case in
+                    &*cases[level as usize].get_or_insert_with(|| self.record_cases(scope, &bad, level))
+                {
                     if let Some(clause) = self.find_clause(scope, *case, cost) {
                         let candidate = self.grammar.terms.to_candidate(&clause, cost);
                         return Some((clause, candidate));
@@ -257,46 +277,48 @@ impl<'m> Separator<'m> {
         None
     }
 
-    /// Records the distinct cases of the bad state `all[0]` for a scope. Returns two sets of indices into the
-    /// scope's cases: one for the literals that are false in all of `all`, and one for those that are false
-    /// in `all[0]`.
-    fn record_cases(&mut self, scope: usize, all: &[InternedState]) -> [IndexSet<usize>; 2] {
+    /// Records the distinct cases of the bad state `all[0]` for a scope, and returns their indices. The other
+    /// states are its variations.
+    fn record_cases(&mut self, scope: usize, all: &[InternedState], level: Generality) -> IndexSet<usize> {
         let (bad, variations) = (&all[0], &all[1..]);
         let Scope { bound_variables: names, literals, costs, cases, .. } = &mut self.scopes[scope];
-        let mut found = [IndexSet::new(), IndexSet::new()];
-        let no_values = Clause { bound_variables: names.clone(), literals: Vec::new() };
-        if !self.evaluator.view(&self.grammar.terms, bad).violates(&no_values) {
-            return found;
+        let terms = &self.grammar.terms;
+        let mut assignments = Vec::new();
+        self.evaluator
+            .view(terms, bad)
+            .for_each_case(names, 0, &mut |view| assignments.push(view.assignment()));
+        let n_required = match level {
+            Generality::AllVariations => variations.len(),
+            Generality::NeededElements => variations.len().min(1),
+            Generality::Any => 0,
+        };
+        for other in &variations[..n_required] {
+            let mut view = self.evaluator.view(terms, other);
+            assignments.retain(|values| view.assign(names, *values));
+        }
+        assignments.truncate(MAX_CASES);
+        if assignments.is_empty() {
+            return IndexSet::new();
         }
         let literals = literals.get_or_insert_with(|| {
             let all = self.grammar.literals(names, self.language.n_atoms);
             costs.extend(all.iter().map(|(_, cost)| LITERAL_COST + cost));
             all.into_iter().map(|(literal, _)| literal).collect()
         });
-        let mut rows = Vec::new();
-        self.evaluator.view(&self.grammar.terms, bad).for_each_case(names, 0, &mut |view| {
-            if rows.len() < MAX_CASES {
-                rows.push((view.assignment(), view.row(literals, false)));
+        let mut rows: Vec<Vec<u64>> = vec![vec![u64::MAX; literals.len().div_ceil(64)]; assignments.len()];
+        for state in if level == Generality::AllVariations { all } else { &all[..1] } {
+            let mut view = self.evaluator.view(&self.grammar.terms, state);
+            for (row, values) in rows.iter_mut().zip(&assignments) {
+                view.assign(names, *values);
+                view.keep_false(literals, row);
             }
-        });
-        let mut position = |row: Vec<u64>| {
-            let entry = cases.entry(row);
-            (entry.index(), *entry.or_insert(0) < u32::MAX)
-        };
-        for (values, mut row) in rows {
-            let (case_index, true) = position(row.clone()) else { continue };
-            found[1].insert(case_index);
-            let is_in_all = variations.iter().all(|other| {
-                let mut view = self.evaluator.view(&self.grammar.terms, other);
-                let has_them = view.assign(names, values);
-                if has_them {
-                    row.iter_mut().zip(view.row(literals, false)).for_each(|(word, other)| *word &= other);
-                }
-                has_them
-            });
-            found[0].extend(is_in_all.then(|| position(row).0));
         }
-        found
+        let position = |row: Vec<u64>| {
+            let entry = cases.entry(row);
+            let index = entry.index();
+            (*entry.or_insert(0) < u32::MAX).then_some(index)
+        };
+        rows.into_iter().filter_map(position).collect()
     }
 
     /// Finds a clause of at most this cost that is false in the given case of a bad state.
@@ -326,7 +348,7 @@ impl<'m> Separator<'m> {
                     };
                     let refuting = self.order.iter().enumerate().find_map(|(position, state)| {
                         let mut view = self.evaluator.view(&self.grammar.terms, &self.good[*state].0);
-                        view.violates(&clause).then(|| (position, view.row(literals, true)))
+                        view.violates(&clause).then(|| (position, view.row(literals)))
                     });
                     let Some((position, row)) = refuting else {
                         if self.grammar.terms.uses_all_bound_variables(&clause) {

@@ -30,8 +30,9 @@ use crate::vocabulary::Vocabulary;
 
 /// The maximum number of sets of conjuncts that a stage submits to the prover.
 const N_ATTEMPTS: usize = 10;
-/// The numbers of reachable and of mutated states to sample after an unsuccessful proof attempt.
-const STATES_AFTER_FAILED_PROOF: usize = 800;
+/// A proof attempt that leaves more obligations open is not repeated with a larger budget.
+const MAX_OPEN_FOR_FULL_EFFORT: usize = 4;
+/// The number of mutated states to sample after an unsuccessful proof attempt.
 const MUTANTS_AFTER_FAILED_PROOF: usize = 40_000;
 
 /// The state shared by all stages.
@@ -103,7 +104,7 @@ impl StageContext<'_> {
             } else {
                 InvariantForm::WithClaims
             };
-            let gaps = match self.prove_conjuncts(texts, form, Effort::Brief)? {
+            let mut gaps = match self.prove_conjuncts(texts, form, Effort::Brief)? {
                 Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                 Err(gaps) => gaps,
             };
@@ -117,10 +118,12 @@ impl StageContext<'_> {
             if self.has_new_counterexample(&chosen, &gaps) {
                 continue;
             }
-            let gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
-                Ok((change, run)) => return Ok(self.finish(printed, change, run)),
-                Err(gaps) => gaps,
-            };
+            if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT {
+                gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
+                    Ok((change, run)) => return Ok(self.finish(printed, change, run)),
+                    Err(gaps) => gaps,
+                };
+            }
             // If only the properties are unproved, retry once with conjuncts that imply them on their own.
             let mut failed = printed.unproved_candidates(&gaps);
             if failed.is_empty()
@@ -154,7 +157,7 @@ impl StageContext<'_> {
         if gaps.has_undefined {
             chooser.require_definedness();
         }
-        chooser.pool.grow_to(STATES_AFTER_FAILED_PROOF);
+        chooser.pool.grow_once();
         let mut is_found = is_falsified(chooser);
         for ProverCounterexample { states, is_initial } in
             self.prover.counterexamples(gaps, self.explorer.module)

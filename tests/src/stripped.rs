@@ -95,10 +95,11 @@ fn with_only_theorem(front: &Front, theorem: &str) -> String {
         for unit in &root.units {
             if name(unit).is_some_and(|name| needed.contains(&name)) {
                 needed.extend(words(text(unit)));
-                // `INSTANCE` implicitly substitutes definitions of the same name, so any definition may be
-                // needed.
+                // `INSTANCE` implicitly substitutes definitions for parameters of the same name.
                 if matches!(unit.kind, UnitKind::InstanceDef(_)) {
-                    needed.extend(root.units.iter().filter_map(name));
+                    let units = front.library.iter().flat_map(|module| &module.units);
+                    let declarations = units.filter(|it| matches!(it.kind, UnitKind::Constants(_) | UnitKind::Variables(_)));
+                    needed.extend(declarations.flat_map(|it| words(text(it))));
                 }
             }
         }

@@ -154,6 +154,39 @@ impl Mutator {
     }
 }
 
+/// The states that lack one element of a set, at any depth.
+pub(super) fn smaller_states(state: &State) -> impl Iterator<Item = State> {
+    state.ids().flat_map(move |variable| {
+        smaller_values(&state[variable])
+            .into_iter()
+            .filter_map(move |value| with_value(state, variable, value))
+    })
+}
+
+fn smaller_values(value: &Value) -> Vec<Value> {
+    let with_part = |at: usize, part: Value| {
+        let replaced =
+            |items: &[Value]| [&items[..at], std::slice::from_ref(&part), &items[at + 1..]].concat();
+        match value {
+            Value::Set(items) => Value::set(replaced(items)),
+            Value::Tuple(items) => Value::Tuple(replaced(items).into()),
+            Value::Record(sort, shape, items) => Value::Record(*sort, *shape, replaced(items).into()),
+            Value::Function(entries) => Value::Function(
+                [&entries[..at], &[(entries[at].0.clone(), part)], &entries[at + 1..]].concat().into(),
+            ),
+            _ => value.clone(),
+        }
+    };
+    let mut all = Vec::new();
+    if let Value::Set(items) = value {
+        all.extend((0..items.len()).map(|at| Value::Set([&items[..at], &items[at + 1..]].concat().into())));
+    }
+    for (at, part) in parts(value).into_iter().enumerate() {
+        all.extend(smaller_values(part).into_iter().map(|smaller| with_part(at, smaller)));
+    }
+    all
+}
+
 fn with_value(state: &State, variable: VariableId, value: Value) -> Option<State> {
     (state[variable] != value).then(|| {
         let mut values: IdVec<VariableId, Value> = (**state).clone();

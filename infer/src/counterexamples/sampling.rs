@@ -15,7 +15,7 @@ use eval::successors::{ActionId, Reads, SuccessorError};
 use eval::value::State;
 use lang::typed::{Time, VariableId};
 
-use super::mutation::Mutator;
+use super::mutation::{Mutator, smaller_states};
 use super::{Claims, Goal, Path, Query};
 use crate::expr::variable_mask;
 use crate::pool::Pool;
@@ -37,6 +37,8 @@ const MAX_MUTANTS: usize = 200;
 /// The number of variations of a counterexample, and the number of small mutations tried for each.
 const N_VARIATIONS: usize = 2;
 const MUTATIONS_PER_VARIATION: usize = 24;
+/// The number of attempts to remove an element from a counterexample.
+const MAX_REMOVALS: usize = 100;
 
 /// The random search for counterexamples.
 pub(crate) struct Sampler<'a> {
@@ -123,10 +125,19 @@ impl<'a> Sampler<'a> {
     }
 
     /// Builds copies of the last state of a path that fail for the same reason, but differ in as many parts
-    /// as possible. `query` must have only the goal of the path.
+    /// as possible. The first has minimal sets. `query` must have only the goal of the path.
     pub(crate) fn variations(&mut self, pool: &mut Pool<'a>, query: Query<'_>, path: &Path) -> Vec<State> {
         let mut trial = self.trial(pool, path.instance, query);
         let Some((start, action)) = trial.failure(path) else { return Vec::new() };
+        let (mut least, mut n_needed) = (start.clone(), 0);
+        for _ in 0..MAX_REMOVALS {
+            let Some(smaller) = smaller_states(&least).nth(n_needed) else { break };
+            if trial.fails(&smaller, action) {
+                least = smaller;
+            } else {
+                n_needed += 1;
+            }
+        }
         let vary = |_| {
             let (mut state, mut variables) = (start.clone(), start.ids());
             for _ in 0..start.len() + MUTATIONS_PER_VARIATION {
@@ -138,7 +149,7 @@ impl<'a> Sampler<'a> {
             }
             state
         };
-        (0..N_VARIATIONS).map(vary).collect()
+        [least].into_iter().chain((0..N_VARIATIONS).map(vary)).collect()
     }
 
     /// The variables whose values matter to the failure at the end of a path, as far as tests show. `query`

@@ -144,9 +144,15 @@ impl Grammar<'_> {
         let order = match self.terms[one].sort {
             Sort::Int => Some(Op::Less),
             Sort::Set(_) => Some(Op::Subset),
+            _ if [one, other]
+                .iter()
+                .all(|it| self.terms.vocabulary.sequences.contains(&self.terms[*it].role)) =>
+            {
+                Some(Op::Prefix)
+            }
             _ => None,
         };
-        let more = more + u32::from(order == Some(Op::Subset));
+        let more = more + u32::from(matches!(order, Some(Op::Subset | Op::Prefix)));
         // A comparison with a constant bound is often true only in small instances.
         let is_bound = self.is_constant(other);
         if !self.is_projection(one) && !self.is_projection(other) {

@@ -45,6 +45,7 @@ pub(crate) struct InternedState {
 /// The term evaluator, with its caches.
 pub(crate) struct TermEvaluator<'m> {
     module: &'m Module,
+    is_over: &'m dyn Fn() -> bool,
     evaluators: IdVec<InstanceId, Evaluator<'m>>,
     values: ValueTable<'m>,
     /// The cached values of each word, keyed by a hash of its inputs. A collision can only mislead the
@@ -54,8 +55,15 @@ pub(crate) struct TermEvaluator<'m> {
     /// For each depth, the logical time at which the state or a bound variable in an earlier slot last
     /// changed.
     stamps: [u64; N_SLOTS + 1],
-    /// The cached value of each term, with its time stamp.
-    term_cache: Vec<(u64, Val)>,
+    term_cache: Vec<CachedValue>,
+}
+
+/// The value of a term at a logical time, with the number of leading slots that it depends on.
+#[derive(Clone, Copy)]
+struct CachedValue {
+    stamp: u64,
+    value: Val,
+    depth: u8,
 }
 
 /// The evaluator applied to one state.
@@ -66,9 +74,10 @@ pub(crate) struct StateView<'a, 'm> {
 }
 
 impl<'m> TermEvaluator<'m> {
-    pub(crate) fn new(module: &'m Module) -> Self {
+    pub(crate) fn new(module: &'m Module, is_over: &'m dyn Fn() -> bool) -> Self {
         Self {
             module,
+            is_over,
             evaluators: IdVec::new(),
             values: ValueTable::new(&module.sorts),
             word_cache: Vec::new(),
@@ -80,13 +89,16 @@ impl<'m> TermEvaluator<'m> {
 
     /// Adds the instance with the next id.
     pub(crate) fn add_instance(&mut self, instance: &'m Instance) {
-        self.evaluators.push(Evaluator::new(self.module, instance, Bounds::Bounded));
+        self.evaluators.push(Evaluator::new(self.module, instance, Bounds::Bounded).until(self.is_over));
     }
 
     /// Forgets all values if there are many, which invalidates the interned states.
     pub(crate) fn clear_if_large(&mut self) {
         if self.values.len() + self.word_cache.iter().map(IndexMap::len).sum::<usize>() > MAX_CACHED {
-            *self = Self { evaluators: std::mem::take(&mut self.evaluators), ..Self::new(self.module) };
+            *self = Self {
+                evaluators: std::mem::take(&mut self.evaluators),
+                ..Self::new(self.module, self.is_over)
+            };
         }
     }
 
@@ -113,7 +125,12 @@ impl<'m> TermEvaluator<'m> {
     }
 
     pub(crate) fn view<'a>(&'a mut self, terms: &'a Terms<'m>, seen: &'a InternedState) -> StateView<'a, 'm> {
-        self.term_cache.resize(terms.len(), (0, Val::NONE));
+        let new = (self.term_cache.len()..terms.len()).map(|at| terms[Term::from_index(at)].depth());
+        self.term_cache.extend(new.map(|depth| CachedValue {
+            stamp: 0,
+            value: Val::NONE,
+            depth: depth.try_into().unwrap_or(u8::MAX),
+        }));
         self.word_cache.resize_with(terms.vocabulary.words.len(), IndexMap::default);
         self.stamps = [self.stamps[N_SLOTS] + 1; N_SLOTS + 1];
         StateView { evaluator: self, terms, state: seen }
@@ -160,24 +177,54 @@ impl StateView<'_, '_> {
     /// Assigns these values to the bound variables. Returns whether they lie in their domains in this state.
     pub(crate) fn assign(&mut self, names: &[Term], values: [Val; N_SLOTS]) -> bool {
         names.iter().enumerate().all(|(slot, name)| {
-            let is_it = |view: &mut Self| {
-                if view.evaluator.assignment[slot] == values[slot] {
-                    ControlFlow::Break(())
-                } else {
-                    ControlFlow::Continue(())
-                }
-            };
-            self.for_each_value(*name, is_it).is_some_and(|ended| ended.is_break())
+            let is_member = self.domain(*name).is_some_and(|members| members.contains(&values[slot]));
+            // Terms over the earlier variables keep their cached values.
+            if self.evaluator.assignment[slot] != values[slot] {
+                self.bind(slot, values[slot]);
+            }
+            is_member
         })
     }
 
-    /// The bit set of the literals that have the given truth value.
-    pub(crate) fn row(&mut self, literals: &[Literal], truth: bool) -> Vec<u64> {
+    fn bind(&mut self, slot: usize, value: Val) {
+        self.evaluator.assignment[slot] = value;
+        let now = self.evaluator.stamps[N_SLOTS] + 1;
+        self.evaluator.stamps[slot + 1..].fill(now);
+    }
+
+    /// The bit set of the literals that are true.
+    pub(crate) fn row(&mut self, literals: &[Literal]) -> Vec<u64> {
         let mut row = vec![0; literals.len().div_ceil(64)];
         for (position, (atom, sign)) in literals.iter().enumerate() {
-            row[position / 64] |= u64::from(self.value(*atom) == (*sign == truth).into()) << (position % 64);
+            row[position / 64] |= u64::from(self.value(*atom) == (*sign).into()) << (position % 64);
         }
         row
+    }
+
+    /// Removes the literals that are not false from a bit set.
+    pub(crate) fn keep_false(&mut self, literals: &[Literal], row: &mut [u64]) {
+        for (word, bits) in row.iter_mut().enumerate() {
+            for bit in set_bits(*bits) {
+                if literals
+                    .get(64 * word + bit)
+                    .is_none_or(|(atom, sign)| self.value(*atom) != (!sign).into())
+                {
+                    *bits &= !(1 << bit);
+                }
+            }
+        }
+    }
+
+    /// The elements of the set that a bound variable ranges over, whatever their tags. Returns `None` if it is
+    /// undefined or cannot be enumerated.
+    fn domain(&mut self, name: Term) -> Option<Rc<[Val]>> {
+        let set = self.value(self.terms.node(name).1[0]);
+        Some(Rc::clone(match (self.evaluator.values.members(set), self.evaluator.values.value(set)?) {
+            (Some(members), _) => members,
+            (None, Value::Infinite(InfiniteSet::Nat)) => &self.state.naturals,
+            (None, Value::Infinite(InfiniteSet::Int)) => &self.state.integers,
+            (None, _) => return None,
+        }))
     }
 
     /// Visits each value of a bound variable. Returns `None` if its domain is undefined or cannot be
@@ -188,33 +235,29 @@ impl StateView<'_, '_> {
         mut visit: impl FnMut(&mut Self) -> ControlFlow<()>,
     ) -> Option<ControlFlow<()>> {
         let (Op::Bound { slot, tag }, args) = self.terms.node(name) else { return None };
-        let set = self.value(args[0]);
         let tag = tag.map(|at| (at, self.value(args[1])));
-        let members = match (self.evaluator.values.members(set), self.evaluator.values.value(set)?) {
-            (Some(members), _) => members,
-            (None, Value::Infinite(InfiniteSet::Nat)) => &self.state.naturals,
-            (None, Value::Infinite(InfiniteSet::Int)) => &self.state.integers,
-            (None, _) => return None,
-        };
-        Some(Rc::clone(members).iter().try_for_each(|member| {
+        Some(self.domain(name)?.iter().try_for_each(|member| {
             if tag.is_some_and(|(at, value)| self.evaluator.values.part(*member, at) != value) {
                 return ControlFlow::Continue(());
             }
-            self.evaluator.assignment[slot] = *member;
-            let now = self.evaluator.stamps[N_SLOTS] + 1;
-            self.evaluator.stamps[slot + 1..].fill(now);
+            self.bind(slot, *member);
             visit(self)
         }))
     }
 
+    #[inline]
     pub(crate) fn value(&mut self, term: Term) -> Val {
-        let now = self.evaluator.stamps[self.terms[term].depth()];
-        if self.evaluator.term_cache[term.index()].0 != now {
-            self.evaluator.term_cache[term.index()] = (now, self.compute_value(term).unwrap_or(Val::NONE));
+        let CachedValue { stamp, value, depth } = self.evaluator.term_cache[term.index()];
+        let now = self.evaluator.stamps[usize::from(depth)];
+        if stamp == now {
+            return value;
         }
-        self.evaluator.term_cache[term.index()].1
+        let value = self.compute_value(term).unwrap_or(Val::NONE);
+        self.evaluator.term_cache[term.index()] = CachedValue { stamp: now, value, depth };
+        value
     }
 
+    #[inline(never)]
     fn compute_value(&mut self, term: Term) -> Option<Val> {
         let (op, terms) = self.terms.node(term);
         let mut args = [Val::NONE; MAX_ARGS];
@@ -258,6 +301,11 @@ impl StateView<'_, '_> {
             Op::Subset => {
                 let larger = values.members(b)?;
                 values.members(a)?.iter().all(|member| larger.contains(member)).into()
+            }
+            Op::Prefix => {
+                let length = size(values)?;
+                let is_shorter = length <= values.members(values.part(b, 0))?.len();
+                (is_shorter && (1..=length).all(|at| values.part(a, at) == values.part(b, at))).into()
             }
             Op::IsEmpty => (size(values)? == 0).into(),
             Op::HasMember(fields) => {

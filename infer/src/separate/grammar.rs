@@ -315,12 +315,17 @@ impl<'m> Grammar<'m> {
 
     /// The terms in `values` that have the given sort and role.
     pub(crate) fn matching_terms(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
+        // Collections fit if their contents do.
+        let content = match sort {
+            Sort::Set(_) => Some(Part::Element),
+            Sort::Function(..) => Some(Part::Result),
+            _ => None,
+        };
         let mut fits = |term: &Term| {
             let info = &self.terms[*term];
             info.sort == *sort
                 && (info.role == role
-                    || matches!(sort, Sort::Set(_))
-                        && self.roles.part(info.role, Part::Element) == self.roles.part(role, Part::Element))
+                    || content.is_some_and(|it| self.roles.part(info.role, it) == self.roles.part(role, it)))
         };
         values.iter().copied().filter(|term| fits(term)).collect()
     }

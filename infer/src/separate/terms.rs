@@ -18,7 +18,7 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
-use vcgen::expr::{and, equal, not};
+use vcgen::expr::{and, equal, for_all, is_in, not};
 
 use crate::candidate::{BoundVariable, Candidate};
 use crate::expr::{is_literal, local_expr, project, variable_mask};
@@ -57,6 +57,8 @@ pub(crate) enum Op {
     Less,
     In,
     Subset,
+    /// The first sequence is a prefix of the second.
+    Prefix,
     IsEmpty,
     /// Some element of the first argument has the remaining arguments in the fields of this bit set.
     HasMember(u64),
@@ -184,8 +186,53 @@ impl<'m> Terms<'m> {
         });
         let tags =
             clause.bound_variables.iter().filter_map(|variable| Some((self.tag_equation(*variable)?, false)));
-        let literals = clause.literals.iter().map(|(atom, sign)| (self.to_expr(*atom), *sign));
+        let literals = clause.literals.iter().map(|(atom, sign)| {
+            let (mut parts, formula) = (self.guards(*atom, clause), self.to_expr(*atom));
+            if parts.is_empty() {
+                return (formula, *sign);
+            }
+            parts.push(if *sign { formula.clone() } else { not(&formula) });
+            (and(parts, formula.span), true)
+        });
         Candidate { bound_variables: names.collect(), literals: tags.chain(literals).collect(), cost }
+    }
+
+    /// The conditions under which an atom of a clause is defined, except those that the rest of the clause
+    /// appears to ensure. Learning counts an undefined literal as false, but the prover would have to show
+    /// that it is defined.
+    fn guards(&self, atom: Term, clause: &Clause) -> Vec<Expr> {
+        let others = clause.literals.iter().map(|(other, _)| *other).filter(|other| *other != atom);
+        let others: Vec<Term> = others.flat_map(|other| self.subterms(other)).collect();
+        let is_domain_of =
+            |set: Term, function| matches!(self.node(set), (Op::Domain | Op::Size, [of]) if *of == function);
+        let guard = |term: Term| match self.node(term) {
+            (Op::Index, &[function, key]) => {
+                let role = self[function].role;
+                let is_sequence = self.vocabulary.sequences.contains(&role);
+                let is_bound =
+                    matches!(self.node(key), (Op::Bound { .. }, [set, ..]) if is_domain_of(*set, function));
+                let is_guarded = is_bound || others.iter().any(|other| is_domain_of(*other, function));
+                ((is_sequence || self.vocabulary.partial.contains(&role)) && !is_guarded).then(|| {
+                    let (function, key) = (self.to_expr(function), self.to_expr(key));
+                    is_in(&key, &Expr::new(K::Domain(function), Sort::Set(key.sort.clone().into()), key.span))
+                })
+            }
+            _ => None,
+        };
+        self.subterms(atom).into_iter().filter_map(guard).collect()
+    }
+
+    /// The distinct terms that a term always evaluates, each after its arguments.
+    fn subterms(&self, term: Term) -> Vec<Term> {
+        let mut all = vec![term];
+        if let (op, args) = self.node(term)
+            && !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count)
+        {
+            all.extend(args.iter().flat_map(|arg| self.subterms(*arg)));
+        }
+        all.sort_unstable();
+        all.dedup();
+        all
     }
 
     fn binder(&self, variable: Term) -> Binder {
@@ -235,6 +282,7 @@ impl<'m> Terms<'m> {
             Op::Less => K::Compare(Comparison::Less, arg(0), arg(1)),
             Op::In => K::In(arg(0), arg(1)),
             Op::Subset => K::SubsetEq(arg(0), arg(1)),
+            Op::Prefix => return self.prefix_expr(&args[0], &args[1]),
             Op::IsEmpty if is_set => K::Equal(arg(0), make_expr(K::SetEnum(Vec::new()), &args[0].sort)),
             Op::IsEmpty => K::Equal(make_expr(K::Len(arg(0)), &Sort::Int), make_expr(K::Int(0), &Sort::Int)),
             Op::HasMember(fields) => self.has_member_expr(&args[0], fields, &args[1..]),
@@ -248,6 +296,20 @@ impl<'m> Terms<'m> {
             }
         };
         make_expr(kind, &self[term].sort)
+    }
+
+    /// Builds `Len(s) =< Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i]`.
+    fn prefix_expr(&self, short: &Expr, long: &Expr) -> Expr {
+        let Sort::Function(_, item) = &short.sort else { unreachable!("a sequence is a function") };
+        let make = |kind, sort: &Sort| Expr::new(kind, sort.clone(), short.span);
+        let local = self.vocabulary.bound_variables[&Sort::Int][N_SLOTS - 1];
+        let [length, limit] = [short, long].map(|it| make(K::Len(it.clone()), &Sort::Int));
+        let [one, other] =
+            [short, long].map(|it| make(K::Index(it.clone(), local_expr(self.module, local)), item));
+        let indices =
+            make(K::Range(make(K::Int(1), &Sort::Int), length.clone()), &Sort::Set(Sort::Int.into()));
+        let agree = for_all(&[Binder { local, domain: Some(indices) }], equal(&one, &other));
+        and([make(K::Compare(Comparison::LessEqual, length, limit), &Sort::Bool), agree], short.span)
     }
 
     /// Builds `\E m \in set : m.a = x /\ m.b = y`, or `<<x, y>> \in set`.
