@@ -245,6 +245,8 @@ impl ConfiguredModel {
     /// The configured values of the generalized constants as an instance of a module, if they have its sorts.
     pub fn instance(&self, module: &typed::Module) -> Option<Instance> {
         let found = eval::compiled::configured_instance(module, &self.family().values, -1..=3);
+        let found =
+            found.inspect_err(|constant| tracing::debug!(constant, "no configured value of this sort"));
         found.ok().map(|(instance, _)| instance)
     }
 

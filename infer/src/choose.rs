@@ -19,7 +19,6 @@ use crate::counterexamples::circuit::{Answer, Circuit};
 use crate::counterexamples::sampling::Sampler;
 use crate::counterexamples::{Claims, Goal, Path, Query, StepId, Store};
 use crate::pool::{CandidateId, Pool};
-use crate::protocol::is_type_constraint;
 use crate::states::{Explorer, InstanceId};
 
 /// The number of states that sampling visits before a selection counts as inductive, if there is no circuit.
@@ -115,8 +114,7 @@ impl<'a> Chooser<'a> {
     /// The state properties that hold before each step.
     fn assumed(&self) -> Rc<[usize]> {
         let is_assumed = |claim: &usize| {
-            let property = self.claims.of_states.get(*claim);
-            property.is_some_and(|it| !self.are_implied || is_type_constraint(&it.formula))
+            *claim < self.claims.of_states.len() && (!self.are_implied || self.claims.is_type(*claim))
         };
         self.claims().into_iter().filter(is_assumed).collect()
     }
@@ -302,9 +300,7 @@ impl<'a> Chooser<'a> {
         path: &Path,
         run: fn(&mut Sampler<'a>, &mut Pool<'a>, Query<'_>, &Path) -> T,
     ) -> T {
-        let is_kept = |claim: &usize| {
-            path.falsified == Goal::Claim(*claim) || is_type_constraint(self.claims.formula(*claim))
-        };
+        let is_kept = |claim: &usize| path.falsified == Goal::Claim(*claim) || self.claims.is_type(*claim);
         let assumed = self.assumed().iter().copied().filter(is_kept).collect();
         let held = if let Goal::Candidate(id) = path.falsified { vec![id] } else { Vec::new() };
         run(

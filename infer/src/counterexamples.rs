@@ -18,6 +18,7 @@ use lang::ids::{Id, IdVec, define_id};
 use lang::typed::Expr;
 
 use crate::pool::{CandidateId, Pool};
+use crate::protocol::is_type_constraint;
 use crate::separate::InternedState;
 use crate::states::InstanceId;
 
@@ -34,13 +35,21 @@ pub(crate) enum Goal {
 /// The properties to make inductive.
 #[derive(Clone, Copy)]
 pub(crate) struct Claims<'a> {
+    /// The module's state properties, followed by the inferred types, which have their text as their name.
     pub(crate) of_states: &'a [Predicate],
+    /// The number of the former.
+    pub(crate) n_written: usize,
     pub(crate) of_steps: &'a [(String, Expr)],
 }
 
 impl<'a> Claims<'a> {
     pub(crate) fn len(self) -> usize {
         self.of_states.len() + self.of_steps.len()
+    }
+
+    /// Whether a state property only gives the type of a variable.
+    pub(crate) fn is_type(self, claim: usize) -> bool {
+        claim >= self.n_written || is_type_constraint(self.formula(claim))
     }
 
     /// The formula of a property.

@@ -242,7 +242,7 @@ impl<'a> Pool<'a> {
     }
 
     /// Doubles the number of sample states, and again while that falsifies several candidates.
-    pub(crate) fn grow(&mut self) {
+    fn grow(&mut self) {
         // Plain walks soon stop finding states of a new kind, so the main instances get novelty-guided ones too.
         if self.n_states == FIRST_STATES {
             for id in self.instance_ids() {

@@ -18,7 +18,7 @@ use engine::driver::Front;
 use engine::learning::Demand;
 use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
-use eval::search::conjuncts;
+use eval::search::Predicate;
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, FactKind};
 use refute::{StepProblem, StepSolver, process_time};
@@ -324,8 +324,10 @@ impl Inference<'_> {
         }
         let typing = &infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
         let mut claims = protocol.claims.clone();
-        claims.extend(typing.added.iter().flat_map(|added| conjuncts(module, "typing", added)));
-        let claims = Claims { of_states: &claims, of_steps: &protocol.step_claims };
+        let added = typing.added.iter().cloned().zip(typing.texts.iter().cloned());
+        claims.extend(added.map(|(formula, name)| Predicate { name, formula, reads_state: true }));
+        let claims =
+            Claims { of_states: &claims, n_written: protocol.claims.len(), of_steps: &protocol.step_claims };
         let problem = StepProblem {
             module,
             instance: &instances.instances[first],
@@ -409,7 +411,7 @@ impl Inference<'_> {
                 StageOutcome::NotFound if context.chooser.pool.is_over() || context.n_proofs_left == 0 => {
                     break;
                 }
-                StageOutcome::NotFound => context.chooser.pool.grow(),
+                StageOutcome::NotFound => context.chooser.pool.grow_once(),
             }
         }
         let stopped = self.explorer.is_late.load(Ordering::Relaxed).then_some(Reason::Time);

@@ -10,7 +10,6 @@ use anyhow::Result;
 use engine::driver::Run;
 use engine::wording::counted;
 use eval::search::conjuncts;
-use lang::print_typed::expr as print;
 use lang::typed::Expr;
 
 use crate::candidate::Candidate;
@@ -233,7 +232,7 @@ impl StageContext<'_> {
         let Explorer { module, protocol, .. } = self.explorer;
         match claim.checked_sub(self.claims.of_states.len()) {
             None if claim < protocol.claims.len() => protocol.claim_text(module, claim),
-            None => print(module, self.claims.formula(claim)),
+            None => self.claims.of_states[claim].name.clone(),
             Some(step_claim) => protocol.step_claims[step_claim].0.clone(),
         }
     }
@@ -279,13 +278,7 @@ impl StageContext<'_> {
         effort: Effort,
     ) -> Result<Result<(ModuleEdit, Run), ProofGaps>> {
         let Explorer { module, protocol, .. } = self.explorer;
-        let added: Vec<String> = self
-            .typing
-            .added
-            .iter()
-            .filter(|_| form != InvariantForm::Lemmas)
-            .map(|added| print(module, added))
-            .collect();
+        let added = if form == InvariantForm::Lemmas { &[] } else { &self.typing.texts[..] };
         let is_typing = |written: &Expr| {
             conjuncts(module, "claim", written).iter().all(|part| is_type_constraint(&part.formula))
         };
@@ -294,7 +287,7 @@ impl StageContext<'_> {
             front: self.prover.front,
             module,
             protocol,
-            typing: &added,
+            typing: added,
             is_typing: &is_typing,
             is_appended: self.explorer.options.budget.is_some(),
         };

@@ -5,6 +5,7 @@
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
 mod guess;
+mod parts;
 
 use std::collections::BTreeSet;
 
@@ -12,9 +13,11 @@ use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::{Predicate, conjuncts};
 use eval::value::State;
 use lang::ids::IdVec;
+use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
 
+use crate::pretty::print_candidate;
 use crate::protocol::{Protocol, state_predicates};
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
@@ -23,10 +26,20 @@ use guess::{Observed, TypeGuesser};
 /// A type invariant.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TypeInvariant {
-    /// A type constraint, `x \in S` or `x \subseteq S`, for each variable whose type was found.
+    /// For each variable, a type constraint, `x \in S` or `x \subseteq S`, or formulas about its parts.
     pub(crate) constraints: Vec<Expr>,
     /// The parts that are not among the properties: predicates of the module, and generated constraints.
     pub(crate) added: Vec<Expr>,
+    /// Their text.
+    pub(crate) texts: Vec<String>,
+}
+
+impl TypeInvariant {
+    fn add(&mut self, constraint: Expr, text: String) {
+        self.constraints.push(constraint.clone());
+        self.added.push(constraint);
+        self.texts.push(text);
+    }
 }
 
 /// The variable that a type constraint is about.
@@ -80,6 +93,7 @@ pub(crate) fn infer_type_invariant(
         {
             let (is_new, now_whole) = take(&parts, &mut invariant);
             is_complete = now_whole;
+            invariant.texts.extend(is_new.then(|| print(module, &predicate)));
             invariant.added.extend(is_new.then_some(predicate));
         }
     }
@@ -93,18 +107,21 @@ pub(crate) fn infer_type_invariant(
             roles: vocabulary.roles.clone(),
             span,
         };
-        let Some(set) = shapes.guess_type(&module.variables[id].sort, vocabulary.variables[id], &observed)
-        else {
+        let variable = Expr::new(K::Variable(id, Time::Now), module.variables[id].sort.clone(), span);
+        let Some(set) = shapes.guess_type(&variable.sort, vocabulary.variables[id], &observed) else {
+            for clause in shapes.describe_parts(&variable, vocabulary.variables[id], &observed, &[]) {
+                invariant.add(clause.formula(span), print_candidate(module, vocabulary, &clause));
+            }
             continue;
         };
-        let variable = Expr::new(K::Variable(id, Time::Now), module.variables[id].sort.clone(), span);
         let constraint = match &set.kind {
             K::Powerset(of) => K::SubsetEq(variable, of.clone()),
             _ => K::In(variable, set),
         };
         let constraint = Expr::new(constraint, Sort::Bool, span);
-        invariant.constraints.push(constraint.clone());
-        invariant.added.push(constraint);
+        let text = print(module, &constraint);
+        invariant.add(constraint, text);
     }
+    tracing::debug!("inferred types: {:#?}", invariant.texts);
     invariant
 }

@@ -116,7 +116,8 @@ pub(super) fn with_definition(
     let followed = current.facts.iter().filter(|fact| !fact.steps.is_empty());
     let followed = followed.map(|fact| fact.name.clone()).collect();
     let mut module = reanalyze(front, &original, followed, prover.solving.is_strict)?;
-    if current.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Size) {
+    let may_count = !prover.solving.is_strict && proposal.definition.contains("Cardinality(");
+    if may_count || current.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Size) {
         module = with_finiteness(&module).unwrap_or(module);
     }
     Some(module)

@@ -216,7 +216,14 @@ impl Grammar<'_> {
     fn arithmetic_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let vocabulary = self.terms.vocabulary;
         let mut all = Vec::new();
-        let cheap: Vec<Term> = values.iter().copied().filter(|term| self.terms[*term].cost <= 1).collect();
+        // A total, such as the sum of a function, is as simple as a variable.
+        let is_total =
+            |term: Term| self.terms[term].slots == 0 && matches!(self.terms.node(term).0, Op::Word(_));
+        let cheap: Vec<Term> = values
+            .iter()
+            .copied()
+            .filter(|term| self.terms[*term].cost <= 1 || names.is_empty() && is_total(*term))
+            .collect();
         let is_counter = |term: &Term| vocabulary.counters.contains(&self.terms[*term].role);
         let (constants, mut numbers): (Vec<Term>, Vec<Term>) =
             cheap.iter().copied().filter(is_counter).partition(|term| self.is_constant(*term));
@@ -236,15 +243,15 @@ impl Grammar<'_> {
         }
         numbers.truncate(MAX_SUMMANDS);
         let counters = numbers.clone();
-        for size in if vocabulary.uses_cardinality { self.cardinalities(names, &cheap) } else { Vec::new() } {
+        for size in self.cardinalities(names, &cheap) {
             for number in &counters {
                 self.add_comparisons([size, *number], UNRELATED_ROLE_COST, &mut all);
             }
-            numbers.push(size);
+            numbers.extend(vocabulary.uses_cardinality.then_some(size));
         }
         for (position, &one) in counters.iter().enumerate() {
             for &other in numbers[position + 1..].iter().take(MAX_SUMMANDS) {
-                let cost = self.terms[one].cost + self.terms[other].cost + UNRELATED_ROLE_COST;
+                let cost = self.terms[one].cost.min(1) + self.terms[other].cost.min(1) + UNRELATED_ROLE_COST;
                 let sum = self.terms.intern(Op::Sum, &[one, other], Sort::Int, self.terms[one].role, cost);
                 for &total in counters.iter().chain(&constants).filter(|total| ![one, other].contains(total))
                 {
@@ -261,11 +268,12 @@ impl Grammar<'_> {
     /// Builds the cardinalities of the sets in `values`, and of the subsets of a constant set that satisfy an
     /// atom.
     fn cardinalities(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
-        let role = self.roles.fresh();
-        let mut all = Vec::new();
+        let (role, mut all) = (self.roles.fresh(), Vec::new());
+        // Counting needs the assumption that a set is finite.
+        let more = u32::from(!self.terms.vocabulary.uses_cardinality);
         for &set in values {
             if self.terms[set].reads_state() && self.element(set).is_some() {
-                all.push(self.terms.intern(Op::Size, &[set], Sort::Int, role, 1));
+                all.push(self.terms.intern(Op::Size, &[set], Sort::Int, role, 1 + more));
             }
         }
         for set in if names.is_empty() { self.domains.clone() } else { Vec::new() } {
@@ -273,7 +281,7 @@ impl Grammar<'_> {
                 all.extend(
                     atoms
                         .into_iter()
-                        .map(|atom| self.terms.intern(Op::Count, &[name, atom], Sort::Int, role, 2)),
+                        .map(|atom| self.terms.intern(Op::Count, &[name, atom], Sort::Int, role, 2 + more)),
                 );
             }
         }

@@ -35,7 +35,7 @@ pub(super) struct TypeGuesser<'m> {
 type ConstantSet = (Expr, IdVec<InstanceId, Vec<Value>>);
 
 impl TypeGuesser<'_> {
-    fn set(&self, kind: K, element: &Sort) -> Expr {
+    pub(super) fn set(&self, kind: K, element: &Sort) -> Expr {
         Expr::new(kind, Sort::Set(element.clone().into()), self.span)
     }
 
@@ -68,7 +68,7 @@ impl TypeGuesser<'_> {
         self.guess_type(sort, role, &self.parts(observed, part))
     }
 
-    fn parts<'v>(&self, observed: &Observed<'v>, part: Part) -> Observed<'v> {
+    pub(super) fn parts<'v>(&self, observed: &Observed<'v>, part: Part) -> Observed<'v> {
         let of = |value: &'v Value| -> Vec<&'v Value> {
             match (value, part) {
                 (Value::Set(items), _) => items.iter().collect(),
@@ -182,26 +182,34 @@ impl TypeGuesser<'_> {
         role: Role,
         observed: &Observed<'_>,
     ) -> Option<Expr> {
-        type Entries = [(Value, Value)];
         let range = self.guess_part_type(to, role, Part::Result, observed)?;
-        let all = |fits: &dyn Fn(InstanceId, &Entries) -> bool| {
-            observed.iter()
-                .all(|(instance_id, value)| matches!(value, Value::Function(entries) if fits(*instance_id, entries)))
-        };
+        if let Some(domain) = self.constant_domain(from, role, observed) {
+            return Some(self.set(K::FunctionSet(domain, range), sort));
+        }
+        let are_sequences = all_functions(observed, &|_, entries| {
+            entries.iter().zip(1..).all(|((key, _), at)| *key == Value::Int(at))
+        });
+        (*from == Sort::Int && are_sequences).then(|| self.set(K::SequenceSet(range), sort))
+    }
+
+    /// The constant set that is the domain of all observed functions of a role.
+    pub(super) fn constant_domain(
+        &mut self,
+        from: &Sort,
+        role: Role,
+        observed: &Observed<'_>,
+    ) -> Option<Expr> {
         let key = self.roles.part(role, Part::Argument);
         let mut known = self.constant_sets(from, key);
         known.extend(
             self.guess_part_type(from, role, Part::Argument, observed).and_then(|set| self.evaluate_set(set)),
         );
         let is_domain = |(_, members): &ConstantSet| {
-            all(&|instance_id, entries| entries.iter().map(|(key, _)| key).eq(&members[instance_id]))
+            all_functions(observed, &|instance, entries| {
+                entries.iter().map(|(key, _)| key).eq(&members[instance])
+            })
         };
-        if let Some((domain, _)) = known.into_iter().find(is_domain) {
-            return Some(self.set(K::FunctionSet(domain, range), sort));
-        }
-        let are_sequences =
-            all(&|_, entries| entries.iter().zip(1..).all(|((key, _), at)| *key == Value::Int(at)));
-        (*from == Sort::Int && are_sequences).then(|| self.set(K::SequenceSet(range), sort))
+        known.into_iter().find(is_domain).map(|(domain, _)| domain)
     }
 
     /// Builds a union such as `[type : {"a", "b"}, by : S] \cup [type : {"c"}]`, with one record set for each
@@ -224,7 +232,8 @@ impl TypeGuesser<'_> {
             let forms =
                 vocabulary.forms.iter().filter(|form| form.role == role && form.fields.keys().eq(fields));
             // Skip shapes without evidence; a recursive record sort would otherwise never terminate.
-            if matching.is_empty() && (observed.is_empty() || forms.clone().count() == 0) {
+            if matching.is_empty() && (observed.is_empty() || record.is_union() || forms.clone().count() == 0)
+            {
                 continue;
             }
             let column = |at: &usize| {
@@ -247,4 +256,14 @@ impl TypeGuesser<'_> {
         }
         sets.into_iter().reduce(|others, matching| self.set(K::Union(others, matching), sort))
     }
+}
+
+/// The arguments and results of a function.
+type Entries = [(Value, Value)];
+
+/// Whether all observed values are functions that pass a test.
+fn all_functions(observed: &Observed<'_>, fits: &dyn Fn(InstanceId, &Entries) -> bool) -> bool {
+    observed
+        .iter()
+        .all(|(instance, value)| matches!(value, Value::Function(entries) if fits(*instance, entries)))
 }
