@@ -12,6 +12,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "file-too-large",
     "implicit-assumption",
     "invalid-configuration",
+    "invalid-log",
     "liveness-constrained",
     "liveness-unchecked",
     "model-family",
@@ -24,6 +25,8 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "other-configurations",
     "outside-model",
     "standard-module",
+    "trace-mismatch",
+    "trace-undecided",
     "unreadable-file",
     "vacuity-unchecked",
 ];

@@ -27,6 +27,7 @@
 )]
 
 mod compile;
+mod evaluator;
 mod heap;
 mod ir;
 mod library;
@@ -44,6 +45,7 @@ mod stepper;
 mod trace;
 mod value;
 
+pub use evaluator::{Evaluator, Operator, Program, Stuck, Term};
 pub use library::override_standard_modules;
 pub use model::{Behavior, Deadlock, Model, Named, Task};
 pub use options::{Choice, Fallback, Limit, Limits, Options, Progress, Settings, Walks};

@@ -41,13 +41,14 @@ pub(crate) struct MemoSite {
 }
 
 impl Memo {
-    /// The value of an expression without inputs. It survives garbage collection.
-    pub(crate) fn constant(&mut self) -> Option<&mut Id> {
-        if let [value] = self.rows.as_mut_slice() { Some(value) } else { None }
-    }
-
-    pub(crate) fn clear(&mut self) {
+    /// Empties the table for a garbage collection. The value of an expression without inputs survives, and is
+    /// returned as a root.
+    pub(crate) fn clear_unless_constant(&mut self) -> Option<&mut Id> {
+        if self.rows.len() == 1 {
+            return self.rows.first_mut();
+        }
         self.rows.fill(Id::UNSET);
+        None
     }
 
     pub(crate) fn n_bytes(&self) -> usize {

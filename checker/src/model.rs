@@ -172,8 +172,10 @@ impl Model {
     /// Compiles a task. Whatever cannot be evaluated is an error only when the search reaches it.
     pub fn new(module: Module, task: Task, settings: &Settings) -> Self {
         let mut lowering = Lowering::new(&module, settings, Heap::new(Arc::new(symbols(&module, settings))));
-        let behavior =
-            task.behavior.as_ref().map(|it| [lowering.root(&it.init), lowering.next_state_action(&it.next)]);
+        let behavior = task
+            .behavior
+            .as_ref()
+            .map(|it| [lowering.root(&it.init), lowering.next_state_action(&it.next, false)]);
         let exprs = |list: &[Named]| list.iter().map(|named| named.formula.clone()).collect();
         let formulas = Formulas {
             assumptions: exprs(&task.assumptions),
@@ -295,7 +297,7 @@ impl Model {
 }
 
 /// The model values and strings of a module, in TLC's order.
-fn symbols(module: &Module, settings: &Settings) -> Symbols {
+pub(crate) fn symbols(module: &Module, settings: &Settings) -> Symbols {
     let model_values = module.model_values.iter().map(|id| module.constants[*id].name.text.clone());
     let model_values = model_values.chain(settings.model_values.iter().cloned()).collect();
     let mut symbols = Symbols { model_values, strings: settings.string_order.iter().cloned().collect() };

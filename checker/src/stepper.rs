@@ -24,9 +24,9 @@ pub struct Stepper {
     parked: Option<(Heap, Vec<Memo>, Vec<Id>)>,
 }
 
-/// A value in a [`Stepper`]. Equal values have equal handles.
+/// A value in a [`Stepper`] or an [`crate::Evaluator`]. Equal values have equal handles.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Handle(Id);
+pub struct Handle(pub(crate) Id);
 
 /// A state that an action has produced.
 #[derive(Clone, Debug)]

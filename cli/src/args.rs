@@ -5,6 +5,7 @@
 
 pub mod baseline;
 mod caching;
+mod conform;
 mod help;
 mod kernel;
 
@@ -22,6 +23,7 @@ pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 mod model_check;
 mod reporting;
 
+pub use conform::Conform;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
@@ -87,6 +89,8 @@ pub enum Command {
     Certify(Certify),
     /// Check a saved certificate with the kernel, without search
     Confirm(Confirm),
+    /// Check that logs of an implementation are a behavior of the spec (trace validation)
+    Conform(Conform),
     /// Manage the cache of solver results
     Cache(Cache),
     /// Print the JSON schema of a report

@@ -6,6 +6,7 @@ pub mod cache;
 pub mod certify;
 pub mod check;
 pub mod confirm;
+pub mod conform;
 pub mod doctor;
 pub mod explain;
 pub mod graph;
@@ -100,6 +101,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Stability(args)) => stability::run(args, style, supervisor),
         Some(Command::Certify(args)) => certify::run(args, style, supervisor),
         Some(Command::Confirm(args)) => confirm::run(args, supervisor),
+        Some(Command::Conform(args)) => conform::run(args, style, supervisor),
         Some(Command::Cache(args)) => cache::run(args),
         Some(Command::Schema(args)) => schema::run(args),
         Some(Command::Baseline(args)) => baseline::run(args, style, supervisor),

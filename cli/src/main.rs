@@ -13,6 +13,8 @@ fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.
     let were_allowed = allow_huge_pages(false);
     let cli = Cli::parse_or_exit();
-    allow_huge_pages(were_allowed && !matches!(cli.command, Some(Command::ModelCheck(_))));
+    allow_huge_pages(
+        were_allowed && !matches!(cli.command, Some(Command::ModelCheck(_) | Command::Conform(_))),
+    );
     cli::commands::run(cli).into()
 }

@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 14] = [
+const GENERIC_CRATES: [&str; 15] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
-    "infer", "report", "server", "liveness",
+    "infer", "report", "server", "liveness", "conform",
 ];
 /// Names from particular specs.
 const SPEC_NAMES: [&str; 10] = [
@@ -22,13 +22,14 @@ const SPEC_NAMES: [&str; 10] = [
 const DIAGNOSTIC_DIRS: [&str; 7] =
     ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// The workspace crates that each crate may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 18] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
     ("kernel", &["lang"]),
     ("confirm", &["lang", "kernel", "vcgen", "solver", "engine"]),
     ("checker", &["lang"]),
+    ("conform", &["lang", "checker"]),
     ("eval", &["lang", "checker"]),
     ("refute", &["lang", "eval"]),
     ("liveness", &["lang", "vcgen", "eval"]),
@@ -41,7 +42,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
         "cli",
         &[
             "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "server", "kernel", "confirm",
+            "server", "kernel", "confirm", "conform",
         ],
     ),
     (

@@ -28,13 +28,15 @@ struct Position {
     action: usize,
     /// The number of definitions that were entered.
     depth: usize,
+    /// Whether the operators in all conjunctions are named too.
+    names_conjuncts: bool,
 }
 
 impl Lowering<'_> {
-    /// Lowers the next-state action.
-    pub(crate) fn next_state_action(&mut self, next: &Expr) -> NodeId {
+    /// Lowers the next-state action. With `names_conjuncts`, the operators in its conjunctions are actions too.
+    pub(crate) fn next_state_action(&mut self, next: &Expr, names_conjuncts: bool) -> NodeId {
         self.actions.insert(("Next".to_owned(), next.span), ActionInfo::default());
-        let node = self.action(next, &mut Env::default(), Position { action: 0, depth: 0 });
+        let node = self.action(next, &mut Env::default(), Position { action: 0, depth: 0, names_conjuncts });
         self.lower_routines();
         node
     }
@@ -51,7 +53,7 @@ impl Lowering<'_> {
                         let outer = self.actions.get_index(at.action).map_or("", |((name, _), _)| name);
                         let action =
                             self.declare(format!("{outer}.{}", position + 1), item.span, Vec::new(), at);
-                        let body = self.expr(item, env);
+                        let body = self.part(item, env, at);
                         self.add(Op::Action(action as u32), [body], span)
                     });
                 }
@@ -62,9 +64,13 @@ impl Lowering<'_> {
                 if at.depth <= 1 && items.iter().filter(|item| self.branches(item)).count() == 1 =>
             {
                 let lower = |item| {
-                    if self.branches(item) { self.action(item, env, at) } else { self.expr(item, env) }
+                    if self.branches(item) { self.action(item, env, at) } else { self.part(item, env, at) }
                 };
                 let nodes: Vec<NodeId> = items.iter().map(lower).collect();
+                self.add(Op::And, nodes, span)
+            }
+            ExprKind::And(items) if at.names_conjuncts => {
+                let nodes: Vec<NodeId> = items.iter().map(|item| self.part(item, env, at)).collect();
                 self.add(Op::And, nodes, span)
             }
             ExprKind::If(condition, then, otherwise) => {
@@ -83,12 +89,21 @@ impl Lowering<'_> {
                 let action = self.declare(def.name.clone(), def.span, params, at);
                 let mut inner = self.callee_env(*id, &args, env, span);
                 self.open.insert(*id);
-                let body = self.action(&def.body, &mut inner, Position { action, depth: at.depth + 1 });
+                let body = self.action(&def.body, &mut inner, Position { action, depth: at.depth + 1, ..at });
                 self.open.pop();
                 args.insert(0, body);
                 self.add(Op::Action(action as u32), args, span)
             }
             _ => self.expr(expr, env),
+        }
+    }
+
+    /// Lowers a part of an action, whose disjuncts are not named by position.
+    fn part(&mut self, expr: &Expr, env: &mut Env, at: Position) -> NodeId {
+        if at.names_conjuncts {
+            self.action(expr, env, Position { depth: at.depth.max(2), ..at })
+        } else {
+            self.expr(expr, env)
         }
     }
 

@@ -41,6 +41,32 @@ impl Lowering<'_> {
         self.primitive(P::SubsetEq, [left, right], span)
     }
 
+    /// For a node `\E x \in S : P`, the test `x \in S` of the bound variable's register.
+    pub(crate) fn witness_test(&mut self, exists: NodeId) -> Option<NodeId> {
+        let Node { op: Op::Bind(Binder::Exists, register), ref args, span, .. } = self.graph[exists] else {
+            return None;
+        };
+        let domain = args[0];
+        if matches!(self.graph[domain].op, Op::Fail(ErrorKind::Infinite, _)) {
+            // `\E x : P` has no domain.
+            return Some(self.constant(Id::TRUE, span));
+        }
+        let (item, domain) = (self.add(Op::Read(register), [], span), self.with_lazy_filters(domain));
+        Some(self.member(item, domain, span))
+    }
+
+    /// The same set, in which `{x \in S : P}` is tested and not built.
+    fn with_lazy_filters(&mut self, set: NodeId) -> NodeId {
+        let Node { op, mut args, span, .. } = self.graph[set].clone();
+        if !matches!(op, Op::Bind(Binder::Filter, _) | Op::Primitive(P::Powerset)) {
+            return set;
+        }
+        args[0] = self.with_lazy_filters(args[0]);
+        let copy = self.add(op, args, span);
+        self.graph.nodes[copy].is_lazy = true;
+        copy
+    }
+
     /// `item \in set`, false for an item of another kind.
     pub(super) fn member(&mut self, item: NodeId, set: NodeId, span: Span) -> NodeId {
         with_stack(|| self.member_test(item, set, false, span))

@@ -176,11 +176,7 @@ impl Worker<'_> {
         roots.extend(self.queue.iter_mut().map(|chunk| &mut chunk.values[..]));
         roots.extend(self.unnumbered.iter_mut().map(|it| &mut it.values[..]));
         for memo in &mut self.m.memos {
-            if memo.constant().is_some() {
-                roots.extend(memo.constant().map(std::slice::from_mut));
-            } else {
-                memo.clear();
-            }
+            roots.extend(memo.clear_unless_constant().map(std::slice::from_mut));
         }
         self.m.heap.collect_garbage(&self.model.heap, &mut roots);
         self.n_live_bytes = self.m.heap.n_used_bytes();

@@ -13,7 +13,7 @@ use super::Cli;
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Main commands", &["prove", "explain", "model-check", "infer"]),
     ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
-    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
+    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform"]),
     ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
     ("Editor and shell", &["lsp", "completions"]),
     ("Other", &["doctor", "man", "help"]),

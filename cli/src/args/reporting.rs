@@ -113,6 +113,8 @@ pub enum SchemaOf {
     Stability,
     /// `certify --format json`.
     Certify,
+    /// `conform --format json`.
+    Conform,
     /// A line of `--progress json`.
     Progress,
 }

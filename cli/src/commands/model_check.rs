@@ -30,6 +30,7 @@ use lang::source::SourceMap;
 use refute::UnrollResult;
 use report::text::{Style, render_diagnostics};
 
+pub(super) use self::configured::constant_binding;
 use super::Output;
 use crate::args::{ModelCheck, TraceFormat};
 use crate::progress::ProgressWatcher;

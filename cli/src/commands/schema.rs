@@ -5,7 +5,7 @@ use engine::exit::ExitStatus;
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
 
-use super::{Output, certify, check, model_check, stability};
+use super::{Output, certify, check, conform, model_check, stability};
 use crate::args::{Schema as Args, SchemaOf};
 use crate::progress::events::Event;
 
@@ -27,6 +27,7 @@ fn schema(of: SchemaOf) -> Schema {
         SchemaOf::MutateOut => titled::<studies::mutate::record::Line>("a line of paxprove mutate --out"),
         SchemaOf::Stability => titled::<stability::Report<'_>>("paxprove stability --format json"),
         SchemaOf::Certify => titled::<certify::Report<'_>>("paxprove certify --format json"),
+        SchemaOf::Conform => titled::<conform::json::Report<'_>>("paxprove conform --format json"),
         SchemaOf::Progress => titled::<Event<'_>>("a line of paxprove --progress json"),
         SchemaOf::CheckJsonl => titled::<check::Line<'_>>("a line of paxprove check --format jsonl"),
     }

@@ -151,7 +151,11 @@ fn name_with_span(loaded: &mut LoadedModule, option: &str, name: &str) -> Name {
 }
 
 /// Parses `--constant NAME=TEXT`: a value in configuration syntax, or else a TLA+ expression.
-pub(super) fn constant_binding(loaded: &mut LoadedModule, name: &str, text: &str) -> Result<Binding> {
+pub(in crate::commands) fn constant_binding(
+    loaded: &mut LoadedModule,
+    name: &str,
+    text: &str,
+) -> Result<Binding> {
     let line = format!("CONSTANT {name} = {text}");
     let mut parsed = config::parse(loaded.sources.add("--constant", line.as_str()), &line);
     if let (false, [_]) = (parsed.has_errors(), &parsed.value.bindings[..]) {

@@ -1,0 +1,179 @@
+//! `paxprove conform`: checks that logs of an implementation are a behavior of a specification.
+//!
+//! Invariant: the exit code is 0 only if the logs were read to their ends, and a behavior fits all their lines.
+
+pub(crate) mod json;
+mod text;
+
+use std::cell::RefCell;
+use std::fs::File;
+use std::io::{self, BufReader};
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, anyhow, ensure};
+use checker::{Evaluator, Limit, Program, Task};
+use conform::{Log, Outcome, Report};
+use engine::configuration::module_path;
+use engine::exit::ExitStatus;
+use engine::load::{LoadedModule, load_configured};
+use engine::model_check::{Prepared, prepare};
+use engine::stop::Reason;
+use lang::diag::{Code, Diagnostic, Severity};
+use report::text::Style;
+
+use super::Output;
+use super::model_check::constant_binding;
+use crate::args::{Conform, ExplanationFormat};
+use crate::progress::ProgressWatcher;
+use crate::supervisor::Supervisor;
+
+/// The default of `--max-unlogged` if `--unlogged` is given.
+const DEFAULT_MAX_UNLOGGED: u16 = 8;
+/// The evaluation steps for one assumption.
+const ASSUMPTION_STEPS: u64 = 2_000_000;
+/// The time between two updates of the progress line.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+
+/// A finished run, as the input of the renderers.
+struct Validation<'a> {
+    args: &'a Conform,
+    loaded: LoadedModule,
+    /// The assumptions that could not be evaluated.
+    unevaluated_assumptions: Vec<String>,
+    /// The result, or the errors that prevented a search.
+    report: Result<Report, Vec<Diagnostic>>,
+    time: Duration,
+}
+
+/// Validates the logs and reports the result.
+pub fn run(args: &Conform, style: Style, supervisor: &Supervisor) -> Result<Output> {
+    let started = Instant::now();
+    let mut loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
+    super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+    ensure!(args.logs.iter().filter(|log| is_stdin(log)).count() <= 1, "`-` may be given only once");
+    let logs = args.logs.iter().map(|log| open(log)).collect::<Result<Vec<_>>>()?;
+    supervisor.handle_interrupts()?;
+    let mut unevaluated_assumptions = Vec::new();
+    let report = match compile(&mut loaded, args, &mut unevaluated_assumptions)? {
+        Ok(program) => Ok(search(&program, &loaded, logs, args, supervisor)?),
+        Err(errors) => Err(errors),
+    };
+    let validation = Validation { args, loaded, unevaluated_assumptions, report, time: started.elapsed() };
+    let text = match args.format {
+        ExplanationFormat::Human => text::render(&validation, style),
+        ExplanationFormat::Json => json::render(&validation)?,
+    };
+    Ok(Output { text, status: validation.status() })
+}
+
+fn is_stdin(log: &Path) -> bool {
+    log == Path::new("-")
+}
+
+fn open(log: &Path) -> Result<Log<'static>> {
+    if is_stdin(log) {
+        return Ok(Box::new(io::stdin().lock()));
+    }
+    let file = File::open(log).with_context(|| format!("cannot read `{}`", log.display()))?;
+    Ok(Box::new(BufReader::new(file)))
+}
+
+/// Compiles the specification with its constants, and checks the assumptions about them.
+fn compile(
+    loaded: &mut LoadedModule,
+    args: &Conform,
+    unevaluated: &mut Vec<String>,
+) -> Result<Result<Program, Vec<Diagnostic>>> {
+    if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
+        return Ok(Err(loaded.diagnostics.clone()));
+    }
+    let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
+    for (name, text) in &args.constant {
+        config.bind(constant_binding(loaded, name, text)?);
+    }
+    let at = loaded.root.name.span;
+    let compiled =
+        prepare(&mut loaded.sources, &loaded.root, &loaded.library, &config).and_then(|prepared| {
+            let Prepared { mut module, settings } = prepared;
+            let mut task = Task::configured(&mut module, &config, &settings)?;
+            if task.behavior.is_none() {
+                task.add_theorems(&mut module, at)?;
+            }
+            let behavior = task.behavior.as_ref().expect("a task without errors has a specification now");
+            let program = Program::new(&module, behavior, &task.assumptions, &settings);
+            let mut evaluator = Evaluator::new(&program, 1 << 30, &|| None);
+            for (assumption, term) in task.assumptions.iter().zip(&program.assumptions) {
+                evaluator.allow_steps(ASSUMPTION_STEPS);
+                match evaluator.test(*term) {
+                    Ok(true) => {}
+                    Ok(false) => {
+                        let message = "an assumption is false for these constants";
+                        let error =
+                            Diagnostic::error(Code("false-assumption"), message, assumption.formula.span, "");
+                        return Err(vec![error.help("give the constants the values that the program had")]);
+                    }
+                    Err(_) => unevaluated.push(assumption.name.clone()),
+                }
+            }
+            Ok(program)
+        });
+    Ok(compiled)
+}
+
+fn search(
+    program: &Program,
+    loaded: &LoadedModule,
+    logs: Vec<Log<'_>>,
+    args: &Conform,
+    supervisor: &Supervisor,
+) -> Result<Report> {
+    let stop = || {
+        let is_late = |reason: Reason| matches!(reason, Reason::Deadline);
+        supervisor.stop.reason().map(|reason| if is_late(reason) { Limit::Time } else { Limit::Interrupted })
+    };
+    let shown = RefCell::new((ProgressWatcher::new(supervisor), Instant::now()));
+    let progress = |n_steps: u64| {
+        let (watcher, last_update) = &mut *shown.borrow_mut();
+        if last_update.elapsed() > PROGRESS_INTERVAL {
+            *last_update = Instant::now();
+            watcher.start_phase(&format!("{n_steps} steps fit"));
+        }
+    };
+    let options = conform::Options {
+        unlogged: &args.unlogged,
+        max_unlogged: max_unlogged(args).into(),
+        max_states: args.max_states as usize,
+        memory: (args.memory as usize).saturating_mul(1 << 20),
+        stop: &stop,
+        progress: &progress,
+    };
+    let report = conform::validate(program, &loaded.sources, logs, options);
+    shown.borrow_mut().0.finish();
+    report.map_err(|message| anyhow!("`--unlogged`: {message}"))
+}
+
+fn max_unlogged(args: &Conform) -> u16 {
+    args.max_unlogged.unwrap_or(if args.unlogged.is_empty() { 0 } else { DEFAULT_MAX_UNLOGGED })
+}
+
+impl Validation<'_> {
+    fn status(&self) -> ExitStatus {
+        match self.report.as_ref().map(|report| &report.outcome) {
+            Ok(Outcome::Accepted) => ExitStatus::Proved,
+            Ok(Outcome::Empty) => ExitStatus::NothingSelected,
+            Ok(Outcome::Failed(failure)) if failure.gap.is_none() => ExitStatus::Refuted,
+            Ok(Outcome::Failed(_)) => ExitStatus::Undecided,
+            Ok(Outcome::Invalid(_)) | Err(_) => ExitStatus::Usage,
+        }
+    }
+
+    fn file(&self) -> String {
+        module_path(&self.args.file).display().to_string()
+    }
+
+    fn log_name(&self, log: usize) -> String {
+        let path = &self.args.logs[log];
+        if is_stdin(path) { "<stdin>".to_owned() } else { path.display().to_string() }
+    }
+}

@@ -1,0 +1,156 @@
+//! The text report of a trace validation, and the diagnostics that the JSON report shares.
+
+use std::fmt::Write as _;
+
+use checker::Limit;
+use conform::{Failure, Gap, Line, Outcome, Position};
+use engine::wording::grouped;
+use lang::diag::{Code, Diagnostic};
+use report::text::{Style, render_diagnostics};
+
+use super::{Validation, max_unlogged};
+
+/// An invalid line has no span, since logs are not kept in memory.
+const INVALID_LOG: Code = Code("invalid-log");
+
+pub(super) fn render(validation: &Validation<'_>, style: Style) -> String {
+    let (loaded, mut out) = (&validation.loaded, String::new());
+    let diagnostics = render_diagnostics(&loaded.sources, &diagnostics(validation), style);
+    let Ok(report) = &validation.report else { return diagnostics };
+    if style.detail > 0 {
+        let configuration =
+            loaded.configuration.as_ref().map(|found| format!(", configuration {}", found.name));
+        let (file, module) = (validation.file(), &loaded.root.name.text);
+        let _ = writeln!(out, "{file}: module {module}{}", configuration.unwrap_or_default());
+        for name in &validation.unevaluated_assumptions {
+            let _ = writeln!(out, "  the assumption `{name}` could not be evaluated");
+        }
+        let _ = write!(out, "\n{diagnostics}");
+        if let Outcome::Invalid(invalid) = &report.outcome {
+            let place = place(validation, &invalid.line);
+            let _ = writeln!(out, "error[{}]: {place}: {}", INVALID_LOG.0, invalid.message);
+            if !invalid.line.text.is_empty() {
+                let _ = writeln!(out, "  = the line: {}", invalid.line.text);
+            }
+            out.push('\n');
+        }
+        let (states, seconds) = (plural(report.n_states, "state"), validation.time.as_secs_f64());
+        let _ = writeln!(out, "{states} visited; {seconds:.1} s");
+    }
+    let steps = plural(report.n_steps, "step");
+    let _ = match &report.outcome {
+        Outcome::Accepted => writeln!(out, "ACCEPTED: the log of {steps} is a behavior of the specification"),
+        Outcome::Empty => writeln!(out, "NOTHING CHECKED: the log is empty"),
+        Outcome::Invalid(invalid) => {
+            writeln!(out, "INVALID LOG: {} cannot be read", place(validation, &invalid.line))
+        }
+        Outcome::Failed(failure) => match (&failure.gap, subject(validation, failure.line.as_ref())) {
+            (None, subject) => writeln!(out, "REJECTED: {subject} does not fit, after {steps}"),
+            (Some(_), subject) => writeln!(out, "UNDECIDED: the search stopped at {subject}, after {steps}"),
+        },
+    };
+    out
+}
+
+/// The errors that are located in the specification.
+pub(super) fn diagnostics(validation: &Validation<'_>) -> Vec<Diagnostic> {
+    let failure = match validation.report.as_ref().map(|report| &report.outcome) {
+        Ok(Outcome::Failed(failure)) => failure,
+        Ok(Outcome::Accepted | Outcome::Empty | Outcome::Invalid(_)) => return Vec::new(),
+        Err(errors) => return errors.clone(),
+    };
+    let gap = failure.gap.as_ref().map(|gap| describe_gap(validation, &gap.0, gap.1.as_ref()));
+    let is_shown = failure.mismatch.is_some() || gap.is_none();
+    is_shown.then(|| describe_mismatch(validation, failure)).into_iter().chain(gap).collect()
+}
+
+fn describe_mismatch(validation: &Validation<'_>, failure: &Failure) -> Diagnostic {
+    let subject = subject(validation, failure.line.as_ref());
+    let (code, message) = match (&failure.gap, &failure.line) {
+        (Some(_), _) => (Code("trace-undecided"), format!("no behavior was found that fits {subject}")),
+        (None, None) => (Code("trace-mismatch"), "the specification has no initial state".to_owned()),
+        (None, Some(_)) => {
+            let kind = if failure.is_initial { "an initial state" } else { "a step" };
+            (Code("trace-mismatch"), format!("{subject} is not {kind} of the specification"))
+        }
+    };
+    let (span, label) = failure
+        .mismatch
+        .as_ref()
+        .map_or((validation.loaded.root.name.span, ""), |mismatch| (mismatch.span, &mismatch.reason));
+    let mut error = Diagnostic::error(code, message, span, label);
+    error.notes.extend(failure.line.iter().map(|line| format!("the line: {}", line.text)));
+    let values = failure.mismatch.iter().flat_map(|mismatch| &mismatch.values);
+    error.notes.extend(values.map(|(name, value)| format!("{name} = {value}")));
+    if failure.n_tried > 1 {
+        let states = plural(failure.n_tried as u64, "state");
+        error = error.note(format!("the line was tried from {states}; this is the closest fit"));
+    }
+    error
+}
+
+fn describe_gap(validation: &Validation<'_>, gap: &Gap, line: Option<&Line>) -> Diagnostic {
+    let (args, module) = (validation.args, validation.loaded.root.name.span);
+    let log_more = "log more arguments or variables";
+    let (span, problem, help) = match gap {
+        Gap::Error(error) => {
+            (error.span, error.message.clone(), "guard the expression, or check the logged values".to_owned())
+        }
+        Gap::Unenumerated { name, span } => (
+            *span,
+            format!("`{name}` ranges over a set that is too large to enumerate"),
+            match line {
+                Some(_) => format!("log the value of `{name}`"),
+                None => format!("log the value of `{name}` in a first line with `\"init\": true`"),
+            },
+        ),
+        Gap::Unassigned { name, span } => (
+            *span,
+            format!("`{name}` is given no value"),
+            "assign it in the specification, or log it".to_owned(),
+        ),
+        Gap::Unlogged => (
+            module,
+            format!("more than {} can be taken", plural(max_unlogged(args).into(), "unlogged step")),
+            "raise `--max-unlogged`, or name fewer actions with `--unlogged`".to_owned(),
+        ),
+        Gap::Discarded => {
+            (module, "other ways to take this step were discarded".to_owned(), log_more.to_owned())
+        }
+        Gap::Limit(Limit::States) => (
+            module,
+            format!("more than {} are possible", plural(args.max_states.into(), "state")),
+            format!("{log_more}, or raise `--max-states`"),
+        ),
+        Gap::Limit(Limit::Memory) => {
+            (module, "the memory limit was reached".to_owned(), format!("{log_more}, or raise `--memory`"))
+        }
+        Gap::Limit(Limit::Steps | Limit::Depth) => {
+            (module, "the step is too costly to evaluate".to_owned(), log_more.to_owned())
+        }
+        Gap::Limit(Limit::Time) => {
+            (module, "the time limit was reached".to_owned(), format!("{log_more}, or raise `--time-limit`"))
+        }
+        Gap::Limit(Limit::Interrupted | Limit::Exit) => {
+            (module, "the run was interrupted".to_owned(), "run the command again".to_owned())
+        }
+    };
+    let message = format!("the search is incomplete at {}: {problem}", subject(validation, line));
+    Diagnostic::error(Code("trace-undecided"), message, span, "").help(help)
+}
+
+fn subject(validation: &Validation<'_>, line: Option<&Line>) -> String {
+    line.map_or_else(|| "the initial state".to_owned(), |line| place(validation, line))
+}
+
+fn place(validation: &Validation<'_>, line: &Line) -> String {
+    let name = validation.log_name(line.log);
+    match line.position {
+        Position::Line(number) => format!("{name}:{number}"),
+        Position::State(index) => format!("state {index} of {name}"),
+    }
+}
+
+fn plural(n: u64, noun: &str) -> String {
+    format!("{} {noun}{}", grouped(n), if n == 1 { "" } else { "s" })
+}
