@@ -253,6 +253,18 @@ fn other_reports_match_their_schemas() {
 }
 
 #[test]
+fn conform_matches_its_schema() {
+    let (file, schema) = (module("schema-conform", COUNTER), strict_schema("conform"));
+    let log = folder("schema-conform").join("log.ndjson");
+    for (text, code) in [(r#"{"action": "Next"}"#, 0), (r#"{"state": {"x": 2}}"#, 1), ("{}", 2), ("", 4)] {
+        std::fs::write(&log, text).expect("a log");
+        let (actual_code, report) = run(&["conform", &file, &log.to_string_lossy(), "--format", "json"]);
+        assert_eq!(actual_code, code, "{report}");
+        assert_valid(&schema, "conform", &json(&report));
+    }
+}
+
+#[test]
 fn certify_matches_its_schema_if_cvc5_is_installed() {
     let schema = strict_schema("certify");
     let file = module("schema-certify", SOUND);

@@ -159,7 +159,7 @@ impl<'a> Explainer<'a> {
         if !matches!(term.operator, Operator::Equal | Operator::Relation) {
             return;
         }
-        for (position, operand) in term.operands.iter().enumerate() {
+        for operand in &term.operands {
             let side = &self.program.terms[*operand];
             if let Operator::Register(register) = side.operator {
                 self.add_register(evaluator, register, mismatch);
@@ -173,7 +173,10 @@ impl<'a> Explainer<'a> {
             if is_inside && text.len() <= MAX_OPERAND_BYTES && !text.contains('\n') {
                 mismatch.values.extend((text != value).then(|| (text.to_owned(), value)));
             } else {
-                mismatch.values.insert(format!("operand {}", position + 1), value);
+                let is_first = *operand == term.operands[0];
+                mismatch
+                    .values
+                    .insert(if is_first { "one side" } else { "the other side" }.to_owned(), value);
             }
         }
     }

@@ -195,10 +195,10 @@ impl<'g, 'a> Solver<'g, 'a> {
                 Ok(())
             }
             Operator::Exists { register, membership } => self.choose(node, register, membership, rest),
-            Operator::Action { .. } if self.has_logged_arguments(node, rest)? => {
-                self.satisfy(children[0], rest)
-            }
-            Operator::Action { .. } => Ok(()),
+            Operator::Action { .. } => match self.call.filter(|call| call.site.node == node) {
+                Some(call) => self.enter_site(call, rest),
+                None => self.satisfy(children[0], rest),
+            },
             Operator::Equal => self.equate(id, rest),
             Operator::AssignFrom => match self.target(term.operands[1]) {
                 Some(register) if self.evaluator.register(register).is_none() => {
@@ -418,19 +418,21 @@ impl<'g, 'a> Solver<'g, 'a> {
         true
     }
 
-    /// Whether an application of an action has the logged arguments, if it is the site of the line.
-    fn has_logged_arguments(&mut self, node: usize, rest: Rest<'_>) -> Search<bool> {
-        let Some(call) = self.call.filter(|call| call.site.node == node) else { return Ok(true) };
+    /// The application of the logged action, which must have the logged arguments.
+    fn enter_site(&mut self, call: &Call<'_>, rest: Rest<'_>) -> Search {
+        let plan = self.goal.plan;
+        let node = &plan.nodes[call.site.node];
+        // A branch that gets here explains a failure better than any that does not.
+        let rest = Rest { n_held: rest.n_held + plan.nodes.len(), ..rest };
         for (role, logged) in call.roles.iter().zip(&self.goal.logged.args) {
             let Some(passed) = role.1.passed else { continue };
-            let Some(value) = self.attempt(|it| it.value(passed))? else { return Ok(false) };
-            if value != *logged {
-                let term = self.goal.plan.nodes[node].term;
-                self.miss(rest, Cause::Argument { term, name: role.0, logged: *logged, passed: value });
-                return Ok(false);
+            let Some(passed) = self.attempt(|it| it.value(passed))? else { return Ok(()) };
+            if passed != *logged {
+                self.miss(rest, Cause::Argument { term: node.term, name: role.0, logged: *logged, passed });
+                return Ok(());
             }
         }
-        Ok(true)
+        self.satisfy(node.children[0], rest)
     }
 
     fn has_site(&self, node: usize) -> bool {

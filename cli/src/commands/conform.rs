@@ -30,6 +30,8 @@ use crate::supervisor::Supervisor;
 
 /// The default of `--max-unlogged` if `--unlogged` is given.
 const DEFAULT_MAX_UNLOGGED: u16 = 8;
+/// The names that `--constant` reads as sets.
+const INFINITE_SETS: [&str; 3] = ["Nat", "Int", "STRING"];
 /// The evaluation steps for one assumption.
 const ASSUMPTION_STEPS: u64 = 2_000_000;
 /// The time between two updates of the progress line.
@@ -90,7 +92,9 @@ fn compile(
     }
     let mut config = loaded.configuration.as_ref().map(|found| found.config.clone()).unwrap_or_default();
     for (name, text) in &args.constant {
-        config.bind(constant_binding(loaded, name, text)?);
+        // In the syntax of a configuration, a bare name would be a model value.
+        let text = if INFINITE_SETS.contains(&text.as_str()) { format!("({text})") } else { text.clone() };
+        config.bind(constant_binding(loaded, name, &text)?);
     }
     let at = loaded.root.name.span;
     let compiled =
@@ -109,8 +113,12 @@ fn compile(
                     Ok(true) => {}
                     Ok(false) => {
                         let message = "an assumption is false for these constants";
-                        let error =
-                            Diagnostic::error(Code("false-assumption"), message, assumption.formula.span, "");
+                        let error = Diagnostic::error(
+                            Code("invalid-configuration"),
+                            message,
+                            assumption.formula.span,
+                            "",
+                        );
                         return Err(vec![error.help("give the constants the values that the program had")]);
                     }
                     Err(_) => unevaluated.push(assumption.name.clone()),
