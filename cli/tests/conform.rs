@@ -118,6 +118,29 @@ fn arguments_name_bound_variables_and_expressions() {
 }
 
 #[test]
+fn actions_are_found_in_instances_and_cases() {
+    let module = r"---- MODULE Example ----
+EXTENDS Integers
+CONSTANTS Nodes, Words
+VARIABLE x
+---- MODULE Inner ----
+VARIABLE v
+Add(k) == v' = v + k
+====
+I == INSTANCE Inner WITH v <- x
+Halve == x' = x \div 2
+Init == x = 0
+Next == \/ LET Reset == x' = 0 IN CASE x > 9 -> Reset [] OTHER -> \E k : I!Add(k)
+        \/ x = 3 /\ x' = 4
+        \/ Halve
+====
+";
+    let log = "{'action': 'Add', 'args': [3]}\n{'action': 'Next.2'}\n{'action': 'I!Add', 'args': [?]}\n{'action': 'Reset'}";
+    assert_accepted(&validate(module, &[&log.replace('?', "6")], &[]));
+    assert_fails(&validate(module, &[&log.replace('?', "5")], &[]), 1, 4, "x > 9");
+}
+
+#[test]
 fn subsets_of_a_large_set_are_not_enumerated() {
     let drop = "{'action': 'Drop', 'args': {'S': {'#set': [{'from': 'a', 'word': ?}]}}}";
     let fill = "{'action': 'Fill', 'args': [2000]}";
@@ -154,6 +177,9 @@ fn a_false_universal_guard_is_explained_by_a_witness() {
     let report = validate(MODULE, &["{'action': 'Send', 'args': ['b', 'hi']}\n{'action': 'Idle'}"], &[]);
     assert_fails(&report, 1, 2, r#""p":"b""#);
     assert_eq!(report["conjunct"]["text"], "pc[p] = \"idle\"");
+    let module = MODULE.replace(r#"\A p \in Nodes : pc[p] = "idle""#, r"~\E m \in msgs : m.from \in Nodes");
+    let report = validate(&module, &[&format!("{SEND}\n{{'action': 'Idle'}}")], &[]);
+    assert_fails(&report, 1, 2, r#""m":"[from |-> a"#);
 }
 
 #[test]

@@ -150,11 +150,24 @@ impl<'a> Explainer<'a> {
         self.with_inputs(evaluator, id, mismatch)
     }
 
-    /// Adds the sides of a comparison, if they are written in it.
+    /// Adds the sides of a comparison, or the witness of an `\E`.
     fn add_operands(&self, evaluator: &mut Evaluator<'_>, id: usize, mismatch: &mut Mismatch) {
         let term = &self.program.terms[id];
         if matches!(term.operator, Operator::Not | Operator::AssignFrom) {
             return self.add_operands(evaluator, term.operands[0], mismatch);
+        }
+        if let Operator::Exists { register, .. } = term.operator {
+            // Under a negation, the witness is the counterexample.
+            let domain = evaluator.value(term.operands[0]).ok().and_then(|set| evaluator.elements(set));
+            let saved = evaluator.register(register);
+            for value in domain.into_iter().flatten() {
+                evaluator.replace_register(register, Some(value));
+                if evaluator.test(term.operands[1]) == Ok(true) {
+                    self.add_register(evaluator, register, mismatch);
+                    break;
+                }
+            }
+            evaluator.replace_register(register, saved);
         }
         if !matches!(term.operator, Operator::Equal | Operator::Relation) {
             return;

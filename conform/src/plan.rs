@@ -59,12 +59,14 @@ impl Plan {
         plan
     }
 
-    /// The sites of an action. If none has exactly this name, the prefix of an instance may be left out.
+    /// The sites of an action. If none has exactly this name, the prefix of an instance or of a `LET`
+    /// definition may be left out.
     pub(crate) fn sites_of(&self, action: &str) -> Result<Vec<&Site>, String> {
         if let Some(sites) = self.sites.get(action) {
             return Ok(sites.iter().collect());
         }
-        let is_named = |name: &str| name.strip_suffix(action).is_some_and(|prefix| prefix.ends_with('!'));
+        let is_named =
+            |name: &str| name.strip_suffix(action).is_some_and(|prefix| prefix.ends_with(['!', '.']));
         let sites: Vec<&Site> = self.sites.iter().filter(|it| is_named(it.0)).flat_map(|it| it.1).collect();
         if sites.is_empty() { Err(unknown("action", action, self.sites.keys())) } else { Ok(sites) }
     }
