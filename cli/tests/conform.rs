@@ -373,7 +373,7 @@ fn the_chapter_matches_the_output() {
             (Some(language), None) => fence = Some(language),
             (Some(_), Some(_)) => fence = None,
             (None, Some("python")) => {
-                assert!(include_str!("../../examples/two_phase_commit.py").contains(line))
+                assert!(include_str!("../../examples/two_phase_commit.py").contains(line));
             }
             (None, Some(_)) => assert!(printed.lines().any(|it| it == line), "missing: {line}\n\n{printed}"),
             (None, None) if line.starts_with("    ") => {
