@@ -23,6 +23,7 @@ use eval::instance::Instance;
 use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
+use lang::sort::Sort;
 use lang::source::{SourceMap, Span};
 use lang::{resolved, typed};
 
@@ -243,11 +244,32 @@ impl ConfiguredModel {
     }
 
     /// The configured values of the generalized constants as an instance of a module, if they have its sorts.
-    pub fn instance(&self, module: &typed::Module) -> Option<Instance> {
+    pub(crate) fn instance(&self, module: &typed::Module) -> Option<Instance> {
         let found = eval::compiled::configured_instance(module, &self.family().values, -1..=3);
-        let found =
-            found.inspect_err(|constant| tracing::debug!(constant, "no configured value of this sort"));
         found.ok().map(|(instance, _)| instance)
+    }
+
+    /// An instance with the configured values, and with substitutes for those that do not have the sorts of their
+    /// constants: a model value among strings or numbers, or a constant that the theorems do not use. The
+    /// substitutes may violate an assumption.
+    pub fn similar_instance(&self, module: &typed::Module) -> Option<Instance> {
+        let mut values = self.family().values.clone();
+        for n_replaced in (0..).take(module.constants.len() + 1) {
+            let name = match eval::compiled::configured_instance(module, &values, -1..=3) {
+                Ok((instance, _)) => return Some(instance),
+                Err(name) => name.to_owned(),
+            };
+            let substitute = match module.constants.iter().find(|it| it.name == name)?.sort {
+                Sort::Str => backend::Value::Str(name.clone()),
+                Sort::Int => backend::Value::Int(-1 - n_replaced),
+                Sort::Uninterpreted(_) => backend::Value::Model(name.clone()),
+                Sort::Bool | Sort::Set(_) | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => {
+                    return None;
+                }
+            };
+            values.insert(name, substitute);
+        }
+        None
     }
 
     /// Records a formula that is true of the model by the meaning of model values, but that cannot be evaluated.

@@ -14,16 +14,19 @@ use crate::search::{Budget, Options, infer_for};
 const MAX_COUNTEREXAMPLES: usize = 300;
 /// The number of candidate invariants that may be given to the prover.
 const MAX_PROOFS: usize = 5;
+/// The processor time, as a multiple of that of a counterexample search.
+const TIME_FACTOR: u32 = 2;
 
-/// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; the time of the
-/// counterexample search, in processor time, is a backstop.
+/// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; processor time
+/// is a backstop.
 pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> Learned {
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
     let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
     let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
+    let processor_time = processor_time * TIME_FACTOR;
     let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, processor_time };
     let options = Options {
-        time: Options::default().time.max(processor_time * 6),
+        time: Options::default().time.max(processor_time * 3),
         budget: Some(budget),
         ..Options::default()
     };

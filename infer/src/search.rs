@@ -217,7 +217,7 @@ fn run_inference(
             n_workers: prover.solving.n_workers,
         };
         on_progress("sampling reachable states");
-        let configured = prover.front.model.as_ref().and_then(|model| model.instance(&module));
+        let configured = prover.front.model.as_ref().and_then(|model| model.similar_instance(&module));
         tracing::debug!(
             is_configured = configured.is_some(),
             is_relaxed = relaxed.is_some(),

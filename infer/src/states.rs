@@ -9,6 +9,7 @@ use std::time::Instant;
 
 use anyhow::{Result, bail};
 use engine::stop::Stop;
+use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Constant, Instance, Sizes, instances_until};
 use eval::search::instance_samples::contains_integers;
 use eval::search::{SearchTask, Swarm};
@@ -17,7 +18,7 @@ use eval::value::Value;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
-use lang::typed::Module;
+use lang::typed::{FactKind, Module};
 
 use crate::protocol::Protocol;
 use crate::search::Options;
@@ -111,6 +112,9 @@ impl<'a> Explorer<'a> {
             .any(|entry| contains_integers(module, &entry.sort));
         let mut picked: Vec<(usize, Instance)> = Vec::new();
         let mut trouble = None;
+        let configured = configured
+            .filter(|it| self.satisfies_assumptions(it))
+            .and_then(|it| self.probe(it, &mut trouble));
         // An integer constant is usually the number of processes, and two processes are too few.
         let [first, second] =
             if module.constants.iter().any(|entry| entry.sort == Sort::Int) { [3, 2] } else { [2, 3] };
@@ -136,7 +140,6 @@ impl<'a> Explorer<'a> {
                 }
             }
         }
-        let configured = configured.and_then(|instance| self.probe(instance, &mut trouble));
         picked.extend(configured.map(|(instance, _)| (PREFERRED_SAMPLE_DIVISOR, instance)));
         // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
         // enumerated.
@@ -204,6 +207,15 @@ impl<'a> Explorer<'a> {
         }
         probed.extend(degenerate.into_iter().take(n_left).filter_map(probe));
         probed
+    }
+
+    /// Whether no assumption is known to be false in an instance.
+    fn satisfies_assumptions(&self, instance: &Instance) -> bool {
+        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let is_over = || self.is_past(until);
+        let evaluator = Evaluator::new(self.module, instance, Bounds::Strict).until(&is_over);
+        let mut assumed = self.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        assumed.all(|fact| evaluator.formula(&fact.statement, Moment::default()) != Ok(false))
     }
 
     /// An instance with a score for its states and actions, if it has states.

@@ -386,6 +386,9 @@ fn well_definedness_diagnostic(
         finding = finding.note(reason);
     }
     finding.note(match &undefined.remedy {
+        Some(Remedy::Unreachable) => {
+            "it has no value, like a failed `Assert`: add an invariant that excludes this case".to_owned()
+        }
         Some(Remedy::Assumption(formula)) => format!("it would follow from `ASSUME {formula}`"),
         Some(Remedy::Invariant(formula)) => {
             format!("it would follow from the invariant or premise `{formula}`")

@@ -98,7 +98,8 @@ fn with_only_theorem(front: &Front, theorem: &str) -> String {
                 // `INSTANCE` implicitly substitutes definitions for parameters of the same name.
                 if matches!(unit.kind, UnitKind::InstanceDef(_)) {
                     let units = front.library.iter().flat_map(|module| &module.units);
-                    let declarations = units.filter(|it| matches!(it.kind, UnitKind::Constants(_) | UnitKind::Variables(_)));
+                    let declarations =
+                        units.filter(|it| matches!(it.kind, UnitKind::Constants(_) | UnitKind::Variables(_)));
                     needed.extend(declarations.flat_map(|it| words(text(it))));
                 }
             }

@@ -295,6 +295,8 @@ pub struct UndefinedTerm {
 /// A formula, as TLA+, classified by where the user should add it.
 #[derive(Clone, Debug)]
 pub enum Remedy {
+    /// The term is never defined, so the case in which it is evaluated must be excluded.
+    Unreachable,
     /// It is about constants.
     Assumption(String),
     /// It is about one state.

@@ -19,6 +19,11 @@ const MAX_TRIALS: usize = 6;
 /// Only a proof of fewer resource units is repeated with weaker assumptions, or with Houdini.
 const CHEAP: u64 = 5_000_000;
 
+/// The resource units that take as long as lowering and posing a query again in each round of a variant. A
+/// rejected variant wastes them for each obligation, up to this many; the run's limits grow with the rest.
+const QUERY_COST: u64 = 50_000;
+const MAX_CHARGED: usize = 150;
+
 fn may_assume(prover: &Prover<'_>, state: &ProofState) -> bool {
     !prover.solving.is_strict && !prover.selection.is_sharded() && has_open_theorem(&state.results.verdicts)
 }
@@ -60,11 +65,12 @@ pub(super) fn narrow_family(prover: &mut Prover<'_>, state: &mut ProofState) -> 
     let base = state.module.clone();
     for strength in [Strength::Bounds, Strength::Values] {
         let mut module = base.clone();
-        if may_assume(prover, state)
-            && add_model_assumptions(&mut module, model, strength)
-            && propose(prover, state, module, Tie::Current)?
-        {
-            weaken(prover, state, &base)?;
+        if may_assume(prover, state) && add_model_assumptions(&mut module, model, strength) {
+            if propose(prover, state, module, Tie::Current)? {
+                weaken(prover, state, &base)?;
+            } else {
+                prover.charge(state.results.attempts.len().min(MAX_CHARGED) as u64 * QUERY_COST);
+            }
         }
     }
     Ok(())

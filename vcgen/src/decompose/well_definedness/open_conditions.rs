@@ -141,7 +141,9 @@ fn describe_undefined_term(
     );
     let conjunct = closed.conjunct(program);
     let text = print::formula(program, &conjunct);
-    let remedy = if expr::mentions_next(program, &conjunct) {
+    let remedy = if expr::is_bool(&rewrite(program, &Known::default(), &conjunct), false) {
+        Remedy::Unreachable
+    } else if expr::mentions_next(program, &conjunct) {
         Remedy::Guard(print::formula(program, &condition.conjunct(program)))
     } else if is_constant(program, &conjunct) {
         Remedy::Assumption(text)

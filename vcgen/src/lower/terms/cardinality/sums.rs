@@ -226,7 +226,7 @@ impl Lowering<'_> {
     }
 
     /// Declares the partial sum of each region, with its axioms: it is 0 for an empty region, the summand for
-    /// a singleton, and negative (positive) only if some summand is.
+    /// a singleton, a multiple of a constant summand, and negative (positive) only if some summand is.
     fn over_regions(
         &mut self,
         inner: &Sort,
@@ -255,6 +255,14 @@ impl Lowering<'_> {
         for (region, total) in regions.iter().zip(&over) {
             if has_one_element(region, atoms) {
                 continue;
+            }
+            if let Some(constant) = usual_value(&sum.summand, sum.element) {
+                let (element, inside) = self.some_element(inner, atoms, region);
+                let value = self.with_local(sum.element, &element, |this| this.one(&sum.summand));
+                let constant = self.one(constant);
+                let exception = Term::And(vec![inside, not(equal(value, constant.clone()))]);
+                let product = equal(total.clone(), arith(ArithOp::Mul, constant, region.size.clone()));
+                out.push(Term::Or(vec![not(region.finite.clone()), product, exception]));
             }
             let zero = Term::Int(0);
             for (bound, is_below) in [(at_most(&zero, total), true), (at_most(total, &zero), false)] {
@@ -374,4 +382,20 @@ fn special_points(summand: &Expr, element: LocalId, found: &mut dyn FnMut(&Expr)
         }
         false
     });
+}
+
+/// The value other than 0 that a summand appears to have for every element, like `c` in `[x \in S |-> c][y]`.
+#[expect(clippy::wildcard_enum_match_arm, reason = "few forms hide a constant")]
+fn usual_value(summand: &Expr, element: LocalId) -> Option<&Expr> {
+    match &summand.kind {
+        ExprKind::Int(0) => None,
+        _ if !expr::mentions_free(summand, element) => Some(summand),
+        ExprKind::Index(function, _) => match &function.kind {
+            ExprKind::Function(binder, value) if !expr::mentions_free(value, binder.local) => {
+                usual_value(value, element)
+            }
+            _ => None,
+        },
+        _ => None,
+    }
 }
