@@ -340,3 +340,56 @@ THEOREM Safe == Init /\ [][Next]_<<cell, full>> => [](cell \in Value \cup {None}
     let with_assumption = cell.replace("VARIABLES", r"ASSUME None \notin Value VARIABLES");
     assert_eq!(summarize_inference("Cell.tla", &with_assumption, &[], MINUTE).0, "nothing needed");
 }
+
+/// The lock with a counter of entries. No clause within these limits shows that the counter is no square.
+fn lock_with_hard_property() -> String {
+    let counter = "Spec == Init /\\ n = 2 /\\ [][Next /\\ n' = n + 4]_<<pc, lock, n>>\nMutex ==";
+    LOCK.replace("CONSTANT Proc", "EXTENDS Naturals CONSTANT Proc VARIABLE n")
+        .replace("Spec == Init /\\ [][Next]_<<pc, lock>>\nMutex ==", counter)
+        .replace("\n====", "\nTHEOREM Hard == Spec => [](\\A k \\in 0..n : k * k # n)\n====")
+}
+
+#[test]
+fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
+    let text = lock_with_hard_property();
+    let answer = run_inference(&text, &Stop::default(), Duration::from_secs(20));
+    let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    let lemmas = partial.lemmas.expect("mutual exclusion is proved");
+    assert_eq!(lemmas.theorems, ["Safe"]);
+    let variables = partial.induction_failure.and_then(|it| it.variables).expect("the relevant variables");
+    assert!(variables.iter().any(|id| answer.module.variables[*id].name == "n"));
+    // The prover independently proves the lemmas, and the theorem that they imply.
+    let edited = lemmas.change.apply(&text).replace("THEOREM Hard", "\\*");
+    assert_eq!(exit(&prove(read("Example.tla", &edited, &[]), &Setup::default())), ExitStatus::Proved);
+}
+
+/// The circuit has no ill-defined steps, so the counterexample comes from mutated states.
+#[test]
+fn a_step_that_may_be_undefined_gets_a_conjunct() {
+    let queue = r#"---- MODULE Queue ----
+EXTENDS Naturals, Sequences
+VARIABLES queue, phase, last
+Init == queue = <<>> /\ phase = "fill" /\ last = 0
+Fill == phase = "fill" /\ queue' = Append(queue, last + 1) /\ phase' = "take" /\ UNCHANGED last
+Take == phase = "take" /\ last' = Head(queue) /\ queue' = Tail(queue) /\ phase' = "fill"
+THEOREM Safe == Init /\ [][Fill \/ Take]_<<queue, phase, last>> => [](last \in Nat)
+===="#;
+    assert_eq!(summarize_inference("Queue.tla", queue, &[], MINUTE), ("found", 1));
+}
+
+/// With the evaluator's own choice, the empty set, nothing would ever be offered or taken.
+#[test]
+fn a_choice_is_sampled_as_any_of_its_candidates() {
+    let offers = r"---- MODULE Offers ----
+CONSTANT Item
+VARIABLES offered, taken, twice
+Init == offered = {} /\ taken = {} /\ twice = FALSE
+Offer == offered' = (CHOOSE S \in SUBSET Item : S \cap taken = {}) /\ UNCHANGED <<taken, twice>>
+Take(i) == offered' = offered \ {i} /\ taken' = taken \cup {i} /\ twice' = (i \in taken)
+THEOREM Safe == Init /\ [][Offer \/ \E i \in offered : Take(i)]_<<offered, taken, twice>> => [](~twice)
+====";
+    let answer = run_inference(offers, &Stop::default(), MINUTE);
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
+    assert!(matches!(texts[..], [only] if only.contains("offered") && only.contains("taken")), "{texts:?}");
+}

@@ -272,9 +272,6 @@ impl Inference<'_> {
         let (deep_search_running, deep_search_ends) = mpsc::channel::<()>();
         let deep_search = move || {
             let _ = search_ends.recv_timeout(DEEP_SEARCH_DELAY);
-            if std::env::var("SKIP").is_ok() {
-                return None;
-            }
             let violation = explorer.deep_violation(natural.as_ref());
             stop.set(Reason::Time);
             drop(deep_search_running);
@@ -351,8 +348,7 @@ impl Inference<'_> {
         }
         // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
         // other facts that could help.
-        if std::env::var("SKIP").is_err()
-            && (is_inductive || protocol.has_unused_facts(module))
+        if (is_inductive || protocol.has_unused_facts(module))
             && let Some(outcome) =
                 self.prove_unchanged(if is_inductive { Effort::Full } else { Effort::Brief })?
         {

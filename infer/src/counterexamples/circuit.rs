@@ -13,7 +13,7 @@ use crate::pool::{CandidateId, Pool};
 use crate::states::InstanceId;
 
 /// The SAT conflict budget of a query.
-const CONFLICTS: u64 = 20_000;
+const CONFLICTS: u64 = 6_000;
 
 /// The circuit of an instance, with the goals that it has verified.
 pub(crate) struct Circuit<'a> {
