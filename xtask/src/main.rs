@@ -22,6 +22,7 @@ cargo xtask large  check the specs in directories named `large` against their ba
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
+cargo xtask long run the tests that take too long for `ci`
 cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
 cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
 cargo xtask install test `cargo install --git` of the last commit by running a proof; takes minutes
@@ -40,6 +41,7 @@ fn main() -> ExitCode {
     let result = match args.as_slice() {
         ["ci"] => ci(),
         ["tidy"] => tidy::tidy(&root()),
+        ["long"] => cargo(&[&["test"], &ALL[..], &["--no-fail-fast", "--"], &LONG_TESTS[..]].concat(), &[]),
         ["bless"] => bless(),
         ["large"] => baseline("check", true),
         ["bench"] => bench::bench(&root()),
@@ -68,6 +70,18 @@ fn main() -> ExitCode {
     }
 }
 
+/// Tests that take about a minute each, and repeat on the largest specs what quicker tests check on small ones.
+const LONG_TESTS: [&str; 8] = [
+    "trees_match_the_traces",
+    "header_commands_find_a_violation",
+    "broken_specs_get_traces",
+    "obligations_are_the_same_with_trails_and_without",
+    "each_equation_of_the_specs_holds",
+    "closed_obligations_of_the_specs_are_confirmed",
+    "unproved_theorems_are_not_inherited",
+    "quorums_that_are_too_small_are_not_proved",
+];
+
 /// Selects all crates and features, so that one build serves all checks.
 const ALL: [&str; 3] = ["--workspace", "--features", "cli/shared-cache"];
 
@@ -79,7 +93,8 @@ fn ci() -> Result<(), Problem> {
     // Lint the stub that replaces the shared cache when its feature is disabled.
     cargo(&["clippy", "-p", "engine", "--lib", "--", "-D", "warnings"], &[])?;
     // Report all failing tests in one run.
-    let test = [&["test"], &ALL[..], &["--no-fail-fast"]].concat();
+    let skipped = LONG_TESTS.map(|name| ["--skip", name]).concat();
+    let test = [&["test"], &ALL[..], &["--no-fail-fast", "--"], &skipped].concat();
     cargo(&test, &[("INSTA_UPDATE", "no"), ("INSTA_FORCE_PASS", "0")])?;
     baseline("check", false)?;
     package::trial()?;
