@@ -210,6 +210,7 @@ impl Search<'_, '_> {
             hints: [].into(),
         };
         let discharged = self.checker.step(&step, &portfolio).map_err(|_| Open::new())?;
+        tracing::debug!(subject, ?rule, n_goals = discharged.n_goals, open = ?discharged.open, "kernel step");
         if !discharged.open.is_empty() {
             return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());
         }
