@@ -21,8 +21,13 @@ use crate::mining::is_constant;
 /// Sampled values, each with its frame.
 pub(crate) type Seen = BTreeSet<(usize, Value)>;
 
-/// The bound of a set that a type invariant states.
+/// The bound of a set that its definition or a type invariant states.
 pub(crate) fn stated(program: &Program, invariants: &[Expr], set: &Expr) -> Option<Expr> {
+    if let K::SetFilter(binder, _) = &unfolded(program, set).kind
+        && let Some(domain) = binder.domain.as_ref().filter(|domain| is_constant(program, domain))
+    {
+        return Some(domain.clone());
+    }
     let K::Powerset(bound) = &type_of(program, invariants, set)?.kind else { return None };
     Some(bound.clone())
 }

@@ -63,7 +63,7 @@ pub(crate) struct Scope {
 impl<'a> Graph<'a> {
     pub(crate) fn new(module: &Module, worlds: &'a [World], fixed: &[Binder]) -> Self {
         let mut graph = Self { worlds, frames: Vec::new(), nodes: Vec::new(), edges: Vec::new() };
-        for (position, world) in worlds.iter().enumerate() {
+        for (position, world) in worlds.iter().enumerate().filter(|(_, world)| !world.states.is_empty()) {
             let evaluator = Evaluator::new(module, &world.instance, Bounds::Bounded);
             let all = assignments(module, &evaluator, &[], fixed).map(|(all, _)| all).unwrap_or_default();
             let limit = if world.is_reachable { MAX_FRAMES } else { MAX_COUNTEREXAMPLE_FRAMES };

@@ -17,6 +17,7 @@
 mod bounds;
 mod candidates;
 mod graph;
+mod hinted;
 mod mining;
 mod moves;
 mod planner;
@@ -88,7 +89,11 @@ impl<'a> Search<'a> {
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
         // The terms have new bound variables.
         let module = module_of(program);
-        let table = Table::new(program, &module, &graph, store, *is_over);
+        let gives_up = || store.poll() || is_over();
+        let table = Table::new(program, &module, &graph, store, *is_over, &gives_up);
+        if let Some(proposal) = hinted::propose(&table, goal, &vocabulary, banned) {
+            return Ok(proposal);
+        }
         let search = |n_terms: usize, is_last: bool| {
             let candidates = Candidates::new(&table, goal, &vocabulary, n_terms, banned);
             let board = Board::new(&table, goal, &vocabulary, &candidates);
@@ -109,10 +114,22 @@ impl<'a> Search<'a> {
         self.worlds.push(samples::around(&module, &self.goal, counterexample, self.is_over));
     }
 
-    /// Excludes the term of the rule with this number, or else of the nearest rule before it that has one.
-    /// Returns whether there is such a rule.
+    /// Drops the samples of some instances. Returns whether there were any, and reachable ones remain.
+    pub fn exclude(&mut self, is_excluded: &dyn Fn(&Instance) -> bool) -> bool {
+        let mut has_dropped = false;
+        // The worlds keep their positions, under which results are stored.
+        for world in self.worlds.iter_mut().filter(|it| !it.states.is_empty() && is_excluded(&it.instance)) {
+            (world.states, world.steps, world.is_reachable) = Default::default();
+            has_dropped = true;
+        }
+        has_dropped && self.instances().next().is_some()
+    }
+
+    /// Excludes the term of the rule with this number, or else of the nearest rule before it that has one and
+    /// that the samples suggested. Returns whether there is such a rule.
     pub fn ban(&mut self, proposal: &Proposal, rule: usize) -> bool {
-        let text = proposal.terms.iter().take(rule).rev().flatten().next();
+        let n_candidates = if proposal.is_sampled { rule } else { 1 };
+        let text = proposal.terms.iter().take(rule).rev().take(n_candidates).flatten().next();
         text.is_some_and(|text| self.banned.insert(text.clone()))
     }
 }

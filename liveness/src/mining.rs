@@ -18,6 +18,8 @@ const MAX_SIZE: u32 = 30;
 /// The cost that a subexpression or a definition has in addition to its size.
 const SUBEXPRESSION_COST: u32 = 2;
 const DEFINITION_COST: u32 = 8;
+/// The cost of a hint. All other terms cost more.
+pub(crate) const HINT_COST: u32 = 0;
 /// The maximum number of selections from a variable, as in `f[p][q].field`.
 const MAX_DEPTH: usize = 3;
 
@@ -34,8 +36,9 @@ pub(crate) struct Material {
 /// specification and the definitions.
 pub(crate) fn mine(program: &Program, goal: &Goal) -> Material {
     let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
+    let init = goal.init.iter().map(key).collect();
     let mut miner =
-        Miner { program, fixed, material: Material::default(), seen: BTreeSet::new(), n_visits: 0 };
+        Miner { program, fixed, init, material: Material::default(), seen: BTreeSet::new(), n_visits: 0 };
     miner.add_hints(goal);
     let span = goal.span;
     miner.material.terms.push((Expr::new(K::Int(0), Sort::Int, span), 1));
@@ -75,6 +78,8 @@ struct Miner<'p> {
     program: &'p Program,
     /// The Skolem constants of the goal. They are not placeholders.
     fixed: BTreeSet<LocalId>,
+    /// The conjuncts of the initial predicate, which are costly to evaluate and say nothing about progress.
+    init: BTreeSet<Key>,
     material: Material,
     seen: BTreeSet<Key>,
     n_visits: usize,
@@ -92,7 +97,7 @@ impl Miner<'_> {
                 body = inner;
             }
             if let K::Equal(term, _) | K::Iff(term, _) = &body.kind {
-                self.material.terms.push((term.clone(), 0));
+                self.material.terms.push((term.clone(), HINT_COST));
             }
         }
     }
@@ -166,17 +171,24 @@ impl Miner<'_> {
             K::Apply(operator, ..) => program.is_temporal(operator),
             _ => false,
         });
-        if is_temporal || expr::mentions_next(program, term) {
+        if is_temporal || expr::mentions_next(program, term) || self.init.contains(&key(term)) {
             return false;
         }
         match (&term.kind, &term.sort) {
             (K::Not(_) | K::Local(_) | K::Builtin(_) | K::Bool(_) | K::If(..), _) => false,
+            (K::Tuple(_) | K::Record(..), sort) if is_constant(program, term) && self.is_queued(sort) => true,
             _ if is_constant(program, term) => {
                 expr::free_locals(term).is_subset(&self.fixed) && term.n_nodes() <= 5
             }
             (K::SetEnum(_), _) | (_, Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_)) => false,
             _ => true,
         }
+    }
+
+    /// Whether a variable is a sequence of this sort. An entry makes progress as its position falls.
+    fn is_queued(&self, entry: &Sort) -> bool {
+        let queue = Sort::Function(Sort::Int.into(), entry.clone().into());
+        self.program.module.variables.iter().any(|variable| variable.sort == queue)
     }
 
     /// Adds the state functions that the module defines, even if the specification does not use them.

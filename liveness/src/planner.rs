@@ -11,6 +11,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
+use lang::typed::ExprKind;
 use vcgen::decompose::liveness::Direction;
 
 use crate::candidates::Measure;
@@ -105,7 +106,7 @@ impl<'a> Planner<'a> {
         match cases {
             Ok(cases) => {
                 let plan = self.shrink(Plan { moves, cases }, &first, 0);
-                Ok(self.shrink(plan, &first, 0))
+                Ok(self.shrink(self.settle_variables_first(plan, &first), &first, 0))
             }
             Err(rest) if !is_last => Err(Stuck { moves, rest }),
             Err(rest) => {
@@ -224,6 +225,30 @@ impl<'a> Planner<'a> {
 
     fn play(&self, moves: &[Move], tail: &Tail) -> Option<Tail> {
         moves.iter().try_fold(tail.clone(), |tail, next| self.board.play(next, tail))
+    }
+
+    /// Settles the variables that are sets before all other ranks, if the plan allows. It then needs no proof
+    /// that a formula about them stays true.
+    fn settle_variables_first(&self, mut plan: Plan, tail: &Tail) -> Plan {
+        let mut first =
+            plan.moves.iter().take_while(|it| matches!(it, Move::Enter(_) | Move::Keep(_))).count();
+        for at in first..plan.moves.len() {
+            let Move::Settle(measure, None) = plan.moves[at] else { continue };
+            let (Measure::Shrinking(set) | Measure::Growing(set, _), UNSCOPED) =
+                self.board.candidates.measures[measure]
+            else {
+                continue;
+            };
+            if !matches!(self.board.candidates.terms[set].term.kind, ExprKind::Variable(..)) {
+                continue;
+            }
+            let mut earlier = plan.clone();
+            earlier.moves[first..=at].rotate_right(1);
+            if self.remainder(&earlier, 0, tail) == Some(0) {
+                (plan, first) = (earlier, first + 1);
+            }
+        }
+        plan
     }
 
     /// Drops moves, the last ones first, as long as no more than `allowed` samples remain.

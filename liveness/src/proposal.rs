@@ -10,7 +10,8 @@ use eval::successors::Stepper;
 use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Expr, ExprKind as K};
-use vcgen::decompose::liveness::{Argument, Order, Proof, Rank, Rule, derive};
+use vcgen::decompose::liveness::{Argument, Goal, Order, Proof, Rank, Rule, derive};
+use vcgen::program::Program;
 use vcgen::{expr, print};
 
 use crate::candidates::{Literal, Measure};
@@ -25,6 +26,8 @@ const MAX_LABELED: usize = 200;
 pub struct Proposal {
     /// The proof.
     pub proof: Proof,
+    /// Whether samples suggested it, and not just hints.
+    pub is_sampled: bool,
     /// For each rule, the text by which it can be banned.
     pub(crate) terms: Vec<Option<String>>,
 }
@@ -44,9 +47,14 @@ impl Proposal {
     pub(crate) fn new(board: &Board<'_>, plan: &Plan) -> Self {
         let mut terms = Vec::new();
         let argument = argument(board, plan, board.first_tail(), &mut terms);
-        let fixed = board.goal.violation.fixed.iter().map(|binder| binder.local).collect();
-        Self { proof: Proof { locals: board.table.program.all_locals(), fixed, argument }, terms }
+        Self { proof: proof_of(board.table.program, board.goal, argument), is_sampled: true, terms }
     }
+}
+
+/// An argument about the terms of a program, as the proof of a goal.
+pub(crate) fn proof_of(program: &Program, goal: &Goal, argument: Argument) -> Proof {
+    let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
+    Proof { locals: program.all_locals(), fixed, argument }
 }
 
 impl Impasse {

@@ -29,15 +29,34 @@ pub(crate) const UNDEFINED: Code = Code::MIN;
 /// The number of times that the evaluator may be called; after that, everything is undefined.
 const MAX_EVALUATIONS: usize = 1_000_000;
 
-/// The results of a term, by its world and the values that it depends on.
-type Results = Rc<RefCell<IndexMap<Vec<Code>, Code, FastHash>>>;
+/// How often the evaluator may poll for cancellation while it works on a candidate, and on a formula that the
+/// proof cannot do without. It polls only in long evaluations, at a fixed interval of steps.
+pub(crate) const CANDIDATE_POLLS: u32 = 8;
+pub(crate) const ESSENTIAL_POLLS: u32 = 200;
+
+/// The results of a term.
+#[derive(Default)]
+struct Results {
+    /// The codes, by the world and the values that the term depends on.
+    codes: RefCell<IndexMap<Vec<Code>, Code, FastHash>>,
+    n_polls: Cell<u32>,
+}
 
 /// The codes and the results that the tables of one search share, so that a new sample costs little.
 #[derive(Default)]
 pub(crate) struct Store {
     values: RefCell<IndexSet<Value, FastHash>>,
     /// The results of each term, by the term with its free variables numbered.
-    results: RefCell<BTreeMap<Key, Results>>,
+    results: RefCell<BTreeMap<Key, Rc<Results>>>,
+    /// The polls that are left for the current evaluation.
+    n_polls_left: Cell<u32>,
+}
+
+impl Store {
+    /// Counts a poll of the evaluator. Returns whether it should give up the current term.
+    pub(crate) fn poll(&self) -> bool {
+        self.n_polls_left.replace(self.n_polls_left.get().saturating_sub(1)) <= 1
+    }
 }
 
 pub(crate) struct Table<'a> {
@@ -60,12 +79,13 @@ pub(crate) struct Memo {
     locals: BTreeSet<LocalId>,
     /// The variables that it reads in the current and in the next state.
     reads: [Vec<usize>; 2],
-    results: OnceCell<Results>,
+    results: OnceCell<Rc<Results>>,
+    max_polls: u32,
 }
 
 impl Memo {
     /// Prepares a term. This may create bound variables, so it precedes the table.
-    pub(crate) fn new(program: &Program, term: &Expr) -> Self {
+    pub(crate) fn new(program: &Program, term: &Expr, max_polls: u32) -> Self {
         let expanded = expand_enabled(program, term);
         let mut reads = [Time::Now, Time::Next].map(|time| {
             let mut variables = BTreeSet::new();
@@ -82,11 +102,17 @@ impl Memo {
             locals: expr::free_locals(term),
             reads,
             results: OnceCell::new(),
+            max_polls,
         }
     }
 
     pub(crate) fn term(&self) -> &Expr {
         &self.term
+    }
+
+    /// Whether it has been too costly to evaluate, so that all further results are undefined.
+    pub(crate) fn is_abandoned(&self) -> bool {
+        self.results.get().is_some_and(|results| results.n_polls.get() >= self.max_polls)
     }
 
     /// Whether its value depends on the state.
@@ -101,16 +127,18 @@ impl Memo {
 }
 
 impl<'a> Table<'a> {
+    /// Creates the table. `gives_up` is the evaluator's cancellation check, which must call [`Store::poll`].
     pub(crate) fn new(
         program: &'a Program,
         module: &'a Module,
         graph: &'a Graph<'a>,
         store: &'a Store,
         is_over: &'a dyn Fn() -> bool,
+        gives_up: &'a dyn Fn() -> bool,
     ) -> Self {
         let worlds = graph.worlds.iter();
         let evaluators =
-            worlds.clone().map(|it| Evaluator::new(module, &it.instance, Bounds::Bounded).until(is_over));
+            worlds.clone().map(|it| Evaluator::new(module, &it.instance, Bounds::Bounded).until(gives_up));
         let (variables, n_evaluations) = Default::default();
         let mut table = Self {
             program,
@@ -177,16 +205,20 @@ impl<'a> Table<'a> {
             let parameters: Vec<LocalId> = names.clone().map(|(local, _)| *local).collect();
             Rc::clone(self.store.results.borrow_mut().entry(key_with(&memo.term, &parameters)).or_default())
         });
-        *results.borrow_mut().entry(key).or_insert_with(|| {
-            if self.n_evaluations.replace(self.n_evaluations.get() + 1) > MAX_EVALUATIONS {
+        *results.codes.borrow_mut().entry(key).or_insert_with(|| {
+            if memo.is_abandoned()
+                || self.n_evaluations.replace(self.n_evaluations.get() + 1) > MAX_EVALUATIONS
+            {
                 return UNDEFINED;
             }
+            self.store.n_polls_left.set(memo.max_polls - results.n_polls.get());
             let names: Vec<_> = names.cloned().collect();
             let moment = Moment { now: Some(graph.state(edge.from)), next: Some(graph.state(edge.to)) };
             let evaluate = |term: &Expr| self.evaluators[frame.world].value_with(term, &names, moment).ok();
             let has_other_form = !memo.expanded.same_node(&memo.term);
             let value =
                 evaluate(&memo.expanded).or_else(|| evaluate(Some(&memo.term).filter(|_| has_other_form)?));
+            results.n_polls.set(memo.max_polls - self.store.n_polls_left.get());
             value.map_or(UNDEFINED, |value| self.encode(&value))
         })
     }

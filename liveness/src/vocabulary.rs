@@ -20,8 +20,8 @@ use vcgen::expr;
 use vcgen::program::Program;
 
 use crate::graph::{Graph, Scope};
-use crate::mining::mine;
-use crate::table::Memo;
+use crate::mining::{HINT_COST, mine};
+use crate::table::{CANDIDATE_POLLS, ESSENTIAL_POLLS, Memo};
 
 /// The position of the scope without variables.
 pub(crate) const UNSCOPED: usize = 0;
@@ -104,7 +104,7 @@ impl Vocabulary {
             conditions.flat_map(|(position, it)| builder.usages(position, it)).collect();
         usages.sort_by_key(|usage| builder.scopes[usage.scope].binders.len());
         let terms = builder.terms(material.terms, &domains);
-        let all = |facts: &[Expr]| Memo::new(program, &expr::and(facts.to_vec(), goal.span));
+        let all = |facts: &[Expr]| Memo::new(program, &expr::and(facts.to_vec(), goal.span), ESSENTIAL_POLLS);
         let suffixes = goal.violation.suffixes.iter().map(|suffix| SuffixFacts {
             start: all(suffix.start.as_deref().unwrap_or_default()),
             states: all(&suffix.states),
@@ -229,8 +229,12 @@ impl Builder<'_> {
             Some(Usage {
                 arguments: ConditionUse { condition: position, arguments },
                 scope: self.scope(binders)?,
-                enabled: Memo::new(program, &expr::and(enabled, condition.enabled.span)),
-                taken: Memo::new(program, &expr::substitute(program, &condition.taken, &values)),
+                enabled: Memo::new(program, &expr::and(enabled, condition.enabled.span), ESSENTIAL_POLLS),
+                taken: Memo::new(
+                    program,
+                    &expr::substitute(program, &condition.taken, &values),
+                    ESSENTIAL_POLLS,
+                ),
             })
         };
         all.into_iter().filter_map(usage).collect()
@@ -275,7 +279,8 @@ impl Builder<'_> {
         let weight = |binders: &[Binder]| binders.iter().map(|_| VARIABLE_COST / 2).sum::<u32>();
         found.sort_by_key(|(_, binders, cost)| cost + weight(binders));
         let term = |(term, binders, cost)| {
-            Some(Term { scope: self.scope(binders)?, memo: Memo::new(program, &term), cost })
+            let max_polls = if cost == HINT_COST { ESSENTIAL_POLLS } else { CANDIDATE_POLLS };
+            Some(Term { scope: self.scope(binders)?, memo: Memo::new(program, &term, max_polls), cost })
         };
         found.into_iter().filter_map(term).take(MAX_TERMS).collect()
     }

@@ -286,15 +286,11 @@ impl ModelOutcome {
         }
     }
 
-    /// Reports a liveness property that the complete model check has confirmed, and that has no proof rule.
+    /// Reports a liveness property that the complete model check has confirmed, and for which no proof was found.
     fn report_unproved_liveness(&mut self, plan: &TheoremPlan) {
         let message = format!("`{}` holds in all {} of the model; no proof", plan.name, self.check.states());
         let error = Diagnostic::error(Code("not-honored"), message, plan.span, "checked on the model only");
-        self.fail(
-            error.help(
-                "check it with `paxprove model-check`, and remove it from the configuration of the proof",
-            ),
-        );
+        self.fail(error.help("`no-liveness-proof` shows where the proof for all sizes gets stuck"));
     }
 
     /// The warning that a theorem is false of another member of the family.

@@ -15,38 +15,56 @@ use super::written_proofs::reanalyze;
 use super::{ProofState, Prover, Tie};
 use crate::driver::{Front, assume_configured};
 use crate::event::{Event, Phase};
-use crate::learning::{Learned, Proposal};
+use crate::learning::{Demand, Learned, Proposal};
 use crate::load::add_standard;
-use crate::model::assumptions::Strength;
+use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::resources::timed;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
 /// The resource units that take about as long as a search that finds nothing.
-pub(super) const FAILURE_COST: u64 = 12_000_000;
+const FAILURE_COST: u64 = 12_000_000;
 
-/// Learns conjuncts for the invariants and refinements that are not proved. If a property is false for some
-/// values of the constants, it tries again with stronger assumptions from the configured model.
+/// Learns conjuncts for the invariants and refinements that are not proved.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
     let has_failed = !state
         .theorems(|status| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_)))
         .is_empty();
-    let is_wanted = solving.may_infer && solving.may_redecompose && selection.is_everything() && has_failed;
-    let Some(learn) = solving.learner.filter(|_| is_wanted && !prover.is_exhausted()) else {
-        return Ok(());
-    };
-    let may_narrow = prover.front.model.is_some() && !solving.is_strict;
-    let mut is_violated = !state.theorems(|status| matches!(status, TheoremStatus::Refuted(_))).is_empty();
+    let is_violated = !state.theorems(|status| matches!(status, TheoremStatus::Refuted(_))).is_empty();
+    if solving.may_redecompose
+        && selection.is_everything()
+        && has_failed
+        && let Some((front, proposal)) = learn(prover, None, Strength::Relations, is_violated)
+    {
+        propose(prover, state, front, &proposal)?;
+    }
+    Ok(())
+}
+
+/// Asks the learner for an invariant, under the assumptions of the configured model up to `least`. If a property
+/// is false for some values of the constants, it tries again with stronger ones.
+pub(super) fn learn(
+    prover: &mut Prover<'_>,
+    mut demand: Option<Demand>,
+    least: Strength,
+    mut is_violated: bool,
+) -> Option<(Front, Proposal)> {
+    let solving = prover.solving;
+    let learner = solving.learner.filter(|_| solving.may_infer && !prover.is_exhausted())?;
+    let model = prover.front.model.as_ref().filter(|_| !solving.is_strict);
     let mut front = prover.front.without_obligations();
-    for strength in [Strength::Relations, Strength::Bounds, Strength::Values] {
-        let is_narrower = may_narrow && assume_configured(&mut front, strength);
+    for strength in [Strength::Relations, Strength::Bounds, Strength::Values].map(|it| it.max(least)) {
+        let is_narrower = model.is_some() && assume_configured(&mut front, strength);
         if is_violated && !is_narrower {
             continue;
         }
+        if let Some((demand, model)) = demand.as_mut().zip(model) {
+            add_model_assumptions(&mut demand.module, model, strength);
+        }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
-        match timed(&mut prover.times.search, || learn(&front, solving, None)) {
-            Learned::Invariant(proposal) => return propose(prover, state, front, &proposal),
+        match timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref())) {
+            Learned::Invariant(proposal) => return Some((front, proposal)),
             Learned::Violation => is_violated = true,
             Learned::Nothing => {
                 prover.charge(FAILURE_COST);
@@ -54,7 +72,7 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
             }
         }
     }
-    Ok(())
+    None
 }
 
 /// Proves the module with the proposed invariant, and says so in a note.
@@ -70,12 +88,7 @@ fn propose(
         facts.filter(|(idx, fact)| proposal.theorems.contains(&fact.name) && !before.contains(idx));
     let Some((first_open, _)) = open.next() else { return Ok(()) };
     let Some(module) = with_definition(prover, &state.module, &mut front, proposal) else { return Ok(()) };
-    let guidance = Guidance {
-        eliminated_candidates: [((first_open, 0), BTreeSet::new())].into(),
-        candidate_definition: Some(proposal.name.clone()),
-        has_larger_budget: true,
-        ..Guidance::default()
-    };
+    let guidance = guidance_for(proposal, first_open);
     let Some(mut candidate) = prover.prove_variant(state, module, &guidance)? else { return Ok(()) };
     candidate.strength = front.model.as_ref().map(|model| model.strength);
     candidate.sources = Some(front.sources);
@@ -95,6 +108,16 @@ fn propose(
     }
     state.decomposition.tree.notes.push(note);
     Ok(())
+}
+
+/// The guidance that proves a proposed invariant before a theorem.
+pub(super) fn guidance_for(proposal: &Proposal, theorem: usize) -> Guidance {
+    Guidance {
+        eliminated_candidates: [((theorem, 0), BTreeSet::new())].into(),
+        candidate_definition: Some(proposal.name.clone()),
+        has_larger_budget: true,
+        ..Guidance::default()
+    }
 }
 
 /// Appends the proposed invariant to the module of `front`. Returns that module, analyzed like `current`.

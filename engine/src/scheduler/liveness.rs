@@ -1,7 +1,7 @@
 //! Finds proofs of liveness theorems: the crate `liveness` proposes rules, and their premises become obligations.
 //!
-//! If the premises are not proved, the strategy assumes more of the configured model, or asks the
-//! [`Learner`](crate::learning::Learner) for the invariants that they lack.
+//! If the premises are not proved, the strategy asks the [`Learner`](crate::learning::Learner) for the
+//! invariants that they lack.
 //!
 //! A *proposal* is a candidate proof: a list of rules that fits the sampled steps of small instances. A
 //! *variant* is the module with added assumptions, invariants and proofs.
@@ -13,23 +13,20 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
-use eval::evaluate::{Bounds, Evaluator, Moment};
 use lang::source::SourceMap;
 use lang::typed::Module;
 use liveness::{Impasse, module_of};
-use refute::thread_time;
+use refute::Deadline;
 use solver::discharge::Waste;
+use vcgen::alpha::{Key, key};
 use vcgen::decompose::liveness::{Goal, LIVENESS};
 use vcgen::decompose::{Decomposition, Guidance};
 
 use self::proposals::{Failure, prove_theorem};
 use super::{ProofState, Prover, learning};
 use crate::attempt::Solving;
-use crate::driver::assume_configured;
-use crate::event::{Event, Phase};
-use crate::learning::{Demand, Learned};
+use crate::learning::Demand;
 use crate::model::assumptions::{Strength, add_model_assumptions};
-use crate::resources::timed;
 use crate::select::glob_of;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
@@ -49,18 +46,13 @@ struct Variant {
     learned: Vec<String>,
     /// The theorems that need a proof; those that were attempted have the reason why they have none.
     open: BTreeMap<usize, Failure>,
-    /// The processor time of this thread at which the search ends.
-    deadline: Option<Duration>,
+    deadline: Deadline,
 }
 
 impl Variant {
     fn is_out_of_budget(&self, prover: &Prover<'_>) -> bool {
-        prover.is_exhausted() || is_past(self.deadline)
+        prover.is_exhausted() || self.deadline.is_past()
     }
-}
-
-fn is_past(deadline: Option<Duration>) -> bool {
-    deadline.is_some() && thread_time() >= deadline
 }
 
 /// The liveness theorems without a proof, up to the last selected one: it may use the others as lemmas.
@@ -108,20 +100,16 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
         sources: state.sources.clone(),
         guidance,
         learned: Vec::new(),
-        open: theorems.iter().map(|fact| (*fact, Failure::default())).collect(),
-        deadline: thread_time().map(|now| now + BACKSTOP.max(2 * prover.solving.search.unwrap_or_default())),
+        open: theorems.iter().map(|fact| (*fact, Failure::cut_short())).collect(),
+        deadline: Deadline::after(BACKSTOP.max(2 * prover.solving.search.unwrap_or_default())),
     };
+    if let Some(model) = prover.front.model.as_ref().filter(|_| !prover.solving.is_strict) {
+        add_model_assumptions(&mut variant.module, model, Strength::Relations);
+        variant.strength = variant.strength.max(Some(Strength::Relations));
+    }
     prove_open(prover, state, &mut variant)?;
-    narrow(prover, state, &mut variant, Strength::Relations)?;
     // A theorem that becomes a lemma may let the next one get as far as its premises.
     while learn(prover, state, &mut variant, &theorems)? {}
-    narrow(prover, state, &mut variant, Strength::Bounds)?;
-    narrow(prover, state, &mut variant, Strength::Values)?;
-    if variant.is_out_of_budget(prover) {
-        for failure in variant.open.values_mut() {
-            *failure = Failure { is_cut_short: true, impasse: failure.impasse.take(), ..Failure::default() };
-        }
-    }
     // The effort spent in vain must not cost the run the proofs that were found.
     let waste = Waste::new(0);
     let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
@@ -131,49 +119,34 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
 
 /// Attempts the open theorems in order, so that each can use those before it.
 fn prove_open(prover: &mut Prover<'_>, state: &ProofState, variant: &mut Variant) -> Result<()> {
+    // A configuration often repeats a theorem of its module, which would fail in the same way.
+    let mut failures: BTreeMap<_, Failure> = BTreeMap::new();
     for fact in variant.open.keys().copied().collect::<Vec<_>>() {
-        if variant.is_out_of_budget(prover) {
-            break;
-        }
-        let mut trial = variant.clone();
-        match prove_theorem(prover, state, &mut trial, fact)? {
-            None => {
-                trial.open.remove(&fact);
-                *variant = trial;
-            }
-            Some(failure) => drop(variant.open.insert(fact, failure)),
+        let problem = problem_key(state, fact);
+        let failure = match failures.get(&problem) {
+            Some(failure) => Some(failure.transferred_to(fact)),
+            None if variant.is_out_of_budget(prover) => continue,
+            None => prove_theorem(prover, state, variant, fact)?,
+        };
+        if let Some(failure) = failure {
+            failures.insert(problem, failure.clone());
+            variant.open.insert(fact, failure);
+        } else {
+            failures.clear();
+            variant.open.remove(&fact);
         }
     }
     Ok(())
 }
 
-/// Tries again with stronger assumptions from the configured model, if they exclude the instance of a sample
-/// or a premise was undecided.
-fn narrow(
-    prover: &mut Prover<'_>,
-    state: &ProofState,
-    variant: &mut Variant,
-    strength: Strength,
-) -> Result<()> {
-    let may_narrow = !variant.open.is_empty() && !prover.solving.is_strict && !prover.solving.stop.is_set();
-    let Some(model) = prover.front.model.as_ref().filter(|_| may_narrow) else { return Ok(()) };
-    let mut narrower = Variant { strength: variant.strength.max(Some(strength)), ..variant.clone() };
-    if !add_model_assumptions(&mut narrower.module, model, strength) {
-        return Ok(());
-    }
-    let added = &narrower.module.facts[variant.module.facts.len()..];
-    let is_excluded = |instance| {
-        let evaluator = Evaluator::new(&narrower.module, instance, Bounds::Bounded);
-        added.iter().any(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(false))
-    };
-    if variant.open.values().any(|it| it.is_undecided || it.instances.iter().any(is_excluded)) {
-        prove_open(prover, state, &mut narrower)?;
-        // The weakest relations are kept on a tie, as they are for invariants.
-        if narrower.open.len() < variant.open.len() || strength == Strength::Relations {
-            *variant = narrower;
-        }
-    }
-    Ok(())
+/// Identifies the statement of a theorem without a proof, and the invariants that it may use.
+fn problem_key(state: &ProofState, fact: usize) -> (Key, BTreeSet<Key>, usize) {
+    let Decomposition { program, tree, .. } = &state.decomposition;
+    let theorem = &program.module.facts[fact];
+    let invariants = tree.liveness.iter().filter(|goal| goal.id.0 == fact).flat_map(|goal| &goal.invariants);
+    // Hints make a theorem a problem of its own.
+    let position = if matches!(theorem.proof, lang::typed::Proof::By(_)) { fact } else { usize::MAX };
+    (key(&theorem.statement), invariants.map(key).collect(), position)
 }
 
 /// The guidance with the first proposal for each open theorem. Those fit the reachable states.
@@ -195,26 +168,14 @@ fn learn(
     variant: &mut Variant,
     theorems: &BTreeSet<usize>,
 ) -> Result<bool> {
-    let solving = prover.solving;
     let lacking = variant.open.iter().find(|(_, it)| it.has_counterexample && !it.first_proposal.is_empty());
-    let (Some(learner), Some((&theorem, _))) =
-        (solving.learner.filter(|_| solving.may_infer && !variant.is_out_of_budget(prover)), lacking)
-    else {
-        return Ok(false);
-    };
+    let Some((&theorem, _)) = lacking.filter(|_| !variant.is_out_of_budget(prover)) else { return Ok(false) };
     let Some(decomposition) = prover.decompose(&variant.module, &with_first_proposals(variant)) else {
         return Ok(false);
     };
     let demand = demand(&decomposition, theorem, &variant.guidance.unproved);
-    let mut front = prover.front.without_obligations();
-    if let Some(strength) = variant.strength.filter(|_| !solving.is_strict) {
-        assume_configured(&mut front, strength);
-    }
-    (solving.on_event)(Event::Phase(Phase::Strengthen));
-    let Learned::Invariant(proposal) =
-        timed(&mut prover.times.search, || learner(&front, solving, Some(&demand)))
-    else {
-        prover.charge(learning::FAILURE_COST);
+    let least = variant.strength.unwrap_or(Strength::Relations);
+    let Some((mut front, proposal)) = learning::learn(prover, Some(demand), least, false) else {
         return Ok(false);
     };
     let Some(module) = learning::with_definition(prover, &variant.module, &mut front, &proposal) else {
@@ -223,21 +184,15 @@ fn learn(
     // The new invariant replaces the auxiliary invariants of earlier theorems, so it must precede these.
     let earlier = variant.guidance.eliminated_candidates.keys().map(|position| position.0);
     let first = earlier.chain(theorems.first().copied()).min().unwrap_or(theorem);
-    let guidance = Guidance {
-        eliminated_candidates: [((first, 0), BTreeSet::new())].into(),
-        candidate_definition: Some(proposal.name),
-        has_larger_budget: true,
-        // The operators may have other numbers now.
-        liveness_proofs: BTreeMap::new(),
-        ..variant.guidance.clone()
-    };
+    // The liveness proofs are dropped, because the operators may have other numbers now.
+    let Guidance { use_abstract_invariants, unproved, .. } = variant.guidance.clone();
     let mut stronger = Variant {
         module,
-        strength: variant.strength,
+        strength: front.model.as_ref().map(|model| model.strength),
         sources: Some(front.sources),
-        guidance,
+        guidance: Guidance { use_abstract_invariants, unproved, ..learning::guidance_for(&proposal, first) },
         learned: proposal.conjuncts,
-        open: theorems.iter().map(|fact| (*fact, Failure::default())).collect(),
+        open: theorems.iter().map(|fact| (*fact, Failure::cut_short())).collect(),
         deadline: variant.deadline,
     };
     prove_open(prover, state, &mut stronger)?;
@@ -250,13 +205,14 @@ fn learn(
 
 /// The premises of all proofs about the same steps as those of a theorem.
 fn demand(decomposition: &Decomposition, theorem: usize, unproved: &BTreeSet<usize>) -> Demand {
-    let steps =
-        |goal: &Goal| goal.next.iter().map(|(action, _)| vcgen::alpha::key(action)).collect::<Vec<_>>();
+    let steps = |goal: &Goal| goal.next.iter().map(|(action, _)| key(action)).collect::<Vec<_>>();
     let goals = &decomposition.tree.liveness;
     let wanted = goals.iter().find(|goal| goal.id.0 == theorem).map(steps);
     let derivations =
         goals.iter().filter(|goal| Some(steps(goal)) == wanted).flat_map(|goal| &goal.derivation);
-    let premises = derivations.flat_map(|it| &it.premises).map(|it| it.formula.clone()).collect();
+    let mut seen = BTreeSet::new();
+    let premises = derivations.flat_map(|it| &it.premises).filter(|it| seen.insert(key(&it.formula)));
+    let premises = premises.map(|it| it.formula.clone()).collect();
     Demand { module: module_of(&decomposition.program), theorem, premises, unproved: unproved.clone() }
 }
 

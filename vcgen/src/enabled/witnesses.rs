@@ -44,6 +44,15 @@ pub(crate) fn extreme_members(program: &Program, formula: &Expr) -> Vec<Expr> {
     search.lemmas
 }
 
+fn unfold_set(program: &Program, set: &Expr) -> Expr {
+    match &set.kind {
+        K::Apply(operator, args, time) if !program.is_recursive(*operator) => {
+            unfold_set(program, &program.unfold(*operator, args, *time))
+        }
+        _ => set.clone(),
+    }
+}
+
 struct ExtremeSearch<'p> {
     program: &'p Program,
     /// The variables that are bound around the current subformula.
@@ -77,12 +86,16 @@ impl ExtremeSearch<'_> {
     }
 
     fn add_lemma(&mut self, binder: &Binder, is_extreme: &Expr) {
-        let is_universal = matches!(is_extreme.kind, K::Quantifier(Quantifier::Forall, ..));
-        let Some(conditions) =
-            sufficient_conditions(self.program, binder, is_extreme).filter(|_| is_universal)
-        else {
-            return;
+        let K::Quantifier(Quantifier::Forall, rivals, compared) = &is_extreme.kind else { return };
+        // A definition would hide that the set is a subset of a finite one.
+        let unfolded = |binder: &Binder| Binder {
+            local: binder.local,
+            domain: binder.domain.as_ref().map(|set| unfold_set(self.program, set)),
         };
+        let binder = &unfolded(binder);
+        let is_extreme =
+            &expr::quantifier(Quantifier::Forall, rivals.iter().map(unfolded).collect(), compared.clone());
+        let Some(conditions) = sufficient_conditions(self.program, binder, is_extreme) else { return };
         let exists = expr::quantifier(Quantifier::Exists, vec![binder.clone()], is_extreme.clone());
         let lemma = expr::implies(&expr::and(conditions, exists.span), &exists);
         let close = |lemma: Expr, outer: &Binder| {

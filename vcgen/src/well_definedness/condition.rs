@@ -51,6 +51,17 @@ impl Condition {
         })
     }
 
+    /// A value that is equal for conditions that repeat each other.
+    pub(crate) fn identity(&self) -> impl Eq + std::hash::Hash + use<> {
+        // Callers ask which variable has no type, and which recursion must terminate.
+        let head = match self.term.kind {
+            ExprKind::Variable(id, time) => (Some((id, time)), None),
+            ExprKind::Apply(operator, ..) => (None, Some(operator)),
+            _ => (None, None),
+        };
+        (AlphaEquivalent(self.formula()), head, self.is_indirect)
+    }
+
     /// A formula that implies the condition and is short enough to add to an invariant: it keeps only simple
     /// premises about the variables that the requirement mentions.
     pub(crate) fn conjunct(&self, program: &Program) -> Expr {
@@ -230,14 +241,6 @@ pub(super) fn within(scope: &Scope, mut conditions: Vec<Condition>) -> Vec<Condi
 /// Removes repeated conditions.
 pub(super) fn distinct(mut conditions: Vec<Condition>) -> Vec<Condition> {
     let mut seen = IndexSet::new();
-    conditions.retain(|condition| {
-        // Callers ask which variable has no type, and which recursion must terminate.
-        let head = match condition.term.kind {
-            ExprKind::Variable(id, time) => (Some((id, time)), None),
-            ExprKind::Apply(operator, ..) => (None, Some(operator)),
-            _ => (None, None),
-        };
-        seen.insert((AlphaEquivalent(condition.formula()), head, condition.is_indirect))
-    });
+    conditions.retain(|condition| seen.insert(condition.identity()));
     conditions
 }

@@ -3,9 +3,9 @@
 //! A *goal* is one case of a behavior that would violate the theorem, and a *proposal* is a list of proof
 //! rules that excludes it on the *samples*, which are steps of small instances. Each round submits the
 //! premises of these rules to the solver. A premise that fails yields a counterexample, which becomes a
-//! sample; if it has none, its rule is banned.
+//! sample; if it has none, its rule is banned. If no proposal fits the samples, the assumptions of the
+//! configured model may exclude some.
 
-use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,13 +20,14 @@ use lang::typed::{ExprKind, FactKind, Module};
 use liveness::{Impasse, Proposal, Search, module_of};
 use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome};
 use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof};
-use vcgen::decompose::{Decomposition, assume_finite};
+use vcgen::decompose::{Decomposition, Guidance, assume_finite};
 use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
 
-use super::{Variant, is_past};
+use super::Variant;
 use crate::attempt::{AttemptContext, Solving, attempt};
 use crate::event::unwatched;
+use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::model::sizes::visit_reachable;
 use crate::resources::timed;
 use crate::scheduler::helpers::{untried_helpers, withdraw_failed};
@@ -60,16 +61,26 @@ pub(super) struct Failure {
     pub(super) impasse: Option<Impasse>,
     /// Or the definition that only the configuration makes finite, although the proof needs that.
     pub(super) overridden: Option<String>,
-    /// The instances of all samples.
-    pub(super) instances: Vec<Instance>,
-    /// Whether a premise had a counterexample, and whether one failed without.
+    /// Whether a premise had a counterexample.
     pub(super) has_counterexample: bool,
-    pub(super) is_undecided: bool,
     /// Whether the run gave up before the search had ended.
     pub(super) is_cut_short: bool,
 }
 
+impl Failure {
+    pub(super) fn cut_short() -> Self {
+        Self { is_cut_short: true, ..Self::default() }
+    }
+
+    /// The same failure for another theorem with the same goals.
+    pub(super) fn transferred_to(&self, fact: usize) -> Self {
+        let proofs = self.first_proposal.iter().map(|(id, proof)| ((fact, id.1), Arc::clone(proof)));
+        Self { first_proposal: proofs.collect(), ..self.clone() }
+    }
+}
+
 /// Adds a proof of a theorem to a variant of the module, with the invariants and assumptions that it needs.
+/// Without a proof, the variant gains only invariants.
 pub(super) fn prove_theorem(
     prover: &mut Prover<'_>,
     state: &ProofState,
@@ -77,49 +88,25 @@ pub(super) fn prove_theorem(
     fact: usize,
 ) -> Result<Option<Failure>> {
     let (stop, deadline) = (prover.solving.stop, variant.deadline);
-    let (n_polls, is_late) = (Cell::new(0_u32), Cell::new(false));
-    let is_over = || {
-        // Reading the clock is a system call.
-        if n_polls.replace(n_polls.get().wrapping_add(1)).is_multiple_of(32) {
-            is_late.set(is_past(deadline));
-        }
-        stop.is_set() || is_late.get()
+    let is_over = || stop.is_set() || deadline.is_past();
+    let Some(first) = prover.decompose(&variant.module, &variant.guidance) else {
+        return Ok(Some(Failure::cut_short()));
     };
-    let mut failure = Failure::default();
-    let Some(first) = prover.decompose(&variant.module, &variant.guidance) else { return Ok(Some(failure)) };
     let configured = prover.front.model.as_ref().and_then(|model| model.instance(&variant.module));
     let search = |goal: &Goal| (goal.id, Search::new(&first.program, goal, configured.as_ref(), &is_over));
-    let mut searches: BTreeMap<GoalId, Search<'_>> =
-        timed(&mut prover.times.search, || goals_of(&first, fact).map(search).collect());
-    failure.instances.extend(searches.values().take(1).flat_map(Search::instances).cloned());
-    let (mut has_invariants, mut n_undecided) = (false, 0);
-    let mut proposals: BTreeMap<GoalId, Proposal> = BTreeMap::new();
+    let searches = timed(&mut prover.times.search, || goals_of(&first, fact).map(search).collect());
+    let (proposals, failure) = Default::default();
+    let mut rounds = Rounds { fact, trial: variant.clone(), searches, proposals, failure, n_undecided: 0 };
+    let mut has_invariants = false;
     for round in 0..MAX_ROUNDS {
-        for (id, search) in &searches {
-            if proposals.contains_key(id) {
-                continue;
-            }
-            match timed(&mut prover.times.search, || search.propose()) {
-                Ok(proposal) => {
-                    variant.guidance.liveness_proofs.insert(*id, Arc::new(proposal.proof.clone()));
-                    proposals.insert(*id, proposal);
-                }
-                Err(impasse) => {
-                    tracing::debug!(round, ?impasse, "no liveness proof");
-                    return Ok(Some(Failure {
-                        impasse: (round == 0 && !is_over()).then_some(impasse),
-                        ..failure
-                    }));
-                }
-            }
+        if !rounds.propose(prover, round) {
+            break;
         }
-        if round == 0 {
-            failure.first_proposal = variant.guidance.liveness_proofs.clone();
-            failure.first_proposal.retain(|id, _| id.0 == fact);
-        }
-        let Some(decomposition) = prover.decompose(&variant.module, &variant.guidance) else { break };
+        let Some(decomposition) = prover.decompose(&rounds.trial.module, &rounds.trial.guidance) else {
+            break;
+        };
         let goals: Vec<&Goal> =
-            goals_of(&decomposition, fact).filter(|it| searches.contains_key(&it.id)).collect();
+            goals_of(&decomposition, fact).filter(|it| rounds.searches.contains_key(&it.id)).collect();
         if goals.iter().any(|goal| goal.derivation.is_none()) {
             tracing::debug!("the checker rejects a liveness proof");
             break;
@@ -134,46 +121,128 @@ pub(super) fn prove_theorem(
             has_failed =
                 has_failed || !first_failures(prover, &decomposition, goal, &mut results)?.is_empty();
         }
-        if has_failed && !std::mem::replace(&mut has_invariants, true) {
-            // Type invariants are the most common gap, and would take many counterexamples to close.
-            if add_invariants(prover, state, &variant.module, &mut variant.guidance, fact)? {
-                continue;
-            }
+        // Type invariants are the most common gap, and would take many counterexamples to close.
+        if has_failed
+            && !std::mem::replace(&mut has_invariants, true)
+            && add_invariants(prover, state, &variant.module, &mut variant.guidance, fact)?
+        {
+            let liveness_proofs = std::mem::take(&mut rounds.trial.guidance.liveness_proofs);
+            rounds.trial.guidance = Guidance { liveness_proofs, ..variant.guidance.clone() };
+            continue;
         }
-        for goal in goals {
-            let Some((search, proposal)) = searches.get_mut(&goal.id).zip(proposals.get(&goal.id)) else {
-                continue;
-            };
-            let finite = finite_sets(prover, &variant.module, search);
-            match review(prover, &decomposition, goal, &mut results, finite.is_some())? {
-                Review::Proved => drop(searches.remove(&goal.id)),
-                Review::NeedsFiniteness => {
-                    variant.module = finite.unwrap_or_else(|| variant.module.clone());
-                    break;
-                }
-                Review::Refuted(counterexamples) => {
-                    failure.has_counterexample = true;
-                    prover.charge(REFUTED_COST);
-                    failure.instances.extend(counterexamples.iter().map(|it| it.instance.clone()));
-                    for counterexample in &counterexamples {
-                        search.add_counterexample(counterexample);
-                    }
-                    proposals.remove(&goal.id);
-                }
-                Review::Undecided(rule) => {
-                    (failure.is_undecided, n_undecided) = (true, n_undecided + 1);
-                    if n_undecided > MAX_UNDECIDED || !rule.is_some_and(|rule| search.ban(proposal, rule)) {
-                        return Ok(Some(failure));
-                    }
-                    proposals.remove(&goal.id);
-                }
-            }
+        if !rounds.revise(prover, &decomposition, &goals, &mut results)? {
+            break;
         }
-        if searches.is_empty() {
+        if rounds.searches.is_empty() {
+            *variant = rounds.trial;
             return Ok(None);
         }
     }
-    Ok(Some(failure))
+    Ok(Some(Failure { is_cut_short: variant.is_out_of_budget(prover), ..rounds.failure }))
+}
+
+/// The state of the search for one theorem.
+struct Rounds<'a> {
+    fact: usize,
+    /// The variant with the current proposals, and with the assumptions that they need.
+    trial: Variant,
+    /// The searches for the goals that are not proved yet.
+    searches: BTreeMap<GoalId, Search<'a>>,
+    /// The proposals that have not been rejected.
+    proposals: BTreeMap<GoalId, Proposal>,
+    failure: Failure,
+    n_undecided: usize,
+}
+
+impl Rounds<'_> {
+    /// Finds a proposal for each goal that has none. Returns whether there are any.
+    fn propose(&mut self, prover: &mut Prover<'_>, round: usize) -> bool {
+        let model = prover.front.model.as_ref().filter(|_| !prover.solving.is_strict);
+        for (id, search) in
+            self.searches.iter_mut().filter(|(id, _)| !self.proposals.contains_key(id)).collect::<Vec<_>>()
+        {
+            let mut found = timed(&mut prover.times.search, || search.propose());
+            // The theorem may be false of the instances that stronger assumptions exclude.
+            for strength in [Strength::Bounds, Strength::Values] {
+                let Some(model) = model.filter(|_| found.is_err()) else { break };
+                let (n_facts, module) = (self.trial.module.facts.len(), &mut self.trial.module);
+                add_model_assumptions(module, model, strength);
+                self.trial.strength = self.trial.strength.max(Some(strength));
+                if search.exclude(&|instance| violates(module, n_facts, instance)) {
+                    found = timed(&mut prover.times.search, || search.propose()).or(found);
+                }
+            }
+            match found {
+                Ok(proposal) => {
+                    self.trial.guidance.liveness_proofs.insert(*id, Arc::new(proposal.proof.clone()));
+                    self.proposals.insert(*id, proposal);
+                }
+                Err(impasse) => {
+                    tracing::debug!(round, ?impasse, "no liveness proof");
+                    self.failure.impasse = (round == 0 && !self.trial.deadline.is_past()).then_some(impasse);
+                    return false;
+                }
+            }
+        }
+        if round == 0 {
+            self.failure.first_proposal = self.trial.guidance.liveness_proofs.clone();
+            self.failure.first_proposal.retain(|id, _| id.0 == self.fact);
+        }
+        true
+    }
+
+    /// Closes the goals whose premises are proved, and learns from those that fail. Returns whether the
+    /// search goes on.
+    fn revise(
+        &mut self,
+        prover: &mut Prover<'_>,
+        decomposition: &Decomposition,
+        goals: &[&Goal],
+        results: &mut Results,
+    ) -> Result<bool> {
+        for goal in goals {
+            let (Some(search), Some(proposal)) =
+                (self.searches.get_mut(&goal.id), self.proposals.get(&goal.id))
+            else {
+                continue;
+            };
+            let finite = finite_sets(prover, &self.trial.module, search);
+            let remedies = Remedies { may_refute: proposal.is_sampled, may_assume_finite: finite.is_some() };
+            match review(prover, decomposition, goal, results, remedies)? {
+                Review::Proved => drop(self.searches.remove(&goal.id)),
+                Review::NeedsFiniteness => {
+                    self.trial.module = finite.unwrap_or_else(|| self.trial.module.clone());
+                    break;
+                }
+                Review::Refuted(counterexamples) => {
+                    self.failure.has_counterexample = true;
+                    prover.charge(REFUTED_COST);
+                    for counterexample in &counterexamples {
+                        search.add_counterexample(counterexample);
+                    }
+                    self.proposals.remove(&goal.id);
+                }
+                Review::Undecided(rule) => {
+                    self.n_undecided += 1;
+                    if self.n_undecided > MAX_UNDECIDED
+                        || !rule.is_some_and(|rule| search.ban(proposal, rule))
+                    {
+                        return Ok(false);
+                    }
+                    self.proposals.remove(&goal.id);
+                }
+            }
+        }
+        Ok(true)
+    }
+}
+
+/// Whether an instance falsifies one of the facts of a module from position `first` on.
+fn violates(module: &Module, first: usize, instance: &Instance) -> bool {
+    let evaluator = Evaluator::new(module, instance, Bounds::Bounded);
+    module.facts[first..]
+        .iter()
+        .any(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(false))
 }
 
 fn goals_of(decomposition: &Decomposition, fact: usize) -> impl Iterator<Item = &Goal> {
@@ -212,13 +281,20 @@ enum Review {
     Undecided(Option<usize>),
 }
 
+/// The ways in which a failed premise may be handled.
+#[derive(Clone, Copy)]
+struct Remedies {
+    may_refute: bool,
+    may_assume_finite: bool,
+}
+
 /// Explains why the premises of a goal have failed with the brief budget, or proves them with the full one.
 fn review(
     prover: &mut Prover<'_>,
     decomposition: &Decomposition,
     goal: &Goal,
     results: &mut Results,
-    may_assume_finite: bool,
+    remedies: Remedies,
 ) -> Result<Review> {
     let lines = goal.derivation.as_ref().map(|it| it.lines.join("\n")).unwrap_or_default();
     tracing::debug!("liveness proposal: {lines}");
@@ -234,10 +310,12 @@ fn review(
         tracing::debug!(failed = ?failed.iter().map(|it| &it.name).collect::<Vec<_>>(), "liveness premises");
         let mut counterexamples = Vec::new();
         for premise in failed.iter().take(MAX_REFUTED) {
-            counterexamples.extend(refute(prover, &module, goal, premise));
+            if remedies.may_refute {
+                counterexamples.extend(refute(prover, &module, goal, premise));
+            }
             let needs_finiteness =
                 expr::any(&premise.formula, &mut |it| matches!(it.kind, ExprKind::IsFinite(_)));
-            if counterexamples.is_empty() && needs_finiteness && may_assume_finite {
+            if counterexamples.is_empty() && needs_finiteness && remedies.may_assume_finite {
                 return Ok(Review::NeedsFiniteness);
             }
         }

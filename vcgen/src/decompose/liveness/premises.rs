@@ -10,6 +10,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use indexmap::IndexSet;
 use lang::source::Span;
 use lang::typed::Time;
 
@@ -114,8 +115,15 @@ impl PremiseProver<'_> {
             written: library.labeled_invariants_of(specification).into_iter().collect(),
             constants: library.constant_facts(program, |_| tier::FACTS),
         };
-        let with_conditions =
-            |it: &Premise| it.is_step.then(|| conditions.of_abstract_action(&[], &[], &it.formula));
+        // The premises share most of their facts. A proof needs all premises, so the first one that has a
+        // condition proves it for the others.
+        let mut seen = IndexSet::new();
+        let with_conditions = |premise: &Premise| {
+            let mut own =
+                premise.is_step.then(|| conditions.of_abstract_action(&[], &[], &premise.formula))?;
+            own.retain(|condition| seen.insert(condition.identity()));
+            Some(own)
+        };
         let of_premises: Vec<_> = premises.iter().map(with_conditions).collect();
         let step_node = out.child(self.node, "step", "premises about steps", self.span);
         let next = specification.next.iter();

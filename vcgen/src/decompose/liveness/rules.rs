@@ -15,7 +15,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind as K, LocalId, Quantifier};
+use lang::typed::{
+    Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind as K, LocalId, Quantifier, Time, VariableId,
+};
 
 use super::proof::{Argument, ConditionArgument, ConditionUse, Direction, Order, Proof, Rank, Rule};
 use super::terms::Importer;
@@ -65,6 +67,7 @@ pub fn derive(program: &Program, violation: &Violation, proof: &Proof, span: Spa
         start: Some(Vec::new()),
         states: Vec::new(),
         steps: Vec::new(),
+        settled: BTreeSet::new(),
         suffixes: BTreeSet::new(),
     };
     checker.enter(&mut tail, 0)?;
@@ -81,9 +84,32 @@ struct Tail<'p> {
     /// time.
     start: Option<Vec<Expr>>,
     states: Vec<Expr>,
+    /// The facts about its steps, oldest first. They include each of `states`, before and after the step.
     steps: Vec<Expr>,
+    /// The variables `v` for which `v' = v` is among `steps`.
+    settled: BTreeSet<VariableId>,
     /// The suffixes of the violation that it is a suffix of.
     suffixes: BTreeSet<usize>,
+}
+
+impl Tail<'_> {
+    fn add_state_fact(&mut self, program: &Program, fact: Expr) {
+        self.steps.push(expr::and([fact.clone(), self.after(program, &fact)], fact.span));
+        self.states.push(fact);
+    }
+
+    /// The value of a state function after a step of the tail. Settled variables are not primed, which
+    /// substitutes equals for equals; a solver would not carry a formula with quantifiers across `v' = v`.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only variables and operators are primed")]
+    fn after(&self, program: &Program, term: &Expr) -> Expr {
+        let mut read = BTreeSet::new();
+        expr::reads(program, term, Time::Now, &mut read);
+        match &term.kind {
+            _ if read.is_subset(&self.settled) => term.clone(),
+            K::Variable(..) | K::Apply(..) => expr::prime(program, term),
+            _ => expr::map_children(term, &mut |child| self.after(program, child)),
+        }
+    }
 }
 
 struct Checker<'p> {
@@ -120,8 +146,8 @@ impl<'p> Checker<'p> {
         }
         // END. The tail has a first state, and no state satisfies the facts about it.
         self.begin("end", "these facts contradict each other");
-        let facts = tail.start.iter().flatten().chain(&tail.states).cloned().collect();
-        self.require(&tail, facts, &expr::bool(false, self.span), false);
+        let facts = tail.start.iter().flatten().chain(&tail.states).cloned();
+        self.require(&tail, &[expr::and(facts, self.span)], &expr::bool(false, self.span), false);
         Some(())
     }
 
@@ -140,7 +166,9 @@ impl<'p> Checker<'p> {
         self.require_finite(tail, &suffix.binders);
         let expand = |facts: &Vec<Expr>| facts.iter().map(|it| self.expand(it)).collect::<Vec<_>>();
         tail.start = suffix.start.as_ref().map(expand);
-        tail.states.extend(expand(&suffix.states));
+        for fact in expand(&suffix.states) {
+            tail.add_state_fact(self.program, fact);
+        }
         tail.steps.extend(expand(&suffix.steps));
         tail.suffixes.insert(position);
         self.derivation.sources.extend(suffix.sources.iter().cloned());
@@ -153,8 +181,8 @@ impl<'p> Checker<'p> {
         self.begin("keep", &self.narrator.kept(&predicate));
         let predicate = self.expand(&predicate);
         self.require_state(tail, &expr::implies(&expr::and(tail.start.clone()?, self.span), &predicate));
-        self.require_step(tail, &expr::implies(&predicate, &self.prime(&predicate)));
-        tail.states.push(predicate);
+        self.require_step(tail, &expr::implies(&predicate, &tail.after(self.program, &predicate)));
+        tail.add_state_fact(self.program, predicate);
         Some(())
     }
 
@@ -165,7 +193,7 @@ impl<'p> Checker<'p> {
         let rank = tail.terms.rank(rank)?;
         self.begin("settle", &self.narrator.settled(&rank));
         let (binders, now) = (&rank.binders, self.expand(&rank.term));
-        let next = self.prime(&now);
+        let next = tail.after(self.program, &now);
         let subset = |left: &Expr, right: &Expr| self.formula(K::SubsetEq(left.clone(), right.clone()));
         let (is_ordered, never_grows) = match (&rank.order, &now.sort) {
             (Order::Truth, Sort::Bool) => (expr::bool(true, self.span), expr::implies(&next, &now)),
@@ -190,6 +218,10 @@ impl<'p> Checker<'p> {
         self.require_state(tail, &self.for_all(binders, is_ordered));
         self.require_step(tail, &expr::for_all(binders, expr::implies(&others_are_same, &never_grows)));
         tail.steps.push(expr::for_all(binders, is_same));
+        // Under a quantifier, the equation says nothing if the domain is empty.
+        if let (K::Variable(variable, _), []) = (&now.kind, binders.as_slice()) {
+            tail.settled.insert(*variable);
+        }
         tail.start = None;
         Some(())
     }
@@ -233,9 +265,10 @@ impl<'p> Checker<'p> {
             self.require_state(tail, &self.for_all(binders, expr::implies(region, &enabled)));
         }
         let region = region.unwrap_or(enabled);
-        let stays = expr::and([self.prime(&region), expr::not(&self.expand(&condition.taken))], self.span);
+        let is_idle = expr::not(&self.expand(&condition.taken));
+        let stays = expr::and([tail.after(self.program, &region), is_idle], self.span);
         self.require_step(tail, &expr::for_all(binders, expr::implies(&region, &stays)));
-        tail.states.push(expr::for_all(binders, expr::not(&region)));
+        tail.add_state_fact(self.program, expr::for_all(binders, expr::not(&region)));
         Some(())
     }
 
@@ -254,7 +287,10 @@ impl<'p> Checker<'p> {
             tail.start = None;
         }
         self.require_step(tail, &expr::for_all(binders, expr::not(&self.expand(&condition.taken))));
-        tail.states.push(expr::for_all(binders, expr::not(&self.expand(&condition.enabled))));
+        tail.add_state_fact(
+            self.program,
+            expr::for_all(binders, expr::not(&self.expand(&condition.enabled))),
+        );
         Some(())
     }
 
@@ -302,7 +338,7 @@ impl<'p> Checker<'p> {
         let predicate = tail.terms.predicate(predicate)?;
         self.begin("fix", &self.narrator.named(&binder, &predicate));
         let predicate = self.expand(&predicate);
-        let stays = self.prime(&predicate);
+        let stays = tail.after(self.program, &predicate);
         self.name_witness(tail, binder, predicate, &stays);
         Some(())
     }
@@ -330,9 +366,9 @@ impl<'p> Checker<'p> {
         let of_previous = expr::and([is_natural, is_smaller_witness(&previous)], span);
         let has_smaller =
             expr::or([of_previous, expr::quantifier(Quantifier::Exists, vec![other], some)], span);
-        let never_grows = self.prime(&expr::or([predicate.clone(), has_smaller.clone()], span));
+        let never_grows = tail.after(program, &expr::or([predicate.clone(), has_smaller.clone()], span));
         self.name_witness(tail, binder, predicate, &never_grows);
-        tail.states.push(expr::not(&has_smaller));
+        tail.add_state_fact(program, expr::not(&has_smaller));
         Some(())
     }
 
@@ -342,7 +378,7 @@ impl<'p> Checker<'p> {
         self.require_state(tail, &expr::quantifier(Quantifier::Exists, binders.clone(), predicate.clone()));
         self.require_step(tail, &expr::for_all(&binders, expr::implies(&predicate, after)));
         tail.fixed.extend(binders);
-        tail.states.push(predicate);
+        tail.add_state_fact(self.program, predicate);
         tail.start = None;
     }
 
@@ -351,11 +387,11 @@ impl<'p> Checker<'p> {
         let predicate = tail.terms.predicate(predicate)?;
         self.begin("cases", &self.narrator.unchanging(&predicate));
         let expanded = self.expand(&predicate);
-        self.require_step(tail, &expr::equal(&self.prime(&expanded), &expanded));
+        self.require_step(tail, &expr::equal(&tail.after(self.program, &expanded), &expanded));
         for (case, argument) in [predicate.clone(), expr::not(&predicate)].iter().zip(arguments) {
             self.add_line(&self.narrator.case(case));
             let mut tail = tail.clone();
-            tail.states.push(self.expand(case));
+            tail.add_state_fact(self.program, self.expand(case));
             self.depth += 1;
             self.check(tail, argument)?;
             self.depth -= 1;
@@ -382,21 +418,22 @@ impl<'p> Checker<'p> {
     }
 
     fn require_state(&mut self, tail: &Tail<'p>, formula: &Expr) {
-        self.require(tail, tail.states.clone(), formula, false);
+        self.require(tail, &[expr::and(tail.states.clone(), self.span)], formula, false);
     }
 
     fn require_step(&mut self, tail: &Tail<'p>, formula: &Expr) {
-        let after = tail.states.iter().map(|fact| self.prime(fact));
-        let facts = tail.states.iter().cloned().chain(after).chain(tail.steps.iter().cloned()).collect();
-        self.require(tail, facts, formula, true);
+        self.require(tail, &tail.steps, formula, true);
     }
 
-    fn require(&mut self, tail: &Tail<'p>, facts: Vec<Expr>, goal: &Expr, is_step: bool) {
+    /// The facts become nested implications. So the well-definedness conditions of a fact do not mention later
+    /// ones, and are the same in all premises.
+    fn require(&mut self, tail: &Tail<'p>, facts: &[Expr], goal: &Expr, is_step: bool) {
         if expr::is_bool(goal, true) {
             return;
         }
         let goal = Expr::new(goal.kind.clone(), Sort::Bool, self.span);
-        let formula = expr::for_all(&tail.fixed, expr::implies(&expr::and(facts, self.span), &goal));
+        let formula =
+            expr::for_all(&tail.fixed, facts.iter().rfold(goal, |inner, fact| expr::implies(fact, &inner)));
         // Facts occur several times, and each occurrence needs bound variables of its own.
         let formula = expr::substitute(self.program, &formula, &BTreeMap::new());
         let rule = self.n_rules;
@@ -410,10 +447,6 @@ impl<'p> Checker<'p> {
 
     fn expand(&self, formula: &Expr) -> Expr {
         expand_enabled(self.program, formula)
-    }
-
-    fn prime(&self, term: &Expr) -> Expr {
-        expr::prime(self.program, term)
     }
 
     fn formula(&self, kind: K) -> Expr {
