@@ -1,5 +1,5 @@
-//! Proposes a finite constant superset for a set that grows from step to step, so that the set can serve as a
-//! ranking function.
+//! Proposes bounds for terms that grow from step to step, so that they can serve as ranking functions: a finite
+//! constant superset for a set, and a range for a number.
 //!
 //! The bound comes from a type invariant, or is built to contain the sampled members. A *scope* is a list of
 //! variables that range over constant sets, and a *frame* is an instance with values for the Skolem constants
@@ -29,18 +29,38 @@ pub(crate) fn stated(program: &Program, invariants: &[Expr], set: &Expr) -> Opti
         return Some(domain.clone());
     }
     let K::Powerset(bound) = &type_of(program, invariants, set)?.kind else { return None };
-    Some(bound.clone())
+    Some(bound.clone()).filter(|bound| is_constant(program, bound) && !is_endless(program, bound))
 }
 
-/// A constant set that contains a term, according to the invariants.
+/// Whether a set is built from an infinite one in a way that usually makes it infinite too.
+fn is_endless(program: &Program, set: &Expr) -> bool {
+    match &unfolded(program, set).kind {
+        K::Builtin(builtin) => *builtin != BuiltinSet::Boolean,
+        K::SequenceSet(_) => true,
+        K::Powerset(base) | K::FunctionSet(_, base) => is_endless(program, base),
+        K::Union(left, right) => is_endless(program, left) || is_endless(program, right),
+        K::Product(factors) | K::RecordSet(_, _, factors) => factors.iter().any(|it| is_endless(program, it)),
+        _ => false,
+    }
+}
+
+/// The ends of the range that a type invariant states for a number. They may depend on the state.
+pub(crate) fn range(program: &Program, invariants: &[Expr], number: &Expr) -> Option<[Expr; 2]> {
+    let set = type_of(program, invariants, Some(number).filter(|it| it.sort == Sort::Int)?)?;
+    let K::Range(low, high) = &set.kind else { return None };
+    Some([low.clone(), high.clone()])
+}
+
+/// A set that contains a term, according to the invariants.
 fn type_of(program: &Program, invariants: &[Expr], term: &Expr) -> Option<Expr> {
     if let K::Index(function, _) = &term.kind {
         let K::FunctionSet(_, range) = &type_of(program, invariants, function)?.kind else { return None };
         return Some(unfolded(program, range));
     }
+    let is_usable = |set: &Expr| term.sort == Sort::Int || is_constant(program, set);
     invariants.iter().find_map(|invariant| match &unfolded(program, invariant).kind {
         K::And(conjuncts) => type_of(program, conjuncts, term),
-        K::In(element, set) if is_alpha_equivalent(element, term) && is_constant(program, set) => {
+        K::In(element, set) if is_alpha_equivalent(element, term) && is_usable(set) => {
             Some(unfolded(program, set))
         }
         K::SubsetEq(subset, set) if is_alpha_equivalent(subset, term) && is_constant(program, set) => {

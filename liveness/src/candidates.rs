@@ -19,7 +19,7 @@ use vcgen::decompose::liveness::Goal;
 use vcgen::{expr, print};
 
 use crate::bounds::{self, Enclosure, Seen};
-use crate::table::{Code, Table, UNDEFINED};
+use crate::table::{CANDIDATE_POLLS, Code, Memo, Table, UNDEFINED};
 use crate::vocabulary::{UNSCOPED, VARIABLE_COST, Vocabulary};
 
 /// The maximum numbers of predicates that are evaluated, and that are kept.
@@ -56,11 +56,20 @@ pub(crate) struct Literal {
 pub(crate) enum Measure {
     Truth(Literal),
     Difference(usize, usize),
+    /// A difference that an invariant shows to be natural: that of a number and an end of its range.
+    Distance(usize, usize),
     Sum(usize, usize),
     Shrinking(usize),
     Growing(usize, Expr),
     /// The least position of a value in a sequence, with a variable for it and the predicate that it satisfies.
     Least(usize, LocalId, Expr),
+}
+
+impl Measure {
+    /// Whether it is a number or a set whose bound is not a guess from the samples.
+    pub(crate) fn is_bounded(&self) -> bool {
+        matches!(self, Self::Distance(..) | Self::Shrinking(_) | Self::Growing(..) | Self::Least(..))
+    }
 }
 
 pub(crate) struct Candidates {
@@ -100,7 +109,7 @@ impl Candidates {
         n_terms: usize,
         banned: &BTreeSet<String>,
     ) -> Self {
-        let column = |memo: &crate::table::Memo, scope: usize, cost| Column {
+        let column = |memo: &Memo, scope: usize, cost| Column {
             term: memo.term().clone(),
             scope,
             cost,
@@ -257,10 +266,7 @@ impl Builder<'_> {
         let table = self.table;
         let (one, other) = (left.term.clone(), right.term.clone());
         let mut memo: IndexMap<[Code; 2], Option<bool>, FastHash> = IndexMap::default();
-        let contains = |member: Code, set: Code| {
-            let Value::Set(members) = table.decode(set)? else { return None };
-            Some(members.iter().any(|it| table.encode(it) == member))
-        };
+        let contains = |member: Code, set: Code| Some(table.members(set)?.binary_search(&member).is_ok());
         let holds = |a: Code, b: Code| {
             let truth = match relation {
                 Relation::Equal => Some(a == b),
@@ -360,6 +366,9 @@ impl Builder<'_> {
             found
                 .extend(self.bound(set, element).map(|bound| (cost, Measure::Growing(at, bound), set.scope)));
         }
+        for at in 0..self.all.terms.len() {
+            found.extend(self.add_distances(at));
+        }
         for literal in self.all.literals() {
             let atom = &self.all.atoms[literal.atom];
             found.extend(atom.is_changing.then_some((atom.cost, Measure::Truth(literal), atom.scope)));
@@ -367,6 +376,32 @@ impl Builder<'_> {
         found.retain(|(_, _, scope)| self.vocabulary.scopes[*scope].is_finite);
         found.sort_by_key(|(cost, ..)| *cost);
         self.all.measures = found.into_iter().map(|(_, measure, scope)| (measure, scope)).collect();
+    }
+
+    /// The distances of a number from the ends of the range that an invariant states for it, with their costs
+    /// and scopes.
+    fn add_distances(&mut self, number: usize) -> Vec<(u32, Measure, usize)> {
+        let Column { term, scope, cost, is_changing, .. } = self.all.terms[number].clone();
+        let (table, cost) = (self.table, cost + self.scope_cost(scope));
+        let Some(ends) = bounds::range(table.program, &self.goal.invariants, &term).filter(|_| is_changing)
+        else {
+            return Vec::new();
+        };
+        let [low, high] = ends.map(|end| {
+            let memo = Memo::new(table.program, &end, CANDIDATE_POLLS);
+            let codes = table.column(&memo, &self.vocabulary.scopes[UNSCOPED]).into();
+            let is_changing = memo.reads_state();
+            self.all.terms.push(Column {
+                term: end,
+                scope: UNSCOPED,
+                cost,
+                codes,
+                is_changing,
+                has_names: false,
+            });
+            self.all.terms.len() - 1
+        });
+        vec![(cost, Measure::Distance(number, low), scope), (cost, Measure::Distance(high, number), scope)]
     }
 
     fn add_least_position(&mut self, sequence: usize, value: usize) -> Measure {

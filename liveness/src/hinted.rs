@@ -15,7 +15,7 @@ use crate::bounds;
 use crate::mining::HINT_COST;
 use crate::proposal::{Proposal, proof_of};
 use crate::table::{Memo, Table};
-use crate::vocabulary::{Term, Vocabulary};
+use crate::vocabulary::{Term, UNSCOPED, Usage, Vocabulary};
 
 /// The proposal, if the theorem has hints, and there are no samples or they are too costly to evaluate.
 pub(crate) fn propose(
@@ -24,7 +24,7 @@ pub(crate) fn propose(
     vocabulary: &Vocabulary,
     banned: &BTreeSet<String>,
 ) -> Option<Proposal> {
-    let hints = || vocabulary.terms.iter().filter(|term| term.cost == HINT_COST);
+    let hints = || vocabulary.terms.iter().filter(|term| term.cost == HINT_COST && term.scope == UNSCOPED);
     let is_too_costly = |memo: &Memo, scope: usize| {
         table.column(memo, &vocabulary.scopes[scope]);
         memo.is_abandoned()
@@ -42,19 +42,21 @@ pub(crate) fn propose(
     let mut steps: Vec<(Rule, Option<String>)> =
         order.into_iter().map(|it| (Rule::Enter(it), None)).collect();
     let unless_banned = |rule: Rule, text: String| (!banned.contains(&text)).then_some((rule, Some(text)));
-    for Term { memo, scope, .. } in hints() {
+    for Term { memo, .. } in hints() {
         let text = print::formula(table.program, memo.term());
         let mut ranks = directions(table, goal, memo.term()).into_iter().enumerate();
         steps.extend(ranks.find_map(|(position, (term, order))| {
-            let rank =
-                Rank { binders: vocabulary.scopes[*scope].binders.clone(), term, order, precedence: None };
-            unless_banned(Rule::Settle(rank), format!("hint {position} {scope} {text}"))
+            let rank = Rank { binders: Vec::new(), term, order, precedence: None };
+            unless_banned(Rule::Settle(rank), format!("hint {position} {text}"))
         }));
     }
-    for (position, usage) in vocabulary.usages.iter().enumerate() {
-        if usage.arguments.arguments.iter().all(|it| matches!(it, ConditionArgument::Every(_))) {
-            steps
-                .extend(unless_banned(Rule::Trap(usage.arguments.clone(), None), format!("trap {position}")));
+    for (position, Usage { arguments, .. }) in vocabulary.usages.iter().enumerate() {
+        if arguments.arguments.iter().all(|it| matches!(it, ConditionArgument::Every(_))) {
+            // The rule for strong conditions does not need them to stay enabled.
+            let is_strong = goal.violation.conditions[arguments.condition].kind.is_strong();
+            let strong = unless_banned(Rule::Strong(arguments.clone()), format!("strong {position}"));
+            let trap = unless_banned(Rule::Trap(arguments.clone(), None), format!("trap {position}"));
+            steps.extend(strong.filter(|_| is_strong).or(trap));
         }
     }
     let (rules, mut terms): (Vec<_>, Vec<_>) = steps.into_iter().unzip();

@@ -31,13 +31,14 @@ use std::collections::BTreeSet;
 use eval::instance::Instance;
 use eval::replay::Counterexample;
 use lang::typed::Module;
-use vcgen::decompose::liveness::Goal;
+use vcgen::decompose::liveness::{Goal, Premise};
 use vcgen::program::Program;
 
 use self::candidates::Candidates;
 use self::graph::Graph;
 use self::moves::Board;
 use self::planner::Planner;
+use self::proposal::SETTLE;
 use self::samples::World;
 use self::table::{Store, Table};
 use self::vocabulary::Vocabulary;
@@ -54,6 +55,8 @@ pub struct Search<'a> {
     store: Store,
     /// The texts of the terms that the prover could not handle.
     banned: BTreeSet<String>,
+    /// The texts of the rules in refuted proposals.
+    refuted: BTreeSet<String>,
     is_over: &'a dyn Fn() -> bool,
 }
 
@@ -72,6 +75,7 @@ impl<'a> Search<'a> {
             worlds,
             store: Store::default(),
             banned: BTreeSet::new(),
+            refuted: BTreeSet::new(),
             is_over,
         }
     }
@@ -83,7 +87,7 @@ impl<'a> Search<'a> {
 
     /// Finds a proof whose premises hold of all samples.
     pub fn propose(&self) -> Result<Proposal, Impasse> {
-        let Self { program, goal, worlds, store, banned, is_over } = self;
+        let Self { program, goal, worlds, store, banned, refuted, is_over } = self;
         let module = module_of(program);
         let graph = Graph::new(&module, worlds, &goal.violation.fixed);
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
@@ -97,7 +101,7 @@ impl<'a> Search<'a> {
         let search = |n_terms: usize, is_last: bool| {
             let candidates = Candidates::new(&table, goal, &vocabulary, n_terms, banned);
             let board = Board::new(&table, goal, &vocabulary, &candidates);
-            match Planner::new(&board).find(is_last) {
+            match Planner::new(&board, refuted).find(is_last) {
                 Ok(plan) => Ok(Proposal::new(&board, &plan)),
                 Err(stuck) if is_last => Err(Impasse::new(&board, &stuck)),
                 Err(_) => Err(Impasse::default()),
@@ -108,10 +112,12 @@ impl<'a> Search<'a> {
         first.flatten().map_or_else(|| search(many, true), Ok)
     }
 
-    /// Adds a state or a step of which a premise is false. It need not be reachable.
-    pub fn add_counterexample(&mut self, counterexample: &Counterexample) {
+    /// Adds states or steps of which premises of a proposal are false. They need not be reachable.
+    pub fn refute(&mut self, proposal: &Proposal, counterexamples: &[Counterexample]) {
         let module = module_of(&self.program);
-        self.worlds.push(samples::around(&module, &self.goal, counterexample, self.is_over));
+        self.worlds
+            .extend(counterexamples.iter().map(|it| samples::around(&module, &self.goal, it, self.is_over)));
+        self.refuted.extend(proposal.terms.iter().flatten().cloned());
     }
 
     /// Drops the samples of some instances. Returns whether there were any, and reachable ones remain.
@@ -125,11 +131,14 @@ impl<'a> Search<'a> {
         has_dropped && self.instances().next().is_some()
     }
 
-    /// Excludes the term of the rule with this number, or else of the nearest rule before it that has one and
-    /// that the samples suggested. Returns whether there is such a rule.
-    pub fn ban(&mut self, proposal: &Proposal, rule: usize) -> bool {
-        let n_candidates = if proposal.is_sampled { rule } else { 1 };
-        let text = proposal.terms.iter().take(rule).rev().take(n_candidates).flatten().next();
+    /// Excludes the term of the rule of a premise that is undecided, or else of the nearest rule before it that
+    /// the samples suggested and that the premise depends on. Returns whether there is such a rule.
+    pub fn ban(&mut self, proposal: &Proposal, premise: &Premise) -> bool {
+        let mut terms = proposal.terms.iter().take(premise.rule).rev();
+        // That a rank has settled is a fact about steps only.
+        let is_relevant =
+            |text: &&String| proposal.is_sampled && (premise.is_step || !text.starts_with(SETTLE));
+        let text = terms.next().and_then(Option::as_ref).or_else(|| terms.flatten().find(is_relevant));
         text.is_some_and(|text| self.banned.insert(text.clone()))
     }
 }

@@ -257,7 +257,9 @@ impl<'a> Board<'a> {
         };
         match measure {
             Measure::Truth(literal) => self.truth(*literal, node, slot).map(i64::from),
-            Measure::Difference(left, right) => Some(term(left)? - term(right)?),
+            Measure::Difference(left, right) | Measure::Distance(left, right) => {
+                Some(term(left)? - term(right)?)
+            }
             Measure::Sum(left, right) => Some(term(left)? + term(right)?),
             Measure::Shrinking(at) | Measure::Growing(at, _) | Measure::Least(at, ..) => term(at),
         }
@@ -273,9 +275,11 @@ impl<'a> Board<'a> {
             _ if before == after => Some(Ordering::Equal),
             Measure::Shrinking(_) => is_below(after, before),
             Measure::Growing(..) => is_below(before, after),
-            Measure::Truth(_) | Measure::Difference(..) | Measure::Sum(..) | Measure::Least(..) => {
-                Some(after.cmp(&before))
-            }
+            Measure::Truth(_)
+            | Measure::Difference(..)
+            | Measure::Distance(..)
+            | Measure::Sum(..)
+            | Measure::Least(..) => Some(after.cmp(&before)),
         }
     }
 

@@ -54,6 +54,8 @@ pub(crate) struct Planner<'a> {
     moves: Vec<(Move, Cell<Obstacle>)>,
     /// The number of steps after which the current phase ends.
     limit: Cell<usize>,
+    /// The texts of the moves in refuted proposals.
+    refuted: &'a BTreeSet<String>,
 }
 
 /// A tail, and for each move whether it cannot change that tail.
@@ -64,7 +66,9 @@ struct Position {
 }
 
 impl<'a> Planner<'a> {
-    pub(crate) fn new(board: &'a Board<'a>) -> Self {
+    /// The cheapest ranks come first, since they give the most general proof. Once a proposal has been refuted,
+    /// those that are bounded by construction do: cheap predicates often fit a few more samples by accident.
+    pub(crate) fn new(board: &'a Board<'a>, refuted: &'a BTreeSet<String>) -> Self {
         let Board { vocabulary, candidates, goal, .. } = *board;
         let usages = || vocabulary.usages.iter().enumerate();
         let mut moves: Vec<Move> = usages().map(|(at, _)| Move::Trap(at, None)).collect();
@@ -73,7 +77,9 @@ impl<'a> Planner<'a> {
                 && (vocabulary.scopes[usage.scope].is_finite || board.is_response(*at))
         });
         moves.extend(strong.map(|(at, _)| Move::Strong(at)));
-        moves.extend((0..candidates.measures.len()).map(|at| Move::Settle(at, None)));
+        let mut measures: Vec<usize> = (0..candidates.measures.len()).collect();
+        measures.sort_by_key(|at| !refuted.is_empty() && !candidates.measures[*at].0.is_bounded());
+        moves.extend(measures.into_iter().map(|at| Move::Settle(at, None)));
         for literal in candidates.literals().take(MAX_TRAP_LITERALS) {
             let scope = candidates.atoms[literal.atom].scope;
             let fitting = usages().filter(|(_, usage)| scope == UNSCOPED || scope == usage.scope);
@@ -89,7 +95,7 @@ impl<'a> Planner<'a> {
             }
         }
         let moves = moves.into_iter().map(|it| (it, Cell::new(Obstacle::Rule))).collect();
-        Self { board, moves, limit: Cell::new(MAX_STEPS) }
+        Self { board, moves, limit: Cell::new(MAX_STEPS), refuted }
     }
 
     /// Prefers a plan without `Keep`, and then one without cases. Only the last search explains a failure.
@@ -251,6 +257,14 @@ impl<'a> Planner<'a> {
         plan
     }
 
+    /// Whether a move stays in the plan although the samples do not need it. A plan that is as short as the
+    /// samples allow tends to rely on unstated invariants, so a refuted one is only extended.
+    fn is_retained(&self, played: &Move) -> bool {
+        matches!(played, Move::Settle(at, _) if self.board.candidates.measures[*at].0.is_bounded())
+            && !self.refuted.is_empty()
+            && ban_text(self.board, played).is_some_and(|text| self.refuted.contains(&text))
+    }
+
     /// Drops moves, the last ones first, as long as no more than `allowed` samples remain.
     fn shrink(&self, mut plan: Plan, tail: &Tail, allowed: usize) -> Plan {
         let mut before = vec![tail.clone()];
@@ -264,7 +278,7 @@ impl<'a> Planner<'a> {
             let dropped = plan.moves.remove(at);
             // The suffixes that have a start must be entered in order.
             let is_required = matches!(dropped, Move::Enter(suffix) if suffixes[suffix].start.is_some());
-            if !is_required && is_enough(&plan) {
+            if !is_required && !self.is_retained(&dropped) && is_enough(&plan) {
                 continue;
             }
             plan.moves.insert(at, dropped.clone());

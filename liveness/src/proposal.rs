@@ -22,6 +22,9 @@ use crate::samples;
 /// The number of remaining steps whose actions are looked up.
 const MAX_LABELED: usize = 200;
 
+/// The start of the text that bans a rank.
+pub(crate) const SETTLE: &str = "settle";
+
 /// A proof whose premises hold of all samples.
 pub struct Proposal {
     /// The proof.
@@ -96,7 +99,7 @@ pub(crate) fn ban_text(board: &Board<'_>, banned: &Move) -> Option<String> {
         }
         Move::Settle(measure, precedence) => {
             let (term, order) = rank(board, &board.candidates.measures[*measure].0, 0);
-            Some(format!("settle {} {} {precedence:?}", text(&term), matches!(order, Order::Shrinking)))
+            Some(format!("{SETTLE} {} {} {precedence:?}", text(&term), matches!(order, Order::Shrinking)))
         }
     }
 }
@@ -160,7 +163,7 @@ fn rank(board: &Board<'_>, measure: &Measure, offset: i64) -> (Expr, Order) {
     let natural = |sum| (combine(Arithmetic::Add, sum, number(K::Int(offset.into()))), Order::Natural);
     match measure {
         Measure::Truth(literal) => (board.candidates.formula(*literal), Order::Truth),
-        Measure::Difference(left, right) => {
+        Measure::Difference(left, right) | Measure::Distance(left, right) => {
             if let K::Int(bound) = term(left).kind {
                 let bound = number(K::Int(bound + i128::from(offset)));
                 return (combine(Arithmetic::Subtract, bound, term(right)), Order::Natural);

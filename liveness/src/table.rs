@@ -48,6 +48,8 @@ pub(crate) struct Store {
     values: RefCell<IndexSet<Value, FastHash>>,
     /// The results of each term, by the term with its free variables numbered.
     results: RefCell<BTreeMap<Key, Rc<Results>>>,
+    /// The codes of the members of each set, ascending.
+    members: RefCell<BTreeMap<Code, Option<Rc<[Code]>>>>,
     /// The polls that are left for the current evaluation.
     n_polls_left: Cell<u32>,
 }
@@ -172,11 +174,19 @@ impl<'a> Table<'a> {
         self.store.values.borrow().get_index(usize::try_from(code).ok()?).cloned()
     }
 
+    /// The codes of the members of a finite set, ascending.
+    pub(crate) fn members(&self, set: Code) -> Option<Rc<[Code]>> {
+        let encode_members = || {
+            let Value::Set(members) = self.decode(set)? else { return None };
+            let codes: BTreeSet<Code> = members.iter().map(|member| self.encode(member)).collect();
+            Some(codes.into_iter().collect())
+        };
+        self.store.members.borrow_mut().entry(set).or_insert_with(encode_members).clone()
+    }
+
     /// Whether one finite set is a subset of another.
     pub(crate) fn is_subset(&self, left: Code, right: Code) -> Option<bool> {
-        let (Value::Set(left), Value::Set(right)) = (self.decode(left)?, self.decode(right)?) else {
-            return None;
-        };
+        let (left, right) = (self.members(left)?, self.members(right)?);
         Some(left.iter().all(|member| right.binary_search(member).is_ok()))
     }
 

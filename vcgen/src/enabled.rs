@@ -59,7 +59,8 @@ fn branch_enabled(program: &Program, branch: Branch) -> Option<Expr> {
     let mut params = branch.params.clone();
     let mut guards = Vec::new();
     for guard in &branch.guards {
-        guards.push(substitute_primed(program, guard, &mut |variable| {
+        let guard = witnesses::with_whole_sets(program, guard);
+        guards.push(substitute_primed(program, &guard, &mut |variable| {
             let value = values.entry(variable).or_insert_with(|| {
                 let symbol = &program.module.variables[variable];
                 let local = program.fresh(&symbol.name, symbol.sort.clone(), symbol.span);

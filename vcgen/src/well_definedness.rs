@@ -39,7 +39,7 @@ use crate::expr;
 use crate::program::Program;
 pub(crate) use branches::BranchWalk;
 pub(crate) use choices::is_choose_outside;
-pub(crate) use condition::Condition;
+pub(crate) use condition::{Condition, ConditionKey};
 pub(crate) use lemmas::LemmaConditions;
 pub(crate) use recursion::terminations;
 pub(crate) use shapes::Shapes;

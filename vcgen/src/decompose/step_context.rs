@@ -200,12 +200,14 @@ impl<'a> StepContext<'a> {
     }
 
     /// Adds the established invariants as post-state hypotheses, and returns the conjuncts available there.
+    /// Those in the first tier stay in it.
     pub(super) fn add_invariants_after(&mut self, tier: u8) -> AvailableFacts {
         let mut available_next = AvailableFacts::new();
         for known in &self.shared.established {
             for key in conjunct_keys(&known.formula) {
                 available_next.insert(key, known.sources.clone());
             }
+            let tier = if known.tier == tier::NEAR { tier::NEAR } else { tier };
             self.add_next(&known.label, &known.formula, &known.sources, tier);
         }
         available_next

@@ -6,6 +6,7 @@
 //! | assumptions | `assumptions` |
 //! | initial predicate, actions, `[]P` and parameters of a specification | `typed_variables`, `actions` |
 //! | abstract actions and action properties | `actions`, for each candidate proof |
+//! | premises of liveness proofs about steps | `hoisting`, and `actions` for the rest |
 //! | invariants, subscripts of abstract actions, lemmas | this file, and `type_premises` |
 //!
 //! The conditions of an invariant or a lemma may assume that formula itself, since its sorted reading is
@@ -17,6 +18,7 @@
 mod actions;
 mod assumptions;
 mod cone;
+mod hoisting;
 mod open_conditions;
 mod restated_invariant;
 mod type_premises;
@@ -42,6 +44,7 @@ use crate::well_definedness::{Analysis, Condition, Demand, LemmaConditions, Shap
 pub(super) use actions::{DefinedGuards, StepConditions};
 pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
+pub(super) use hoisting::Hoisting;
 pub(super) use restated_invariant::add_to_restated;
 pub(super) use typed_variables::{VariableTypesCache, is_error_branch};
 pub(super) use variants::variant_invariants;

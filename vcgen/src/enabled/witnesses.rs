@@ -27,6 +27,21 @@ pub(super) fn with_singletons(program: &Program, formula: &Expr) -> Expr {
     expr::or([special, whole], formula.span)
 }
 
+/// Adds to each quantifier `\E S \in SUBSET T : P(S)` of a guard the disjunct `P(T)`. It is a special case too.
+pub(super) fn with_whole_sets(program: &Program, formula: &Expr) -> Expr {
+    match &formula.kind {
+        K::And(_) | K::Or(_) => expr::map_children(formula, &mut |part| with_whole_sets(program, part)),
+        K::Quantifier(Quantifier::Exists, binders, body) => {
+            let body = with_whole_sets(program, body);
+            let general = expr::quantifier(Quantifier::Exists, binders.clone(), body.clone());
+            let [Binder { local, domain: Some(domain) }] = binders.as_slice() else { return general };
+            let K::Powerset(whole) = &domain.kind else { return general };
+            expr::or([expr::substitute_one(program, &body, *local, whole), general], formula.span)
+        }
+        _ => formula.clone(),
+    }
+}
+
 /// `T`, for `SUBSET T` and `SUBSET T \ U`.
 fn base_set(sets: &Expr) -> Option<&Expr> {
     match &sets.kind {

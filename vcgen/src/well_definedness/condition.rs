@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Quantifier, Time, VariableId};
+use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, OperatorId, Quantifier, Time, VariableId};
 
 use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
@@ -27,6 +27,9 @@ pub(crate) struct Condition {
     /// The enclosing quantifiers and premises, innermost first.
     pub(super) scopes: Vec<Scope>,
 }
+
+/// Identifies a condition: its formula, the variable or operator that its term is, and whether it is indirect.
+pub(crate) type ConditionKey = (AlphaEquivalent, (Option<(VariableId, Time)>, Option<OperatorId>), bool);
 
 /// One level of the context of a term.
 #[derive(Clone, Debug)]
@@ -52,7 +55,7 @@ impl Condition {
     }
 
     /// A value that is equal for conditions that repeat each other.
-    pub(crate) fn identity(&self) -> impl Eq + std::hash::Hash + use<> {
+    pub(crate) fn key(&self) -> ConditionKey {
         // Callers ask which variable has no type, and which recursion must terminate.
         let head = match self.term.kind {
             ExprKind::Variable(id, time) => (Some((id, time)), None),
@@ -60,6 +63,27 @@ impl Condition {
             _ => (None, None),
         };
         (AlphaEquivalent(self.formula()), head, self.is_indirect)
+    }
+
+    /// The condition without the premises that `keeps` rejects, and with `change` applied to all its formulas.
+    pub(crate) fn filter_map(&self, keeps: &dyn Fn(&Expr) -> bool, change: &dyn Fn(&Expr) -> Expr) -> Self {
+        let kept = |premises: &[Expr]| -> Vec<Expr> {
+            premises.iter().flat_map(expr::conjuncts).filter(|it| keeps(it)).map(|it| change(&it)).collect()
+        };
+        let binder = |it: &Binder| Binder { local: it.local, domain: it.domain.as_ref().map(change) };
+        let scope = |scope: &Scope| match scope {
+            Scope::Forall(binders) => Scope::Forall(binders.iter().map(binder).collect()),
+            Scope::Assume(premises) => Scope::Assume(kept(premises).into()),
+            Scope::Premise(premise) => {
+                Scope::Premise(expr::and(kept(&expr::conjuncts(premise)), premise.span))
+            }
+        };
+        Self {
+            term: change(&self.term),
+            requirement: change(&self.requirement),
+            is_indirect: self.is_indirect,
+            scopes: self.scopes.iter().map(scope).collect(),
+        }
     }
 
     /// A formula that implies the condition and is short enough to add to an invariant: it keeps only simple
@@ -241,6 +265,6 @@ pub(super) fn within(scope: &Scope, mut conditions: Vec<Condition>) -> Vec<Condi
 /// Removes repeated conditions.
 pub(super) fn distinct(mut conditions: Vec<Condition>) -> Vec<Condition> {
     let mut seen = IndexSet::new();
-    conditions.retain(|condition| seen.insert(condition.identity()));
+    conditions.retain(|condition| seen.insert(condition.key()));
     conditions
 }

@@ -16,10 +16,12 @@ use eval::instance::{Constant, Instance};
 use eval::replay::Counterexample;
 use eval::specification::SafetySpec;
 use eval::value::Value;
-use lang::typed::{ExprKind, FactKind, Module};
+use lang::typed::{Expr, ExprKind, FactKind, Module};
 use liveness::{Impasse, Proposal, Search, module_of};
 use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome};
-use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof};
+use solver::discharge::Round;
+use vcgen::alpha::is_alpha_equivalent;
+use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof, Rule};
 use vcgen::decompose::{Decomposition, Guidance, assume_finite};
 use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
@@ -38,9 +40,11 @@ use crate::select::Selection;
 /// The maximum number of proposals for one theorem, and of those that fail without a counterexample.
 const MAX_ROUNDS: usize = 16;
 const MAX_UNDECIDED: usize = 3;
-/// The solver's budget for a premise before a counterexample is sought, and afterwards.
+/// The maximum number of refuted proposals with a `keep` rule. It stands in for a missing invariant, which
+/// clause learning finds more reliably.
+const MAX_GUESSES: usize = 3;
+/// The solver's budget for a premise before a counterexample is sought.
 const BRIEF_RLIMIT: u32 = 150_000;
-const FULL_RLIMIT: u32 = 2_000_000;
 /// The resource units that take about as long as finding and refuting a proposal.
 const REFUTED_COST: u64 = 500_000;
 /// The number of obligations that are attempted before the results are examined.
@@ -92,11 +96,16 @@ pub(super) fn prove_theorem(
     let Some(first) = prover.decompose(&variant.module, &variant.guidance) else {
         return Ok(Some(Failure::cut_short()));
     };
+    if let Some(proofs) = proofs_of_twin(&first, fact) {
+        variant.guidance.liveness_proofs.extend(proofs);
+        return Ok(None);
+    }
     let configured = prover.front.model.as_ref().and_then(|model| model.instance(&variant.module));
     let search = |goal: &Goal| (goal.id, Search::new(&first.program, goal, configured.as_ref(), &is_over));
     let searches = timed(&mut prover.times.search, || goals_of(&first, fact).map(search).collect());
     let (proposals, failure) = Default::default();
-    let mut rounds = Rounds { fact, trial: variant.clone(), searches, proposals, failure, n_undecided: 0 };
+    let mut rounds =
+        Rounds { fact, trial: variant.clone(), searches, proposals, failure, n_undecided: 0, n_guesses: 0 };
     let mut has_invariants = false;
     for round in 0..MAX_ROUNDS {
         if !rounds.propose(prover, round) {
@@ -141,6 +150,22 @@ pub(super) fn prove_theorem(
     Ok(Some(Failure { is_cut_short: variant.is_out_of_budget(prover), ..rounds.failure }))
 }
 
+/// The proofs of an earlier theorem with the same statement, as proofs of this one. They do not fit if the
+/// earlier theorem has become a lemma, but then the search is short.
+fn proofs_of_twin(decomposition: &Decomposition, fact: usize) -> Option<BTreeMap<GoalId, Arc<Proof>>> {
+    let facts = &decomposition.program.module.facts;
+    let is_twin = |earlier: &usize| is_alpha_equivalent(&facts[*earlier].statement, &facts[fact].statement);
+    let shape = |goal: &Goal| (goal.violation.conditions.len(), goal.violation.suffixes.len());
+    (0..fact).filter(is_twin).find_map(|twin| {
+        let mut originals = goals_of(decomposition, twin);
+        let proof_for = |goal: &Goal| {
+            let original = originals.next().filter(|original| shape(original) == shape(goal))?;
+            Some((goal.id, Arc::clone(decomposition.guidance.liveness_proofs.get(&original.id)?)))
+        };
+        goals_of(decomposition, fact).map(proof_for).collect()
+    })
+}
+
 /// The state of the search for one theorem.
 struct Rounds<'a> {
     fact: usize,
@@ -152,6 +177,7 @@ struct Rounds<'a> {
     proposals: BTreeMap<GoalId, Proposal>,
     failure: Failure,
     n_undecided: usize,
+    n_guesses: usize,
 }
 
 impl Rounds<'_> {
@@ -217,15 +243,18 @@ impl Rounds<'_> {
                 Review::Refuted(counterexamples) => {
                     self.failure.has_counterexample = true;
                     prover.charge(REFUTED_COST);
-                    for counterexample in &counterexamples {
-                        search.add_counterexample(counterexample);
+                    let rules = &proposal.proof.argument.rules;
+                    self.n_guesses += usize::from(rules.iter().any(|rule| matches!(rule, Rule::Keep(_))));
+                    if self.n_guesses > MAX_GUESSES {
+                        return Ok(false);
                     }
+                    search.refute(proposal, &counterexamples);
                     self.proposals.remove(&goal.id);
                 }
-                Review::Undecided(rule) => {
+                Review::Undecided(premise) => {
                     self.n_undecided += 1;
                     if self.n_undecided > MAX_UNDECIDED
-                        || !rule.is_some_and(|rule| search.ban(proposal, rule))
+                        || !premise.is_some_and(|premise| search.ban(proposal, &premise))
                     {
                         return Ok(false);
                     }
@@ -277,8 +306,8 @@ enum Review {
     /// A premise that a set is finite fails.
     NeedsFiniteness,
     Refuted(Vec<Counterexample>),
-    /// A premise of the rule with this number fails; without one, the specification may be undefined.
-    Undecided(Option<usize>),
+    /// This premise fails; without one, the specification may be undefined.
+    Undecided(Option<Premise>),
 }
 
 /// The ways in which a failed premise may be handled.
@@ -288,7 +317,7 @@ struct Remedies {
     may_assume_finite: bool,
 }
 
-/// Explains why the premises of a goal have failed with the brief budget, or proves them with the full one.
+/// Explains why the premises of a goal have failed with the brief budget, or proves them with a larger one.
 fn review(
     prover: &mut Prover<'_>,
     decomposition: &Decomposition,
@@ -305,18 +334,21 @@ fn review(
             return Ok(Review::Proved);
         }
         let premises = goal.derivation.iter().flat_map(|it| &it.premises);
-        let failed: Vec<&Premise> =
+        let mut failed: Vec<&Premise> =
             premises.filter(|it| it.obligations.iter().any(|idx| open.contains(idx))).collect();
-        tracing::debug!(failed = ?failed.iter().map(|it| &it.name).collect::<Vec<_>>(), "liveness premises");
+        let obligations = || open.iter().map(|idx| &decomposition.tree.obligations[*idx]);
+        tracing::debug!(failed = ?obligations().map(|it| &it.id).collect::<Vec<_>>(), "liveness premises");
+        // No finite instance refutes that a set is finite.
+        let is_about_size = |goal: &Expr| expr::any(goal, &mut |it| matches!(it.kind, ExprKind::IsFinite(_)));
+        if remedies.may_assume_finite && obligations().any(|it| is_about_size(&it.goal)) {
+            return Ok(Review::NeedsFiniteness);
+        }
+        // A search in vain is the most costly one, and premises about steps are the most likely to be false.
+        failed.sort_by_key(|premise| !premise.is_step);
         let mut counterexamples = Vec::new();
-        for premise in failed.iter().take(MAX_REFUTED) {
-            if remedies.may_refute {
+        for premise in failed.iter().take(MAX_REFUTED).filter(|_| remedies.may_refute) {
+            if counterexamples.is_empty() || premise.is_step {
                 counterexamples.extend(refute(prover, &module, goal, premise));
-            }
-            let needs_finiteness =
-                expr::any(&premise.formula, &mut |it| matches!(it.kind, ExprKind::IsFinite(_)));
-            if counterexamples.is_empty() && needs_finiteness && remedies.may_assume_finite {
-                return Ok(Review::NeedsFiniteness);
             }
         }
         if !counterexamples.is_empty() {
@@ -325,10 +357,10 @@ fn review(
         results.attempts.retain(|idx, _| !open.contains(idx));
         // One obligation that stays open is enough to reject the proposal.
         for idx in open {
-            solve(prover, decomposition, [idx].into(), FULL_RLIMIT, results)?;
+            solve(prover, decomposition, [idx].into(), None, results)?;
             if !is_established(decomposition, results, idx) {
                 let premise = failed.iter().find(|it| it.obligations.contains(&idx));
-                return Ok(Review::Undecided(premise.map(|it| it.rule)));
+                return Ok(Review::Undecided(premise.copied().cloned()));
             }
         }
     }
@@ -350,7 +382,7 @@ fn first_failures(
             batch.extend(group.iter().filter(|idx| !is_established(decomposition, results, **idx)));
         }
         let untried = batch.iter().copied().filter(|idx| !results.attempts.contains_key(idx)).collect();
-        solve(prover, decomposition, untried, BRIEF_RLIMIT, results)?;
+        solve(prover, decomposition, untried, Some(BRIEF_RLIMIT), results)?;
         batch.retain(|idx| !is_established(decomposition, results, *idx));
         if !batch.is_empty() {
             return Ok(batch);
@@ -359,19 +391,23 @@ fn first_failures(
     Ok(BTreeSet::new())
 }
 
-/// Attempts obligations and the helper lemmas that they use.
+/// Attempts obligations and the helper lemmas that they use. Without a budget, they get the usual solver calls
+/// except those of the last round.
 fn solve(
     prover: &mut Prover<'_>,
     decomposition: &Decomposition,
     mut wanted: BTreeSet<ObligationIdx>,
-    rlimit: u32,
+    rlimit: Option<u32>,
     results: &mut Results,
 ) -> Result<()> {
-    let rlimit = Some(prover.solving.rlimit.map_or(rlimit, |limit| limit.min(rlimit)));
+    let rlimit = rlimit.into_iter().chain(prover.solving.rlimit).min();
     let solving = &Solving { rlimit, on_event: &unwatched, dump_smt: None, ..*prover.solving };
+    let drop_hard =
+        |round, open: &[&str]| (0..open.len()).filter(|_| round == Some(Round::Moderate)).collect();
+    let context = AttemptContext { triage: Some(&drop_hard), ..AttemptContext::plain(solving) };
     let Results { attempts, withdrawn, .. } = results;
     while !wanted.is_empty() && !solving.stop.is_set() {
-        attempt(decomposition, &wanted, withdrawn, AttemptContext::plain(solving), attempts, prover.times)?;
+        attempt(decomposition, &wanted, withdrawn, context, attempts, prover.times)?;
         wanted = untried_helpers(decomposition, &Selection::default(), attempts);
         wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
     }
@@ -391,7 +427,7 @@ fn refute(
     // A step premise must also hold of stuttering steps.
     let variables = module.variables.iter_enumerated();
     let stutter = variables.map(|(id, symbol)| {
-        let at = |time| lang::typed::Expr::new(ExprKind::Variable(id, time), symbol.sort.clone(), goal.span);
+        let at = |time| Expr::new(ExprKind::Variable(id, time), symbol.sort.clone(), goal.span);
         expr::equal(&at(lang::typed::Time::Next), &at(lang::typed::Time::Now))
     });
     let steps = [next, expr::and(stutter, goal.span)];

@@ -10,9 +10,8 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use indexmap::IndexSet;
 use lang::source::Span;
-use lang::typed::Time;
+use lang::typed::{Proof, Time};
 
 use super::rules::Premise;
 use crate::action::Step;
@@ -23,11 +22,11 @@ use crate::decompose::property::Property;
 use crate::decompose::specification::Specification;
 use crate::decompose::step_context::{SharedHypotheses, StepContext, StepGoal, branch_context, tier};
 use crate::decompose::tree_builder::TreeBuilder;
-use crate::decompose::well_definedness::{StepConditions, add_to_property};
+use crate::decompose::well_definedness::{Hoisting, StepConditions, add_to_property};
 use crate::enabled::extreme_members;
 use crate::expr;
 use crate::obligation::{
-    Alternative, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula,
+    Alternative, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind, OriginalFormula, Source,
 };
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -80,10 +79,23 @@ impl PremiseProver<'_> {
         common
     }
 
+    /// The known invariants. The solver gets those that the theorem cites first.
+    fn invariants(&self) -> Vec<Hypothesis> {
+        let mut invariants = self.library.invariants_of(self.specification, tier::FACTS);
+        if let Proof::By(hints) = &self.program.module.facts[self.index].proof {
+            let is_cited =
+                |source: &Source| matches!(source, Source::Fact(fact) if hints.facts.contains(fact));
+            for invariant in invariants.iter_mut().filter(|it| it.sources.iter().any(is_cited)) {
+                invariant.tier = tier::NEAR;
+            }
+        }
+        invariants
+    }
+
     fn prove_in_states(&self, out: &mut TreeBuilder, premise: &mut Premise) {
         let Self { program, library, index, specification, .. } = *self;
         let node = out.fresh_child(self.node, &premise.name, "premise about states", self.span);
-        let mut known = library.invariants_of(specification, tier::FACTS);
+        let mut known = self.invariants();
         known.extend(extreme_members(program, &premise.formula).iter().zip(1..).map(|(lemma, number)| {
             Hypothesis::local(format!("extreme.{number}"), rewrite_closed(program, lemma))
         }));
@@ -105,8 +117,8 @@ impl PremiseProver<'_> {
         conditions: &StepConditions<'_>,
         premises: &mut [Premise],
     ) -> Vec<ObligationIdx> {
-        let Self { program, library, specification, .. } = *self;
-        let established = library.invariants_of(specification, tier::FACTS);
+        let Self { program, library, index, specification, .. } = *self;
+        let established = self.invariants();
         let available = index_available(program, &established);
         let shared = SharedHypotheses {
             pre_state: established.clone(),
@@ -115,16 +127,14 @@ impl PremiseProver<'_> {
             written: library.labeled_invariants_of(specification).into_iter().collect(),
             constants: library.constant_facts(program, |_| tier::FACTS),
         };
-        // The premises share most of their facts. A proof needs all premises, so the first one that has a
-        // condition proves it for the others.
-        let mut seen = IndexSet::new();
-        let with_conditions = |premise: &Premise| {
+        let mut hoisting = Hoisting::new(program, library, specification, index);
+        let with_conditions = |premise: &mut Premise| {
             let mut own =
                 premise.is_step.then(|| conditions.of_abstract_action(&[], &[], &premise.formula))?;
-            own.retain(|condition| seen.insert(condition.identity()));
+            premise.obligations.extend(hoisting.hoist(out, self.node, &premise.name, &mut own));
             Some(own)
         };
-        let of_premises: Vec<_> = premises.iter().map(with_conditions).collect();
+        let of_premises: Vec<_> = premises.iter_mut().map(with_conditions).collect();
         let step_node = out.child(self.node, "step", "premises about steps", self.span);
         let next = specification.next.iter();
         let mut common = Vec::new();
