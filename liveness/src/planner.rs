@@ -77,6 +77,8 @@ impl<'a> Planner<'a> {
                 && (vocabulary.scopes[usage.scope].is_finite || board.is_response(*at))
         });
         moves.extend(strong.map(|(at, _)| Move::Strong(at)));
+        // A lemma `P ~> Q` saves the work of proving it again.
+        moves.sort_by_key(|it| !matches!(it, Move::Strong(usage) if board.is_response(*usage)));
         let mut measures: Vec<usize> = (0..candidates.measures.len()).collect();
         measures.sort_by_key(|at| !refuted.is_empty() && !candidates.measures[*at].0.is_bounded());
         moves.extend(measures.into_iter().map(|at| Move::Settle(at, None)));

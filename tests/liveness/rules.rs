@@ -24,6 +24,12 @@ impl Terms<'_> {
         self.0.applied(found.unwrap_or_else(|| panic!("no `{name}`")).0, Time::Now)
     }
 
+    /// The body of a definition.
+    fn body(&self, name: &str) -> Expr {
+        let ExprKind::Apply(operator, ..) = self.term(name).kind else { unreachable!() };
+        self.0.module.operators[operator].body.clone()
+    }
+
     /// The only parameter of a definition.
     fn parameter(&self, name: &str) -> LocalId {
         let ExprKind::Apply(operator, ..) = self.term(name).kind else { unreachable!() };
@@ -108,6 +114,28 @@ THEOREM T == HOLE => <>(x = 0)"
     twins(&body, "Spec(3, 1)", &["Spec(-3, 1)", "Spec(3, 2)"], |it| {
         argument(vec![it.keep("Natural"), it.settle("X", Order::Natural), trap(0)])
     });
+}
+
+#[test]
+fn a_variable_stays_unprimed_only_once_it_has_settled() {
+    let body = r"
+VARIABLES shut, done
+vars == <<shut, done>>
+Shut == shut
+S == 1..0
+Each(p) == p \in S
+LEMMA Uses == Shut => ~Each(0)
+Open == shut /\ shut' = FALSE /\ done' = done
+Close == ~shut /\ shut' = TRUE /\ done' = done
+Go == ~shut /\ ~done /\ done' = TRUE /\ shut' = shut
+THEOREM T == shut = TRUE /\ done = FALSE /\ [][HOLE \/ Go]_vars /\ WF_vars(Open) /\ WF_vars(Go) => <>done";
+    let build = |it: &Terms<'_>, binders| {
+        let rank = Rank { binders, term: it.body("Shut"), order: Order::Truth, precedence: None };
+        argument(vec![Rule::Settle(rank), trap(0), trap(1)])
+    };
+    twins(body, "Open", &[r"Open \/ Close"], |it| build(it, Vec::new()));
+    // For each member of an empty set, anything settles.
+    assert!(!proves(&body.replace("HOLE", r"Open \/ Close"), &|it| build(it, vec![it.binder("Each", "S")])));
 }
 
 #[test]

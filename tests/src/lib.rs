@@ -210,7 +210,7 @@ pub fn files(folder: &Path, extension: &str) -> Vec<(String, PathBuf)> {
     files
 }
 
-/// Lists the specs outside `specs/broken`. The name of a spec in a subfolder includes the subfolder.
+/// Lists the specs that are neither broken nor large. The name of a spec in a subfolder includes the subfolder.
 ///
 /// # Panics
 /// If a folder cannot be read.
@@ -218,8 +218,8 @@ pub fn specs() -> Vec<(String, PathBuf)> {
     let top = root().join("specs");
     let mut found = files(&top, "pax");
     let entries = std::fs::read_dir(&top).expect("a folder").map(|entry| entry.expect("an entry").path());
-    let mut folders: Vec<PathBuf> =
-        entries.filter(|path| path.is_dir() && path.file_name() != Some("broken".as_ref())).collect();
+    let is_left_out = |path: &PathBuf| path.ends_with("broken") || path.ends_with("large");
+    let mut folders: Vec<PathBuf> = entries.filter(|path| path.is_dir() && !is_left_out(path)).collect();
     folders.sort();
     for folder in folders {
         let prefix = folder.file_name().expect("a name").to_string_lossy().into_owned();

@@ -31,8 +31,8 @@ use crate::select::glob_of;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
-/// The processor time for all liveness searches of a run, unless twice `--search` is more. It is a backstop for
-/// specifications whose terms are slow to evaluate.
+/// The processor time that the searches may take without proving a theorem, unless twice `--search` is more. It
+/// is a backstop for specifications whose terms are slow to evaluate.
 const BACKSTOP: Duration = Duration::from_secs(20);
 
 /// A variant of the module with the liveness proofs that have been found for it.
@@ -53,6 +53,10 @@ impl Variant {
     fn is_out_of_budget(&self, prover: &Prover<'_>) -> bool {
         prover.is_exhausted() || self.deadline.is_past()
     }
+}
+
+fn backstop(prover: &Prover<'_>) -> Deadline {
+    Deadline::after(BACKSTOP.max(2 * prover.solving.search.unwrap_or_default()))
 }
 
 /// The liveness theorems without a proof, up to the last selected one: it may use the others as lemmas.
@@ -101,7 +105,7 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
         guidance,
         learned: Vec::new(),
         open: theorems.iter().map(|fact| (*fact, Failure::cut_short())).collect(),
-        deadline: Deadline::after(BACKSTOP.max(2 * prover.solving.search.unwrap_or_default())),
+        deadline: backstop(prover),
     };
     if let Some(model) = prover.front.model.as_ref().filter(|_| !prover.solving.is_strict) {
         add_model_assumptions(&mut variant.module, model, Strength::Relations);
@@ -134,6 +138,7 @@ fn prove_open(prover: &mut Prover<'_>, state: &ProofState, variant: &mut Variant
         } else {
             failures.clear();
             variant.open.remove(&fact);
+            variant.deadline = backstop(prover);
         }
     }
     Ok(())

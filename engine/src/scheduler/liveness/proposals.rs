@@ -43,7 +43,7 @@ const MAX_UNDECIDED: usize = 3;
 /// The maximum number of refuted proposals with a `keep` rule. It stands in for a missing invariant, which
 /// clause learning finds more reliably.
 const MAX_GUESSES: usize = 3;
-/// The solver's budget for a premise before a counterexample is sought.
+/// The solver's budget for the first attempt at a premise.
 const BRIEF_RLIMIT: u32 = 150_000;
 /// The resource units that take about as long as finding and refuting a proposal.
 const REFUTED_COST: u64 = 500_000;
@@ -343,7 +343,16 @@ fn review(
         if remedies.may_assume_finite && obligations().any(|it| is_about_size(&it.goal)) {
             return Ok(Review::NeedsFiniteness);
         }
-        // A search in vain is the most costly one, and premises about steps are the most likely to be false.
+        // A search in vain for a counterexample takes longer than the solver's first round.
+        if first_unproved(prover, decomposition, &open, Round::Cheap, results)?.is_none() {
+            continue;
+        }
+        // Premises about steps are the most likely to be false.
+        failed.retain(|it| {
+            it.obligations
+                .iter()
+                .any(|idx| open.contains(idx) && !is_established(decomposition, results, *idx))
+        });
         failed.sort_by_key(|premise| !premise.is_step);
         let mut counterexamples = Vec::new();
         for premise in failed.iter().take(MAX_REFUTED).filter(|_| remedies.may_refute) {
@@ -354,16 +363,31 @@ fn review(
         if !counterexamples.is_empty() {
             return Ok(Review::Refuted(counterexamples));
         }
-        results.attempts.retain(|idx, _| !open.contains(idx));
-        // One obligation that stays open is enough to reject the proposal.
-        for idx in open {
-            solve(prover, decomposition, [idx].into(), None, results)?;
-            if !is_established(decomposition, results, idx) {
-                let premise = failed.iter().find(|it| it.obligations.contains(&idx));
-                return Ok(Review::Undecided(premise.copied().cloned()));
-            }
+        if let Some(idx) = first_unproved(prover, decomposition, &open, Round::Moderate, results)? {
+            let premise = failed.iter().find(|it| it.obligations.contains(&idx));
+            return Ok(Review::Undecided(premise.copied().cloned()));
         }
     }
+}
+
+/// Attempts obligations again, one by one, up to the first that stays open: it is enough to reject a proposal.
+fn first_unproved(
+    prover: &mut Prover<'_>,
+    decomposition: &Decomposition,
+    open: &BTreeSet<ObligationIdx>,
+    last_round: Round,
+    results: &mut Results,
+) -> Result<Option<ObligationIdx>> {
+    for idx in open {
+        if !is_established(decomposition, results, *idx) {
+            results.attempts.remove(idx);
+            solve(prover, decomposition, [*idx].into(), Some(last_round), results)?;
+        }
+        if !is_established(decomposition, results, *idx) {
+            return Ok(Some(*idx));
+        }
+    }
+    Ok(None)
 }
 
 /// Attempts the obligations of a goal in batches with the brief budget, and returns those that fail in the
@@ -382,7 +406,7 @@ fn first_failures(
             batch.extend(group.iter().filter(|idx| !is_established(decomposition, results, **idx)));
         }
         let untried = batch.iter().copied().filter(|idx| !results.attempts.contains_key(idx)).collect();
-        solve(prover, decomposition, untried, Some(BRIEF_RLIMIT), results)?;
+        solve(prover, decomposition, untried, None, results)?;
         batch.retain(|idx| !is_established(decomposition, results, *idx));
         if !batch.is_empty() {
             return Ok(batch);
@@ -391,19 +415,20 @@ fn first_failures(
     Ok(BTreeSet::new())
 }
 
-/// Attempts obligations and the helper lemmas that they use. Without a budget, they get the usual solver calls
-/// except those of the last round.
+/// Attempts obligations and the helper lemmas that they use. They get the usual solver calls up to a round, or
+/// else the brief budget.
 fn solve(
     prover: &mut Prover<'_>,
     decomposition: &Decomposition,
     mut wanted: BTreeSet<ObligationIdx>,
-    rlimit: Option<u32>,
+    last_round: Option<Round>,
     results: &mut Results,
 ) -> Result<()> {
-    let rlimit = rlimit.into_iter().chain(prover.solving.rlimit).min();
+    let rlimit = last_round.is_none().then_some(BRIEF_RLIMIT).into_iter().chain(prover.solving.rlimit).min();
     let solving = &Solving { rlimit, on_event: &unwatched, dump_smt: None, ..*prover.solving };
-    let drop_hard =
-        |round, open: &[&str]| (0..open.len()).filter(|_| round == Some(Round::Moderate)).collect();
+    let drop_hard = |round: Option<Round>, open: &[&str]| {
+        (0..open.len()).filter(|_| round.is_some() && round == last_round).collect()
+    };
     let context = AttemptContext { triage: Some(&drop_hard), ..AttemptContext::plain(solving) };
     let Results { attempts, withdrawn, .. } = results;
     while !wanted.is_empty() && !solving.stop.is_set() {
