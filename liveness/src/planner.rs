@@ -238,9 +238,10 @@ impl<'a> Planner<'a> {
     /// Settles the variables that are sets before all other ranks, if the plan allows. It then needs no proof
     /// that a formula about them stays true.
     fn settle_variables_first(&self, mut plan: Plan, tail: &Tail) -> Plan {
-        let mut first =
+        let n_opening =
             plan.moves.iter().take_while(|it| matches!(it, Move::Enter(_) | Move::Keep(_))).count();
-        for at in first..plan.moves.len() {
+        let mut first = n_opening;
+        for at in n_opening..plan.moves.len() {
             let Move::Settle(measure, None) = plan.moves[at] else { continue };
             let (Measure::Shrinking(set) | Measure::Growing(set, _), UNSCOPED) =
                 self.board.candidates.measures[measure]
