@@ -17,6 +17,7 @@
 mod bounds;
 mod candidates;
 mod graph;
+mod hinted;
 mod mining;
 mod moves;
 mod planner;
@@ -30,13 +31,14 @@ use std::collections::BTreeSet;
 use eval::instance::Instance;
 use eval::replay::Counterexample;
 use lang::typed::Module;
-use vcgen::decompose::liveness::Goal;
+use vcgen::decompose::liveness::{Goal, Premise};
 use vcgen::program::Program;
 
 use self::candidates::Candidates;
 use self::graph::Graph;
 use self::moves::Board;
 use self::planner::Planner;
+use self::proposal::SETTLE;
 use self::samples::World;
 use self::table::{Store, Table};
 use self::vocabulary::Vocabulary;
@@ -53,6 +55,8 @@ pub struct Search<'a> {
     store: Store,
     /// The texts of the terms that the prover could not handle.
     banned: BTreeSet<String>,
+    /// The texts of the rules in refuted proposals.
+    refuted: BTreeSet<String>,
     is_over: &'a dyn Fn() -> bool,
 }
 
@@ -71,6 +75,7 @@ impl<'a> Search<'a> {
             worlds,
             store: Store::default(),
             banned: BTreeSet::new(),
+            refuted: BTreeSet::new(),
             is_over,
         }
     }
@@ -82,17 +87,21 @@ impl<'a> Search<'a> {
 
     /// Finds a proof whose premises hold of all samples.
     pub fn propose(&self) -> Result<Proposal, Impasse> {
-        let Self { program, goal, worlds, store, banned, is_over } = self;
+        let Self { program, goal, worlds, store, banned, refuted, is_over } = self;
         let module = module_of(program);
         let graph = Graph::new(&module, worlds, &goal.violation.fixed);
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
         // The terms have new bound variables.
         let module = module_of(program);
-        let table = Table::new(program, &module, &graph, store, *is_over);
+        let gives_up = || store.poll() || is_over();
+        let table = Table::new(program, &module, &graph, store, *is_over, &gives_up);
+        if let Some(proposal) = hinted::propose(&table, goal, &vocabulary, banned) {
+            return Ok(proposal);
+        }
         let search = |n_terms: usize, is_last: bool| {
             let candidates = Candidates::new(&table, goal, &vocabulary, n_terms, banned);
             let board = Board::new(&table, goal, &vocabulary, &candidates);
-            match Planner::new(&board).find(is_last) {
+            match Planner::new(&board, refuted).find(is_last) {
                 Ok(plan) => Ok(Proposal::new(&board, &plan)),
                 Err(stuck) if is_last => Err(Impasse::new(&board, &stuck)),
                 Err(_) => Err(Impasse::default()),
@@ -103,16 +112,33 @@ impl<'a> Search<'a> {
         first.flatten().map_or_else(|| search(many, true), Ok)
     }
 
-    /// Adds a state or a step of which a premise is false. It need not be reachable.
-    pub fn add_counterexample(&mut self, counterexample: &Counterexample) {
+    /// Adds states or steps of which premises of a proposal are false. They need not be reachable.
+    pub fn refute(&mut self, proposal: &Proposal, counterexamples: &[Counterexample]) {
         let module = module_of(&self.program);
-        self.worlds.push(samples::around(&module, &self.goal, counterexample, self.is_over));
+        self.worlds
+            .extend(counterexamples.iter().map(|it| samples::around(&module, &self.goal, it, self.is_over)));
+        self.refuted.extend(proposal.terms.iter().flatten().cloned());
     }
 
-    /// Excludes the term of the rule with this number, or else of the nearest rule before it that has one.
-    /// Returns whether there is such a rule.
-    pub fn ban(&mut self, proposal: &Proposal, rule: usize) -> bool {
-        let text = proposal.terms.iter().take(rule).rev().flatten().next();
+    /// Drops the samples of some instances. Returns whether there were any, and reachable ones remain.
+    pub fn exclude(&mut self, is_excluded: &dyn Fn(&Instance) -> bool) -> bool {
+        let mut has_dropped = false;
+        // The worlds keep their positions, under which results are stored.
+        for world in self.worlds.iter_mut().filter(|it| !it.states.is_empty() && is_excluded(&it.instance)) {
+            (world.states, world.steps, world.is_reachable) = Default::default();
+            has_dropped = true;
+        }
+        has_dropped && self.instances().next().is_some()
+    }
+
+    /// Excludes the term of the rule of a premise that is undecided, or else of the nearest rule before it that
+    /// the samples suggested and that the premise depends on. Returns whether there is such a rule.
+    pub fn ban(&mut self, proposal: &Proposal, premise: &Premise) -> bool {
+        let mut terms = proposal.terms.iter().take(premise.rule).rev();
+        // That a rank has settled is a fact about steps only.
+        let is_relevant =
+            |text: &&String| proposal.is_sampled && (premise.is_step || !text.starts_with(SETTLE));
+        let text = terms.next().and_then(Option::as_ref).or_else(|| terms.flatten().find(is_relevant));
         text.is_some_and(|text| self.banned.insert(text.clone()))
     }
 }

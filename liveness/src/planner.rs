@@ -11,6 +11,7 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
+use lang::typed::ExprKind;
 use vcgen::decompose::liveness::Direction;
 
 use crate::candidates::Measure;
@@ -53,6 +54,8 @@ pub(crate) struct Planner<'a> {
     moves: Vec<(Move, Cell<Obstacle>)>,
     /// The number of steps after which the current phase ends.
     limit: Cell<usize>,
+    /// The texts of the moves in refuted proposals.
+    refuted: &'a BTreeSet<String>,
 }
 
 /// A tail, and for each move whether it cannot change that tail.
@@ -63,7 +66,9 @@ struct Position {
 }
 
 impl<'a> Planner<'a> {
-    pub(crate) fn new(board: &'a Board<'a>) -> Self {
+    /// The cheapest ranks come first, since they give the most general proof. Once a proposal has been refuted,
+    /// those that are bounded by construction do: cheap predicates often fit a few more samples by accident.
+    pub(crate) fn new(board: &'a Board<'a>, refuted: &'a BTreeSet<String>) -> Self {
         let Board { vocabulary, candidates, goal, .. } = *board;
         let usages = || vocabulary.usages.iter().enumerate();
         let mut moves: Vec<Move> = usages().map(|(at, _)| Move::Trap(at, None)).collect();
@@ -72,7 +77,11 @@ impl<'a> Planner<'a> {
                 && (vocabulary.scopes[usage.scope].is_finite || board.is_response(*at))
         });
         moves.extend(strong.map(|(at, _)| Move::Strong(at)));
-        moves.extend((0..candidates.measures.len()).map(|at| Move::Settle(at, None)));
+        // A lemma `P ~> Q` saves the work of proving it again.
+        moves.sort_by_key(|it| !matches!(it, Move::Strong(usage) if board.is_response(*usage)));
+        let mut measures: Vec<usize> = (0..candidates.measures.len()).collect();
+        measures.sort_by_key(|at| !refuted.is_empty() && !candidates.measures[*at].0.is_bounded());
+        moves.extend(measures.into_iter().map(|at| Move::Settle(at, None)));
         for literal in candidates.literals().take(MAX_TRAP_LITERALS) {
             let scope = candidates.atoms[literal.atom].scope;
             let fitting = usages().filter(|(_, usage)| scope == UNSCOPED || scope == usage.scope);
@@ -88,7 +97,7 @@ impl<'a> Planner<'a> {
             }
         }
         let moves = moves.into_iter().map(|it| (it, Cell::new(Obstacle::Rule))).collect();
-        Self { board, moves, limit: Cell::new(MAX_STEPS) }
+        Self { board, moves, limit: Cell::new(MAX_STEPS), refuted }
     }
 
     /// Prefers a plan without `Keep`, and then one without cases. Only the last search explains a failure.
@@ -105,7 +114,7 @@ impl<'a> Planner<'a> {
         match cases {
             Ok(cases) => {
                 let plan = self.shrink(Plan { moves, cases }, &first, 0);
-                Ok(self.shrink(plan, &first, 0))
+                Ok(self.shrink(self.settle_variables_first(plan, &first), &first, 0))
             }
             Err(rest) if !is_last => Err(Stuck { moves, rest }),
             Err(rest) => {
@@ -226,6 +235,39 @@ impl<'a> Planner<'a> {
         moves.iter().try_fold(tail.clone(), |tail, next| self.board.play(next, tail))
     }
 
+    /// Settles the variables that are sets before all other ranks, if the plan allows. It then needs no proof
+    /// that a formula about them stays true.
+    fn settle_variables_first(&self, mut plan: Plan, tail: &Tail) -> Plan {
+        let n_opening =
+            plan.moves.iter().take_while(|it| matches!(it, Move::Enter(_) | Move::Keep(_))).count();
+        let mut first = n_opening;
+        for at in n_opening..plan.moves.len() {
+            let Move::Settle(measure, None) = plan.moves[at] else { continue };
+            let (Measure::Shrinking(set) | Measure::Growing(set, _), UNSCOPED) =
+                self.board.candidates.measures[measure]
+            else {
+                continue;
+            };
+            if !matches!(self.board.candidates.terms[set].term.kind, ExprKind::Variable(..)) {
+                continue;
+            }
+            let mut earlier = plan.clone();
+            earlier.moves[first..=at].rotate_right(1);
+            if self.remainder(&earlier, 0, tail) == Some(0) {
+                (plan, first) = (earlier, first + 1);
+            }
+        }
+        plan
+    }
+
+    /// Whether a move stays in the plan although the samples do not need it. A plan that is as short as the
+    /// samples allow tends to rely on unstated invariants, so a refuted one is only extended.
+    fn is_retained(&self, played: &Move) -> bool {
+        matches!(played, Move::Settle(at, _) if self.board.candidates.measures[*at].0.is_bounded())
+            && !self.refuted.is_empty()
+            && ban_text(self.board, played).is_some_and(|text| self.refuted.contains(&text))
+    }
+
     /// Drops moves, the last ones first, as long as no more than `allowed` samples remain.
     fn shrink(&self, mut plan: Plan, tail: &Tail, allowed: usize) -> Plan {
         let mut before = vec![tail.clone()];
@@ -239,7 +281,7 @@ impl<'a> Planner<'a> {
             let dropped = plan.moves.remove(at);
             // The suffixes that have a start must be entered in order.
             let is_required = matches!(dropped, Move::Enter(suffix) if suffixes[suffix].start.is_some());
-            if !is_required && is_enough(&plan) {
+            if !is_required && !self.is_retained(&dropped) && is_enough(&plan) {
                 continue;
             }
             plan.moves.insert(at, dropped.clone());

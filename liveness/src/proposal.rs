@@ -10,7 +10,8 @@ use eval::successors::Stepper;
 use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Expr, ExprKind as K};
-use vcgen::decompose::liveness::{Argument, Order, Proof, Rank, Rule, derive};
+use vcgen::decompose::liveness::{Argument, Goal, Order, Proof, Rank, Rule, derive};
+use vcgen::program::Program;
 use vcgen::{expr, print};
 
 use crate::candidates::{Literal, Measure};
@@ -21,10 +22,15 @@ use crate::samples;
 /// The number of remaining steps whose actions are looked up.
 const MAX_LABELED: usize = 200;
 
+/// The start of the text that bans a rank.
+pub(crate) const SETTLE: &str = "settle";
+
 /// A proof whose premises hold of all samples.
 pub struct Proposal {
     /// The proof.
     pub proof: Proof,
+    /// Whether samples suggested it, and not just hints.
+    pub is_sampled: bool,
     /// For each rule, the text by which it can be banned.
     pub(crate) terms: Vec<Option<String>>,
 }
@@ -44,9 +50,14 @@ impl Proposal {
     pub(crate) fn new(board: &Board<'_>, plan: &Plan) -> Self {
         let mut terms = Vec::new();
         let argument = argument(board, plan, board.first_tail(), &mut terms);
-        let fixed = board.goal.violation.fixed.iter().map(|binder| binder.local).collect();
-        Self { proof: Proof { locals: board.table.program.all_locals(), fixed, argument }, terms }
+        Self { proof: proof_of(board.table.program, board.goal, argument), is_sampled: true, terms }
     }
+}
+
+/// An argument about the terms of a program, as the proof of a goal.
+pub(crate) fn proof_of(program: &Program, goal: &Goal, argument: Argument) -> Proof {
+    let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
+    Proof { locals: program.all_locals(), fixed, argument }
 }
 
 impl Impasse {
@@ -88,7 +99,7 @@ pub(crate) fn ban_text(board: &Board<'_>, banned: &Move) -> Option<String> {
         }
         Move::Settle(measure, precedence) => {
             let (term, order) = rank(board, &board.candidates.measures[*measure].0, 0);
-            Some(format!("settle {} {} {precedence:?}", text(&term), matches!(order, Order::Shrinking)))
+            Some(format!("{SETTLE} {} {} {precedence:?}", text(&term), matches!(order, Order::Shrinking)))
         }
     }
 }
@@ -152,7 +163,7 @@ fn rank(board: &Board<'_>, measure: &Measure, offset: i64) -> (Expr, Order) {
     let natural = |sum| (combine(Arithmetic::Add, sum, number(K::Int(offset.into()))), Order::Natural);
     match measure {
         Measure::Truth(literal) => (board.candidates.formula(*literal), Order::Truth),
-        Measure::Difference(left, right) => {
+        Measure::Difference(left, right) | Measure::Distance(left, right) => {
             if let K::Int(bound) = term(left).kind {
                 let bound = number(K::Int(bound + i128::from(offset)));
                 return (combine(Arithmetic::Subtract, bound, term(right)), Order::Natural);

@@ -27,6 +27,21 @@ pub(super) fn with_singletons(program: &Program, formula: &Expr) -> Expr {
     expr::or([special, whole], formula.span)
 }
 
+/// Adds to each quantifier `\E S \in SUBSET T : P(S)` of a guard the disjunct `P(T)`. It is a special case too.
+pub(super) fn with_whole_sets(program: &Program, formula: &Expr) -> Expr {
+    match &formula.kind {
+        K::And(_) | K::Or(_) => expr::map_children(formula, &mut |part| with_whole_sets(program, part)),
+        K::Quantifier(Quantifier::Exists, binders, body) => {
+            let body = with_whole_sets(program, body);
+            let general = expr::quantifier(Quantifier::Exists, binders.clone(), body.clone());
+            let [Binder { local, domain: Some(domain) }] = binders.as_slice() else { return general };
+            let K::Powerset(whole) = &domain.kind else { return general };
+            expr::or([expr::substitute_one(program, &body, *local, whole), general], formula.span)
+        }
+        _ => formula.clone(),
+    }
+}
+
 /// `T`, for `SUBSET T` and `SUBSET T \ U`.
 fn base_set(sets: &Expr) -> Option<&Expr> {
     match &sets.kind {
@@ -42,6 +57,15 @@ pub(crate) fn extreme_members(program: &Program, formula: &Expr) -> Vec<Expr> {
     let mut search = ExtremeSearch { program, binders: Vec::new(), lemmas: Vec::new(), n_visited: 0 };
     search.visit(formula);
     search.lemmas
+}
+
+fn unfold_set(program: &Program, set: &Expr) -> Expr {
+    match &set.kind {
+        K::Apply(operator, args, time) if !program.is_recursive(*operator) => {
+            unfold_set(program, &program.unfold(*operator, args, *time))
+        }
+        _ => set.clone(),
+    }
 }
 
 struct ExtremeSearch<'p> {
@@ -77,12 +101,16 @@ impl ExtremeSearch<'_> {
     }
 
     fn add_lemma(&mut self, binder: &Binder, is_extreme: &Expr) {
-        let is_universal = matches!(is_extreme.kind, K::Quantifier(Quantifier::Forall, ..));
-        let Some(conditions) =
-            sufficient_conditions(self.program, binder, is_extreme).filter(|_| is_universal)
-        else {
-            return;
+        let K::Quantifier(Quantifier::Forall, rivals, compared) = &is_extreme.kind else { return };
+        // A definition would hide that the set is a subset of a finite one.
+        let unfolded = |binder: &Binder| Binder {
+            local: binder.local,
+            domain: binder.domain.as_ref().map(|set| unfold_set(self.program, set)),
         };
+        let binder = &unfolded(binder);
+        let is_extreme =
+            &expr::quantifier(Quantifier::Forall, rivals.iter().map(unfolded).collect(), compared.clone());
+        let Some(conditions) = sufficient_conditions(self.program, binder, is_extreme) else { return };
         let exists = expr::quantifier(Quantifier::Exists, vec![binder.clone()], is_extreme.clone());
         let lemma = expr::implies(&expr::and(conditions, exists.span), &exists);
         let close = |lemma: Expr, outer: &Binder| {
