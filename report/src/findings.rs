@@ -357,7 +357,7 @@ fn as_liveness_premise(decomposition: &Decomposition, idx: ObligationIdx, findin
     let reworded =
         Diagnostic::error(Code("no-liveness-proof"), message, obligation.span, "the proof is about this");
     Diagnostic { code: reworded.code, message: reworded.message, primary: reworded.primary, ..finding }
-        .note("the step holds in the reachable states of small instances, so an invariant may be missing")
+        .note("an invariant may be missing, or a `Rank` hint may be wrong")
 }
 
 /// The finding for a well-definedness obligation that is not proved.
