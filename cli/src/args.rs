@@ -5,6 +5,7 @@
 
 pub mod baseline;
 mod caching;
+mod extract;
 mod help;
 mod kernel;
 
@@ -22,6 +23,7 @@ pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 mod model_check;
 mod reporting;
 
+pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
@@ -87,6 +89,8 @@ pub enum Command {
     Certify(Certify),
     /// Check a saved certificate with the kernel, without search
     Confirm(Confirm),
+    /// Prove, and generate a Rust state machine for each role
+    Extract(Extract),
     /// Manage the cache of solver results
     Cache(Cache),
     /// Print the JSON schema of a report

@@ -8,6 +8,7 @@ pub mod check;
 pub mod confirm;
 pub mod doctor;
 pub mod explain;
+pub mod extract;
 pub mod graph;
 pub mod infer;
 pub mod list;
@@ -100,6 +101,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Stability(args)) => stability::run(args, style, supervisor),
         Some(Command::Certify(args)) => certify::run(args, style, supervisor),
         Some(Command::Confirm(args)) => confirm::run(args, supervisor),
+        Some(Command::Extract(args)) => extract::run(args, style, supervisor),
         Some(Command::Cache(args)) => cache::run(args),
         Some(Command::Schema(args)) => schema::run(args),
         Some(Command::Baseline(args)) => baseline::run(args, style, supervisor),

@@ -9,9 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 14] = [
+const GENERIC_CRATES: [&str; 15] = [
     "lang", "kernel", "confirm", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies",
-    "infer", "report", "server", "liveness",
+    "infer", "report", "server", "liveness", "extract",
 ];
 /// Names from particular specs.
 const SPEC_NAMES: [&str; 10] = [
@@ -19,10 +19,10 @@ const SPEC_NAMES: [&str; 10] = [
     "Acceptor",
 ];
 /// The directories whose code creates diagnostics.
-const DIAGNOSTIC_DIRS: [&str; 7] =
-    ["lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
+const DIAGNOSTIC_DIRS: [&str; 8] =
+    ["extract/src/", "lang/src/", "checker/src/", "vcgen/src/", "engine/src/", "studies/src/", "report/src/", "cli/src/"];
 /// The workspace crates that each crate may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 18] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
@@ -36,19 +36,20 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 17] = [
     ("studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("extract", &["lang", "vcgen", "engine"]),
     ("server", &["lang", "vcgen", "solver", "engine", "report"]),
     (
         "cli",
         &[
             "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "server", "kernel", "confirm",
+            "server", "kernel", "confirm", "extract",
         ],
     ),
     (
         "tests",
         &[
             "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "cli", "kernel", "confirm",
+            "cli", "kernel", "confirm", "extract",
         ],
     ),
     ("xtask", &[]),

@@ -16,7 +16,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
     ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
     ("Editor and shell", &["lsp", "completions"]),
-    ("Other", &["doctor", "man", "help"]),
+    ("Other", &["extract", "doctor", "man", "help"]),
 ];
 
 /// The layout of `-h` and `--help`.

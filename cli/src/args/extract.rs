@@ -1,0 +1,33 @@
+//! The arguments of `extract`.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::{CacheOptions, Input, SolverOptions};
+
+/// Arguments of `extract`.
+#[derive(Clone, Debug, Args)]
+pub struct Extract {
+    /// The module.
+    #[command(flatten)]
+    pub input: Input,
+    /// Write the crate to this directory
+    #[arg(long, value_name = "DIR", conflicts_with = "only")]
+    pub out: PathBuf,
+    /// The specification to extract
+    #[arg(long, value_name = "NAME", default_value = "Spec")]
+    pub spec: String,
+    /// Implement the trait of the runtime crate, which is in this directory
+    #[arg(long, value_name = "DIR")]
+    pub runtime: Option<PathBuf>,
+    /// Prove only locality, and assume the module's own theorems
+    #[arg(long)]
+    pub assume_theorems: bool,
+    /// Solver options.
+    #[command(flatten)]
+    pub solving: SolverOptions,
+    /// Cache options.
+    #[command(flatten)]
+    pub caching: CacheOptions,
+}

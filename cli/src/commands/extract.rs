@@ -1,0 +1,77 @@
+//! `paxprove extract`: proves a module and the locality of its actions, and writes it as a Rust crate.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context, Result, bail};
+use engine::driver::{self, exit};
+use engine::event::Event;
+use engine::exit::ExitStatus;
+use engine::select::Selection;
+use extract::{Extraction, Options, THEOREM_PREFIX};
+use report::text::{Style, render_diagnostics, verdict_line};
+
+use super::Output;
+use super::prove::report_request;
+use crate::args::{Extract, ReportFormat};
+use crate::progress::ProgressWatcher;
+use crate::prover::session;
+use crate::supervisor::Supervisor;
+
+/// Extracts one module. Nothing is written unless everything is proved.
+pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Output> {
+    let [file] = args.input.files.as_slice() else { bail!("`extract` takes one module") };
+    let runtime = args.runtime.as_deref().map(std::path::absolute).transpose()?;
+    let options =
+        Options { specification: args.spec.clone(), runtime: runtime.map(|it| it.display().to_string()) };
+    let only = Vec::from_iter(args.assume_theorems.then(|| format!("{THEOREM_PREFIX}*")));
+    let wanted = args.input.wanted(&only);
+    let (front, extraction) = extract::extract(file, driver::load_main(file, &wanted)?, &options);
+    let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
+        let text = render_diagnostics(&front.sources, &front.diagnostics, style);
+        return Ok(Output { text, status: ExitStatus::Usage });
+    };
+    let mut text = extraction.summary.clone();
+    let n_theorems = extraction.n_theorems();
+    if n_theorems > 0 || !args.assume_theorems {
+        let session = session(supervisor, args.solving.options(), args.caching.open()?)?.with_learner(infer::learn);
+        let mut watcher = ProgressWatcher::new(supervisor);
+        watcher.start_phase(&format!("proving {}", file.display()));
+        let on_event = |event: Event<'_>| watcher.on_event(event);
+        let run = session.prove(front, &Selection::new(&only)?, &supervisor.next_file_stop(), &on_event)?;
+        if let Some(cache) = session.cache() {
+            cache.finish_run();
+        }
+        watcher.finish();
+        let (status, errors) = (exit(&run), extraction.unproved_locality(&run, args.assume_theorems));
+        if status != ExitStatus::Proved || !errors.is_empty() {
+            if errors.is_empty() || style.detail > 1 {
+                let request = report_request(&wanted, &args.solving.options(), false);
+                text += &report::render(ReportFormat::Human.into(), std::slice::from_ref(&run), &request, style)?;
+            }
+            text += &render_diagnostics(&run.front.sources, &errors, style);
+            let status = if status == ExitStatus::Proved { ExitStatus::Undecided } else { status };
+            return Ok(Output { text: text + "NOT EXTRACTED: some theorem is not proved\n", status });
+        }
+        let _ = writeln!(text, "{}", verdict_line(&run, status));
+    }
+    write_crate(&args.out, &extraction)?;
+    let assumed = if args.assume_theorems { ", assuming the module's theorems" } else { "" };
+    let locality = match n_theorems {
+        0 => "by its form".to_owned(),
+        1 => "by 1 theorem".to_owned(),
+        _ => format!("by {n_theorems} theorems"),
+    };
+    let last = format!("EXTRACTED to {}: each action is local {locality}{assumed}\n", args.out.display());
+    Ok(Output { text: if style.detail == 0 { last } else { text + &last }, status: ExitStatus::Proved })
+}
+
+fn write_crate(folder: &Path, extraction: &Extraction) -> Result<()> {
+    fs::create_dir_all(folder.join("src")).with_context(|| format!("cannot create `{}`", folder.display()))?;
+    for (name, text) in &extraction.files {
+        let path = folder.join(name);
+        fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
+    }
+    Ok(())
+}

@@ -1,0 +1,132 @@
+//! Finds the initial predicate and the actions of a specification.
+
+use lang::source::Span;
+use lang::typed::{Binder, Expr, ExprKind, Quantifier};
+
+use crate::inline::{Inliner, Scope, conjuncts};
+use crate::{Outcome, not_executable};
+
+/// A specification, inlined.
+pub(crate) struct Specification {
+    /// The conjuncts of the initial predicate.
+    pub(crate) initial: Vec<Expr>,
+    /// The disjuncts of the next-state action.
+    pub(crate) disjuncts: Vec<Disjunct>,
+    pub(crate) span: Span,
+}
+
+/// A named action, with the existential quantifiers of the next-state action that enclose it.
+#[derive(Clone)]
+pub(crate) struct Disjunct {
+    pub(crate) name: String,
+    /// The name in its definition.
+    pub(crate) span: Span,
+    pub(crate) binders: Vec<Binder>,
+    /// The names of its parameters, with their arguments.
+    pub(crate) arguments: Vec<(String, Expr)>,
+    pub(crate) body: Expr,
+}
+
+const HELP: &str = "define `Spec == Init /\\ [][Next]_vars` and state a theorem about it, or pass `--spec`";
+
+impl Specification {
+    pub(crate) fn find(terms: &mut Inliner<'_>, name: &str, module_span: Span) -> Outcome<Self> {
+        let found = terms.module.operators.iter().find(|it| it.name == name && it.params.is_empty());
+        let Some(operator) = found.cloned() else {
+            return Err(not_executable(format!("no theorem mentions `{name}`"), module_span, HELP));
+        };
+        let mut specification = Self { initial: Vec::new(), disjuncts: Vec::new(), span: operator.span };
+        specification.add_conjunct(terms, &operator.body)?;
+        if specification.disjuncts.is_empty() {
+            return Err(not_executable(format!("`{name}` has no next-state action"), operator.span, HELP));
+        }
+        Ok(specification)
+    }
+
+    fn add_conjunct(&mut self, terms: &mut Inliner<'_>, expr: &Expr) -> Outcome<()> {
+        match &expr.kind {
+            ExprKind::And(items) => items.iter().try_for_each(|item| self.add_conjunct(terms, item)),
+            ExprKind::Apply(operator, args, _) if args.is_empty() => {
+                self.add_conjunct(terms, &terms.module.operators[*operator].body.clone())
+            }
+            ExprKind::Always(inner) => match &inner.kind {
+                ExprKind::ActionBox(next, _) if self.disjuncts.is_empty() => {
+                    let (binders, arguments) = (Vec::new(), Vec::new());
+                    let name = "Next".to_owned();
+                    let whole = Disjunct { name, span: next.span, binders, arguments, body: next.clone() };
+                    self.split(terms, whole, &Scope::new())
+                }
+                _ => Err(not_executable("only one conjunct `[][Next]_vars` can be executed", expr.span, HELP)),
+            },
+            // Fairness does not restrict finite runs.
+            _ if is_fairness(terms, expr) => Ok(()),
+            _ => {
+                self.initial.extend(conjuncts(&terms.inline(expr, &Scope::new())?));
+                Ok(())
+            }
+        }
+    }
+
+    /// Adds the disjuncts of `outer`, whose body is not yet inlined.
+    fn split(&mut self, terms: &mut Inliner<'_>, mut outer: Disjunct, scope: &Scope) -> Outcome<()> {
+        match &outer.body.clone().kind {
+            ExprKind::Or(items) => (items.iter())
+                .try_for_each(|item| self.split(terms, Disjunct { body: item.clone(), ..outer.clone() }, scope)),
+            ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
+                let mut inner = scope.clone();
+                for binder in binders {
+                    let domain = binder.domain.as_ref().map(|it| terms.inline(it, scope)).transpose()?;
+                    outer.binders.push(Binder { local: terms.rename(binder.local, &mut inner), domain });
+                }
+                self.split(terms, Disjunct { body: body.clone(), ..outer }, &inner)
+            }
+            ExprKind::Apply(id, args, _) => {
+                let inner = terms.parameters(*id, args, scope, outer.body.span)?;
+                let operator = terms.module.operators[*id].clone();
+                let argument = |id: &_| (terms.module.locals[*id].name.clone(), inner[id].clone());
+                let mut named = Disjunct {
+                    name: operator.name,
+                    span: operator.span,
+                    binders: outer.binders,
+                    arguments: operator.params.iter().map(argument).collect(),
+                    body: operator.body,
+                };
+                if args.is_empty() && outer.name == "Next" && has_cases(&named.body, true)
+                    || has_cases(&named.body, false)
+                {
+                    return self.split(terms, named, &inner);
+                }
+                named.body = terms.inline(&named.body, &inner)?;
+                self.disjuncts.push(named);
+                Ok(())
+            }
+            _ => {
+                self.disjuncts.push(Disjunct { body: terms.inline(&outer.body, scope)?, ..outer });
+                Ok(())
+            }
+        }
+    }
+}
+
+/// Whether the body of a definition only selects among other actions. If `is_top`, one action is enough.
+fn has_cases(body: &Expr, is_top: bool) -> bool {
+    match &body.kind {
+        ExprKind::Or(items) => items.iter().any(|item| has_cases(item, true)),
+        ExprKind::Quantifier(Quantifier::Exists, _, inner) => has_cases(inner, is_top),
+        ExprKind::Apply(..) => is_top,
+        _ => false,
+    }
+}
+
+fn is_fairness(terms: &Inliner<'_>, expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::Temporal(name, _) => name.starts_with("WF") || name.starts_with("SF"),
+        ExprKind::And(items) => items.iter().all(|item| is_fairness(terms, item)),
+        ExprKind::Quantifier(Quantifier::Forall, _, body) => is_fairness(terms, body),
+        ExprKind::Apply(operator, ..) => {
+            let operator = &terms.module.operators[*operator];
+            !operator.recursive && is_fairness(terms, &operator.body)
+        }
+        _ => false,
+    }
+}
