@@ -292,10 +292,12 @@ impl Walk<'_, '_> {
 
     /// Requires a guard that holds of the received messages to hold of all messages.
     fn stays_true(&mut self, guard: &Expr) {
-        if mentions(guard, self.layout.network) {
+        let needs_own = !is_positive(guard, self.layout.network);
+        if let (ExprKind::And(items) | ExprKind::Or(items), false) = (&guard.kind, needs_own) {
+            items.iter().for_each(|item| self.stays_true(item));
+        } else if mentions(guard, self.layout.network) {
             let message = format!("a message that has not arrived may disable `{}`", self.action.name);
             let help = "test that messages exist, or record in the node's state what it has done";
-            let needs_own = !is_positive(guard, self.layout.network);
             let goal = implies(&self.with_known(guard), guard);
             self.add_theorem(goal, needs_own, *not_local(message, guard.span, help));
         }
