@@ -5,6 +5,7 @@
 
 pub mod baseline;
 mod caching;
+mod conform;
 mod extract;
 mod help;
 mod kernel;
@@ -23,6 +24,7 @@ pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 mod model_check;
 mod reporting;
 
+pub use conform::Conform;
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
@@ -89,6 +91,8 @@ pub enum Command {
     Certify(Certify),
     /// Check a saved certificate with the kernel, without search
     Confirm(Confirm),
+    /// Check that logs of an implementation are a behavior of the spec (trace validation)
+    Conform(Conform),
     /// Prove, and generate a Rust state machine for each role
     Extract(Extract),
     /// Manage the cache of solver results

@@ -43,7 +43,8 @@ impl Inliner<'_> {
             _ => {}
         }
         let mut inner = scope.clone();
-        let renamed: Vec<LocalId> = expr.binders().iter().map(|it| self.rename(it.local, &mut inner)).collect();
+        let renamed: Vec<LocalId> =
+            expr.binders().iter().map(|it| self.rename(it.local, &mut inner)).collect();
         let mut error = None;
         let mapped = map_children(expr, &mut |child| {
             self.inline(child, &inner).unwrap_or_else(|found| {

@@ -86,7 +86,8 @@ impl Layout {
             let is_used = initialization(conjunct).is_some_and(|(id, value)| initial[&id].same_node(value));
             let mentioned = variables(conjunct);
             if !is_used && (mentioned.is_empty() || !mentioned.is_subset(&layout.history)) {
-                let message = "this conjunct of the initial predicate is not the only equation for a variable";
+                let message =
+                    "this conjunct of the initial predicate is not the only equation for a variable";
                 return Err(not_executable(message, conjunct.span, "write `x = e`, where `e` is constant"));
             }
         }
@@ -194,7 +195,9 @@ fn declarations(front: &Front) -> Outcome<BTreeMap<String, BTreeSet<VariableId>>
         }
     }
     let module = lang::resolve::resolve(&front.ast, &front.library, UnparsedNames::default()).value;
-    let Some(def) = module.defs.iter().find(|def| def.name == DECLARATION) else { return Ok(BTreeMap::new()) };
+    let Some(def) = module.defs.iter().find(|def| def.name == DECLARATION) else {
+        return Ok(BTreeMap::new());
+    };
     let resolved::ExprKind::Record(fields) = &def.body.kind else {
         let help = "write `[network |-> msgs, history |-> <<h>>, Coordinator |-> <<x, y>>]`";
         return Err(not_executable(format!("`{DECLARATION}` is not a record"), def.span, help));

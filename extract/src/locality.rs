@@ -104,7 +104,8 @@ fn own_messages(system: &mut System<'_>, role_idx: usize) -> Option<OwnMessages>
                     return None;
                 }
                 let sender = fields.iter().find(|(field, value)| {
-                    terms.field_name(&sort, *field) == SENDER && action.node.is_some_and(|id| is_local(value, id))
+                    terms.field_name(&sort, *field) == SENDER
+                        && action.node.is_some_and(|id| is_local(value, id))
                 });
                 if action.role_idx == role_idx && (sender.is_some() || action.node.is_none()) {
                     own.push((text.clone(), (*tag).clone(), sender.map(|(field, _)| *field)));
@@ -188,14 +189,19 @@ impl Walk<'_, '_> {
                 _ => {
                     let (action, name) = (&self.action.name, &self.terms.module.variables[*variable].name);
                     let help = format!("write `[{name} EXCEPT ![n] = ...]` for the node `n`");
-                    return Err(not_local(format!("`{action}` writes `{name}` of all nodes"), value.span, &help));
+                    return Err(not_local(
+                        format!("`{action}` writes `{name}` of all nodes"),
+                        value.span,
+                        &help,
+                    ));
                 }
             }
         }
         for value in values {
             self.reads(value)?;
             if mentions(value, self.layout.network) {
-                let message = format!("this value of `{}` may depend on unreceived messages", self.action.name);
+                let message =
+                    format!("this value of `{}` may depend on unreceived messages", self.action.name);
                 let help = "bind the messages that it uses by `\\E`";
                 let goal = equal(&self.with_known(value), value);
                 self.add_theorem(goal, true, *not_local(message, value.span, help));
@@ -311,30 +317,39 @@ impl Walk<'_, '_> {
     /// `needs_own`, for any set that includes the node's own.
     fn add_theorem(&mut self, goal: Expr, needs_own: bool, failure: Diagnostic) {
         let (terms, span) = (self.terms, goal.span);
-        let for_all = |binder, body| formula(ExprKind::Quantifier(Quantifier::Forall, vec![binder], body), span);
+        let for_all =
+            |binder, body| formula(ExprKind::Quantifier(Quantifier::Forall, vec![binder], body), span);
         let symbol = &terms.module.variables[self.layout.network];
-        let network = Expr::new(ExprKind::Variable(self.layout.network, Time::Now), symbol.sort.clone(), span);
+        let network =
+            Expr::new(ExprKind::Variable(self.layout.network, Time::Now), symbol.sort.clone(), span);
         let mut body = goal;
         if let Some(own) = self.own.filter(|_| needs_own && self.is_node_bound()) {
             let nodes = own.node.zip(self.action.node);
-            let test = replace(&own.test, &|it| nodes.filter(|ids| is_local(it, ids.0)).map(|ids| terms.local(ids.1)));
+            let test = replace(&own.test, &|it| {
+                nodes.filter(|ids| is_local(it, ids.0)).map(|ids| terms.local(ids.1))
+            });
             let is_known = implies(&test, &is_in(&terms.local(own.message), &terms.local(self.known)));
-            body = implies(&for_all(Binder { local: own.message, domain: Some(network.clone()) }, is_known), &body);
+            body = implies(
+                &for_all(Binder { local: own.message, domain: Some(network.clone()) }, is_known),
+                &body,
+            );
             self.locality.kept[self.action.role_idx] = Some(own.clone());
         }
         for hypothesis in self.context.iter().rev() {
             body = match hypothesis {
                 Hypothesis::Holds(fact) => implies(&self.with_known(fact), &body),
-                Hypothesis::Bound(Binder { local, domain }) => {
-                    for_all(Binder { local: *local, domain: domain.as_ref().map(|it| self.with_known(it)) }, body)
-                }
+                Hypothesis::Bound(Binder { local, domain }) => for_all(
+                    Binder { local: *local, domain: domain.as_ref().map(|it| self.with_known(it)) },
+                    body,
+                ),
             };
         }
         let subsets = Expr::new(ExprKind::Powerset(network), Sort::Set(symbol.sort.clone().into()), span);
         body = for_all(Binder { local: self.known, domain: Some(subsets) }, body);
         let unique = |id: LocalId| format!("{}_{}", word(&terms.module.locals[id].name), id.index());
         let text = lang::print_typed::expr_naming(&terms.module, &unique, &body);
-        let name = format!("{THEOREM_PREFIX}{}_{}", word(&self.action.name), self.locality.theorems.len() + 1);
+        let name =
+            format!("{THEOREM_PREFIX}{}_{}", word(&self.action.name), self.locality.theorems.len() + 1);
         let failure = failure.note(format!("the theorem `{name}` is not proved"));
         let statement = format!("{} => []({text})", self.specification);
         self.locality.theorems.push(Theorem { name, statement, failure });

@@ -30,7 +30,7 @@ pub(crate) struct Action {
     pub(crate) inputs: Vec<LocalId>,
     /// The input that is a message from the network, if it is the only input.
     pub(crate) received: Option<LocalId>,
-    /// The parameters of its definition, with their arguments.
+    /// The parameters of its definition and the message that it receives, with their values.
     pub(crate) arguments: Vec<(String, Expr)>,
     pub(crate) plan: Plan,
 }
@@ -84,15 +84,19 @@ pub(crate) fn plan_action(
     layout: &Layout,
     disjunct: &Disjunct,
 ) -> Outcome<Option<Action>> {
-    let Disjunct { name, span, mut binders, arguments, mut body } = disjunct.clone();
-    let is_real = |it: &Expr| matches!(it.kind, ExprKind::Variable(id, Time::Next) if !layout.history.contains(&id));
+    let Disjunct { name, span, mut binders, mut arguments, mut body } = disjunct.clone();
+    let is_real =
+        |it: &Expr| matches!(it.kind, ExprKind::Variable(id, Time::Next) if !layout.history.contains(&id));
     if !any(&body, &mut |node| is_real(node)) {
         return Ok(None);
     }
     let mut given: Vec<LocalId> = binders.iter().map(|binder| binder.local).collect();
     let is_message = |it: &Binder| it.domain.as_ref().is_some_and(|set| is_variable(set, layout.network));
     if let ExprKind::Quantifier(Quantifier::Exists, inner, rest) = &body.clone().kind {
-        given.extend(inner.iter().find(|binder| is_message(binder)).map(|binder| binder.local));
+        if let Some(message) = inner.iter().find(|binder| is_message(binder)) {
+            given.push(message.local);
+            arguments.push((terms.module.locals[message.local].name.clone(), terms.local(message.local)));
+        }
         binders.extend(inner.iter().cloned());
         body = rest.clone();
     }
@@ -152,7 +156,9 @@ struct Access {
 
 fn collect_accesses(layout: &Layout, expr: &Expr, found: &mut Vec<Access>) {
     let changed = constrained(expr);
-    if matches!(expr.kind, ExprKind::Unchanged(_)) || !changed.is_empty() && changed.is_subset(&layout.history) {
+    if matches!(expr.kind, ExprKind::Unchanged(_))
+        || !changed.is_empty() && changed.is_subset(&layout.history)
+    {
         return;
     }
     let access = match (assignment(expr), &expr.kind) {
@@ -244,7 +250,9 @@ impl Planner<'_, '_> {
         }
         if !pending.branching.is_empty() {
             let branches = match &pending.branching.remove(0).kind {
-                ExprKind::If(test, yes, no) => vec![vec![test.clone(), yes.clone()], vec![not(test), no.clone()]],
+                ExprKind::If(test, yes, no) => {
+                    vec![vec![test.clone(), yes.clone()], vec![not(test), no.clone()]]
+                }
                 ExprKind::Implies(test, yes) => vec![vec![test.clone(), yes.clone()], vec![not(test)]],
                 ExprKind::Or(items) => items.iter().map(|item| vec![item.clone()]).collect(),
                 _ => unreachable!("only these forms branch"),
@@ -299,7 +307,10 @@ impl Planner<'_, '_> {
     fn add_compound(&mut self, pending: &mut Pending, action: &Expr) -> Outcome<()> {
         match &action.kind {
             ExprKind::Quantifier(Quantifier::Exists, binders, body)
-                if binders.iter().filter_map(|it| it.domain.as_ref()).all(|it| constrained(it).is_empty()) =>
+                if binders
+                    .iter()
+                    .filter_map(|it| it.domain.as_ref())
+                    .all(|it| constrained(it).is_empty()) =>
             {
                 pending.unbound.extend(binders.iter().cloned());
                 return self.add_conjunct(pending, body);
@@ -331,8 +342,13 @@ impl Planner<'_, '_> {
                 effect.sent = sets;
             } else {
                 let name = &self.terms.module.variables[variable].name;
-                let help = format!("write `{name}' = {name} \\cup ...`: a lost message is one that is not received");
-                return Err(not_local(format!("a node can only add messages to `{name}`"), value.span, &help));
+                let help =
+                    format!("write `{name}' = {name} \\cup ...`: a lost message is one that is not received");
+                return Err(not_local(
+                    format!("a node can only add messages to `{name}`"),
+                    value.span,
+                    &help,
+                ));
             }
         }
         Ok(effect)
@@ -377,7 +393,9 @@ fn defining_value(pending: &Pending, binder: &Binder) -> Option<Expr> {
 /// or a power set.
 pub(crate) fn is_enumerable(set: &Expr) -> bool {
     match &set.kind {
-        ExprKind::Constant(_) | ExprKind::ConstantApply(..) => !matches!(element_sort(&set.sort), Sort::Set(_)),
+        ExprKind::Constant(_) | ExprKind::ConstantApply(..) => {
+            !matches!(element_sort(&set.sort), Sort::Set(_))
+        }
         ExprKind::Builtin(_)
         | ExprKind::Powerset(_)
         | ExprKind::RecordSet(..)

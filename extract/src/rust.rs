@@ -79,9 +79,10 @@ pub(crate) fn generate_crate(
 /// The struct of the constants that the code uses.
 fn constants(shared: &mut Shared<'_>) -> Outcome<String> {
     let terms = &shared.system.terms;
-    let mut text = "\n/// The constants. All nodes must use the same values, and these must satisfy the module's\n\
+    let mut text =
+        "\n/// The constants. All nodes must use the same values, and these must satisfy the module's\n\
                     /// assumptions, which the code does not check.\n"
-        .to_owned();
+            .to_owned();
     for fact in terms.module.facts.iter().filter(|it| it.kind == FactKind::Assumption) {
         let _ = writeln!(text, "/// - `{}`, {}", fact.name, location(terms, fact.span));
     }
@@ -129,5 +130,6 @@ fn excerpt(terms: &Inliner<'_>, span: Span) -> String {
 
 /// Indents each line by one level.
 fn indented(text: &str) -> String {
-    text.lines().fold(String::new(), |all, line| all + if line.is_empty() { "" } else { "    " } + line + "\n")
+    text.lines()
+        .fold(String::new(), |all, line| all + if line.is_empty() { "" } else { "    " } + line + "\n")
 }

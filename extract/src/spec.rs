@@ -56,7 +56,9 @@ impl Specification {
                     let whole = Disjunct { name, span: next.span, binders, arguments, body: next.clone() };
                     self.split(terms, whole, &Scope::new())
                 }
-                _ => Err(not_executable("only one conjunct `[][Next]_vars` can be executed", expr.span, HELP)),
+                _ => {
+                    Err(not_executable("only one conjunct `[][Next]_vars` can be executed", expr.span, HELP))
+                }
             },
             // Fairness does not restrict finite runs.
             _ if is_fairness(terms, expr) => Ok(()),
@@ -70,8 +72,9 @@ impl Specification {
     /// Adds the disjuncts of `outer`, whose body is not yet inlined.
     fn split(&mut self, terms: &mut Inliner<'_>, mut outer: Disjunct, scope: &Scope) -> Outcome<()> {
         match &outer.body.clone().kind {
-            ExprKind::Or(items) => (items.iter())
-                .try_for_each(|item| self.split(terms, Disjunct { body: item.clone(), ..outer.clone() }, scope)),
+            ExprKind::Or(items) => (items.iter()).try_for_each(|item| {
+                self.split(terms, Disjunct { body: item.clone(), ..outer.clone() }, scope)
+            }),
             ExprKind::Quantifier(Quantifier::Exists, binders, body) => {
                 let mut inner = scope.clone();
                 for binder in binders {

@@ -13,10 +13,10 @@ use super::Cli;
 const GROUPS: [(&str, &[&str]); 6] = [
     ("Main commands", &["prove", "explain", "model-check", "infer"]),
     ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
-    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm"]),
+    ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform", "extract"]),
     ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
     ("Editor and shell", &["lsp", "completions"]),
-    ("Other", &["extract", "doctor", "man", "help"]),
+    ("Other", &["doctor", "man", "help"]),
 ];
 
 /// The layout of `-h` and `--help`.

@@ -35,7 +35,8 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
     let mut text = extraction.summary.clone();
     let n_theorems = extraction.n_theorems();
     if n_theorems > 0 || !args.assume_theorems {
-        let session = session(supervisor, args.solving.options(), args.caching.open()?)?.with_learner(infer::learn);
+        let session =
+            session(supervisor, args.solving.options(), args.caching.open()?)?.with_learner(infer::learn);
         let mut watcher = ProgressWatcher::new(supervisor);
         watcher.start_phase(&format!("proving {}", file.display()));
         let on_event = |event: Event<'_>| watcher.on_event(event);
@@ -48,7 +49,8 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         if status != ExitStatus::Proved || !errors.is_empty() {
             if errors.is_empty() || style.detail > 1 {
                 let request = report_request(&wanted, &args.solving.options(), false);
-                text += &report::render(ReportFormat::Human.into(), std::slice::from_ref(&run), &request, style)?;
+                text +=
+                    &report::render(ReportFormat::Human.into(), std::slice::from_ref(&run), &request, style)?;
             }
             text += &render_diagnostics(&run.front.sources, &errors, style);
             let status = if status == ExitStatus::Proved { ExitStatus::Undecided } else { status };
@@ -68,7 +70,8 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
 }
 
 fn write_crate(folder: &Path, extraction: &Extraction) -> Result<()> {
-    fs::create_dir_all(folder.join("src")).with_context(|| format!("cannot create `{}`", folder.display()))?;
+    fs::create_dir_all(folder.join("src"))
+        .with_context(|| format!("cannot create `{}`", folder.display()))?;
     for (name, text) in &extraction.files {
         let path = folder.join(name);
         fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;

@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ids::Id as _;
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, BuiltinSet, Comparison, ConstantId, Expr, ExprKind, LocalId, Quantifier};
+use lang::typed::{
+    Arithmetic, Binder, BuiltinSet, Comparison, ConstantId, Expr, ExprKind, LocalId, Quantifier,
+};
 use vcgen::expr::{free_locals, is_bool};
 
 use super::Shared;
@@ -148,7 +150,13 @@ impl Translator<'_, '_> {
             K::Int(value) => match (i32::try_from(*value), i64::try_from(*value)) {
                 (Ok(_), _) => Code::value(value.to_string(), Precedence::Prefix),
                 (_, Ok(_)) => Code::value(format!("{value}_i64"), Precedence::Prefix),
-                _ => return Err(not_executable("this number does not fit in 64 bits", expr.span, "use a smaller one")),
+                _ => {
+                    return Err(not_executable(
+                        "this number does not fit in 64 bits",
+                        expr.span,
+                        "use a smaller one",
+                    ));
+                }
             },
             K::Str(text) => Code::atom(format!("Symbol::{}", self.shared.types.symbols[text])),
             K::Local(id) => {
@@ -163,19 +171,26 @@ impl Translator<'_, '_> {
                 self.shared.evaluated.insert(*id);
                 self.call_constant(*id, args, None)?
             }
-            K::Variable(id, _) if *id == system.layout.network => {
-                Code::atom(format!("self.inbox.{}.get(()).cloned().collect::<BTreeSet<_>>()", self.index(None, &[]).0))
-            }
+            K::Variable(id, _) if *id == system.layout.network => Code::atom(format!(
+                "self.inbox.{}.get(()).cloned().collect::<BTreeSet<_>>()",
+                self.index(None, &[]).0
+            )),
             K::Variable(id, _) => {
                 Code::held(format!("self.state.{}", self.variable_names[id.index()]), Holding::Place, sort)
             }
             K::Index(function, key) => match function.kind {
                 // A locality theorem shows that the key is this node.
-                K::Variable(id, _) if self.is_indexed => {
-                    Code::held(format!("self.state.{}", self.variable_names[id.index()]), Holding::Place, sort)
-                }
+                K::Variable(id, _) if self.is_indexed => Code::held(
+                    format!("self.state.{}", self.variable_names[id.index()]),
+                    Holding::Place,
+                    sort,
+                ),
                 _ => {
-                    let text = format!("{}.at({})?", self.translate(function)?.receiver(), self.translate(key)?.borrowed());
+                    let text = format!(
+                        "{}.at({})?",
+                        self.translate(function)?.receiver(),
+                        self.translate(key)?.borrowed()
+                    );
                     if is_copy(sort) {
                         Code::value(format!("*{text}"), Precedence::Prefix)
                     } else {
@@ -186,10 +201,18 @@ impl Translator<'_, '_> {
             K::Apply(operator, args, _) => {
                 let first = self.translate(&args[0])?;
                 Code::atom(match system.terms.sequence_operator(*operator) {
-                    Some("Append") => format!("{}.append({})?", first.owned().receiver(), self.owned(&args[1])?),
-                    Some("SubSeq") => format!("{}.slice({})?", first.receiver(), self.all_owned(&args[1..])?.join(", ")),
+                    Some("Append") => {
+                        format!("{}.append({})?", first.owned().receiver(), self.owned(&args[1])?)
+                    }
+                    Some("SubSeq") => {
+                        format!("{}.slice({})?", first.receiver(), self.all_owned(&args[1..])?.join(", "))
+                    }
                     Some("Tail") => format!("{}.tail()?", first.receiver()),
-                    _ => format!("{}.concat({})?", first.owned().receiver(), self.translate(&args[1])?.borrowed()),
+                    _ => format!(
+                        "{}.concat({})?",
+                        first.owned().receiver(),
+                        self.translate(&args[1])?.borrowed()
+                    ),
                 })
             }
             K::Not(inner) => match &inner.kind {
@@ -201,7 +224,9 @@ impl Translator<'_, '_> {
                 let items = items.iter().map(|item| self.translate(item)).collect::<Outcome<Vec<_>>>()?;
                 junction(&items, matches!(expr.kind, K::And(_)))
             }
-            K::Implies(test, then) => junction(&[self.translate(test)?.negated(), self.translate(then)?], false),
+            K::Implies(test, then) => {
+                junction(&[self.translate(test)?.negated(), self.translate(then)?], false)
+            }
             K::Iff(left, right) | K::Equal(left, right) => self.compare(left, "==", right)?,
             K::Compare(Comparison::Less, left, right) => self.compare(left, "<", right)?,
             K::Compare(Comparison::LessEqual, left, right) => self.compare(left, "<=", right)?,
@@ -222,16 +247,25 @@ impl Translator<'_, '_> {
             K::SetMap(item, binders) => {
                 self.loops("gather", binders, &[], &mut |this| Ok(format!("Some({})", this.owned(item)?)))?
             }
-            K::Function(binder, value) => self.loops("tabulate", std::slice::from_ref(binder), &[], &mut |this| {
-                Ok(format!("({}, {})", this.owned(&system.terms.local(binder.local))?, this.owned(value)?))
-            })?,
+            K::Function(binder, value) => {
+                self.loops("tabulate", std::slice::from_ref(binder), &[], &mut |this| {
+                    Ok(format!(
+                        "({}, {})",
+                        this.owned(&system.terms.local(binder.local))?,
+                        this.owned(value)?
+                    ))
+                })?
+            }
             K::In(item, set) => {
                 if is_variable(set, system.layout.network) {
                     // Only the index of the message's own tag is kept.
                     let fields = system.terms.fields(item).unwrap_or_default();
                     let tag = fields.into_iter().find(|(_, value)| matches!(value.kind, K::Str(_)));
                     let index = self.index(tag, &[]).0;
-                    Code::atom(format!("self.inbox.{index}.contains((), {})", self.translate(item)?.borrowed()))
+                    Code::atom(format!(
+                        "self.inbox.{index}.contains((), {})",
+                        self.translate(item)?.borrowed()
+                    ))
                 } else {
                     let item = self.translate(item)?;
                     self.membership(&item, set)?
@@ -246,7 +280,8 @@ impl Translator<'_, '_> {
                 Code::atom(format!("BTreeSet::<{element}>::from([{}])", self.all_owned(items)?.join(", ")))
             }
             K::Union(left, right) => {
-                let text = format!("{} | {}", self.translate(left)?.borrowed(), self.translate(right)?.borrowed());
+                let text =
+                    format!("{} | {}", self.translate(left)?.borrowed(), self.translate(right)?.borrowed());
                 Code::value(text, Precedence::Block)
             }
             K::Intersect(left, right) | K::Minus(left, right) => {
@@ -254,15 +289,24 @@ impl Translator<'_, '_> {
                 let item = Code::held(name.as_str(), Holding::Reference, element_sort(sort));
                 let test = self.membership(&item, right)?;
                 let test = if matches!(expr.kind, K::Minus(..)) { test.negated() } else { test };
-                Code::atom(format!("gather({items}, |{name}| Ok({}.then(|| {})))?", test.receiver(), item.owned().text))
+                Code::atom(format!(
+                    "gather({items}, |{name}| Ok({}.then(|| {})))?",
+                    test.receiver(),
+                    item.owned().text
+                ))
             }
-            K::BigUnion(sets) => Code::atom(format!("gather({}, |set| Ok(set.clone()))?", self.iterator(sets)?)),
+            K::BigUnion(sets) => {
+                Code::atom(format!("gather({}, |set| Ok(set.clone()))?", self.iterator(sets)?))
+            }
             K::Range(..) => Code::atom(format!("BTreeSet::<i64>::from_iter({})", self.iterator(expr)?)),
             K::Builtin(BuiltinSet::Boolean) => Code::atom("BTreeSet::from([false, true])"),
             K::Record(id, shape, values) => {
-                let (mut name, record) = (self.shared.types.name(sort, expr.span)?, self.shared.types.record(*id));
+                let (mut name, record) =
+                    (self.shared.types.name(sort, expr.span)?, self.shared.types.record(*id));
                 let (mut tag, mut fields) = (None, Vec::new());
-                for (position, value) in system.terms.module.sorts.records[*id].shapes[*shape].iter().zip(values) {
+                for (position, value) in
+                    system.terms.module.sorts.records[*id].shapes[*shape].iter().zip(values)
+                {
                     match &value.kind {
                         K::Str(text) if record.tag == Some(*position) => tag = Some(text.clone()),
                         _ => fields.push(format!("{}: {}", record.fields[*position], self.owned(value)?)),
@@ -280,9 +324,13 @@ impl Translator<'_, '_> {
             }
             K::FieldUpdate(record, position, value) => match sort {
                 Sort::Record(id) if self.shared.types.record(*id).variants.is_empty() => {
-                    let (name, fields) = (self.shared.types.name(sort, expr.span)?, self.shared.types.record(*id).fields);
+                    let (name, fields) =
+                        (self.shared.types.name(sort, expr.span)?, self.shared.types.record(*id).fields);
                     let (value, rest) = (self.owned(value)?, self.owned(record)?);
-                    Code::value(format!("{name} {{ {}: {value}, ..{rest} }}", fields[*position]), Precedence::Block)
+                    Code::value(
+                        format!("{name} {{ {}: {value}, ..{rest} }}", fields[*position]),
+                        Precedence::Block,
+                    )
                 }
                 _ => {
                     let message = "`EXCEPT` on records of several shapes cannot be executed";
@@ -320,7 +368,13 @@ impl Translator<'_, '_> {
                 Code::atom(format!("{function}({}, {})?", self.owned(left)?, self.owned(right)?))
             }
             _ if matches!(sort, Sort::Set(_)) => return Err(not_listed(expr)),
-            _ => return Err(not_executable("this expression cannot be executed", expr.span, "remove it from the action")),
+            _ => {
+                return Err(not_executable(
+                    "this expression cannot be executed",
+                    expr.span,
+                    "remove it from the action",
+                ));
+            }
         })
     }
 
@@ -349,7 +403,8 @@ impl Translator<'_, '_> {
     fn compare(&mut self, left: &Expr, operator: &str, right: &Expr) -> Outcome<Code> {
         let sides = [self.translate(left)?, self.translate(right)?];
         let has_reference = sides.iter().any(|side| side.holding == Holding::Reference);
-        let [left, right] = sides.map(|it| if has_reference { it.borrowed() } else { it.operand(Precedence::Prefix) });
+        let [left, right] =
+            sides.map(|it| if has_reference { it.borrowed() } else { it.operand(Precedence::Prefix) });
         Ok(Code::value(format!("{left} {operator} {right}"), Precedence::Comparison))
     }
 
@@ -377,11 +432,20 @@ impl Translator<'_, '_> {
 
     /// An iterator over a variable's domain that may skip values which fail one of `tests`. The variables
     /// in `later` have no values yet.
-    pub(super) fn candidates(&mut self, binder: &Binder, later: &[Binder], tests: &[Expr]) -> Outcome<String> {
+    pub(super) fn candidates(
+        &mut self,
+        binder: &Binder,
+        later: &[Binder],
+        tests: &[Expr],
+    ) -> Outcome<String> {
         let system = self.shared.system;
         let Some(domain) = &binder.domain else {
             let span = system.terms.module.locals[binder.local].span;
-            return Err(not_executable("an unbounded variable cannot be searched for", span, "give it a domain"));
+            return Err(not_executable(
+                "an unbounded variable cannot be searched for",
+                span,
+                "give it a domain",
+            ));
         };
         if !is_variable(domain, system.layout.network) {
             return self.iterator(domain);
@@ -423,7 +487,8 @@ impl Translator<'_, '_> {
     /// An iterator over a set, whose items are values if they are `Copy` and otherwise references.
     fn iterator(&mut self, set: &Expr) -> Outcome<String> {
         if let ExprKind::Range(low, high) = &set.kind {
-            let [low, high] = [self.translate(low)?, self.translate(high)?].map(|it| it.operand(Precedence::Prefix));
+            let [low, high] =
+                [self.translate(low)?, self.translate(high)?].map(|it| it.operand(Precedence::Prefix));
             return Ok(format!("{low}..={high}"));
         }
         if !is_enumerable(set) && !matches!(set.kind, ExprKind::Builtin(BuiltinSet::Boolean)) {
@@ -438,7 +503,11 @@ impl Translator<'_, '_> {
         let (sort, name) = (element_sort(&set.sort), self.local_names.unique("item"));
         let test = self.membership(&Code::held(name.as_str(), Holding::Reference, sort), set)?;
         let pattern = format!("{}{name}", if is_copy(sort) { "&" } else { "" });
-        Ok(if test.text == "true" { test } else { Code::atom(format!("forall({items}, |{pattern}| Ok({}))?", test.text)) })
+        Ok(if test.text == "true" {
+            test
+        } else {
+            Code::atom(format!("forall({items}, |{pattern}| Ok({}))?", test.text))
+        })
     }
 
     /// The test that a value is a member of a set, which is not listed unless it is stored.
@@ -451,17 +520,23 @@ impl Translator<'_, '_> {
             K::Builtin(BuiltinSet::Nat) => comparison(format!("0 <= {number}")),
             K::Builtin(_) => Code::atom("true"),
             K::Range(low, high) => {
-                let [low, high] = [self.translate(low)?, self.translate(high)?].map(|it| it.operand(Precedence::Prefix));
-                junction(&[comparison(format!("{low} <= {number}")), comparison(format!("{number} <= {high}"))], true)
+                let [low, high] =
+                    [self.translate(low)?, self.translate(high)?].map(|it| it.operand(Precedence::Prefix));
+                junction(
+                    &[comparison(format!("{low} <= {number}")), comparison(format!("{number} <= {high}"))],
+                    true,
+                )
             }
             K::Constant(id) | K::ConstantApply(id, _) if !self.shared.evaluated.contains(id) => {
                 self.shared.tested.insert(*id);
                 let args = if let K::ConstantApply(_, args) = &set.kind { args.as_slice() } else { &[] };
                 self.call_constant(*id, args, Some(item.passed(sort)))?
             }
-            K::Variable(id, _) if *id == self.shared.system.layout.network => {
-                Code::atom(format!("self.inbox.{}.contains((), {})", self.index(None, &[]).0, item.borrowed()))
-            }
+            K::Variable(id, _) if *id == self.shared.system.layout.network => Code::atom(format!(
+                "self.inbox.{}.contains((), {})",
+                self.index(None, &[]).0,
+                item.borrowed()
+            )),
             K::Union(left, right) | K::Intersect(left, right) | K::Minus(left, right) => {
                 let (left, right) = (self.membership(item, left)?, self.membership(item, right)?);
                 let right = if matches!(set.kind, K::Minus(..)) { right.negated() } else { right };
@@ -482,7 +557,11 @@ impl Translator<'_, '_> {
                 junction(&[Code::atom(format!("{}.is_sequence()", item.receiver())), members], true)
             }
             K::FunctionSet(keys, values) => {
-                let domain = comparison(format!("&{}.domain()? == {}", item.receiver(), self.translate(keys)?.borrowed()));
+                let domain = comparison(format!(
+                    "&{}.domain()? == {}",
+                    item.receiver(),
+                    self.translate(keys)?.borrowed()
+                ));
                 junction(&[domain, self.all_members(&format!("{}.values()", item.receiver()), values)?], true)
             }
             K::Product(sets) => {
@@ -495,14 +574,21 @@ impl Translator<'_, '_> {
             K::RecordSet(id, shape, sets) => {
                 let (name, record) = (self.shared.types.name(sort, set.span)?, self.shared.types.record(*id));
                 let variants = record.variants.iter().filter(|variant| variant.shape == *shape);
-                let variants: Vec<String> = variants.map(|it| format!("{name}::{} {{ .. }}", it.name)).collect();
+                let variants: Vec<String> =
+                    variants.map(|it| format!("{name}::{} {{ .. }}", it.name)).collect();
                 let mut tests = Vec::new();
                 if !variants.is_empty() {
-                    tests.push(Code::atom(format!("matches!({}, {})", item.borrowed(), variants.join(" | "))));
+                    tests.push(Code::atom(format!(
+                        "matches!({}, {})",
+                        item.borrowed(),
+                        variants.join(" | ")
+                    )));
                 } else if !record.variants.is_empty() {
                     tests.push(Code::atom("false"));
                 }
-                for (position, set) in self.shared.system.terms.module.sorts.records[*id].shapes[*shape].iter().zip(sets) {
+                for (position, set) in
+                    self.shared.system.terms.module.sorts.records[*id].shapes[*shape].iter().zip(sets)
+                {
                     let field = self.field(item, sort, *position);
                     tests.push(self.membership(&field, set)?);
                 }
@@ -514,12 +600,16 @@ impl Translator<'_, '_> {
 }
 
 fn junction(items: &[Code], is_conjunction: bool) -> Code {
-    let (operator, precedence) = if is_conjunction { (" && ", Precedence::And) } else { (" || ", Precedence::Or) };
+    let (operator, precedence) =
+        if is_conjunction { (" && ", Precedence::And) } else { (" || ", Precedence::Or) };
     let needed: Vec<&Code> = items.iter().filter(|item| !is_conjunction || item.text != "true").collect();
     match needed.as_slice() {
         [] => Code::atom("true"),
         [only] => (*only).clone(),
-        _ => Code::value(needed.iter().map(|it| it.operand(precedence)).collect::<Vec<_>>().join(operator), precedence),
+        _ => Code::value(
+            needed.iter().map(|it| it.operand(precedence)).collect::<Vec<_>>().join(operator),
+            precedence,
+        ),
     }
 }
 

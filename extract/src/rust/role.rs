@@ -13,14 +13,15 @@ use super::expr::{Code, Holding, Precedence, Translator};
 use super::names::{Names, camel_case, snake_case};
 use super::types::tuple;
 use super::{Shared, excerpt, indented, location};
+use crate::Outcome;
 use crate::inline::{Inliner, element_sort, is_variable};
 use crate::layout::Role;
 use crate::locality::OwnMessages;
 use crate::plan::{Action, Effect, Plan, Source, with_greatest_sets};
-use crate::Outcome;
 
 /// The methods that every state machine has.
-const METHODS: [&str; 9] = ["new", "id", "state", "constants", "apply", "remember", "forget", "trace", "is_own"];
+const METHODS: [&str; 9] =
+    ["new", "id", "state", "constants", "apply", "remember", "forget", "trace", "is_own"];
 
 /// The ways to change a variable. All but the first take time in proportion to the change.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -60,7 +61,11 @@ pub(super) fn generate_role(
     let system = shared.system;
     let (terms, role) = (&system.terms, &system.layout.roles[role_idx]);
     let mut prefixes = Names::default();
-    let name = system.layout.roles[..=role_idx].iter().map(|it| prefixes.unique(&camel_case(&it.name))).collect::<Vec<_>>().remove(role_idx);
+    let name = system.layout.roles[..=role_idx]
+        .iter()
+        .map(|it| prefixes.unique(&camel_case(&it.name)))
+        .collect::<Vec<_>>()
+        .remove(role_idx);
     for suffix in ["Node", "State", "Inbox", "Update", "Action", "Step"] {
         shared.types.names.unique(&format!("{name}{suffix}"));
     }
@@ -68,7 +73,12 @@ pub(super) fn generate_role(
     let mut fields = Names::default();
     let code = Translator {
         shared,
-        variable_names: terms.module.variables.iter().map(|it| fields.unique(&snake_case(&it.name))).collect(),
+        variable_names: terms
+            .module
+            .variables
+            .iter()
+            .map(|it| fields.unique(&snake_case(&it.name)))
+            .collect(),
         is_indexed: role.nodes.is_some(),
         constants: "self.constants",
         indexes: BTreeMap::new(),
@@ -148,8 +158,20 @@ impl RoleWriter<'_, '_> {
                 entries.push(format!("{parameter:?}: a{position}.itf()"));
             }
             let parameters: Vec<&str> = action.arguments.iter().map(|it| it.0.as_str()).collect();
-            let _ = writeln!(variants, "    /// `{}({})`\n    {variant}({}),", action.name, parameters.join(", "), types.join(", "));
-            let _ = writeln!(labels, "        {name}Action::{variant}({}) => json!({{\"action\": {:?}, \"args\": {{{}}}}}),", patterns.join(", "), action.name, entries.join(", "));
+            let _ = writeln!(
+                variants,
+                "    /// `{}({})`\n    {variant}({}),",
+                action.name,
+                parameters.join(", "),
+                types.join(", ")
+            );
+            let _ = writeln!(
+                labels,
+                "        {name}Action::{variant}({}) => json!({{\"action\": {:?}, \"args\": {{{}}}}}),",
+                patterns.join(", "),
+                action.name,
+                entries.join(", ")
+            );
         }
         if actions.is_empty() {
             variants += "    /// The role has no action.\n    Stutter,\n";
@@ -159,7 +181,12 @@ impl RoleWriter<'_, '_> {
         for owned in &self.role.variables {
             let symbol = &self.terms.module.variables[owned.variable];
             let rust = self.type_name(&self.part_sort(owned.variable), symbol.span)?;
-            let _ = writeln!(state, "    /// `{}`\n    pub {}: {rust},", symbol.name, self.code.variable_names[owned.variable.index()]);
+            let _ = writeln!(
+                state,
+                "    /// `{}`\n    pub {}: {rust},",
+                symbol.name,
+                self.code.variable_names[owned.variable.index()]
+            );
         }
         let constructor = self.constructor()?;
         let (updates, changing) = self.updates(&labels, kept.is_some())?;
@@ -191,13 +218,17 @@ impl RoleWriter<'_, '_> {
         self.begin_method();
         self.code.constants = "constants";
         let (name, role) = (self.name.clone(), self.role);
-        let (mut parameter, mut check, mut field, mut getter) = (String::new(), String::new(), "", String::new());
+        let (mut parameter, mut check, mut field, mut getter) =
+            (String::new(), String::new(), "", String::new());
         let id = role.nodes.as_ref().map(|nodes| Code::held("id", Holding::Place, element_sort(&nodes.sort)));
         if let Some((nodes, id)) = role.nodes.as_ref().zip(id.as_ref()) {
             let rust = self.type_name(element_sort(&nodes.sort), nodes.span)?;
             let is_node = self.code.membership(id, nodes)?.operand(Precedence::Prefix);
-            check = format!("    if !{is_node} {{\n        return Err(Error::Undefined(\"no node has this name\"));\n    }}\n");
-            getter = format!("\n/// The name of the node.\npub fn id(&self) -> &{rust} {{\n    &self.id\n}}\n");
+            check = format!(
+                "    if !{is_node} {{\n        return Err(Error::Undefined(\"no node has this name\"));\n    }}\n"
+            );
+            getter =
+                format!("\n/// The name of the node.\npub fn id(&self) -> &{rust} {{\n    &self.id\n}}\n");
             (parameter, field) = (format!("id: {rust}, "), "id, ");
         }
         let mut values = String::new();
@@ -210,7 +241,8 @@ impl RoleWriter<'_, '_> {
                 (_, Some(_)) => format!("{}.at(&id)?.clone()", self.code.translate(&owned.value)?.text),
                 (_, None) => self.initial_value(&owned.value)?,
             };
-            let _ = writeln!(values, "        {}: {value},", self.code.variable_names[owned.variable.index()]);
+            let _ =
+                writeln!(values, "        {}: {value},", self.code.variable_names[owned.variable.index()]);
         }
         self.code.constants = "self.constants";
         Ok(format!(
@@ -224,7 +256,8 @@ impl RoleWriter<'_, '_> {
     /// An initial value, which may be a constant function on `Nat` or `Int`.
     fn initial_value(&mut self, value: &Expr) -> Outcome<String> {
         if let ExprKind::Function(binder, everywhere) = &value.kind
-            && let Some(ExprKind::Builtin(set @ (BuiltinSet::Nat | BuiltinSet::Int))) = binder.domain.as_ref().map(|it| &it.kind)
+            && let Some(ExprKind::Builtin(set @ (BuiltinSet::Nat | BuiltinSet::Int))) =
+                binder.domain.as_ref().map(|it| &it.kind)
             && !free_locals(everywhere).contains(&binder.local)
         {
             let least = if *set == BuiltinSet::Nat { "Some(0)" } else { "None" };
@@ -236,7 +269,9 @@ impl RoleWriter<'_, '_> {
     fn method(&mut self, action: &Action, method: &str, variant: &str) -> Outcome<String> {
         self.begin_method();
         if let Some(node) = action.node {
-            self.code.locals.insert(node, Code::held("self.id", Holding::Place, &self.terms.module.locals[node].sort));
+            self.code
+                .locals
+                .insert(node, Code::held("self.id", Holding::Place, &self.terms.module.locals[node].sort));
         }
         action.inputs.iter().for_each(|input| self.code.declare(*input));
         let block = self.block(action, variant, &action.plan, "return Ok(None)")?;
@@ -272,7 +307,10 @@ impl RoleWriter<'_, '_> {
                 let items = self.code.candidates(binder, &[], &tests)?;
                 self.code.declare(binder.local);
                 let body = indented(&self.block(action, variant, rest, "continue")?.text);
-                Ok(Block { text: format!("for {} in {items} {{\n{body}}}\n", self.code.pattern(binder.local)), may_end: true })
+                Ok(Block {
+                    text: format!("for {} in {items} {{\n{body}}}\n", self.code.pattern(binder.local)),
+                    may_end: true,
+                })
             }
             Plan::Bind(binder, source, rest) => {
                 let mut value = None;
@@ -283,12 +321,14 @@ impl RoleWriter<'_, '_> {
                 // The caller vouches for a message, and `new` has checked the node.
                 let is_known = binder.domain.as_ref().is_some_and(|domain| {
                     let is_role = self.role.nodes.as_ref().is_some_and(|nodes| terms.is_same(nodes, domain));
-                    is_variable(domain, layout.network) && value.is_none() || is_role && action.node == Some(binder.local)
+                    is_variable(domain, layout.network) && value.is_none()
+                        || is_role && action.node == Some(binder.local)
                 });
                 let membership = terms.membership(binder).filter(|_| !is_known);
                 let check = membership.map(|it| self.check(&it, fail)).transpose()?.unwrap_or_default();
                 let rest = self.block(action, variant, rest, fail)?;
-                let binding = value.map(|value| format!("let {} = {value};\n", self.code.pattern(binder.local)));
+                let binding =
+                    value.map(|value| format!("let {} = {value};\n", self.code.pattern(binder.local)));
                 Ok(Block { text: binding.unwrap_or_default() + &check + &rest.text, ..rest })
             }
             Plan::Either(branches) => {
@@ -336,7 +376,8 @@ impl RoleWriter<'_, '_> {
             let (change, operands) = self.classify(*variable, value);
             let operands = operands.iter().map(|it| self.code.owned(it)).collect::<Outcome<Vec<_>>>()?;
             let wanted = camel_case(&format!("{change:?} {}", self.terms.module.variables[*variable].name));
-            let variant = self.changes.entry((*variable, change)).or_insert_with(|| self.change_names.unique(&wanted));
+            let variant =
+                self.changes.entry((*variable, change)).or_insert_with(|| self.change_names.unique(&wanted));
             let _ = write!(updates, "\n            {name}Update::{variant}({}),", operands.join(", "));
         }
         let (mut listed, mut sets) = (String::new(), String::new());
@@ -349,8 +390,14 @@ impl RoleWriter<'_, '_> {
                 let _ = write!(sets, ".chain({})", self.code.owned(set)?);
             }
         }
-        let list = |items: String| if items.is_empty() { "vec![]".to_owned() } else { format!("vec![{items}\n        ]") };
-        let sent = if sets.is_empty() { list(listed) } else { format!("{}.into_iter(){sets}.collect()", list(listed)) };
+        let list = |items: String| {
+            if items.is_empty() { "vec![]".to_owned() } else { format!("vec![{items}\n        ]") }
+        };
+        let sent = if sets.is_empty() {
+            list(listed)
+        } else {
+            format!("{}.into_iter(){sets}.collect()", list(listed))
+        };
         Ok(format!(
             "return Ok(Some(Step {{\n    action: {name}Action::{variant}({arguments}),\n    effect: Effect {{\n        \
              updates: {},\n        sent: {sent},\n    }},\n}}));\n",
@@ -365,7 +412,9 @@ impl RoleWriter<'_, '_> {
             _ => is_variable(expr, variable),
         };
         let applied = |expr: &Expr, name: &str| match &expr.kind {
-            ExprKind::Apply(id, args, _) if self.terms.sequence_operator(*id) == Some(name) => Some(args.clone()),
+            ExprKind::Apply(id, args, _) if self.terms.sequence_operator(*id) == Some(name) => {
+                Some(args.clone())
+            }
             _ => None,
         };
         if let Some([old, item]) = applied(value, "Append").as_deref()
@@ -411,14 +460,20 @@ impl RoleWriter<'_, '_> {
                     format!("{field}.put(key.clone(), value.clone())"),
                     format!("updates.push({})", logged("key.itf()", "set")),
                 ),
-                (Change::Append, Sort::Function(_, value)) => {
-                    (vec![&**value], "value", format!("{field}.push(value.clone())?"), format!("updates.push({})", logged("", "append")))
-                }
+                (Change::Append, Sort::Function(_, value)) => (
+                    vec![&**value],
+                    "value",
+                    format!("{field}.push(value.clone())?"),
+                    format!("updates.push({})", logged("", "append")),
+                ),
                 (Change::Splice, _) => (
                     vec![&Sort::Int, &sort],
                     "kept, suffix",
                     format!("{field}.splice(*kept, suffix)?"),
-                    format!("updates.extend(suffix.values().zip(1..).map(|(value, n)| {}))", logged("kept.saturating_add(n).itf()", "set")),
+                    format!(
+                        "updates.extend(suffix.values().zip(1..).map(|(value, n)| {}))",
+                        logged("kept.saturating_add(n).itf()", "set")
+                    ),
                 ),
                 (Change::Add, _) => (
                     vec![&sort],
@@ -426,10 +481,23 @@ impl RoleWriter<'_, '_> {
                     format!("{field}.extend(values.iter().cloned())"),
                     format!("updates.extend(values.iter().map(|value| {}))", logged("", "add")),
                 ),
-                _ => (vec![&sort], "value", format!("{field} = value.clone()"), format!("updates.push({})", logged("", "set"))),
+                _ => (
+                    vec![&sort],
+                    "value",
+                    format!("{field} = value.clone()"),
+                    format!("updates.push({})", logged("", "set")),
+                ),
             };
-            let types = sorts.into_iter().map(|sort| self.type_name(sort, symbol.span)).collect::<Outcome<Vec<_>>>()?;
-            let _ = writeln!(variants, "    /// `{}`: `{pattern}`\n    {variant}({}),", symbol.name, types.join(", "));
+            let types = sorts
+                .into_iter()
+                .map(|sort| self.type_name(sort, symbol.span))
+                .collect::<Outcome<Vec<_>>>()?;
+            let _ = writeln!(
+                variants,
+                "    /// `{}`: `{pattern}`\n    {variant}({}),",
+                symbol.name,
+                types.join(", ")
+            );
             let _ = writeln!(applying, "            {name}Update::{variant}({pattern}) => {apply},");
             let _ = writeln!(tracing, "            {name}Update::{variant}({pattern}) => {trace},");
         }
@@ -468,7 +536,10 @@ impl RoleWriter<'_, '_> {
                 format!("if {} == Symbol::{symbol} {{ {key} }} else {{ None }}", field(position))
             });
             let _ = writeln!(inserts, "    let key = || -> Result<Option<{key_type}>> {{ Ok({key}) }};");
-            let _ = writeln!(inserts, "    if let Ok(Some(key)) = key() {{\n        self.inbox.{index}.insert(key, message);\n    }}");
+            let _ = writeln!(
+                inserts,
+                "    if let Ok(Some(key)) = key() {{\n        self.inbox.{index}.insert(key, message);\n    }}"
+            );
             let _ = writeln!(retains, "    inbox.{index}.retain(&keep);");
         }
         let mut keep = "!is_obsolete(message)".to_owned();
@@ -477,7 +548,10 @@ impl RoleWriter<'_, '_> {
             self.begin_method();
             self.code.locals.insert(own.message, message);
             if let Some(node) = own.node {
-                self.code.locals.insert(node, Code::held("self.id", Holding::Place, &self.terms.module.locals[node].sort));
+                self.code.locals.insert(
+                    node,
+                    Code::held("self.id", Holding::Place, &self.terms.module.locals[node].sort),
+                );
             }
             keep += " || self.is_own(message) == Ok(true)";
             is_own = format!(

@@ -115,12 +115,14 @@ impl<'a> Types<'a> {
                 let defined = module.operators.iter().find(|it| {
                     it.params.is_empty() && matches!(it.body.kind, ExprKind::RecordSet(of, ..) if of == *id)
                 });
-                let fields = || module.sorts.records[*id].fields.iter().map(|it| camel_case(&it.name)).collect();
+                let fields =
+                    || module.sorts.records[*id].fields.iter().map(|it| camel_case(&it.name)).collect();
                 self.names.unique(&defined.map_or_else(fields, |operator| camel_case(&operator.name)))
             }
             Sort::Tuple(_) | Sort::Record(_) => {
                 let help = "give a variable or field values of one kind, such as `-1` for a missing number";
-                let message = format!("the sort `{}` has no Rust type", lang::print_typed::sort(&module.sorts, sort));
+                let message =
+                    format!("the sort `{}` has no Rust type", lang::print_typed::sort(&module.sorts, sort));
                 return Err(not_executable(message, span, help));
             }
         };
@@ -149,11 +151,15 @@ impl<'a> Types<'a> {
         if sort.shapes.len() == 1 {
             return RecordType { fields, tag: None, variants: Vec::new() };
         }
-        let literal = |record: &Expr, position: usize| {
-            match &terms.fields(record)?.into_iter().find(|(field, _)| *field == position)?.1.kind {
-                ExprKind::Str(text) => Some(text.clone()),
-                _ => None,
-            }
+        let literal = |record: &Expr, position: usize| match &terms
+            .fields(record)?
+            .into_iter()
+            .find(|(field, _)| *field == position)?
+            .1
+            .kind
+        {
+            ExprKind::Str(text) => Some(text.clone()),
+            _ => None,
         };
         let is_tag = |position: &usize| built.iter().all(|record| literal(record, *position).is_some());
         let tag = (0..sort.fields.len()).find(is_tag).filter(|_| !built.is_empty());
@@ -167,15 +173,20 @@ impl<'a> Types<'a> {
                 .collect(),
         };
         let mut names = Names::default();
-        let variants = kinds.into_iter().map(|(tag, shape)| {
-            Variant { name: names.unique(&camel_case(tag.as_deref().unwrap_or("shape"))), shape, tag }
+        let variants = kinds.into_iter().map(|(tag, shape)| Variant {
+            name: names.unique(&camel_case(tag.as_deref().unwrap_or("shape"))),
+            shape,
+            tag,
         });
         RecordType { fields, tag, variants: variants.collect() }
     }
 
     /// The definitions of all types that were used, and of those that they contain.
     pub(super) fn definitions(&mut self) -> Outcome<String> {
-        let mut text = format!("\n/// The strings of the specification.\n{}\npub enum Symbol {{\n", DERIVE.replace("Clone", "Clone, Copy"));
+        let mut text = format!(
+            "\n/// The strings of the specification.\n{}\npub enum Symbol {{\n",
+            DERIVE.replace("Clone", "Clone, Copy")
+        );
         let mut arms = String::new();
         for (string, name) in &self.symbols {
             let literal = format!("\"{}\"", string.escape_default());
@@ -185,11 +196,16 @@ impl<'a> Types<'a> {
         text += "}\n";
         text += &itf("Symbol", &format!("match *self {{\n{arms}        }}"));
         let mut defined = BTreeSet::new();
-        while let Some((sort, (name, span))) = self.named.clone().into_iter().find(|it| !defined.contains(&it.0)) {
+        while let Some((sort, (name, span))) =
+            self.named.clone().into_iter().find(|it| !defined.contains(&it.0))
+        {
             if let Sort::Record(id) = sort {
                 text += &self.record_definition(id, &name, span)?;
             } else {
-                let _ = writeln!(text, "\n/// An opaque value, identified by its text.\n{DERIVE}\npub struct {name}(pub Arc<str>);");
+                let _ = writeln!(
+                    text,
+                    "\n/// An opaque value, identified by its text.\n{DERIVE}\npub struct {name}(pub Arc<str>);"
+                );
                 text += &itf(&name, "json!(&*self.0)");
             }
             defined.insert(sort);
@@ -205,7 +221,12 @@ impl<'a> Types<'a> {
             let _ = writeln!(text, "pub struct {name} {{");
             let mut entries = Vec::new();
             for (field, rust) in sort.fields.iter().zip(&fields) {
-                let _ = writeln!(text, "    /// `{}`\n    pub {rust}: {},", field.name, self.name(&field.sort, span)?);
+                let _ = writeln!(
+                    text,
+                    "    /// `{}`\n    pub {rust}: {},",
+                    field.name,
+                    self.name(&field.sort, span)?
+                );
                 entries.push(format!("{:?}: self.{rust}.itf()", field.name));
             }
             return Ok(text + "}\n" + &itf(name, &format!("json!({{{}}})", entries.join(", "))));
@@ -223,14 +244,26 @@ impl<'a> Types<'a> {
                     accessors[position].push(format!("Self::{} {{ .. }} => Ok({symbol})", variant.name));
                     continue;
                 }
-                let _ = writeln!(text, "        /// `{}`\n        {rust}: {},", field.name, self.name(&field.sort, span)?);
+                let _ = writeln!(
+                    text,
+                    "        /// `{}`\n        {rust}: {},",
+                    field.name,
+                    self.name(&field.sort, span)?
+                );
                 bound.push(rust.as_str());
                 entries.push(format!("{:?}: {rust}.itf()", field.name));
                 let star = if is_copy(&field.sort) { "*" } else { "" };
-                accessors[position].push(format!("Self::{} {{ {rust}, .. }} => Ok({star}{rust})", variant.name));
+                accessors[position]
+                    .push(format!("Self::{} {{ {rust}, .. }} => Ok({star}{rust})", variant.name));
             }
             text += "    },\n";
-            let _ = writeln!(arms, "            Self::{} {{ {} }} => json!({{{}}}),", variant.name, bound.join(", "), entries.join(", "));
+            let _ = writeln!(
+                arms,
+                "            Self::{} {{ {} }} => json!({{{}}}),",
+                variant.name,
+                bound.join(", "),
+                entries.join(", ")
+            );
         }
         let _ = writeln!(text, "}}\n\nimpl {name} {{");
         for ((field, rust), mut cases) in sort.fields.iter().zip(&fields).zip(accessors) {
@@ -238,8 +271,16 @@ impl<'a> Types<'a> {
                 cases.push(format!("_ => Err(Error::Undefined(\"a record has no field `{}`\"))", field.name));
             }
             let result = self.parameter(&field.sort, span)?;
-            let _ = writeln!(text, "    /// The field `{}`.\n    pub fn {rust}(&self) -> Result<{result}> {{", field.name);
-            let _ = writeln!(text, "        match self {{\n            {},\n        }}\n    }}", cases.join(",\n            "));
+            let _ = writeln!(
+                text,
+                "    /// The field `{}`.\n    pub fn {rust}(&self) -> Result<{result}> {{",
+                field.name
+            );
+            let _ = writeln!(
+                text,
+                "        match self {{\n            {},\n        }}\n    }}",
+                cases.join(",\n            ")
+            );
         }
         Ok(text + "}\n" + &itf(name, &format!("match self {{\n{arms}        }}")))
     }
