@@ -84,8 +84,7 @@ impl Layout {
         }
         for conjunct in &spec.initial {
             let is_used = initialization(conjunct).is_some_and(|(id, value)| initial[&id].same_node(value));
-            let mentioned = variables(conjunct);
-            if !is_used && (mentioned.is_empty() || !mentioned.is_subset(&layout.history)) {
+            if !is_used {
                 let message =
                     "this conjunct of the initial predicate is not the only equation for a variable";
                 return Err(not_executable(message, conjunct.span, "write `x = e`, where `e` is constant"));

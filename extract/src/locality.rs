@@ -16,7 +16,7 @@ use vcgen::expr::{and, equal, formula, implies, is_in, map_children, not, or};
 
 use crate::inline::{Inliner, element_sort, is_local, is_variable, mentions};
 use crate::layout::Layout;
-use crate::plan::{Action, Effect, Plan};
+use crate::plan::{Action, Effect, Plan, Source};
 use crate::{Outcome, System, THEOREM_PREFIX, not_local};
 
 /// The field of a message that names its sender.
@@ -134,6 +134,8 @@ fn own_messages(system: &mut System<'_>, role_idx: usize) -> Option<OwnMessages>
 /// Something that is known at a point of a plan.
 enum Hypothesis {
     Bound(Binder),
+    /// A message that the caller passes. It is in the network, but perhaps not in `known`.
+    Received(Binder),
     Holds(Expr),
 }
 
@@ -160,10 +162,15 @@ impl Walk<'_, '_> {
                 self.context.push(Hypothesis::Holds(guard.clone()));
                 self.plan(rest)?;
             }
-            Plan::Bind(binder, _, rest) => {
+            Plan::Bind(binder, source, rest) => {
                 binder.domain.iter().try_for_each(|domain| self.reads(domain))?;
-                self.context.push(Hypothesis::Bound(binder.clone()));
-                if !binder.domain.as_ref().is_some_and(|domain| is_variable(domain, self.layout.network)) {
+                let is_message =
+                    binder.domain.as_ref().is_some_and(|it| is_variable(it, self.layout.network));
+                self.context.push(match source {
+                    Source::Given if is_message => Hypothesis::Received(binder.clone()),
+                    _ => Hypothesis::Bound(binder.clone()),
+                });
+                if !is_message {
                     self.terms.membership(binder).inspect(|membership| self.stays_true(membership));
                 }
                 self.plan(rest)?;
@@ -296,17 +303,42 @@ impl Walk<'_, '_> {
         self.action.node.is_none_or(|node| self.context.iter().any(|it| binds(it, node)))
     }
 
-    /// Requires a guard that holds of the received messages to hold of all messages.
+    /// Requires a guard that holds of the received messages to hold of all messages. Connectives and
+    /// quantifiers preserve this, so for a positive guard it is required only of the parts that use the network.
     fn stays_true(&mut self, guard: &Expr) {
-        let needs_own = !is_positive(guard, self.layout.network);
-        if let (ExprKind::And(items) | ExprKind::Or(items), false) = (&guard.kind, needs_own) {
-            items.iter().for_each(|item| self.stays_true(item));
-        } else if mentions(guard, self.layout.network) {
-            let message = format!("a message that has not arrived may disable `{}`", self.action.name);
-            let help = "test that messages exist, or record in the node's state what it has done";
-            let goal = implies(&self.with_known(guard), guard);
-            self.add_theorem(goal, needs_own, *not_local(message, guard.span, help));
+        let (network, depth) = (self.layout.network, self.context.len());
+        let needs_own = !is_positive(guard, network);
+        let is_fixed = |binder: &Binder| !binder.domain.as_ref().is_some_and(|it| mentions(it, network));
+        match &guard.kind {
+            _ if !mentions(guard, network) => {}
+            ExprKind::And(items) if !needs_own => {
+                for item in items {
+                    self.stays_true(item);
+                    self.context.push(Hypothesis::Holds(item.clone()));
+                }
+            }
+            ExprKind::Or(items) if !needs_own => items.iter().for_each(|item| self.stays_true(item)),
+            ExprKind::Quantifier(_, binders, body) if !needs_own && binders.iter().all(is_fixed) => {
+                self.context.extend(binders.iter().cloned().map(Hypothesis::Bound));
+                self.stays_true(body);
+            }
+            _ => {
+                let message = format!("a message that has not arrived may disable `{}`", self.action.name);
+                let help = "test that messages exist, or record in the node's state what it has done";
+                let mut claim = guard.clone();
+                // The same witnesses serve for all messages, which spares the solver their search.
+                if let (ExprKind::Quantifier(Quantifier::Exists, binders, body), false) =
+                    (&guard.kind, needs_own)
+                {
+                    self.context.extend(binders.iter().cloned().map(Hypothesis::Bound));
+                    let domains = binders.iter().filter_map(|binder| self.terms.membership(binder));
+                    claim = and(domains.chain([body.clone()]), guard.span);
+                }
+                let goal = implies(&self.with_known(&claim), &claim);
+                self.add_theorem(goal, needs_own, *not_local(message, guard.span, help));
+            }
         }
+        self.context.truncate(depth);
     }
 
     fn with_known(&self, expr: &Expr) -> Expr {
@@ -337,6 +369,7 @@ impl Walk<'_, '_> {
         }
         for hypothesis in self.context.iter().rev() {
             body = match hypothesis {
+                Hypothesis::Received(binder) => for_all(binder.clone(), body),
                 Hypothesis::Holds(fact) => implies(&self.with_known(fact), &body),
                 Hypothesis::Bound(Binder { local, domain }) => for_all(
                     Binder { local: *local, domain: domain.as_ref().map(|it| self.with_known(it)) },

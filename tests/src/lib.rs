@@ -163,6 +163,9 @@ pub const VACUITY_CODES: [&str; 6] = [
 
 /// Runs the command that reports `code` on an example, and returns its diagnostics and exit status.
 pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
+    if ["not-executable", "not-local"].contains(&code) {
+        return extract_example(example);
+    }
     let front = read("Example.pax", example, &[]);
     if VACUITY_CODES.contains(&code) {
         let looked = prove_and_check_vacuity(front, &Setup::default());
@@ -172,6 +175,23 @@ pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, E
     let search = (code == "violated").then_some(Duration::from_secs(600));
     let run = prove(front, &Setup { search, ..Setup::default() });
     let (found, status) = (all_findings(&run), exit(&run));
+    (run.front, found, status)
+}
+
+/// Extracts a module and proves its locality, and returns the diagnostics and the exit status.
+///
+/// # Panics
+/// If a file cannot be read.
+pub fn extract_example(example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
+    let loaded = load_text("Example.pax", example.to_owned(), &[]).expect("readable files");
+    let options = extract::Options { specification: "Spec".to_owned(), runtime: None };
+    let (front, extraction) = extract::extract(Path::new("Example.pax"), loaded, &options);
+    let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
+        let found = front.diagnostics.clone();
+        return (front, found, ExitStatus::Usage);
+    };
+    let run = prove(front, &Setup { rlimit: Some(200_000), may_redecompose: false, ..Setup::default() });
+    let (found, status) = (extraction.unproved_locality(&run, false), exit(&run));
     (run.front, found, status)
 }
 

@@ -5,6 +5,7 @@ mod mutants;
 mod package;
 mod scale;
 mod survivors;
+mod systems;
 mod tidy;
 mod tlc;
 
@@ -19,6 +20,7 @@ const USAGE: &str = "cargo xtask ci     run all continuous integration checks
 cargo xtask tidy   check the repository's conventions; fast
 cargo xtask bless  accept the current snapshots and rewrite the baselines of the specs
 cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
+cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
@@ -42,6 +44,7 @@ fn main() -> ExitCode {
         ["tidy"] => tidy::tidy(&root()),
         ["bless"] => bless(),
         ["large"] => baseline("check", true),
+        ["systems", command @ ..] => systems::systems(command),
         ["bench"] => bench::bench(&root()),
         ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
         ["scale", obligations @ ..] => scale::scale(&root(), obligations),
@@ -82,6 +85,7 @@ fn ci() -> Result<(), Problem> {
     let test = [&["test"], &ALL[..], &["--no-fail-fast"]].concat();
     cargo(&test, &[("INSTA_UPDATE", "no"), ("INSTA_FORCE_PASS", "0")])?;
     baseline("check", false)?;
+    systems::check_briefly()?;
     package::trial()?;
     cargo(
         &[&["doc"], &ALL[..], &["--no-deps", "--document-private-items"]].concat(),

@@ -321,8 +321,11 @@ impl RoleWriter<'_, '_> {
                 // The caller vouches for a message, and `new` has checked the node.
                 let is_known = binder.domain.as_ref().is_some_and(|domain| {
                     let is_role = self.role.nodes.as_ref().is_some_and(|nodes| terms.is_same(nodes, domain));
-                    is_variable(domain, layout.network) && value.is_none()
-                        || is_role && action.node == Some(binder.local)
+                    if action.node == Some(binder.local) {
+                        is_role
+                    } else {
+                        is_variable(domain, layout.network) && value.is_none()
+                    }
                 });
                 let membership = terms.membership(binder).filter(|_| !is_known);
                 let check = membership.map(|it| self.check(&it, fail)).transpose()?.unwrap_or_default();

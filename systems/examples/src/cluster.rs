@@ -75,7 +75,14 @@ impl Description {
 
     pub fn config(&self, index: usize) -> Config {
         let Self { addresses, is_traced, faults, .. } = self.clone();
-        Config { addresses, index, interface: None, directory: self.folder.join(format!("n{index}")), is_traced, faults }
+        Config {
+            addresses,
+            index,
+            interface: None,
+            directory: self.folder.join(format!("n{index}")),
+            is_traced,
+            faults,
+        }
     }
 }
 
@@ -93,7 +100,8 @@ pub fn scratch_folder(name: &str) -> Result<PathBuf> {
 /// when a node restarts.
 pub fn free_addresses(n: usize) -> Result<Vec<SocketAddr>> {
     let ports = fastrand::u16(20_000..30_000)..32_000;
-    let listeners: Vec<_> = ports.filter_map(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()).take(n).collect();
+    let listeners: Vec<_> =
+        ports.filter_map(|port| TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok()).take(n).collect();
     ensure!(listeners.len() == n, "there are too few free ports");
     listeners.iter().map(|listener| Ok(listener.local_addr()?)).collect()
 }
@@ -126,7 +134,8 @@ pub struct Cluster {
 impl Cluster {
     pub fn start(description: Description) -> Result<Self> {
         fs::write(description.folder.join(DESCRIPTION_FILE), serde_json::to_vec_pretty(&description)?)?;
-        let mut cluster = Self { processes: description.addresses.iter().map(|_| None).collect(), description };
+        let mut cluster =
+            Self { processes: description.addresses.iter().map(|_| None).collect(), description };
         (0..cluster.processes.len()).try_for_each(|index| cluster.start_node(index))?;
         Ok(cluster)
     }

@@ -27,6 +27,7 @@ get DIR KEY        read from a running store
 validate DIR       check the traces of the stopped nodes with `paxprove conform`
 faults SYSTEM      run with crashes and faulty links; check the results and the traces
 planted            check that `paxprove conform` finds a bug that is planted in Multi-Paxos
+constructs         check extracted expressions against `paxprove conform`
 reconfigure        run Raft from 5 replicas to 3 and back, and plot the latency
 bench              compare the Multi-Paxos store with etcd
 
@@ -42,6 +43,7 @@ async fn main() -> Result<()> {
         ["get", folder, key] => access(Path::new(folder), key, None).await,
         ["validate", folder] => runs::validation::expect_accepted(&Description::read(Path::new(folder))?),
         ["faults", system] => runs::faults::run(system.parse()?).await,
+        ["constructs"] => runs::constructs::run(),
         ["planted"] => runs::faults::find_planted_bug().await,
         #[cfg(feature = "full")]
         ["reconfigure"] => runs::reconfiguration::run().await,

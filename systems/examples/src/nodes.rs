@@ -78,7 +78,8 @@ impl Progress {
         let is_stalled = length == self.reported && self.sent.is_some_and(|sent| length < sent);
         self.n_stalled = if is_stalled { self.n_stalled + 1 } else { 0 };
         self.reported = length;
-        self.sent = Some(self.sent.filter(|_| self.n_stalled % 4 != 3).map_or(length, |sent| sent.max(length)));
+        self.sent =
+            Some(self.sent.filter(|_| self.n_stalled % 4 != 3).map_or(length, |sent| sent.max(length)));
     }
 
     /// The positions to send next, from a log of this length, a limited number ahead of the receiver.

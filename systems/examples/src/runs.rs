@@ -3,6 +3,7 @@
 #[cfg(feature = "full")]
 pub mod bench;
 pub mod client;
+pub mod constructs;
 #[cfg(feature = "full")]
 pub mod disel;
 #[cfg(feature = "full")]

@@ -56,16 +56,28 @@ pub struct Store {
 }
 
 impl Store {
-    pub fn submit<S: Service<Response = Response>>(&mut self, node: &mut Node<S>, request: Request, reply: Reply) {
+    pub fn submit<S: Service<Response = Response>>(
+        &mut self,
+        node: &mut Node<S>,
+        request: Request,
+        reply: Reply,
+    ) {
         match request {
-            Request::Access(it) if it.key.len() + it.value.as_ref().map_or(0, String::len) <= MAX_OPERATION_BYTES => {
+            Request::Access(it)
+                if it.key.len() + it.value.as_ref().map_or(0, String::len) <= MAX_OPERATION_BYTES =>
+            {
                 self.queue.push(it.clone());
                 self.waiting.insert(it.client, (it, reply));
             }
             Request::Access(_) => {
-                node.respond_early(reply, Response::Refused(format!("the limit is {MAX_OPERATION_BYTES} bytes")));
+                node.respond_early(
+                    reply,
+                    Response::Refused(format!("the limit is {MAX_OPERATION_BYTES} bytes")),
+                );
             }
-            Request::Resize(_) => node.respond_early(reply, Response::Refused("the replicas are fixed".to_owned())),
+            Request::Resize(_) => {
+                node.respond_early(reply, Response::Refused("the replicas are fixed".to_owned()))
+            }
         }
     }
 
@@ -89,7 +101,9 @@ impl Store {
     /// Applies the next committed entry. One that is no batch has no effect.
     pub fn apply<S: Service<Response = Response>>(&mut self, node: &mut Node<S>, entry: &str) {
         self.n_applied += 1;
-        for Operation { client, number, key, value } in serde_json::from_str::<Vec<_>>(entry).unwrap_or_default() {
+        for Operation { client, number, key, value } in
+            serde_json::from_str::<Vec<_>>(entry).unwrap_or_default()
+        {
             if self.waiting.get(&client).is_some_and(|(operation, _)| operation.number == number)
                 && let Some((_, reply)) = self.waiting.remove(&client)
             {

@@ -31,7 +31,9 @@ impl Client {
             stream.set_nodelay(true)?;
             BufReader::new(stream)
         };
-        stream.write_all(&frame::encode(&Frame::Request { encoded: &postcard::to_stdvec(request)? })?).await?;
+        stream
+            .write_all(&frame::encode(&Frame::Request { encoded: &postcard::to_stdvec(request)? })?)
+            .await?;
         let response = postcard::from_bytes(&frame::read(&mut stream).await?)?;
         self.stream = Some(stream);
         Ok(response)

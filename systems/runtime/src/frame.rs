@@ -11,11 +11,25 @@ pub const MAX_FRAME_BYTES: usize = 16 << 20;
 #[derive(Serialize, Deserialize)]
 pub(crate) enum Frame<'a> {
     /// A message of the specification, with the sender's Lamport clock.
-    Message { from: usize, number: u64, clock: u64, encoded: &'a [u8], signature: &'a [u8] },
+    Message {
+        from: usize,
+        number: u64,
+        clock: u64,
+        encoded: &'a [u8],
+        signature: &'a [u8],
+    },
     /// The numbers of received messages.
-    Acknowledgment { from: usize, numbers: Vec<u64> },
-    Hint { from: usize, encoded: &'a [u8] },
-    Request { encoded: &'a [u8] },
+    Acknowledgment {
+        from: usize,
+        numbers: Vec<u64>,
+    },
+    Hint {
+        from: usize,
+        encoded: &'a [u8],
+    },
+    Request {
+        encoded: &'a [u8],
+    },
 }
 
 /// A value as a frame, with its length.

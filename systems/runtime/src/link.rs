@@ -87,7 +87,11 @@ impl Outbox {
         }
     }
 
-    async fn converse(&mut self, mut stream: TcpStream, commands: &mut mpsc::Receiver<Command>) -> Result<()> {
+    async fn converse(
+        &mut self,
+        mut stream: TcpStream,
+        commands: &mut mpsc::Receiver<Command>,
+    ) -> Result<()> {
         stream.set_nodelay(true)?;
         for (number, frame) in self.window.clone() {
             self.transmit(&frame);

@@ -12,10 +12,20 @@ use crate::link::{Command, Link};
 
 /// An input of a node, not yet decoded.
 pub(crate) enum Event {
-    Message { clock: u64, encoded: Vec<u8>, signature: Vec<u8> },
-    Hint { from: usize, encoded: Vec<u8> },
+    Message {
+        clock: u64,
+        encoded: Vec<u8>,
+        signature: Vec<u8>,
+    },
+    Hint {
+        from: usize,
+        encoded: Vec<u8>,
+    },
     /// A request, and the channel for the frame of its response.
-    Request { encoded: Vec<u8>, reply: oneshot::Sender<Vec<u8>> },
+    Request {
+        encoded: Vec<u8>,
+        reply: oneshot::Sender<Vec<u8>>,
+    },
 }
 
 pub(crate) async fn serve(listener: TcpListener, links: Vec<Option<Link>>, events: mpsc::Sender<Event>) {
@@ -37,7 +47,9 @@ async fn converse(stream: TcpStream, links: Vec<Option<Link>>, events: mpsc::Sen
         match postcard::from_bytes(&frame::read(&mut stream).await?)? {
             Frame::Message { from, number, clock, encoded, signature } => {
                 link(from)?.send(Command::Acknowledge(number));
-                events.send(Event::Message { clock, encoded: encoded.into(), signature: signature.into() }).await?;
+                events
+                    .send(Event::Message { clock, encoded: encoded.into(), signature: signature.into() })
+                    .await?;
             }
             Frame::Acknowledgment { from, numbers } => link(from)?.send(Command::Acknowledged(numbers)),
             Frame::Hint { from, encoded } => {

@@ -43,7 +43,8 @@ impl Wal {
 
     /// Appends a nonempty record, and waits until it is on the disk.
     pub(crate) fn append(&mut self, record: &[u8]) -> Result<()> {
-        let mut bytes = [u32::try_from(record.len())?, crc32fast::hash(record)].map(u32::to_le_bytes).concat();
+        let mut bytes =
+            [u32::try_from(record.len())?, crc32fast::hash(record)].map(u32::to_le_bytes).concat();
         bytes.extend(header_checksum(&bytes, self.end).to_le_bytes());
         bytes.extend(record);
         let end = self.end + bytes.len();
@@ -60,18 +61,18 @@ impl Wal {
 
 /// Passes each record of a log to `replay`, and returns the offset after the last.
 pub(crate) fn scan(bytes: &[u8], mut replay: impl FnMut(&[u8]) -> Result<()>) -> Result<usize> {
-        let mut end = 0;
-        while let Some(record) = record_at(bytes, end) {
-            replay(record).with_context(|| format!("cannot replay the record at byte {end}"))?;
-            end += HEADER_BYTES + record.len();
-        }
-        let used = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
-        let is_last = match header_at(bytes, end) {
-            Some((length, _)) => used <= end + HEADER_BYTES + length,
-            None => (end + 1..used).all(|offset| header_at(bytes, offset).is_none()),
-        };
-        ensure!(is_last, "the record at byte {end} is corrupt, and is not the last one");
-Ok(end)
+    let mut end = 0;
+    while let Some(record) = record_at(bytes, end) {
+        replay(record).with_context(|| format!("cannot replay the record at byte {end}"))?;
+        end += HEADER_BYTES + record.len();
+    }
+    let used = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
+    let is_last = match header_at(bytes, end) {
+        Some((length, _)) => used <= end + HEADER_BYTES + length,
+        None => (end + 1..used).all(|offset| header_at(bytes, offset).is_none()),
+    };
+    ensure!(is_last, "the record at byte {end} is corrupt, and is not the last one");
+    Ok(end)
 }
 
 fn header_checksum(fields: &[u8], offset: usize) -> u32 {

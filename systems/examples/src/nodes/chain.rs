@@ -18,10 +18,12 @@ pub async fn run(config: &Config) -> Result<()> {
     let n = config.addresses.len() - 1;
     let constants = Arc::new(Constants { command: Box::new(|_| true), n: i64::try_from(n)? });
     if config.index == n {
-        return paxprove_runtime::run(MasterNode::new(constants)?, Master { n_silent: vec![0; n] }, config).await;
+        return paxprove_runtime::run(MasterNode::new(constants)?, Master { n_silent: vec![0; n] }, config)
+            .await;
     }
     let machine = ReplicaNode::new(i64::try_from(config.index)? + 1, constants)?;
-    let replica = Replica { store: Store::default(), peers: vec![Progress::default(); n], view: BTreeSet::new() };
+    let replica =
+        Replica { store: Store::default(), peers: vec![Progress::default(); n], view: BTreeSet::new() };
     paxprove_runtime::run(machine, replica, config).await
 }
 
@@ -48,7 +50,10 @@ impl Service for Master {
     }
 
     fn on_request(&mut self, node: &mut Node<Self>, _request: Request, reply: Reply) {
-        node.respond_early(reply, Response::Redirect(node.machine.state().live.first().copied().map(node_of)));
+        node.respond_early(
+            reply,
+            Response::Redirect(node.machine.state().live.first().copied().map(node_of)),
+        );
     }
 
     fn on_tick(&mut self, node: &mut Node<Self>) -> Result<()> {
@@ -81,7 +86,9 @@ impl Service for Replica {
     fn recipients(&self, message: &Message) -> Vec<usize> {
         match message {
             Message::Entry { to, .. } => vec![node_of(*to)],
-            Message::Ack { chain, .. } | Message::Chain { chain } => chain.iter().copied().map(node_of).collect(),
+            Message::Ack { chain, .. } | Message::Chain { chain } => {
+                chain.iter().copied().map(node_of).collect()
+            }
         }
     }
 

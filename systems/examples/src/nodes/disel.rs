@@ -56,7 +56,8 @@ impl Service for Proposer {
     fn advance(&mut self, node: &mut Node<Self>) -> Result<()> {
         node.take(ProposersNode::check)?;
         for acceptor in node.machine.state().to_send.clone() {
-            for action in [ProposersNode::prepare_loop, ProposersNode::accept_loop, ProposersNode::void_loop] {
+            for action in [ProposersNode::prepare_loop, ProposersNode::accept_loop, ProposersNode::void_loop]
+            {
                 node.take(|machine| action(machine, &acceptor))?;
             }
         }

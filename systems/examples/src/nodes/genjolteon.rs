@@ -97,7 +97,9 @@ impl Driver {
                     }
                 }
             }
-            Lead::Invoking(log) if node.take(|machine| machine.commit(round, &log))? => self.lead = Lead::Committing,
+            Lead::Invoking(log) if node.take(|machine| machine.commit(round, &log))? => {
+                self.lead = Lead::Committing
+            }
             Lead::Invoking(_) | Lead::Committing => {}
         }
         Ok(())
@@ -124,7 +126,10 @@ impl Service for Driver {
         if !is_signed {
             eprintln!("rejected a message with a wrong signature");
         }
-        is_signed && message.log.is_sequence() && (0..i64::MAX / 2).contains(&message.time) && message.last >= 0
+        is_signed
+            && message.log.is_sequence()
+            && (0..i64::MAX / 2).contains(&message.time)
+            && message.last >= 0
     }
 
     fn on_message(&mut self, node: &mut Node<Self>, message: &Message) -> Result<()> {

@@ -81,12 +81,20 @@ impl Service for Liar {
 
     fn on_message(&mut self, node: &mut Node<Self>, message: &Message) -> Result<()> {
         let Message { type_: kind, time, log, .. } = message;
-        let says = |type_, time, last, log: &Log| Message { type_, from: Nid(name(INDEX)), time, last, log: log.clone() };
+        let says = |type_, time, last, log: &Log| Message {
+            type_,
+            from: Nid(name(INDEX)),
+            time,
+            last,
+            log: log.clone(),
+        };
         let [one, another] = LIES.map(|lie| log.clone().append(Method(lie.into())));
         let (one, another) = (one?, another?);
         let mut lies = vec![says(*kind, *time, 0, log), says(*kind, *time, 0, &another)];
         match kind {
-            Symbol::Committed if leader(time + 1) == INDEX => lies.push(says(Symbol::Elect, time + 1, *time, log)),
+            Symbol::Committed if leader(time + 1) == INDEX => {
+                lies.push(says(Symbol::Elect, time + 1, *time, log))
+            }
             Symbol::Elected if leader(*time) == INDEX => {
                 lies.extend([&one, &another].map(|log| says(Symbol::Invoke, *time, 0, log)));
             }

@@ -19,10 +19,14 @@ pub async fn run(config: &paxprove_runtime::Config) -> Result<()> {
     let constants = Constants {
         nid: (0..n).map(|index| Nid(name(index))).collect(),
         command: Box::new(|_| true),
-        config: Box::new(move |conf| *conf == configuration(&members(conf)) && members(conf).iter().all(|it| *it < n)),
+        config: Box::new(move |conf| {
+            *conf == configuration(&members(conf)) && members(conf).iter().all(|it| *it < n)
+        }),
         conf0: configuration(&(0..n).collect()),
         members: Box::new(is_member),
-        quorums: Box::new(move |conf, set| 2 * set.iter().filter(|id| is_member(conf, id)).count() > members(conf).len()),
+        quorums: Box::new(move |conf, set| {
+            2 * set.iter().filter(|id| is_member(conf, id)).count() > members(conf).len()
+        }),
         r1: Box::new(|old, new| members(old).symmetric_difference(&members(new)).count() <= 1),
     };
     let machine = NidNode::new(Nid(name(index)), Arc::new(constants))?;
@@ -123,13 +127,18 @@ impl Service for Driver {
     fn recipients(&self, message: &Message) -> Vec<usize> {
         match message {
             Message::Ask { conf, .. } => members(conf).into_iter().collect(),
-            Message::Yes { key: Key { nid: to, .. }, .. } | Message::Append { to, .. } => Vec::from_iter(index_of(&to.0)),
+            Message::Yes { key: Key { nid: to, .. }, .. } | Message::Append { to, .. } => {
+                Vec::from_iter(index_of(&to.0))
+            }
         }
     }
 
     fn on_hint(&mut self, node: &mut Node<Self>, from: usize, heartbeat: Heartbeat) {
         let log = &node.machine.state().log;
-        let common = heartbeat.probes.iter().find(|(position, key)| log.at(position).is_ok_and(|it| it.id.key == *key));
+        let common = heartbeat
+            .probes
+            .iter()
+            .find(|(position, key)| log.at(position).is_ok_and(|it| it.id.key == *key));
         self.peers[from].report(common.map_or(0, |probe| probe.0));
         self.times[from] = self.times[from].max(heartbeat.time);
         if heartbeat.is_leading {
@@ -139,8 +148,12 @@ impl Service for Driver {
 
     fn on_request(&mut self, node: &mut Node<Self>, request: Request, reply: Reply) {
         match request {
-            Request::Resize(size) if (1..=self.peers.len()).contains(&size) => self.resize = Some((size, reply)),
-            Request::Resize(_) => node.respond_early(reply, Response::Refused("no such number of replicas".to_owned())),
+            Request::Resize(size) if (1..=self.peers.len()).contains(&size) => {
+                self.resize = Some((size, reply))
+            }
+            Request::Resize(_) => {
+                node.respond_early(reply, Response::Refused("no such number of replicas".to_owned()))
+            }
             Request::Access(_) => self.store.submit(node, request, reply),
         }
     }
@@ -150,7 +163,8 @@ impl Service for Driver {
         let (time, length) = (state.time, state.log.length()?);
         let positions = (0..62).map(|exponent| length + 1 - (1 << exponent));
         let probes = positions.map_while(|at| Some((at, state.log.at(&at).ok()?.id.key.clone()))).collect();
-        let done = state.log.at(&state.done).map_or((time, -1), |entry| (entry.time, entry.vrsn)).max((time, -1));
+        let done =
+            state.log.at(&state.done).map_or((time, -1), |entry| (entry.time, entry.vrsn)).max((time, -1));
         node.broadcast(&Heartbeat { time, is_leading, probes })?;
         node.machine.forget(|message| message.key().is_ok_and(|key| (key.time, key.vrsn) <= done));
         if is_leading {

@@ -31,9 +31,12 @@ pub struct Keys {
 
 impl Keys {
     pub fn read(config: &Config) -> Result<Self> {
-        let secret = fs::read(config.directory.with_extension("key")).context("cannot read the secret key")?;
-        let public = fs::read(config.directory.with_file_name(PUBLIC_KEYS)).context("cannot read the public keys")?;
-        let public = public.chunks(PUBLIC_KEY_LENGTH).map(VerifyingKey::try_from).collect::<Result<_, _>>()?;
+        let secret =
+            fs::read(config.directory.with_extension("key")).context("cannot read the secret key")?;
+        let public =
+            fs::read(config.directory.with_file_name(PUBLIC_KEYS)).context("cannot read the public keys")?;
+        let public =
+            public.chunks(PUBLIC_KEY_LENGTH).map(VerifyingKey::try_from).collect::<Result<_, _>>()?;
         Ok(Self { own: SigningKey::try_from(secret.as_slice())?, public })
     }
 
@@ -44,6 +47,7 @@ impl Keys {
     /// Whether the node with this name has signed the bytes.
     pub fn verify(&self, signer: &str, bytes: &[u8], signature: &[u8]) -> bool {
         let key = super::index_of(signer).and_then(|index| self.public.get(index));
-        key.zip(Signature::from_slice(signature).ok()).is_some_and(|(key, it)| key.verify_strict(bytes, &it).is_ok())
+        key.zip(Signature::from_slice(signature).ok())
+            .is_some_and(|(key, it)| key.verify_strict(bytes, &it).is_ok())
     }
 }

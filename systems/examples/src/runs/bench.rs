@@ -74,7 +74,10 @@ async fn take_turn(writers: &mut Vec<Writer>, n_writes: usize) -> Result<Turn> {
 }
 
 fn start_store(name: &str) -> Result<Cluster> {
-    Cluster::start(Description { is_traced: false, ..Description::new(System::Multipaxos, &scratch_folder(name)?)? })
+    Cluster::start(Description {
+        is_traced: false,
+        ..Description::new(System::Multipaxos, &scratch_folder(name)?)?
+    })
 }
 
 /// Clients that have found the leader, by one write each.
@@ -98,7 +101,8 @@ async fn compare_with_etcd() -> Result<()> {
     let (etcd, mut cluster) = (Etcd::start(&scratch_folder("etcd")?)?, start_store("bench")?);
     println!("| clients | figure | Multi-Paxos | etcd | ratio |\n| ---: | --- | ---: | ---: | ---: |");
     for (n_clients, n_writes) in LOADS {
-        let (mut ours, mut theirs, leader) = (connect(&cluster, n_clients).await?, Vec::new(), etcd.leader().await?);
+        let (mut ours, mut theirs, leader) =
+            (connect(&cluster, n_clients).await?, Vec::new(), etcd.leader().await?);
         for _ in 0..n_clients {
             theirs.push(Writer::Etcd(EtcdClient::connect(leader).await?));
         }

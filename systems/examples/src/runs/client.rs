@@ -42,7 +42,8 @@ impl StoreClient {
     pub async fn access(&mut self, key: &str, value: Option<&str>) -> Result<Option<String>> {
         self.n_operations += 1;
         let (key, value) = (key.to_owned(), value.map(str::to_owned));
-        self.call(&Request::Access(Operation { client: self.id, number: self.n_operations, key, value })).await
+        self.call(&Request::Access(Operation { client: self.id, number: self.n_operations, key, value }))
+            .await
     }
 
     pub async fn call(&mut self, request: &Request) -> Result<Option<String>> {

@@ -21,10 +21,12 @@ pub async fn announce(description: &Description) -> Result<Option<String>> {
     while start.elapsed() < PATIENCE {
         let mut accepted: Vec<String> = Vec::new();
         for address in &description.addresses[..N_ACCEPTORS] {
-            let response = timeout(Duration::from_secs(1), Client::new(*address).call::<Option<String>>(&())).await;
+            let response =
+                timeout(Duration::from_secs(1), Client::new(*address).call::<Option<String>>(&())).await;
             accepted.extend(response.ok().and_then(Result::ok).flatten());
         }
-        let has_majority = |value: &&String| 2 * accepted.iter().filter(|it| it == value).count() > N_ACCEPTORS;
+        let has_majority =
+            |value: &&String| 2 * accepted.iter().filter(|it| it == value).count() > N_ACCEPTORS;
         if let Some(value) = accepted.iter().find(has_majority) {
             println!("consensus achieved: {value}");
             // An acceptor never changes what it has accepted, so this step can be the last.

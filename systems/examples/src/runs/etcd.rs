@@ -22,13 +22,18 @@ impl Etcd {
     pub fn start(folder: &Path) -> Result<Self> {
         let mut addresses = free_addresses(6)?;
         let peers = addresses.split_off(3);
-        let members: Vec<String> = peers.iter().enumerate().map(|(n, peer)| format!("n{n}=http://{peer}")).collect();
+        let members: Vec<String> =
+            peers.iter().enumerate().map(|(n, peer)| format!("n{n}=http://{peer}")).collect();
         let mut processes = Vec::new();
         for (n, (client, peer)) in addresses.iter().zip(&peers).enumerate() {
             let mut command = Command::new("etcd");
             command.args([format!("--name=n{n}"), format!("--initial-cluster={}", members.join(","))]);
-            command.args(["listen-client", "advertise-client"].map(|flag| format!("--{flag}-urls=http://{client}")));
-            command.args(["listen-peer", "initial-advertise-peer"].map(|flag| format!("--{flag}-urls=http://{peer}")));
+            command.args(
+                ["listen-client", "advertise-client"].map(|flag| format!("--{flag}-urls=http://{client}")),
+            );
+            command.args(
+                ["listen-peer", "initial-advertise-peer"].map(|flag| format!("--{flag}-urls=http://{peer}")),
+            );
             command.arg("--data-dir").arg(folder.join(format!("n{n}")));
             let process = Process::spawn(&mut command, &folder.join(format!("n{n}.log")));
             processes.push(process.context("install etcd, which Debian has as `etcd-server`")?);
@@ -82,14 +87,18 @@ impl EtcdClient {
         body[1..5].copy_from_slice(&length.to_be_bytes());
         let request = http::Request::post(self.uri.clone()).header("content-type", "application/grpc");
         std::future::poll_fn(|context| self.connection.poll_ready(context)).await?;
-        let (response, mut stream) = self.connection.send_request(request.header("te", "trailers").body(())?, false)?;
+        let (response, mut stream) =
+            self.connection.send_request(request.header("te", "trailers").body(())?, false)?;
         stream.send_data(body.into(), true)?;
         let mut body = response.await?.into_body();
         while let Some(chunk) = body.data().await {
             body.flow_control().release_capacity(chunk?.len())?;
         }
         let trailers = body.trailers().await?.unwrap_or_default();
-        ensure!(trailers.get("grpc-status").is_some_and(|status| status == "0"), "etcd refused a write: {trailers:?}");
+        ensure!(
+            trailers.get("grpc-status").is_some_and(|status| status == "0"),
+            "etcd refused a write: {trailers:?}"
+        );
         Ok(())
     }
 }

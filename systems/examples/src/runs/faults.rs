@@ -89,7 +89,10 @@ async fn exercise(cluster: &mut Cluster) -> Result<String> {
             let mut client = StoreClient::new(&description);
             readers.spawn(async move {
                 let found = client.access(&key, None).await?;
-                ensure!(found.as_ref() == Some(&value), "`{key}` was acknowledged as `{value}`, but is {found:?}");
+                ensure!(
+                    found.as_ref() == Some(&value),
+                    "`{key}` was acknowledged as `{value}`, but is {found:?}"
+                );
                 Ok(())
             });
         }
@@ -102,7 +105,8 @@ async fn exercise(cluster: &mut Cluster) -> Result<String> {
 /// Waits for further writes, and returns the node that acknowledged the last.
 async fn wait_for_writes(acknowledged: &mut watch::Receiver<Acknowledged>) -> Result<usize> {
     let wanted = acknowledged.borrow().n_writes + WRITES_PER_CRASH;
-    let waiting = tokio::time::timeout(Duration::from_secs(60), acknowledged.wait_for(|it| it.n_writes >= wanted));
+    let waiting =
+        tokio::time::timeout(Duration::from_secs(60), acknowledged.wait_for(|it| it.n_writes >= wanted));
     Ok(waiting.await.context("the store makes no progress")??.leader)
 }
 
@@ -133,14 +137,18 @@ pub async fn find_planted_bug() -> Result<()> {
     cluster.kill_all()?;
     // The bug shows when a replica votes in a lower slot than before.
     let mut highest = BTreeMap::new();
-    let mut votes = merged_trace(&cluster.description)?.into_iter().filter(|line| line.step["action"] == "Vote");
+    let mut votes =
+        merged_trace(&cluster.description)?.into_iter().filter(|line| line.step["action"] == "Vote");
     let first = votes.find(|line| {
         let slot = line.step["args"]["m"]["slot"].as_u64();
         highest.insert(line.step["node"].to_string(), slot).is_some_and(|before| slot < before)
     });
     let location = first.context("no proposal arrived late")?.location;
     let (code, report) = conform(&cluster.description)?;
-    ensure!(code == Some(1) && report.contains(&format!("REJECTED: {location} ")), "{location} was not rejected");
+    ensure!(
+        code == Some(1) && report.contains(&format!("REJECTED: {location} ")),
+        "{location} was not rejected"
+    );
     println!("that is the first step that the planted bug affects");
     Ok(())
 }

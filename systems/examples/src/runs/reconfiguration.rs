@@ -17,11 +17,14 @@ const REQUESTS_PER_PHASE: usize = 1000;
 
 pub async fn run() -> Result<()> {
     let folder = scratch_folder("reconfiguration")?;
-    let mut cluster = Cluster::start(Description { is_traced: false, ..Description::new(System::Raft, &folder)? })?;
+    let mut cluster =
+        Cluster::start(Description { is_traced: false, ..Description::new(System::Raft, &folder)? })?;
     let mut client = StoreClient::new(&cluster.description);
     client.access("leader", None).await?;
     let mut latencies_ms = Vec::new();
-    println!("| replicas | change and first request, ms | median, ms | 99th percentile, ms |\n| ---: | ---: | ---: | ---: |");
+    println!(
+        "| replicas | change and first request, ms | median, ms | 99th percentile, ms |\n| ---: | ---: | ---: | ---: |"
+    );
     for (phase_idx, size) in SIZES.into_iter().enumerate() {
         let mut phase = Vec::new();
         for n in 0..REQUESTS_PER_PHASE {
@@ -53,7 +56,10 @@ fn plot(latencies_ms: &[f64]) -> Result<String> {
         .to_owned();
     for ms in [0.1, 1.0, 10.0, 100.0, 1000.0] {
         let y = y(ms);
-        writeln!(svg, "<path d='M70 {y:.0}H770' stroke='#ddd'/><text x='62' y='{y:.0}' dy='4' text-anchor='end'>{ms}</text>")?;
+        writeln!(
+            svg,
+            "<path d='M70 {y:.0}H770' stroke='#ddd'/><text x='62' y='{y:.0}' dy='4' text-anchor='end'>{ms}</text>"
+        )?;
     }
     for phase_idx in 0..=SIZES.len() {
         let first = phase_idx * REQUESTS_PER_PHASE;

@@ -10,6 +10,8 @@ use serde_json::Value;
 
 use crate::cluster::{Description, System};
 
+const ROOT: &str = env!("CARGO_MANIFEST_DIR");
+
 /// The file for the steps of a client, if it takes any.
 pub const CLIENT_TRACE: &str = "client.ndjson";
 
@@ -22,7 +24,8 @@ pub struct Line {
 
 /// Writes the trace of each node, and returns the paths of all traces.
 fn trace_files(description: &Description) -> Result<Vec<PathBuf>> {
-    let nodes = (0..description.addresses.len()).map(|index| write_trace(&description.config(index).directory));
+    let nodes =
+        (0..description.addresses.len()).map(|index| write_trace(&description.config(index).directory));
     let client = description.folder.join(CLIENT_TRACE);
     nodes.chain(client.exists().then_some(Ok(client))).collect()
 }
@@ -51,15 +54,26 @@ pub fn conform(description: &Description) -> Result<(Option<i32>, String)> {
         System::Raft => ("Raft", "adore/large"),
         System::Genjolteon => ("GenJolteon", "adob/large"),
     };
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let mut command = Command::new(env!("PAXPROVE"));
-    command.arg("conform").arg(root.join(format!("models/{model}.tla"))).args(trace_files(description)?);
-    command.arg("-I").arg(root.join("../../specs").join(specs));
+    let mut command = conform_command(model);
+    command.args(trace_files(description)?).arg("-I").arg(Path::new(ROOT).join("../../specs").join(specs));
     if model == "MultiPaxos" {
         // Every variable must have a finite value, so the model has only the slots that were used.
-        let slots = merged_trace(description)?.into_iter().filter_map(|line| line.step["args"]["m"]["slot"].as_u64());
+        let slots =
+            merged_trace(description)?.into_iter().filter_map(|line| line.step["args"]["m"]["slot"].as_u64());
         command.args(["--constant", &format!("LastSlot={}", slots.max().unwrap_or_default() + 8)]);
     }
+    report(&mut command)
+}
+
+/// The command `paxprove conform` for a model, without the traces.
+pub fn conform_command(model: &str) -> Command {
+    let mut command = Command::new(env!("PAXPROVE"));
+    command.arg("conform").arg(Path::new(ROOT).join(format!("models/{model}.tla")));
+    command
+}
+
+/// Runs a command, prints its output, and returns its exit code and that output.
+pub fn report(command: &mut Command) -> Result<(Option<i32>, String)> {
     let output = command.output().context("cannot run paxprove")?;
     let report = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     print!("{report}");
@@ -67,6 +81,10 @@ pub fn conform(description: &Description) -> Result<(Option<i32>, String)> {
 }
 
 pub fn expect_accepted(description: &Description) -> Result<()> {
-    ensure!(conform(description)?.0 == Some(0), "the traces in `{}` are not accepted", description.folder.display());
+    ensure!(
+        conform(description)?.0 == Some(0),
+        "the traces in `{}` are not accepted",
+        description.folder.display()
+    );
     Ok(())
 }

@@ -1,0 +1,84 @@
+//! The rules of locality, each on an action that is local and on a twin that is not; and the constructs that
+//! extraction refuses. `cargo xtask systems` compiles and runs extracted code.
+
+use engine::exit::ExitStatus;
+use tests::extract_example;
+
+const MODULE: &str = r#"---- MODULE Example ----
+EXTENDS Integers
+CONSTANT Node
+VARIABLES msgs, x, boss, h
+Deployment == [network |-> msgs, Boss |-> boss, history |-> h]
+Init == msgs = {} /\ x = [n \in Node |-> 0] /\ boss = 0 /\ h = 0
+Say(n, to) == msgs' = msgs \cup {[type |-> "hi", from |-> n, to |-> to]} /\ UNCHANGED <<x, boss, h>>
+Set(n, v) == x' = [x EXCEPT ![n] = v] /\ UNCHANGED <<msgs, boss>>
+Act(n) == ACTION
+Next == \E n \in Node : Act(n) \/ \E to \in Node : Say(n, to)
+Spec == Init /\ [][Next]_<<msgs, x, boss, h>>
+THEOREM Typed == Spec => [](msgs \subseteq [type : {"hi"}, from : Node, to : Node] /\ x \in [Node -> Int])
+===="#;
+
+/// Checks that an action is extracted, or else rejected with this code at this text.
+#[track_caller]
+fn check(action: &str, error: Option<(&str, &str)>) {
+    let (front, found, status) = extract_example(&MODULE.replace("ACTION", action));
+    let found: Vec<_> = found.iter().map(|it| (it.code.0, front.sources.text(it.primary.span))).collect();
+    assert_eq!(found, Vec::from_iter(error), "{action}");
+    assert_eq!(status == ExitStatus::Proved, error.is_none(), "{action}");
+}
+
+/// [`check`] for an action with this guard.
+#[track_caller]
+fn check_guard(guard: &str, culprit: Option<&str>) {
+    check(&format!("({guard}) /\\ Set(n, 1) /\\ h' = h"), culprit.map(|text| ("not-local", text)));
+}
+
+#[test]
+fn a_node_reads_only_its_own_state() {
+    check_guard(r"\E m \in msgs : m.to = n /\ x[m.to] = 0", None);
+    check_guard(r"\E m \in msgs : m.to = n /\ x[m.from] = 0", Some("x[m.from]"));
+    check_guard(r"\A k \in Node : k = n => x[k] = 0", None);
+    check_guard(r"\A k \in Node : x[k] = 0", Some("x[k]"));
+    check_guard(r"x \in [Node -> {0}]", Some("x"));
+    check_guard("boss = 0", Some("boss"));
+    check_guard("h = 0", Some("h"));
+}
+
+#[test]
+fn a_node_writes_only_its_own_state() {
+    let rest = "/\\ UNCHANGED <<msgs, boss, h>>";
+    check(&format!(r"x' = [k \in Node |-> 1] {rest}"), Some(("not-local", r"[k \in Node |-> 1]")));
+    check(r"x' = [x EXCEPT ![n] = 1] /\ boss' = 1 /\ UNCHANGED <<msgs, h>>", Some(("not-local", "1")));
+    check(r"x[n] = 0 /\ msgs' = {} /\ UNCHANGED <<x, boss, h>>", Some(("not-local", "{}")));
+}
+
+#[test]
+fn a_guard_may_rely_only_on_the_absence_of_own_messages() {
+    check_guard(r"\A k \in Node : \E m \in msgs : m.from = k", None);
+    check_guard(r#"~ \E m \in msgs : m.type = "hi" /\ m.from = n"#, None);
+    let others = r#"~ \E m \in msgs : m.type = "hi" /\ m.to = n"#;
+    check_guard(others, Some(others));
+}
+
+#[test]
+fn a_value_does_not_depend_on_which_messages_have_arrived() {
+    let value = r"IF \E m \in msgs : m.to = n THEN 1 ELSE 2";
+    check(&format!(r"(\E m \in msgs : m.to = n) /\ Set(n, {value}) /\ h' = h"), None);
+    check(&format!(r"Set(n, {value}) /\ h' = h"), Some(("not-local", value)));
+    // The message that the caller passes need not have been remembered.
+    check(&format!(r"\E r \in msgs : r.to = n /\ Set(n, {value}) /\ h' = h"), Some(("not-local", value)));
+}
+
+#[test]
+fn history_is_erased_only_if_it_cannot_block_a_step() {
+    check(r"Set(n, 1) /\ IF boss = 0 THEN h' = h + 1 ELSE UNCHANGED h", None);
+    check(r"Set(n, 1) /\ h' = 1 /\ h' = 2", Some(("not-executable", "h' = 2")));
+    check(r"Set(n, 1) /\ h' > h", Some(("not-executable", "h' > h")));
+}
+
+#[test]
+fn sets_are_not_enumerated_beyond_the_state() {
+    let subsets = r"(\A S \in SUBSET Node : n \in S \/ x[n] = 0) /\ Set(n, 1) /\ h' = h";
+    check(subsets, Some(("not-executable", "SUBSET Node")));
+    check(r"Set(n, 9223372036854775808) /\ h' = h", Some(("not-executable", "9223372036854775808")));
+}

@@ -1,0 +1,39 @@
+//! `cargo xtask systems`: builds and runs the workspace `systems/`, whose code `paxprove` extracts.
+
+use crate::{Problem, build_for_tests, cargo};
+
+const MANIFEST: [&str; 2] = ["--manifest-path", "systems/Cargo.toml"];
+
+/// The options of the optimized build with all systems.
+const FULL: [&str; 3] = ["--release", "--features", "full"];
+
+/// The short check of `cargo xtask ci`: the runtime's tests, and Multi-Paxos in a debug build.
+pub(crate) fn check_briefly() -> Result<(), Problem> {
+    cargo(&[&["fmt", "--all", "--check"], &MANIFEST[..]].concat(), &[])?;
+    in_workspace("test", &["--workspace", "--lib"])?;
+    [&["constructs"][..], &["faults", "multipaxos"], &["planted"]].iter().try_for_each(|args| run(&[], args))
+}
+
+/// Runs one command of the program `systems`; without one, lints the workspace and tests all systems.
+pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
+    build_for_tests()?;
+    if !args.is_empty() {
+        return run(&FULL, args);
+    }
+    in_workspace("clippy", &["--workspace", "--all-targets", "--features", "full", "--", "-D", "warnings"])?;
+    for system in ["disel", "multipaxos", "chain", "raft", "genjolteon"] {
+        run(&FULL, &["faults", system])?;
+    }
+    ["constructs", "planted", "reconfigure"].iter().try_for_each(|command| run(&FULL, &[command]))
+}
+
+fn run(options: &[&str], args: &[&str]) -> Result<(), Problem> {
+    in_workspace("run", &[options, &["--quiet", "--"], args].concat())
+}
+
+/// Runs cargo with the `paxprove` that the tests use.
+fn in_workspace(subcommand: &str, args: &[&str]) -> Result<(), Problem> {
+    let this = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
+    let program = this.with_file_name("paxprove");
+    cargo(&[&[subcommand], &MANIFEST[..], args].concat(), &[("PAXPROVE", &program.to_string_lossy())])
+}
