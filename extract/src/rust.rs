@@ -21,6 +21,9 @@ use crate::{Options, Outcome, System};
 /// The module that every generated crate contains.
 const SUPPORT: &str = include_str!("../template/support.rs");
 
+/// The length beyond which an expression is broken into lines, and a comment is cut off.
+const WIDTH: usize = 90;
+
 /// The parts of the crate that all roles share.
 struct Shared<'a> {
     system: &'a System<'a>,
@@ -119,7 +122,6 @@ fn location(terms: &Inliner<'_>, span: Span) -> String {
 
 /// The source text of a span on one line, shortened and escaped for a comment.
 fn excerpt(terms: &Inliner<'_>, span: Span) -> String {
-    const WIDTH: usize = 90;
     let line = terms.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
     let mut text = String::new();
     for c in line.chars().take(WIDTH) {

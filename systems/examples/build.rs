@@ -13,7 +13,7 @@ const SPECS: [&str; 6] = [
     "../../specs/multipaxos_replicas.pax",
     "models/Constructs.tla",
     "../../specs/disel/disel_client.pax",
-    "../../specs/chain/chain_nodes.pax",
+    "../../specs/chain/large/chain_nodes.pax",
     "../../specs/adore/large/raft_nodes.pax",
     "../../specs/adob/large/genjolteon_nodes.pax",
 ];

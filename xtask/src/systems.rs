@@ -1,5 +1,7 @@
 //! `cargo xtask systems`: builds and runs the workspace `systems/`, whose code `paxprove` extracts.
 
+use std::path::PathBuf;
+
 use crate::{Problem, build_for_tests, cargo};
 
 const MANIFEST: [&str; 2] = ["--manifest-path", "systems/Cargo.toml"];
@@ -21,19 +23,34 @@ pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
         return run(&FULL, args);
     }
     in_workspace("clippy", &["--workspace", "--all-targets", "--features", "full", "--", "-D", "warnings"])?;
+    check_standalone_crate()?;
     for system in ["disel", "multipaxos", "chain", "raft", "genjolteon"] {
         run(&FULL, &["faults", system])?;
     }
     ["constructs", "planted", "reconfigure"].iter().try_for_each(|command| run(&FULL, &[command]))
 }
 
+/// Compiles a crate that does not use the runtime, outside any workspace.
+fn check_standalone_crate() -> Result<(), Problem> {
+    let folder = std::env::temp_dir().join(format!("paxprove-extracted-{}", std::process::id()));
+    let (out, manifest) = (folder.to_string_lossy(), folder.join("Cargo.toml"));
+    crate::run(&program()?, &["extract", "specs/classics/two_phase_commit.pax", "--out", &out], &[])?;
+    let manifest = manifest.to_string_lossy();
+    cargo(&["rustc", "--manifest-path", &manifest, "--", "-D", "warnings"], &[])?;
+    std::fs::remove_dir_all(&folder).map_err(|error| format!("`{out}`: {error}"))
+}
+
 fn run(options: &[&str], args: &[&str]) -> Result<(), Problem> {
     in_workspace("run", &[options, &["--quiet", "--"], args].concat())
 }
 
-/// Runs cargo with the `paxprove` that the tests use.
+/// Runs cargo on the workspace, whose build script runs [`program`].
 fn in_workspace(subcommand: &str, args: &[&str]) -> Result<(), Problem> {
+    cargo(&[&[subcommand], &MANIFEST[..], args].concat(), &[("PAXPROVE", &program()?.to_string_lossy())])
+}
+
+/// The `paxprove` that the tests use.
+fn program() -> Result<PathBuf, Problem> {
     let this = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
-    let program = this.with_file_name("paxprove");
-    cargo(&[&[subcommand], &MANIFEST[..], args].concat(), &[("PAXPROVE", &program.to_string_lossy())])
+    Ok(this.with_file_name("paxprove"))
 }

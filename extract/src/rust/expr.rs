@@ -10,9 +10,9 @@ use lang::typed::{
 };
 use vcgen::expr::{free_locals, is_bool};
 
-use super::Shared;
 use super::names::{Names, snake_case};
 use super::types::{is_copy, tuple};
+use super::{Shared, WIDTH, indented};
 use crate::inline::{conjuncts, element_sort, equation, is_local, is_variable};
 use crate::plan::is_enumerable;
 use crate::{Outcome, not_executable};
@@ -427,7 +427,11 @@ impl Translator<'_, '_> {
         let items = self.candidates(first, rest, tests)?;
         self.declare(first.local);
         let inner = self.loops(function, rest, tests, body)?.text;
-        Ok(Code::atom(format!("{function}({items}, |{}| Ok({inner}))?", self.pattern(first.local))))
+        let mut result = format!("Ok({inner})");
+        if items.len() + result.len() > WIDTH {
+            result = format!("{{\n{}}}", indented(&result));
+        }
+        Ok(Code::atom(format!("{function}({items}, |{}| {result})?", self.pattern(first.local))))
     }
 
     /// An iterator over a variable's domain that may skip values which fail one of `tests`. The variables
@@ -495,6 +499,11 @@ impl Translator<'_, '_> {
             return Err(not_listed(set));
         }
         let copied = if is_copy(element_sort(&set.sort)) { ".copied()" } else { "" };
+        if let ExprKind::SetEnum(items) = &set.kind
+            && !items.is_empty()
+        {
+            return Ok(format!("[{}].iter(){copied}", self.all_owned(items)?.join(", ")));
+        }
         Ok(format!("{}.iter(){copied}", self.translate(set)?.receiver()))
     }
 
@@ -601,15 +610,17 @@ impl Translator<'_, '_> {
 
 fn junction(items: &[Code], is_conjunction: bool) -> Code {
     let (operator, precedence) =
-        if is_conjunction { (" && ", Precedence::And) } else { (" || ", Precedence::Or) };
+        if is_conjunction { ("&&", Precedence::And) } else { ("||", Precedence::Or) };
     let needed: Vec<&Code> = items.iter().filter(|item| !is_conjunction || item.text != "true").collect();
     match needed.as_slice() {
         [] => Code::atom("true"),
         [only] => (*only).clone(),
-        _ => Code::value(
-            needed.iter().map(|it| it.operand(precedence)).collect::<Vec<_>>().join(operator),
-            precedence,
-        ),
+        _ => {
+            let operands: Vec<String> = needed.iter().map(|item| item.operand(precedence)).collect();
+            let space = if operands.concat().len() > WIDTH { "\n    " } else { " " };
+            let operands: Vec<String> = operands.iter().map(|text| text.replace('\n', "\n    ")).collect();
+            Code::value(operands.join(&format!("{space}{operator} ")), precedence)
+        }
     }
 }
 

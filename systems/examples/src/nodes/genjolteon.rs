@@ -38,7 +38,6 @@ pub async fn run(config: &Config) -> Result<()> {
         requests: BTreeSet::new(),
         voters: BTreeMap::new(),
         invoked: BTreeSet::from([(0, Log::sequence([]))]),
-        committed: 0,
         lead: Lead::Idle,
     };
     paxprove_runtime::run(machine, service, config).await
@@ -64,8 +63,6 @@ struct Driver {
     voters: BTreeMap<(i64, Symbol), BTreeSet<Nid>>,
     /// The logs that an election might continue, with their rounds.
     invoked: BTreeSet<(i64, Log)>,
-    /// The round of the decided log.
-    committed: i64,
     lead: Lead,
 }
 
@@ -134,14 +131,10 @@ impl Service for Driver {
 
     fn on_message(&mut self, node: &mut Node<Self>, message: &Message) -> Result<()> {
         let Message { type_: kind, time, .. } = *message;
-        if time < self.committed {
+        if time < node.machine.state().round {
             return Ok(());
         }
-        let n_decided = node.machine.state().decided.length()?;
         node.deliver(message)?;
-        if node.machine.state().decided.length()? > n_decided {
-            self.committed = time;
-        }
         match kind {
             Symbol::Elect | Symbol::Invoke | Symbol::Commit => self.requests.extend([message.clone()]),
             Symbol::Invoked => self.invoked.extend([(time, message.log.clone())]),
@@ -171,7 +164,7 @@ impl Service for Driver {
         } else if Instant::now() >= self.deadline {
             node.take(|machine| machine.timeout(self.round))?;
         }
-        let (committed, time) = (self.committed, node.machine.state().time);
+        let (committed, time) = (node.machine.state().round, node.machine.state().time);
         node.machine.forget(|message| message.time < committed);
         self.requests.retain(|request| request.time >= time);
         self.voters.retain(|(round, _), _| *round >= committed);

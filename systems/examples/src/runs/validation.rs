@@ -50,12 +50,15 @@ pub fn conform(description: &Description) -> Result<(Option<i32>, String)> {
     let (model, specs) = match description.system {
         System::Disel => ("Disel", "disel"),
         System::Multipaxos | System::Planted => ("MultiPaxos", "."),
-        System::Chain => ("Chain", "chain"),
+        System::Chain => ("Chain", "chain/large"),
         System::Raft => ("Raft", "adore/large"),
         System::Genjolteon => ("GenJolteon", "adob/large"),
     };
     let mut command = conform_command(model);
-    command.args(trace_files(description)?).arg("-I").arg(Path::new(ROOT).join("../../specs").join(specs));
+    command.args(trace_files(description)?);
+    // As for a specification itself, the parent directory is searched too.
+    let specs = Path::new(ROOT).join("../../specs").join(specs);
+    command.arg("-I").arg(&specs).arg("-I").arg(specs.join(".."));
     if model == "MultiPaxos" {
         // Every variable must have a finite value, so the model has only the slots that were used.
         let slots =

@@ -1,0 +1,38 @@
+//! `paxprove extract`: the example of the book, and that nothing is written unless everything is proved.
+
+#[path = "support/program.rs"]
+mod program;
+
+use std::fs;
+
+const SPEC: &str = include_str!("../../specs/classics/two_phase_commit.pax");
+
+/// Extracts a module into a new directory, and returns the exit code, the output and the generated library.
+fn extract(name: &str, spec: &str) -> (i32, String, Option<String>) {
+    let file = program::folder(name).join("two_phase_commit.pax");
+    fs::write(&file, spec).expect("a module");
+    let out = program::folder(name).join("out");
+    let _ = fs::remove_dir_all(&out);
+    let paths = [&file, &out].map(|path| path.to_string_lossy());
+    let (code, text) = program::run(&["extract", &paths[0], "--out", &paths[1], "--search", "1"]);
+    (code, text.replace(&*paths[1], "target/commit"), fs::read_to_string(out.join("src/lib.rs")).ok())
+}
+
+#[test]
+fn the_chapter_shows_the_output_and_the_code() {
+    let (code, text, library) = extract("extract-chapter", SPEC);
+    assert_eq!(code, 0, "{text}");
+    let chapter = include_str!("../../docs/running-code.md");
+    let block = |language: &str| chapter.split(&format!("```{language}\n")).nth(1)?.split("```").next();
+    assert_eq!(block("text"), Some(text.as_str()));
+    let trimmed = |code: &str| code.lines().map(str::trim).collect::<Vec<_>>().join("\n");
+    assert!(trimmed(&library.expect("a library")).contains(&trimmed(block("rust").expect("an excerpt"))));
+}
+
+#[test]
+fn a_false_theorem_prevents_extraction() {
+    let (code, text, library) =
+        extract("extract-false", &SPEC.replace("/\\ yes = Participants\n  /\\ phase'", "/\\ phase'"));
+    assert_eq!((code, library), (1, None), "{text}");
+    assert!(text.ends_with("NOT EXTRACTED: some theorem is not proved\n"), "{text}");
+}
