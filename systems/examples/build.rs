@@ -10,7 +10,7 @@ use std::{env, fs};
 
 /// The specifications, of which only the first two are needed without the feature `full`.
 const SPECS: [&str; 6] = [
-    "../../specs/multipaxos_replicas.pax",
+    "../../specs/large/multipaxos_replicas.pax",
     "models/Constructs.tla",
     "../../specs/disel/disel_client.pax",
     "../../specs/chain/large/chain_nodes.pax",

@@ -49,7 +49,7 @@ pub fn merged_trace(description: &Description) -> Result<Vec<Line>> {
 pub fn conform(description: &Description) -> Result<(Option<i32>, String)> {
     let (model, specs) = match description.system {
         System::Disel => ("Disel", "disel"),
-        System::Multipaxos | System::Planted => ("MultiPaxos", "."),
+        System::Multipaxos | System::Planted => ("MultiPaxos", "large"),
         System::Chain => ("Chain", "chain/large"),
         System::Raft => ("Raft", "adore/large"),
         System::Genjolteon => ("GenJolteon", "adob/large"),
