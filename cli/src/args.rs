@@ -6,6 +6,7 @@
 pub mod baseline;
 mod caching;
 mod conform;
+mod extract;
 mod help;
 mod kernel;
 
@@ -24,6 +25,7 @@ mod model_check;
 mod reporting;
 
 pub use conform::Conform;
+pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
@@ -91,6 +93,8 @@ pub enum Command {
     Confirm(Confirm),
     /// Check that logs of an implementation are a behavior of the spec (trace validation)
     Conform(Conform),
+    /// Prove, and generate a Rust state machine for each role
+    Extract(Extract),
     /// Manage the cache of solver results
     Cache(Cache),
     /// Print the JSON schema of a report

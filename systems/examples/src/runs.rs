@@ -1,0 +1,14 @@
+//! Clients, and the runs that test and measure the systems.
+
+#[cfg(feature = "full")]
+pub mod bench;
+pub mod client;
+pub mod constructs;
+#[cfg(feature = "full")]
+pub mod disel;
+#[cfg(feature = "full")]
+mod etcd;
+pub mod faults;
+#[cfg(feature = "full")]
+pub mod reconfiguration;
+pub mod validation;
