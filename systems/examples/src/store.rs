@@ -76,7 +76,7 @@ impl Store {
                 );
             }
             Request::Resize(_) => {
-                node.respond_early(reply, Response::Refused("the replicas are fixed".to_owned()))
+                node.respond_early(reply, Response::Refused("the replicas are fixed".to_owned()));
             }
         }
     }

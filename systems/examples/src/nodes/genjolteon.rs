@@ -95,7 +95,7 @@ impl Driver {
                 }
             }
             Lead::Invoking(log) if node.take(|machine| machine.commit(round, &log))? => {
-                self.lead = Lead::Committing
+                self.lead = Lead::Committing;
             }
             Lead::Invoking(_) | Lead::Committing => {}
         }

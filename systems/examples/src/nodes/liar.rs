@@ -93,7 +93,7 @@ impl Service for Liar {
         let mut lies = vec![says(*kind, *time, 0, log), says(*kind, *time, 0, &another)];
         match kind {
             Symbol::Committed if leader(time + 1) == INDEX => {
-                lies.push(says(Symbol::Elect, time + 1, *time, log))
+                lies.push(says(Symbol::Elect, time + 1, *time, log));
             }
             Symbol::Elected if leader(*time) == INDEX => {
                 lies.extend([&one, &another].map(|log| says(Symbol::Invoke, *time, 0, log)));

@@ -149,10 +149,10 @@ impl Service for Driver {
     fn on_request(&mut self, node: &mut Node<Self>, request: Request, reply: Reply) {
         match request {
             Request::Resize(size) if (1..=self.peers.len()).contains(&size) => {
-                self.resize = Some((size, reply))
+                self.resize = Some((size, reply));
             }
             Request::Resize(_) => {
-                node.respond_early(reply, Response::Refused("no such number of replicas".to_owned()))
+                node.respond_early(reply, Response::Refused("no such number of replicas".to_owned()));
             }
             Request::Access(_) => self.store.submit(node, request, reply),
         }
