@@ -230,7 +230,7 @@ impl Planner<'_, '_> {
             return Ok(Plan::Check(guard, Box::new(self.plan(pending, Vec::new())?)));
         }
         let found = (ready.iter().find_map(|it| Some((it, Source::Value(defining_value(&pending, it)?)))))
-            .or_else(|| ready.iter().find(|it| self.is_searched(it)).map(|it| (it, Source::Search)));
+            .or_else(|| ready.iter().find(|it| is_searched(it)).map(|it| (it, Source::Search)));
         if let Some((binder, source)) = found {
             return self.bind(pending, binder, source);
         }
@@ -270,14 +270,6 @@ impl Planner<'_, '_> {
     fn bind(&mut self, mut pending: Pending, binder: &Binder, source: Source) -> Outcome<Plan> {
         pending.unbound.retain(|other| other.local != binder.local);
         Ok(Plan::Bind(binder.clone(), source, Box::new(self.plan(pending, Vec::new())?)))
-    }
-
-    /// Whether a variable's domain is searched. A choice from any other constant set is an input.
-    fn is_searched(&self, binder: &Binder) -> bool {
-        binder.domain.as_ref().is_some_and(|domain| {
-            let is_constant = variables(domain).is_empty() && free_locals(domain).is_empty();
-            is_enumerable(domain) && !is_constant
-        })
     }
 
     fn add_conjunct(&mut self, pending: &mut Pending, conjunct: &Expr) -> Outcome<()> {
@@ -353,6 +345,14 @@ impl Planner<'_, '_> {
         }
         Ok(effect)
     }
+}
+
+/// Whether a variable's domain is searched. A choice from any other constant set is an input.
+fn is_searched(binder: &Binder) -> bool {
+    binder.domain.as_ref().is_some_and(|domain| {
+        let is_constant = variables(domain).is_empty() && free_locals(domain).is_empty();
+        is_enumerable(domain) && !is_constant
+    })
 }
 
 /// Whether a formula only assigns, so that in every state some next values satisfy it.

@@ -299,12 +299,12 @@ impl RoleWriter<'_, '_> {
                 Ok(Block { text: check + &rest.text, ..rest })
             }
             Plan::Bind(binder, Source::Search, rest) => {
-                let (mut tests, mut next) = (Vec::new(), &**rest);
+                let (mut guards, mut next) = (Vec::new(), &**rest);
                 while let Plan::Check(guard, after) = next {
-                    tests.push(guard.clone());
+                    guards.push(guard.clone());
                     next = after;
                 }
-                let items = self.code.candidates(binder, &[], &tests)?;
+                let items = self.code.candidates(binder, &[], &guards)?;
                 self.code.declare(binder.local);
                 let body = indented(&self.block(action, variant, rest, "continue")?.text);
                 Ok(Block {
@@ -362,8 +362,8 @@ impl RoleWriter<'_, '_> {
             self.code.used = used;
             return Ok(String::new());
         }
-        let (line, text) = (self.terms.sources.line_col(guard.span).0, excerpt(self.terms, guard.span));
-        Ok(format!("// {line}: {text}\nif !{} {{\n    {fail};\n}}\n", test.operand(Precedence::Prefix)))
+        let (line, source) = (self.terms.sources.line_col(guard.span).0, excerpt(self.terms, guard.span));
+        Ok(format!("// {line}: {source}\nif !{} {{\n    {fail};\n}}\n", test.operand(Precedence::Prefix)))
     }
 
     fn step(&mut self, action: &Action, variant: &str, effect: &Effect) -> Outcome<String> {

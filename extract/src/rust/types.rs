@@ -224,7 +224,7 @@ impl<'a> Types<'a> {
                 let _ = writeln!(
                     text,
                     "    /// `{}`\n    pub {rust}: {},",
-                    field.name,
+                    field.name.escape_default(),
                     self.name(&field.sort, span)?
                 );
                 entries.push(format!("{:?}: self.{rust}.itf()", field.name));
@@ -247,7 +247,7 @@ impl<'a> Types<'a> {
                 let _ = writeln!(
                     text,
                     "        /// `{}`\n        {rust}: {},",
-                    field.name,
+                    field.name.escape_default(),
                     self.name(&field.sort, span)?
                 );
                 bound.push(rust.as_str());
@@ -268,13 +268,16 @@ impl<'a> Types<'a> {
         let _ = writeln!(text, "}}\n\nimpl {name} {{");
         for ((field, rust), mut cases) in sort.fields.iter().zip(&fields).zip(accessors) {
             if cases.len() < variants.len() {
-                cases.push(format!("_ => Err(Error::Undefined(\"a record has no field `{}`\"))", field.name));
+                cases.push(format!(
+                    "_ => Err(Error::Undefined(\"a record has no field `{}`\"))",
+                    field.name.escape_default()
+                ));
             }
             let result = self.parameter(&field.sort, span)?;
             let _ = writeln!(
                 text,
                 "    /// The field `{}`.\n    pub fn {rust}(&self) -> Result<{result}> {{",
-                field.name
+                field.name.escape_default()
             );
             let _ = writeln!(
                 text,

@@ -6,12 +6,15 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use anyhow::Result;
-use paxprove_runtime::{Node, Reply, Service};
+use paxprove_runtime::{MAX_FRAME_BYTES, Node, Reply, Service};
 use serde::{Deserialize, Serialize};
 
 use super::{MAX_IN_FLIGHT, Progress, election_deadline, index_of, name};
 use crate::generated::raft_nodes::{Command, Config, Constants, Key, Message, Nid, NidNode, Symbol};
 use crate::store::{NO_OPERATIONS, Request, Response, Store};
+
+/// A bound on the size of an entry without its command, with a share of the rest of its message.
+const ENTRY_OVERHEAD_BYTES: usize = 256;
 
 pub async fn run(config: &paxprove_runtime::Config) -> Result<()> {
     let (index, n) = (config.index, config.addresses.len());
@@ -200,7 +203,11 @@ impl Service for Driver {
         let length = node.machine.state().log.length()?;
         for to in current_members(&node.machine) {
             if let Some(sent) = self.peers[to].sent.as_mut().filter(|sent| **sent < length) {
-                node.take(|machine| machine.replicate(*sent, &Nid(name(to))))?;
+                let missing = node.machine.state().log.values().rev().take(usize::try_from(length - *sent)?);
+                let n_bytes: usize = missing.map(|entry| entry.id.cmd.0.len() + ENTRY_OVERHEAD_BYTES).sum();
+                if n_bytes < MAX_FRAME_BYTES {
+                    node.take(|machine| machine.replicate(*sent, &Nid(name(to))))?;
+                }
                 *sent = length;
             }
         }
