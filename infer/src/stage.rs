@@ -158,6 +158,7 @@ impl StageContext<'_> {
         }
         chooser.pool.grow_once();
         let mut is_found = is_falsified(chooser);
+        let mut without_initial_state = Vec::new();
         for ProverCounterexample { states, is_initial } in
             self.prover.counterexamples(gaps, self.explorer.module)
         {
@@ -167,12 +168,20 @@ impl StageContext<'_> {
             };
             if is_initial {
                 chooser.pool.presume_reachable(instance, before);
+            } else if chooser.pool.n_reached(instance) == 0 {
+                without_initial_state.push((instance, before, states.after));
             } else {
                 is_found |= chooser.examine(instance, &before, states.after.as_ref());
             }
             tracing::debug!(is_found, "counterexample of the prover");
         }
-        is_found || is_falsified(chooser) || chooser.sample(MUTANTS_AFTER_FAILED_PROOF)
+        // Constants that the initial predicate rules out come last: a clause about the constants alone excludes
+        // such a counterexample, and the same failure then returns with other constants.
+        is_found
+            || is_falsified(chooser)
+            || chooser.sample(MUTANTS_AFTER_FAILED_PROOF)
+            || (without_initial_state.iter())
+                .any(|(instance, before, after)| chooser.examine(*instance, before, after.as_ref()))
     }
 
     /// Records a counterexample to induction, to report if no invariant is found.
@@ -205,16 +214,17 @@ impl StageContext<'_> {
         }
     }
 
-    /// Records the incomplete selection as the best result, unless an earlier selection reached the prover.
+    /// Records the open counterexample, and the incomplete selection as the best result unless an earlier
+    /// selection reached the prover.
     fn record_unfinished(&mut self, unsupported: Unsupported) {
+        if let Some(path) = self.chooser.open_counterexample() {
+            self.record_induction_failure(path);
+        }
         if !self.best.open.is_empty() {
             return;
         }
         if let Unsupported::Claim(claim) = unsupported {
             self.best.unsupported = Some(self.claim_text(claim));
-        }
-        if let Some(path) = self.chooser.open_counterexample() {
-            self.record_induction_failure(path);
         }
         let (chosen, mut open) = self.chooser.proof_graph();
         open.retain(|goal| self.chooser.is_open(*goal));

@@ -1,6 +1,6 @@
 ---- MODULE compare_and_swap ----
 \* Processes draw distinct numbers from a counter. Their local variables start as a model value.
-EXTENDS Naturals, FiniteSets
+EXTENDS Integers
 CONSTANTS Proc, defaultInitValue
 ASSUME defaultInitValue \notin Int
 VARIABLES x, pc, old, mine, given
