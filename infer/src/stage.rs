@@ -80,7 +80,7 @@ impl PrintedConjuncts {
 impl StageContext<'_> {
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
-        let mut may_require_implication = true;
+        let (mut may_require_implication, mut may_omit_claims) = (true, true);
         self.chooser.set_must_imply_claims(false);
         for _ in 0..N_ATTEMPTS.min(self.n_proofs_left) {
             let chosen = match self.chooser.choose() {
@@ -98,7 +98,7 @@ impl StageContext<'_> {
             (self.report_progress)(&format!("proving with {}", counted(texts.len(), "conjunct")));
             // Properties that the conjuncts imply only slow the solver down if they are part of the
             // invariant.
-            let form = if !chosen.is_empty() && self.chooser.implies_claims() {
+            let form = if may_omit_claims && !chosen.is_empty() && self.chooser.implies_claims() {
                 InvariantForm::WithoutClaims
             } else {
                 InvariantForm::WithClaims
@@ -117,6 +117,11 @@ impl StageContext<'_> {
             if self.has_new_counterexample(&chosen, &gaps) {
                 continue;
             }
+            // The instance of the circuit may be too small to show that the conjuncts rely on the properties.
+            if form == InvariantForm::WithoutClaims && may_require_implication {
+                may_omit_claims = false;
+                continue;
+            }
             if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT {
                 gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
                     Ok((change, run)) => return Ok(self.finish(printed, change, run)),
@@ -130,6 +135,7 @@ impl StageContext<'_> {
                 && std::mem::take(&mut may_require_implication)
             {
                 self.chooser.set_must_imply_claims(true);
+                may_omit_claims = true;
                 continue;
             }
             if failed.is_empty() {
