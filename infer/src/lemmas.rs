@@ -49,7 +49,9 @@ impl StageContext<'_> {
                             }
                             None => vec![Goal::Claim(claims[position])],
                         };
-                        goals.into_iter().for_each(|goal| self.chooser.drop_goal(goal));
+                        for goal in goals {
+                            self.chooser.drop_goal(goal);
+                        }
                     }
                 }
             }

@@ -420,7 +420,7 @@ impl Inference<'_> {
             lemmas = context.prove_lemmas()?;
         }
         let n_states = context.chooser.pool.reached_states().len();
-        let best = PartialResult { n_states, lemmas, stopped, ..context.best };
+        let best = PartialResult { lemmas, stopped, n_states, ..context.best };
         if self.explorer.options.budget.is_some() && context.chooser.pool.violation.is_none() {
             return Ok(self.partial_outcome(best));
         }
