@@ -52,32 +52,31 @@ enum Tactic {
     Models,
 }
 
-/// The attempts: hypotheses, tactic, instantiation depth, and budget in thousands of resource units.
-const ATTEMPTS: [(Selection, Tactic, u32, u32); 16] = [
-    (Selection::Core, Tactic::Plain, 24, 150),
-    (Selection::Core, Tactic::Members, 40, 200),
-    (Selection::Core, Tactic::Guards, 12, 200),
-    (Selection::Before, Tactic::Plain, 40, 300),
-    (Selection::Core, Tactic::Integers, 22, 300),
-    (Selection::Core, Tactic::Members, 12, 400),
-    (Selection::Core, Tactic::Unfolded, 18, 300),
-    (Selection::Core, Tactic::Extensional, 26, 300),
-    (Selection::Typed, Tactic::Plain, 40, 700),
-    (Selection::Core, Tactic::Integers, 35, 1_000),
-    (Selection::Core, Tactic::Successors, 19, 300),
-    (Selection::Near, Tactic::Members, 9, 1_000),
-    (Selection::Core, Tactic::Pairs, 18, 500),
-    (Selection::Core, Tactic::Models, 16, 300),
-    (Selection::Core, Tactic::Guards, 40, 1_500),
-    (Selection::Core, Tactic::Guards, 20, 2_000),
+/// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
+/// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 18] = [
+    (Selection::Core, Tactic::Plain, [24, 24], 150),
+    (Selection::Core, Tactic::Plain, [4, 12], 400),
+    (Selection::Core, Tactic::Members, [8, 40], 200),
+    (Selection::Core, Tactic::Guards, [12, 12], 200),
+    (Selection::Before, Tactic::Plain, [8, 40], 300),
+    (Selection::Core, Tactic::Integers, [22, 22], 300),
+    (Selection::Core, Tactic::Members, [12, 12], 400),
+    (Selection::Core, Tactic::Unfolded, [18, 18], 300),
+    (Selection::Core, Tactic::Extensional, [26, 26], 300),
+    (Selection::Typed, Tactic::Plain, [8, 40], 700),
+    (Selection::Core, Tactic::Integers, [35, 35], 1_000),
+    (Selection::Near, Tactic::Plain, [4, 12], 1_500),
+    (Selection::Core, Tactic::Successors, [19, 19], 300),
+    (Selection::Near, Tactic::Members, [9, 9], 1_000),
+    (Selection::Core, Tactic::Pairs, [18, 18], 500),
+    (Selection::Core, Tactic::Models, [16, 16], 300),
+    (Selection::Core, Tactic::Guards, [8, 40], 1_500),
+    (Selection::Core, Tactic::Guards, [20, 20], 2_000),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
-/// Beyond this depth the solver instantiates quantifiers breadth-first: eagerly up to [`EAGER_DEPTH`], then
-/// lazily.
-const BREADTH_FIRST: u32 = 36;
-const EAGER_DEPTH: u32 = 8;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 4;
+const N_BRIEF: usize = 5;
 
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
@@ -124,7 +123,7 @@ impl Advisor for Portfolio<'_> {
                         | Tactic::Successors
                         | Tactic::Models => Extensionality::Goal,
                     },
-                    depth: if depth > BREADTH_FIRST { [EAGER_DEPTH, depth] } else { [depth; 2] },
+                    depth,
                     rlimit: budget * 1_000,
                 });
             }

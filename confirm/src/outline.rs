@@ -43,6 +43,8 @@ pub(crate) struct TheoremOutline {
     pub(crate) is_temporal: bool,
     /// Whether the proof uses a theorem of an instantiated module.
     pub(crate) uses_instance: bool,
+    /// The names of the facts that the proof uses directly.
+    pub(crate) uses: BTreeSet<String>,
     /// Groups of auxiliary invariants that the prover inferred for this theorem.
     pub(crate) inferred: Vec<Vec<String>>,
     /// Candidate measures for an induction.
@@ -160,6 +162,7 @@ impl Reader<'_> {
             is_temporal: self.is_temporal(statement),
             uses_instance: is_inherited
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
+            uses: verdict.uses.clone(),
             inferred: inferred.map(|found| found.texts.clone()).collect(),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),

@@ -96,16 +96,22 @@ impl Search<'_, '_> {
                 self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
             });
         }
+        let mut unconfirmed = BTreeSet::new();
         for theorem in &outline.theorems {
             if theorem.uses_instance {
                 self.instances();
             }
-            let portfolio =
-                Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief: false };
+            // Without a theorem that the prover used, many goals would exhaust the whole portfolio.
+            let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
+            let portfolio = Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief };
             if theorem.is_temporal {
                 self.temporal(theorem, portfolio);
             } else {
                 self.lemma(theorem, portfolio);
+            }
+            let is_its_step = |it: &Step| it.subject == theorem.name && it.rule != Rule::AuxiliaryInduction;
+            if !self.steps.last().is_some_and(is_its_step) {
+                unconfirmed.insert(theorem.name.clone());
             }
         }
     }
@@ -126,7 +132,8 @@ impl Search<'_, '_> {
     fn lemma(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
         let name = &theorem.name;
         let mut measures = theorem.measures.iter().filter(|_| theorem.method.contains("induction"));
-        let brief = Portfolio { is_brief: theorem.method.contains("induction"), ..portfolio };
+        let brief =
+            Portfolio { is_brief: portfolio.is_brief || theorem.method.contains("induction"), ..portfolio };
         if self.step(name, Rule::Deduction, &[], brief).is_ok()
             || measures.any(|measure| {
                 self.step(name, Rule::WellFounded, std::slice::from_ref(measure), portfolio).is_ok()

@@ -6,6 +6,9 @@ use engine::confirmation::Confirmation;
 use schemars::JsonSchema;
 use serde::Serialize;
 
+/// Longer premises are left to the certificate.
+const MAX_PREMISES_LENGTH: usize = 400;
+
 /// One line for each assumption that the module does not state and for each lemma that needs premises about
 /// the types of variables, then the summary.
 pub fn text(confirmation: &Confirmation) -> String {
@@ -15,12 +18,13 @@ pub fn text(confirmation: &Confirmation) -> String {
     }
     for theorem in &confirmation.theorems {
         if let Some(premises) = theorem.outcome.as_ref().ok().filter(|premises| !premises.is_empty()) {
-            let _ = writeln!(
-                out,
-                "kernel: `{}` holds in states where `{}`",
-                theorem.name,
-                premises.join(" /\\ ")
-            );
+            let formula = premises.join(" /\\ ");
+            let states = if formula.len() > MAX_PREMISES_LENGTH {
+                "that satisfy the type premises of its step in the certificate".to_owned()
+            } else {
+                format!("where `{formula}`")
+            };
+            let _ = writeln!(out, "kernel: `{}` holds in states {states}", theorem.name);
         }
     }
     let _ = writeln!(out, "kernel: {}", confirmation.summary());
