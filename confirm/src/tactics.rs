@@ -90,8 +90,9 @@ impl Writer<'_> {
         match rule {
             Rule::Enter(position) => {
                 let suffixes = &self.violation.suffixes;
-                let n_before = suffixes[..*position].iter().filter(|it| it.start.is_some()).count();
-                let suffix = if suffixes[*position].start.is_some() { n_before } else { usize::MAX };
+                let n_before = suffixes.iter().take(*position).filter(|it| it.start.is_some()).count();
+                let has_start = suffixes.get(*position).is_some_and(|it| it.start.is_some());
+                let suffix = if has_start { n_before } else { usize::MAX };
                 ("enter", Tactic { rule: TailRule::Enter(suffix), ..tactic })
             }
             Rule::Keep(predicate) => ("keep", self.with_formula(tactic, TailRule::Keep, predicate, scope)),
@@ -142,9 +143,8 @@ impl Writer<'_> {
     fn condition(&self, usage: &ConditionUse, rule: TailRule, scope: &mut Scope) -> Tactic {
         let (mut tactic, mut names, mut values) =
             (Tactic { rule, ..Tactic::default() }, self.fixed.clone(), Vec::new());
-        for (binder, argument) in
-            self.violation.conditions[usage.condition].binders.iter().zip(&usage.arguments)
-        {
+        let binders = self.violation.conditions.get(usage.condition).into_iter().flat_map(|it| &it.binders);
+        for (binder, argument) in binders.zip(&usage.arguments) {
             let value = match argument {
                 ConditionArgument::Every(local) => {
                     scope.declare(&mut tactic, *local, &self.domain(binder, &names))
