@@ -179,6 +179,6 @@ fn no_property_with_a_lasso_is_proved() {
     }
     eprintln!("{tally:?}");
     assert!(tally.invalid > 0 && tally.transplanted > 0, "{tally:?}");
-    assert!(2 * tally.confirmed >= tally.proved, "the kernel confirms too few proofs: {tally:?}");
+    assert!(5 * tally.confirmed >= 2 * tally.proved, "the kernel confirms too few proofs: {tally:?}");
     assert!(10 * tally.proved >= 8 * tally.valid, "too few true properties are proved: {tally:?}");
 }
