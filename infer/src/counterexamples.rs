@@ -135,7 +135,7 @@ impl Store {
         })
     }
 
-    /// A step as a path of its own.
+    /// A step as a one-step path.
     pub(crate) fn path(&self, id: StepId, falsified: Goal) -> Path {
         let step = &self.steps[id];
         let before = &self.states[step.before];

@@ -1,5 +1,5 @@
 //! Tests the translation of expressions: takes random steps of the code that is extracted from
-//! `models/Constructs.tla`, and lets `paxprove conform`, which has an evaluator of its own, check them.
+//! `models/Constructs.tla`, and lets `paxprove conform`, which has an independent evaluator, check them.
 
 use std::fmt::Write as _;
 use std::fs;
