@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use solver::backend::{Limits, SolverError, UnknownReason};
-use solver::discharge::{CHEAP_BUDGET, Discharged, Hooks, Job, NotProved, Outcome, Round, Waste, discharge};
+use solver::discharge::{CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, Waste, discharge};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
@@ -25,7 +25,6 @@ use vcgen::program::Program;
 use vcgen::vc::Vc;
 
 use crate::cache::Cache;
-use crate::cache::failures::UndecidedCache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
 use crate::driver::Front;
@@ -40,6 +39,9 @@ use crate::vacuity::witness;
 /// The total size, in expression nodes, of the obligations that are lowered at once. Their verification
 /// conditions take a few hundred megabytes.
 const MAX_PARTS_AT_A_TIME: u64 = 2_000_000;
+
+/// The number of obligations in the first batch of the quick sweep.
+const FIRST_QUICK_BATCH: usize = 8;
 
 /// The budget of the vacuity check of a branch. Usually there is no contradiction, and the whole budget is
 /// spent; real ones are found early.
@@ -72,6 +74,11 @@ impl Attempt {
         let model = "a state of a finite instance in which the action is enabled".to_owned();
         let finding = Finding::PossibleCounterexample { model };
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
+    }
+
+    /// Whether the obligation has yet to get its whole budget.
+    pub(crate) fn is_postponed(&self) -> bool {
+        matches!(&self.finding, Finding::Unknown(UnknownReason::Incomplete(why)) if why == POSTPONED)
     }
 
     /// The attempt for an obligation that was skipped for the given reason.
@@ -137,8 +144,10 @@ pub struct Solving<'a> {
     pub dump_smt: Option<&'a Path>,
     /// The cache of solver results, if enabled.
     pub cache: Option<&'a Cache>,
-    /// The queries that stayed undecided in this run, which are not repeated.
-    pub failures: Option<&'a UndecidedCache>,
+    /// The solver calls of this run, which are not repeated.
+    pub calls: Option<&'a CallCache>,
+    /// Whether queries get only the cheap round for now. The scheduler sets this.
+    pub postpones: bool,
     /// The resource units that this run has spent in vain, if they are limited.
     pub waste: Option<&'a Waste>,
     /// Receives progress events.
@@ -190,7 +199,8 @@ impl<'a> Solving<'a> {
             allows_dead_actions: false,
             dump_smt: None,
             cache: None,
-            failures: None,
+            calls: None,
+            postpones: false,
             waste: None,
             on_model_checked: &|_, _| {},
             on_event: &unwatched,
@@ -222,7 +232,7 @@ impl<'a> Solving<'a> {
             dropped.into_iter().map(|position| open[position]).collect()
         };
         let triage = triage.map(|_| &by_index as &solver::discharge::Triage<'_>);
-        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage, waste: self.waste };
+        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage, waste: self.waste, calls: self.calls, postpones: self.postpones };
         discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
 
@@ -288,11 +298,45 @@ pub fn attempt(
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
+    if solving.postpones {
+        return attempt_until_failure(decomposition, open, withdrawn, context, attempts, times);
+    }
     if batch_size(tree, &open) < open.len() {
         // Easy obligations in later batches should not wait for hard ones in earlier batches.
         open = attempt_in_batches(decomposition, &open, withdrawn, context, Pass::First, attempts, times)?;
     }
     attempt_in_batches(decomposition, &open, withdrawn, context, Pass::Last, attempts, times)?;
+    Ok(())
+}
+
+/// Attempts obligations in batches of doubling size. Once one that a theorem needs is not proved, the others of
+/// that theorem are postponed without being lowered.
+fn attempt_until_failure(
+    decomposition: &Decomposition,
+    mut open: Vec<ObligationIdx>,
+    withdrawn: &Withdrawn,
+    context: AttemptContext<'_>,
+    attempts: &mut BTreeMap<ObligationIdx, Attempt>,
+    times: &mut StageTimes,
+) -> Result<()> {
+    let tree = &decomposition.tree;
+    let is_needed = |idx: ObligationIdx| {
+        let obligation = &tree.obligations[idx];
+        !is_failure_final(obligation) && !matches!(obligation.kind, ObligationKind::Continuity { .. })
+    };
+    open.sort_by_key(|idx| (!is_needed(*idx), tree.obligations[*idx].undefined.is_some()));
+    let mut size = FIRST_QUICK_BATCH;
+    while !open.is_empty() {
+        let batch: Vec<ObligationIdx> = open.drain(..size.min(open.len())).collect();
+        attempt_in_batches(decomposition, &batch, withdrawn, context, Pass::Last, attempts, times)?;
+        let failed = batch.into_iter().filter(|idx| {
+            is_needed(*idx) && attempts.get(idx).is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
+        });
+        let failed: BTreeSet<&str> = failed.map(|idx| theorem_name(tree, idx)).collect();
+        let postponed = open.extract_if(.., |idx| is_needed(*idx) && failed.contains(theorem_name(tree, *idx)));
+        attempts.extend(postponed.map(|idx| (idx, Attempt::skipped(POSTPONED.to_owned()))));
+        size = if failed.is_empty() { 2 * size } else { FIRST_QUICK_BATCH };
+    }
     Ok(())
 }
 

@@ -11,7 +11,6 @@
 
 pub mod archive;
 pub mod entry;
-pub mod failures;
 pub mod folder;
 pub mod lookup;
 pub mod memo;

@@ -34,7 +34,9 @@ pub enum Learned {
     Invariant(Proposal),
     /// A property is false for some values of the constants.
     Violation,
-    /// Neither was found.
+    /// The properties have no counterexample to induction, and the solver has yet to be given its whole budget.
+    Inductive,
+    /// None of these was found.
     Nothing,
 }
 

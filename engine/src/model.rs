@@ -259,6 +259,7 @@ impl ConfiguredModel {
                 Ok((instance, _)) => return Some(instance),
                 Err(name) => name.to_owned(),
             };
+            tracing::debug!("the configured value of `{name}` is not of its sort");
             let substitute = match module.constants.iter().find(|it| it.name == name)?.sort {
                 Sort::Str => backend::Value::Str(name.clone()),
                 Sort::Int => backend::Value::Int(-1 - n_replaced),

@@ -4,6 +4,10 @@
 //! result to [`ProofState::accept`]. Every state is built by [`Prover::solve`] and judged by
 //! [`crate::verdict`], so no strategy can make a verdict; it can only choose which obligations are tried.
 //!
+//! The invariants of a TLC model are seldom inductive, and false obligations use up any budget. So such a module
+//! first gets a *quick sweep*, which postpones all but the cheap solver calls until the missing assumptions and
+//! invariants have been sought.
+//!
 //! A *variant* is the module with added assumptions, invariants or proof steps. `Guidance` carries the
 //! findings of earlier attempts into its decomposition.
 
@@ -24,12 +28,11 @@ use std::sync::Arc;
 use anyhow::Result;
 use lang::source::SourceMap;
 use lang::typed::{ImplicitAssumptionKind, Module};
-use solver::discharge::Waste;
+use solver::discharge::{CallCache, Waste};
 use vcgen::budget::Budget;
-use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
+use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within, may_follow_steps};
 
 use crate::attempt::Solving;
-use crate::cache::failures::UndecidedCache;
 use crate::cache::memo::MemoKey;
 use crate::driver::Front;
 use crate::event::{Event, Phase};
@@ -47,28 +50,32 @@ struct Strategy {
     apply: fn(&mut Prover<'_>, &mut ProofState) -> Result<()>,
 }
 
-/// The strategies after the first SMT pass, in order. Each returns at once if it has nothing to work on.
-const STRATEGIES: [Strategy; 13] = [
+const IMPLICIT_ASSUMPTIONS: Strategy =
+    Strategy { name: "implicit assumptions", apply: assumptions::add_implicit };
+const BREADTH_FIRST: Strategy =
+    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) };
+const CLAUSE_LEARNING: Strategy = Strategy { name: "clause learning", apply: learning::strengthen };
+
+/// The strategies of the quick sweep, in order.
+const QUICK_SWEEP: [Strategy; 2] = [IMPLICIT_ASSUMPTIONS, CLAUSE_LEARNING];
+
+/// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
+const FULL_SWEEP: [Strategy; 14] = [
+    Strategy { name: "postponed SMT", apply: retry::resume_postponed },
     Strategy { name: "written proofs", apply: written_proofs::follow },
-    Strategy { name: "implicit assumptions", apply: assumptions::add_implicit },
+    IMPLICIT_ASSUMPTIONS,
     Strategy { name: "short trace search", apply: |prover, state| prover.search(state, SearchEffort::Brief) },
     Strategy {
         name: "counterexample search",
         apply: |prover, state| prover.search(state, SearchEffort::Moderate),
     },
     Strategy { name: "helper lemmas", apply: retry::retry_helpers },
-    Strategy {
-        name: "breadth-first SMT",
-        apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
-    },
+    BREADTH_FIRST,
     Strategy { name: "Houdini", apply: houdini::strengthen },
-    Strategy { name: "clause learning", apply: learning::strengthen },
+    CLAUSE_LEARNING,
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
     Strategy { name: "liveness", apply: liveness::prove },
-    Strategy {
-        name: "breadth-first SMT",
-        apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
-    },
+    BREADTH_FIRST,
     Strategy { name: "full search", apply: |prover, state| prover.search(state, SearchEffort::Full) },
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];
@@ -144,6 +151,8 @@ struct Prover<'a> {
     selection: &'a Selection,
     solving: &'a Solving<'a>,
     times: &'a mut StageTimes,
+    /// Whether clause learning has run to its end, which it would do again in the same way.
+    has_learned: bool,
 }
 
 /// Proves the selected theorems of a module, starting from its first decomposition. An error means that a
@@ -156,27 +165,58 @@ pub(crate) fn prove(
     solving: &Solving<'_>,
     times: &mut StageTimes,
 ) -> Result<ProofState> {
-    let failures = UndecidedCache::default();
+    let calls = CallCache::default();
     // A user who selects obligations or sets their budget wants each to get all of it.
     let waste = Waste::new(decomposition.tree.obligations.iter().filter(|it| it.closed.is_none()).count());
     let waste =
         solving.waste.or(Some(&waste).filter(|_| selection.is_everything() && solving.rlimit.is_none()));
-    let solving = &Solving { failures: Some(&failures), waste, ..*solving };
-    let mut prover = Prover { front, selection, solving, times };
-    let mut state = prover.first_pass(module, decomposition)?;
-    for Strategy { name, apply } in &STRATEGIES {
-        let n_proved = state.n_proved();
-        let is_done = n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len();
-        if solving.stop.is_set() || (is_done && !liveness::is_wanted(&prover, &state)) {
-            break;
-        }
-        tracing::info!(n_proved, waste = waste.map(Waste::net), "strategy: {name}");
-        apply(&mut prover, &mut state)?;
+    let full = &Solving { calls: solving.calls.or(Some(&calls)), waste, postpones: false, ..*solving };
+    let quick = &Solving { postpones: true, ..*full };
+    let mut prover = Prover { front, selection, solving: full, times, has_learned: false };
+    if prover.wants_quick_sweep(&decomposition) {
+        prover.solving = quick;
     }
+    let mut state = prover.first_pass(module, decomposition)?;
+    if prover.solving.postpones {
+        prover.sweep(&QUICK_SWEEP, &mut state)?;
+        prover.solving = full;
+    }
+    prover.sweep(&FULL_SWEEP, &mut state)?;
     Ok(state)
 }
 
 impl Prover<'_> {
+    /// Whether the module is a TLC model that may be strengthened. An author who has written proofs has also
+    /// written the invariants.
+    fn wants_quick_sweep(&self, decomposition: &Decomposition) -> bool {
+        let Decomposition { program, tree, .. } = decomposition;
+        self.front.model.is_some()
+            && self.selection.is_everything()
+            && self.solving.may_redecompose
+            && self.solving.rlimit.is_none()
+            && !tree.theorems.iter().any(|plan| may_follow_steps(program, &program.module.facts[plan.fact]))
+    }
+
+    /// Applies strategies in order, until all selected theorems are proved.
+    fn sweep(&mut self, strategies: &[Strategy], state: &mut ProofState) -> Result<()> {
+        for Strategy { name, apply } in strategies {
+            let n_proved = state.n_proved();
+            let is_done = n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len();
+            if self.solving.stop.is_set() || (is_done && !liveness::is_wanted(self, state)) {
+                break;
+            }
+            tracing::info!(n_proved, waste = self.solving.waste.map(Waste::net), "strategy: {name}");
+            apply(self, state)?;
+        }
+        Ok(())
+    }
+
+    /// Runs a function with other solver settings.
+    fn with_solving<T>(&mut self, solving: &Solving<'_>, run: impl FnOnce(&mut Prover<'_>) -> T) -> T {
+        let Self { front, selection, has_learned, .. } = *self;
+        run(&mut Prover { front, selection, solving, times: self.times, has_learned })
+    }
+
     /// Solves the obligations of the module as written, with the cache's memo (results by obligation name)
     /// for unchanged sources.
     fn first_pass(&mut self, module: Module, mut decomposition: Decomposition) -> Result<ProofState> {

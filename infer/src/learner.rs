@@ -24,7 +24,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
     let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
     let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
     let processor_time = processor_time * TIME_FACTOR;
-    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, processor_time };
+    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, processor_time, needs_counterexample: solving.postpones };
     let options = Options {
         time: Options::default().time.max(processor_time * 3),
         budget: Some(budget),
@@ -57,6 +57,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
                 theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
             )
         }
+        Ok(InferenceOutcome::Partial(found)) if found.is_inductive => Learned::Inductive,
         Ok(InferenceOutcome::Partial(found)) => {
             found.lemmas.map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems))
         }

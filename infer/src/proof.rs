@@ -34,7 +34,7 @@ const SEARCH_TIME: Duration = Duration::from_secs(10);
 /// The operators of each standard module that a conjunct may use although the user's module does not import
 /// them.
 const STANDARD_OPERATORS: [(&str, &[&str]); 4] = [
-    ("Naturals", &["Nat", "..", "+", "<", "=<", ">", ">="]),
+    ("Naturals", &["Nat", "..", "+", "*", "<", "=<", ">", ">="]),
     ("Integers", &["Int", "-", "-."]),
     ("Sequences", &["Seq", "Len"]),
     ("FiniteSets", &["Cardinality"]),
@@ -172,6 +172,7 @@ impl Prover<'_> {
             decomposition,
             limits: SearchLimits { time: SEARCH_TIME, n_workers, stop: stop.flag() },
             is_exhaustive: false,
+            wants_traces: false,
             front,
             on_counterexample: &|_| {},
         };

@@ -97,6 +97,8 @@ pub struct Violation {
 /// The progress of a search that ended without a proof.
 #[derive(Clone, Debug, Default)]
 pub struct PartialResult {
+    /// Whether the search did not begin, because it [needs a counterexample](crate::Budget::needs_counterexample).
+    pub is_inductive: bool,
     /// Conjuncts that the properties depend on in a small instance, but that are not proved.
     pub candidates: Vec<Conjunct>,
     /// The indices of the candidates that were not shown to be preserved even in that instance.

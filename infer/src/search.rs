@@ -90,6 +90,8 @@ pub struct Budget {
     pub n_proofs: usize,
     /// The processor time of this process, without its solvers.
     pub processor_time: Duration,
+    /// Whether the search ends at once if the properties have no counterexample to induction.
+    pub needs_counterexample: bool,
 }
 
 impl Default for Options {
@@ -338,6 +340,9 @@ impl Inference<'_> {
         let circuit = (!step.is_incomplete()).then(|| Circuit::new(first, step, claims));
         let mut chooser = Chooser::new(explorer, pool, claims, circuit);
         let is_inductive = !chooser.has_counterexample();
+        if is_inductive && explorer.options.budget.is_some_and(|it| it.needs_counterexample) {
+            return Ok(self.partial_outcome(PartialResult { is_inductive, ..best }));
+        }
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
         let is_asked = is_inductive && explorer.options.budget.is_none();
         if is_asked

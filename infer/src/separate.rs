@@ -8,6 +8,7 @@
 //!
 //! Invariant: every returned clause is true in every good state.
 
+mod affine;
 mod atoms;
 mod cover;
 mod evaluate;
@@ -301,7 +302,9 @@ impl<'m> Separator<'m> {
             return IndexSet::new();
         }
         let literals = literals.get_or_insert_with(|| {
-            let all = self.grammar.literals(names, self.language.n_atoms);
+            let states = self.order.iter().map(|position| &self.good[*position].0);
+            let equations = affine::find_equations(&mut self.grammar, &mut self.evaluator, names, states);
+            let all = self.grammar.literals(names, self.language.n_atoms, &equations);
             costs.extend(all.iter().map(|(_, cost)| LITERAL_COST + cost));
             all.into_iter().map(|(literal, _)| literal).collect()
         });

@@ -52,17 +52,22 @@ impl Key {
             hasher.update(part.as_bytes());
         }
         hasher.update(&seed.to_le_bytes());
-        let mut text = CanonicalWriter {
-            vc,
-            bytes: Vec::new(),
-            sorts: Numbers::new(),
-            symbols: Numbers::new(),
-            scope: Vec::new(),
-        };
+        let mut text = CanonicalWriter::new(vc);
         text.condition();
         text.stages();
         hasher.update(&text.bytes);
         Self(*hasher.finalize().as_bytes())
+    }
+
+    /// The key of one solver call that asserts all hypotheses of a condition, whatever its budget. It is valid
+    /// within one process.
+    pub(crate) fn of_call(vc: &Vc, stage: &Stage, seed: u32) -> Self {
+        let mut text = CanonicalWriter::new(vc);
+        text.bytes.extend(seed.to_le_bytes());
+        text.bytes.extend([u8::from(stage.mbqi), u8::from(stage.depth.is_some()), stage.depth.unwrap_or(0)]);
+        text.count(b'C', vc.hypotheses.len());
+        vc.hypotheses.iter().map(|it| &it.formula).chain(&vc.goal).for_each(|formula| text.term(formula));
+        Self(*blake3::hash(&text.bytes).as_bytes())
     }
 
     /// The bytes.
@@ -123,7 +128,11 @@ struct CanonicalWriter<'a> {
     scope: Vec<VarId>,
 }
 
-impl CanonicalWriter<'_> {
+impl<'a> CanonicalWriter<'a> {
+    fn new(vc: &'a Vc) -> Self {
+        Self { vc, bytes: Vec::new(), sorts: Numbers::new(), symbols: Numbers::new(), scope: Vec::new() }
+    }
+
     fn condition(&mut self) {
         self.count(b'C', self.vc.hypotheses.len());
         for hypothesis in &self.vc.hypotheses {

@@ -9,6 +9,7 @@
 //! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier. A *round*
 //! is a pass over the open conditions, with larger budgets than the last.
 
+mod call_cache;
 mod rounds;
 mod tactics;
 mod waste;
@@ -21,7 +22,8 @@ use vcgen::vc::Vc;
 use crate::backend::{SolverError, UnknownReason};
 use crate::canonical::Key;
 use crate::model::Model;
-pub use rounds::{Hooks, Round, Triage, discharge, is_skipped};
+pub use call_cache::CallCache;
+pub use rounds::{Hooks, POSTPONED, Round, Triage, discharge, is_skipped};
 pub use tactics::CHEAP_BUDGET;
 pub use waste::Waste;
 

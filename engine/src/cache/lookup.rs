@@ -161,7 +161,7 @@ fn look_up_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, 
     })
 }
 
-/// Solves the jobs at the given indices, reusing undecided results from earlier in this run.
+/// Solves the jobs at the given indices.
 fn solve_jobs(
     jobs: &[Job],
     positions: Vec<usize>,
@@ -169,18 +169,7 @@ fn solve_jobs(
     triage: Option<&Triage<'_>>,
 ) -> Vec<Option<Discharged>> {
     let wanted: Vec<&Job> = positions.into_iter().map(|position| &jobs[position]).collect();
-    let Some(failures) = solving.failures else { return solving.discharge_with(&wanted, triage) };
-    let seed = solving.limits.seed;
-    let mut answers: Vec<Option<Discharged>> = wanted.iter().map(|job| failures.look_up(job, seed)).collect();
-    let new: Vec<usize> = (0..wanted.len()).filter(|position| answers[*position].is_none()).collect();
-    let asked: Vec<&Job> = new.iter().map(|position| wanted[*position]).collect();
-    for (position, answer) in new.into_iter().zip(solving.discharge_with(&asked, triage)) {
-        if let Some(answer) = &answer {
-            failures.insert(wanted[position], seed, answer);
-        }
-        answers[position] = answer;
-    }
-    answers
+    solving.discharge_with(&wanted, triage)
 }
 
 /// Resolves jobs from the cache alone: a miss is a failure.

@@ -167,6 +167,8 @@ pub struct Refuter<'a> {
     pub limits: SearchLimits<'a>,
     /// Whether every goal gets the full effort, even if its theorem already has a counterexample.
     pub is_exhaustive: bool,
+    /// Whether each counterexample is followed by a search for a trace.
+    pub wants_traces: bool,
     /// The sources, for `on_counterexample`.
     pub front: &'a Front,
     /// Receives each new counterexample.
@@ -186,7 +188,7 @@ impl Refuter<'_> {
             self.search_all(searches, &batch, effort);
             let n_fruitless = batch.extract_if(.., |it| searches.refutation(it.claim).is_none()).count();
             *searches.n_fruitless.entry(effort).or_default() += n_fruitless;
-            batch.retain(|it| self.is_decisive(it));
+            batch.retain(|it| self.wants_traces && self.is_decisive(it));
             reachability::find_traces(self, searches, &batch, SearchEffort::Brief);
         }
     }
@@ -360,6 +362,9 @@ fn search_one(
     };
     let entry = |search, falsified| Entry { effort, search, falsified, n_states_traced: 0, announced: None };
     let outcome = refute(query, &effort.budget(limits), &mut is_confirmed);
+    if let SearchOutcome::GaveUp { why, .. } = &outcome {
+        tracing::debug!("{why}");
+    }
     let (tried, is_complete) = match outcome {
         SearchOutcome::Found { counterexample, .. } => {
             if let Replay::Confirmed { falsified } = replayed(&counterexample) {

@@ -10,7 +10,8 @@ use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Guidance, with_finiteness};
 use vcgen::obligation::VacuitySubject;
 
-use super::{ProofState, Prover, Tie, has_open_theorem, houdini};
+use super::{ProofState, Prover, Tie, has_open_theorem, houdini, retry};
+use crate::attempt::Solving;
 use crate::model::assumptions::{Strength, add_model_assumptions, without_model_assumptions};
 use crate::verdict::VacuityVerdict;
 
@@ -57,23 +58,26 @@ pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> R
     Ok(())
 }
 
-/// Proves again for a narrower family of models, then drops the assumptions that the proof does not need.
+/// Proves again for the narrowest family of models, then drops the assumptions that the proof does not need.
 pub(super) fn narrow_family(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let Some(model) = prover.front.model.as_ref().filter(|_| prover.solving.may_redecompose) else {
         return Ok(());
     };
     let base = state.module.clone();
-    for strength in [Strength::Bounds, Strength::Values] {
-        let mut module = base.clone();
-        if may_assume(prover, state) && add_model_assumptions(&mut module, model, strength) {
-            if propose(prover, state, module, Tie::Current)? {
-                weaken(prover, state, &base)?;
-            } else {
-                prover.charge(state.results.attempts.len().min(MAX_CHARGED) as u64 * QUERY_COST);
-            }
-        }
+    let mut module = base.clone();
+    if !may_assume(prover, state) || !add_model_assumptions(&mut module, model, Strength::Values) {
+        return Ok(());
     }
-    Ok(())
+    // These assumptions exclude degenerate instances and make arithmetic linear, which leaves easy queries.
+    let solving = &Solving { postpones: true, ..*prover.solving };
+    prover.with_solving(solving, |prover| {
+        if propose(prover, state, module, Tie::Current)? {
+            return weaken(prover, state, &base);
+        }
+        prover.charge(state.results.attempts.len().min(MAX_CHARGED) as u64 * QUERY_COST);
+        Ok(())
+    })?;
+    retry::resume_postponed(prover, state)
 }
 
 /// Proves a variant with other assumptions, with Houdini if needed. Returns whether it was accepted.

@@ -13,6 +13,7 @@ use vcgen::decompose::{Guidance, with_finiteness};
 
 use super::written_proofs::reanalyze;
 use super::{ProofState, Prover, Tie};
+use crate::attempt::Solving;
 use crate::driver::{Front, assume_configured};
 use crate::event::{Event, Phase};
 use crate::learning::{Demand, Learned, Proposal};
@@ -35,9 +36,12 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
     if solving.may_redecompose
         && selection.is_everything()
         && has_failed
+        && !prover.has_learned
         && let Some((front, proposal)) = learn(prover, None, Strength::Relations, is_violated)
     {
-        propose(prover, state, front, &proposal)?;
+        // The learner has proved these obligations already.
+        let solving = &Solving { postpones: false, ..*solving };
+        prover.with_solving(solving, |prover| propose(prover, state, front, &proposal))?;
     }
     Ok(())
 }
@@ -63,7 +67,10 @@ pub(super) fn learn(
             add_model_assumptions(&mut demand.module, model, strength);
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
-        match timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref())) {
+        let learned = timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref()));
+        prover.has_learned = !matches!(learned, Learned::Inductive);
+        match learned {
+            Learned::Inductive => break,
             Learned::Invariant(proposal) => return Some((front, proposal)),
             Learned::Violation => is_violated = true,
             Learned::Nothing => {

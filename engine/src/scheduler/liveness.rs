@@ -117,8 +117,7 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
     // The effort spent in vain must not cost the run the proofs that were found.
     let waste = Waste::new(0);
     let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
-    let (front, selection) = (prover.front, prover.selection);
-    conclude(&mut Prover { front, selection, solving, times: prover.times }, state, variant)
+    prover.with_solving(solving, |prover| conclude(prover, state, variant))
 }
 
 /// Attempts the open theorems in order, so that each can use those before it.

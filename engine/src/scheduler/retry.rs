@@ -18,7 +18,7 @@ use vcgen::obligation::{Effort, ObligationIdx, ObligationKind};
 use super::alternatives::choices;
 use super::helpers::obligations_of;
 use super::{ProofState, Prover, Results};
-use crate::attempt::{AttemptContext, Finding, Solving, attempt};
+use crate::attempt::{AttemptContext, Finding, Solving, Withdrawn, attempt, theorem_name};
 use crate::event::{Event, Phase};
 use crate::evidence::search::has_failed;
 use crate::select::Selection;
@@ -46,6 +46,27 @@ pub(super) const DOUBLE: Retry =
 
 /// The number of helper lemmas that get the full budget.
 const MAX_HELPERS: usize = 4;
+
+/// Gives the obligations that the quick sweep postponed their whole budget, except those of proved theorems.
+pub(super) fn resume_postponed(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    let ProofState { module, decomposition, results, .. } = state;
+    let theorems = decomposition.tree.theorems.iter().zip(&results.verdicts.theorems);
+    let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+    let proved: BTreeSet<&str> = proved.map(|(plan, _)| plan.name.as_str()).collect();
+    let n_attempts = results.attempts.len();
+    results.attempts.retain(|idx, attempt| {
+        !attempt.is_postponed() || proved.contains(theorem_name(&decomposition.tree, *idx))
+    });
+    if results.attempts.len() < n_attempts {
+        // Obligations may have failed for want of a postponed helper lemma.
+        if results.withdrawn.obligations.iter().any(|idx| !results.attempts.contains_key(idx)) {
+            results.withdrawn = Withdrawn::default();
+            results.attempts.retain(|_, attempt| matches!(attempt.finding, Finding::Proved { .. }));
+        }
+        *results = prover.solve(module, decomposition, std::mem::take(results), None)?;
+    }
+    Ok(())
+}
 
 /// Retries obligations with the given settings, and keeps the proofs that this finds.
 pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retry) -> Result<()> {

@@ -12,7 +12,6 @@ use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
 use super::terms::{Literal, Op, Term, set_bits};
 use crate::expr::is_scalar;
-use crate::vocabulary::roles::Part;
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
@@ -24,10 +23,10 @@ const QUANTIFIER_COST: u32 = 2;
 const MAX_SUMMANDS: usize = 10;
 
 impl Grammar<'_> {
-    /// Returns up to `most` of the cheapest atoms over these bound variables, each with both signs, by
-    /// ascending cost.
-    pub(crate) fn literals(&mut self, names: &[Term], most: usize) -> Vec<(Literal, u32)> {
-        let mut all = Vec::new();
+    /// Returns up to `most` of the cheapest atoms over these bound variables, each with both signs, and the
+    /// `equations`, by ascending cost.
+    pub(crate) fn literals(&mut self, names: &[Term], most: usize, equations: &[Term]) -> Vec<(Literal, u32)> {
+        let mut all: Vec<_> = equations.iter().map(|atom| ((*atom, true), self.terms[*atom].cost)).collect();
         for atom in self.atoms(names, most) {
             let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
             // "No such message exists" reads better as a clause over all messages, so the negation costs
@@ -72,12 +71,12 @@ impl Grammar<'_> {
         self.terms.intern(op, args, Sort::Bool, self.terms[args[0]].role, cost)
     }
 
-    fn is_constant(&self, term: Term) -> bool {
+    pub(crate) fn is_constant(&self, term: Term) -> bool {
         self.terms[term].slots == 0 && !self.terms[term].reads_state()
     }
 
     /// Builds the emptiness tests, membership tests and comparisons over these terms.
-    fn comparisons(&mut self, values: &[Term]) -> Vec<Term> {
+    pub(crate) fn comparisons(&mut self, values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for (position, &one) in values.iter().enumerate() {
             let info = self.terms[one].clone();
@@ -119,25 +118,12 @@ impl Grammar<'_> {
     /// Builds the equations between a value of the union sort and the values of its variants. Unlike those
     /// about its projections, they are defined whichever variant it has.
     fn add_union_equations(&mut self, whole: Term, values: &[Term], all: &mut Vec<Term>) {
-        let (sorts, info) = (&self.terms.module.sorts, self.terms[whole].clone());
-        let Some(union) = sorts.union().filter(|_| sorts.is_union(&info.sort) && !self.is_constant(whole))
-        else {
-            return;
-        };
-        for (variant, field) in sorts.records[union].fields.iter().enumerate() {
-            let role = self.roles.part(info.role, Part::Field(variant));
-            for other in self.matching_terms(values, &field.sort, role) {
-                if !self.is_projection(other) {
-                    let (op, cost) = (Op::Inject(union, variant), self.terms[other].cost);
-                    let injected = self.terms.intern(op, &[other], info.sort.clone(), info.role, cost);
-                    all.push(self.atom(Op::Equal, &[whole, injected], 0));
-                }
+        if !self.is_constant(whole) {
+            let info = self.terms[whole].clone();
+            for injected in self.injections(values, &info.sort, info.role) {
+                all.push(self.atom(Op::Equal, &[whole, injected], 0));
             }
         }
-    }
-
-    fn is_projection(&self, term: Term) -> bool {
-        matches!(self.terms.node(term), (Op::Part(_), [whole]) if self.terms.module.sorts.is_union(&self.terms[*whole].sort))
     }
 
     fn add_comparisons(&mut self, [one, other]: [Term; 2], more: u32, all: &mut Vec<Term>) {
@@ -267,7 +253,7 @@ impl Grammar<'_> {
 
     /// Builds the cardinalities of the sets in `values`, and of the subsets of a constant set that satisfy an
     /// atom.
-    fn cardinalities(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+    pub(crate) fn cardinalities(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let (role, mut all) = (self.roles.fresh(), Vec::new());
         // Counting needs the assumption that a set is finite.
         let more = u32::from(!self.terms.vocabulary.uses_cardinality);

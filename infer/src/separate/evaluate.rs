@@ -245,6 +245,12 @@ impl StateView<'_, '_> {
         }))
     }
 
+    /// The value of a term, if it is a number.
+    pub(crate) fn number(&mut self, term: Term) -> Option<i64> {
+        let value = self.value(term);
+        self.evaluator.values.number(value)
+    }
+
     #[inline]
     pub(crate) fn value(&mut self, term: Term) -> Val {
         let CachedValue { stamp, value, depth } = self.evaluator.term_cache[term.index()];
@@ -294,6 +300,9 @@ impl StateView<'_, '_> {
             Op::Size => values.intern(&Value::Int(size(values)?.try_into().ok()?)),
             Op::Successor => values.intern(&Value::Int(values.number(a)?.checked_add(1)?)),
             Op::Sum => values.intern(&Value::Int(values.number(a)?.checked_add(values.number(b)?)?)),
+            Op::Number(number) => values.intern(&Value::Int(number)),
+            Op::Scale(factor) => values.intern(&Value::Int(values.number(a)?.checked_mul(factor)?)),
+            Op::Indicator => values.intern(&Value::Int((a == Val::TRUE).into())),
             Op::Not => (a == Val::FALSE).into(),
             Op::Equal => (a == b).into(),
             Op::Less => (values.number(a)? < values.number(b)?).into(),

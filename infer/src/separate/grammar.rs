@@ -103,7 +103,7 @@ impl<'m> Grammar<'m> {
             } else if vocabulary.partial.contains(&info.role) {
                 all.insert(self.domain(whole, from));
             }
-            for key in [self.matching_terms(keys, from, key), self.tuples(keys, from, key)].concat() {
+            for key in [self.matching_terms(keys, from, key), self.tuples(keys, from, key), self.injections(keys, from, key)].concat() {
                 let cost = info.cost + self.cost_as_argument(key);
                 if cost <= MAX_COST {
                     // There are very many terms `f[g[p]]`. Those that occur in the module are words, which
@@ -136,6 +136,29 @@ impl<'m> Grammar<'m> {
             let part = self.terms.intern(Op::Part(at), &[whole], sorts[at].clone(), role, info.cost);
             self.add_parts(part, keys, depth, all);
         }
+    }
+
+    /// Converts the terms in `values` that fit a variant of a role to the union sort, if `sort` is that.
+    /// Projections are left out.
+    pub(crate) fn injections(&mut self, values: &[Term], sort: &Sort, role: Role) -> Vec<Term> {
+        let sorts = &self.terms.module.sorts;
+        let Some(union) = sorts.union().filter(|_| sorts.is_union(sort)) else { return Vec::new() };
+        let mut all = Vec::new();
+        for (variant, field) in sorts.records[union].fields.iter().enumerate() {
+            let variant_role = self.roles.part(role, Part::Field(variant));
+            for value in self.matching_terms(values, &field.sort, variant_role) {
+                if !self.is_projection(value) {
+                    let (op, cost) = (Op::Inject(union, variant), self.terms[value].cost);
+                    all.push(self.terms.intern(op, &[value], sort.clone(), role, cost));
+                }
+            }
+        }
+        all
+    }
+
+    /// Whether a term converts a value of the union sort to one of its variants.
+    pub(crate) fn is_projection(&self, term: Term) -> bool {
+        matches!(self.terms.node(term), (Op::Part(_), [whole]) if self.terms.module.sorts.is_union(&self.terms[*whole].sort))
     }
 
     /// Builds the tuples of bound variables and their fields that have the given sort and role.
@@ -306,7 +329,9 @@ impl<'m> Grammar<'m> {
     fn cost_as_argument(&self, term: Term) -> u32 {
         let info = &self.terms[term];
         let is_of_field = matches!(self.terms.node(term), (Op::Index, [_, key]) if matches!(self.terms.node(*key).0, Op::Part(_)));
-        if info.slots == 0 && !info.reads_state() && is_scalar(&info.sort) {
+        if let (Op::Inject(..), [value]) = self.terms.node(term) {
+            self.cost_as_argument(*value)
+        } else if info.slots == 0 && !info.reads_state() && is_scalar(&info.sort) {
             info.cost + 2
         } else {
             info.cost.max((info.slots == 0).into()) + u32::from(is_of_field)

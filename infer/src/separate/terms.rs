@@ -52,6 +52,11 @@ pub(crate) enum Op {
     Size,
     Successor,
     Sum,
+    Number(i64),
+    /// The argument times this factor.
+    Scale(i64),
+    /// 1 if the argument is true, and otherwise 0.
+    Indicator,
     Not,
     Equal,
     Less,
@@ -264,6 +269,10 @@ impl<'m> Terms<'m> {
                     &word.params.iter().map(|(param, _)| *param).zip(args).collect(),
                 );
             }
+            Op::Number(number) => {
+                let span = self.module.variables[VariableId::from_index(0)].span;
+                return Expr::new(K::Int(number.into()), Sort::Int, span);
+            }
             Op::Part(at) => return project(self.module, &args[0], at),
             Op::Inject(union, variant) => return args[0].injected(union, variant),
             Op::Not => return not(&args[0]),
@@ -279,6 +288,10 @@ impl<'m> Terms<'m> {
             Op::Size => K::Len(arg(0)),
             Op::Successor => K::Arithmetic(Arithmetic::Add, arg(0), make_expr(K::Int(1), &Sort::Int)),
             Op::Sum => K::Arithmetic(Arithmetic::Add, arg(0), arg(1)),
+            Op::Scale(factor) => {
+                K::Arithmetic(Arithmetic::Multiply, make_expr(K::Int(factor.into()), &Sort::Int), arg(0))
+            }
+            Op::Indicator => K::If(arg(0), make_expr(K::Int(1), &Sort::Int), make_expr(K::Int(0), &Sort::Int)),
             Op::Less => K::Compare(Comparison::Less, arg(0), arg(1)),
             Op::In => K::In(arg(0), arg(1)),
             Op::Subset => K::SubsetEq(arg(0), arg(1)),

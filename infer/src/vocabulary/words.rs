@@ -155,7 +155,7 @@ impl VocabularyBuilder<'_> {
                 return;
             }
         }
-        if !self.is_phrase(e) {
+        if !self.is_phrase(e) || self.is_neighbor_lookup(occurrence) {
             return;
         }
         if let K::Apply(..) | K::ConstantApply(..) = e.kind {
@@ -178,6 +178,22 @@ impl VocabularyBuilder<'_> {
         self.add_generalized(e, occurrence);
     }
 
+    /// Whether an argument is a literal, perhaps of a function whose arguments are of several kinds.
+    fn is_literal_key(&self, key: &Expr) -> bool {
+        is_literal(key.as_injection(&self.module.sorts).unwrap_or(key))
+    }
+
+    /// Whether an expression is `s[i + 1]` or the like, for a sequence and a bound variable. Clauses about
+    /// neighbors pass for inductive on short sequences, but their proof needs an induction over the indices.
+    fn is_neighbor_lookup(&self, occurrence: &Occurrence) -> bool {
+        let (K::Index(_, key), [function, ..]) = (&occurrence.expr.kind, &occurrence.parts[..]) else {
+            return false;
+        };
+        let FlowFacts { roles, sequences, .. } = &self.facts;
+        matches!(&key.kind, K::Arithmetic(_, index, _) if matches!(index.kind, K::Local(_)))
+            && sequences.iter().any(|role| roles.root(*role) == roles.root(*function))
+    }
+
     /// Whether an expression is worth a word, because the grammar would not generate it anyway.
     fn is_phrase(&self, e: &Expr) -> bool {
         let reads_state = !self.reads.of(e, Time::Now).is_empty();
@@ -190,7 +206,7 @@ impl VocabularyBuilder<'_> {
             (K::Constant(_), _) => true,
             (K::Index(_, key), _) => {
                 reads_state
-                    && (is_literal(key)
+                    && (self.is_literal_key(key)
                         || matches!(key.kind, K::Index(..) | K::Apply(..) | K::Len(_) | K::Arithmetic(..)))
             }
             (K::In(record, _), _) if matches!(record.kind, K::Record(..)) => reads_state,
@@ -242,7 +258,7 @@ impl VocabularyBuilder<'_> {
             return;
         }
         let is_short = match &body.kind {
-            K::Index(_, key) => is_literal(key),
+            K::Index(_, key) => self.is_literal_key(key),
             kind => matches!(
                 kind,
                 K::Apply(..) | K::ConstantApply(..) | K::Constant(_) | K::SetEnum(_) | K::Cardinality(_)

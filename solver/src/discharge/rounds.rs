@@ -15,7 +15,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use super::tactics::{InProgress, Solver};
-use super::{CHEAP_BUDGET, Discharged, Job, NotProved, Outcome, Waste};
+use super::{CHEAP_BUDGET, CallCache, Discharged, Job, NotProved, Outcome, Waste};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
@@ -42,6 +42,10 @@ pub struct Hooks<'a> {
     pub triage: Option<&'a Triage<'a>>,
     /// Receives the cost of each job, and decides which rounds are still run.
     pub waste: Option<&'a Waste>,
+    /// The solver calls that need not be repeated.
+    pub calls: Option<&'a CallCache>,
+    /// Whether jobs with large budgets are given up after the cheap round, for the caller to resume later.
+    pub postpones: bool,
 }
 
 /// See [`Hooks::triage`].
@@ -50,7 +54,7 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[usize]) -> Vec<usize> + 'a;
 impl Hooks<'_> {
     /// No callbacks.
     pub const NONE: Hooks<'static> =
-        Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None, waste: None };
+        Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None, waste: None, calls: None, postpones: false };
 }
 
 /// A round of solver calls.
@@ -71,10 +75,18 @@ const MAX_PROBED: u32 = 50_000_000;
 /// The reasons why a job is given up.
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 const ABANDONED: &str = "not tried with the full budget, because many other obligations are not proved";
+/// The reason of a job that is [postponed](Hooks::postpones).
+pub const POSTPONED: &str = "not tried with the full budget yet";
 
-/// Whether a reason says that the job was given up because of other results.
+/// Whether a reason says that the job was given up before its last stage.
 pub fn is_skipped(reason: &UnknownReason) -> bool {
-    matches!(reason, UnknownReason::Incomplete(why) if why == DROPPED || why == ABANDONED)
+    matches!(reason, UnknownReason::Incomplete(why) if [DROPPED, ABANDONED, POSTPONED].contains(&why.as_str()))
+}
+
+/// Whether some stage of a job has a larger budget than the cheap round. The others are speculative
+/// obligations and vacuity checks.
+fn is_large(job: &Job) -> bool {
+    job.vc.stages.iter().any(|stage| stage.rlimit.min(job.max_budget) > CHEAP_BUDGET)
 }
 
 /// The progress of a job.
@@ -96,6 +108,7 @@ struct Rounds<'a, J> {
     on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     has_started: Vec<AtomicBool>,
     waste: Option<&'a Waste>,
+    calls: Option<&'a CallCache>,
 }
 
 /// Discharges `jobs` on `n_workers` threads, each with its own backends from `make_backend`.
@@ -113,13 +126,16 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let states = jobs.iter().map(|_| Mutex::new(JobState::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
-    let Hooks { on_start, on_done, triage, waste } = hooks;
+    let Hooks { on_start, on_done, triage, waste, calls, postpones } = hooks;
+    calls.inspect(|calls| calls.begin_batch());
     let rounds =
-        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started, waste };
+        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started, waste, calls };
     let (deferred, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|job_idx| jobs[*job_idx].borrow().is_deferred);
     let mut open = rounds.run_and_triage(&first, Round::Cheap, triage);
     open.extend(rounds.run_and_triage(&rounds.triage(deferred, None, triage), Round::Cheap, triage));
+    let postponed = open.extract_if(.., |job_idx| postpones && is_large(jobs[*job_idx].borrow()));
+    postponed.for_each(|job_idx| rounds.give_up(job_idx, POSTPONED));
     let mut batch_size = FIRST_BATCH_SIZE;
     let mut n_failures: BTreeMap<&str, usize> = BTreeMap::new();
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
@@ -177,8 +193,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     fn account(&self, job_idx: usize, begun: &InProgress) {
         let job = self.jobs[job_idx].borrow();
         let is_proved = matches!(begun.so_far.outcome, Outcome::Proved { .. });
-        let is_large = job.vc.stages.iter().any(|stage| stage.rlimit.min(job.max_budget) > CHEAP_BUDGET);
-        if let Some(waste) = self.waste.filter(|_| is_proved || is_large) {
+        if let Some(waste) = self.waste.filter(|_| is_proved || is_large(job)) {
             waste.add(begun.rlimit_spent, is_proved);
         }
     }
@@ -269,7 +284,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 JobState::InProgress(begun) => begun,
                 JobState::Done(_) => return known,
             };
-            begun.advance(job, round, &mut Solver { backend, limits: self.limits, stop: self.stop });
+            begun.advance(job, round, &mut Solver { backend, limits: self.limits, stop: self.stop, calls: self.calls });
             // A job that the user interrupted has no result.
             let is_through = begun.is_through(job) && !self.stop.load(Ordering::Relaxed);
             if begun.is_settled() || is_through {

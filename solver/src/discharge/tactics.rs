@@ -14,8 +14,9 @@ use std::time::Duration;
 use vcgen::lower::{EXTRA, GOAL};
 use vcgen::vc::{LabeledHypothesis, Stage, Vc};
 
-use super::{Discharged, Job, NotProved, Outcome, Round, SatResultKind, StageReport};
+use super::{CallCache, Discharged, Job, NotProved, Outcome, Round, SatResultKind, StageReport};
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
+use crate::canonical::Key;
 
 /// The largest budget of a solver call in the first round.
 pub const CHEAP_BUDGET: u32 = 200_000;
@@ -88,7 +89,7 @@ enum End {
 /// A job in progress.
 pub(super) struct InProgress {
     pub(super) so_far: Discharged,
-    /// The resource units of all calls, including discarded probes.
+    /// The resource units of all calls, including discarded probes, except those that an earlier batch made.
     pub(super) rlimit_spent: u64,
     tried: Vec<(Tactic, End)>,
     is_settled: bool,
@@ -99,6 +100,25 @@ pub(super) struct Solver<'a> {
     pub(super) backend: &'a mut dyn Backend,
     pub(super) limits: Limits,
     pub(super) stop: &'a AtomicBool,
+    pub(super) calls: Option<&'a CallCache>,
+}
+
+impl Solver<'_> {
+    /// Makes a call that asserts all hypotheses of a condition. Also returns the resource units that it counts
+    /// as having spent.
+    fn check(&mut self, vc: &Vc, stage: &Stage) -> Result<(Check, u64), SolverError> {
+        let cached = self.calls.map(|calls| (calls, Key::of_call(vc, stage, self.limits.seed)));
+        if let Some(hit) = cached.and_then(|(calls, key)| calls.look_up(key, vc, stage)) {
+            let spent = if hit.is_from_earlier_batch { 0 } else { hit.check.rlimit };
+            return Ok((hit.check, spent));
+        }
+        let check = self.backend.check(vc, stage, self.limits)?;
+        if let Some((calls, key)) = cached {
+            calls.insert(key, vc, stage, &check);
+        }
+        let spent = check.rlimit;
+        Ok((check, spent))
+    }
 }
 
 impl InProgress {
@@ -212,9 +232,9 @@ impl InProgress {
             Cow::Owned(job.vc.filter_hypotheses(|it| tactic.asserts(job, it)))
         };
         let mut end = End::Finished;
-        match solver.backend.check(&vc, &tactic.stage, solver.limits) {
-            Ok(check) => {
-                self.rlimit_spent += check.rlimit;
+        match solver.check(&vc, &tactic.stage) {
+            Ok((check, spent)) => {
+                self.rlimit_spent += spent;
                 if check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
                     end = End::Exhausted;
                 }

@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::source::Span;
-use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Quantifier};
+use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Rewriter;
 use super::integers::{Linear, constant_offset, split_upper_bound};
@@ -34,6 +34,20 @@ fn n_body_copies(domain: &Expr) -> u64 {
         ExprKind::If(_, then, otherwise) => n_body_copies(then).saturating_add(n_body_copies(otherwise)),
         _ => 1,
     }
+}
+
+/// Replaces an unused variable over `a..b` by the condition `a =< b`, under which that range has a member.
+fn without_unused_range(q: Quantifier, binders: &[Binder], free: &BTreeSet<LocalId>, body: &Expr) -> Option<Expr> {
+    binders.iter().enumerate().filter(|(_, it)| !free.contains(&it.local)).find_map(|(position, binder)| {
+        let ExprKind::Range(low, high) = &binder.domain.as_ref()?.kind else { return None };
+        let has_member =
+            expr::formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), body.span);
+        let guarded = match q {
+            Quantifier::Forall => expr::implies(&has_member, body),
+            Quantifier::Exists => expr::and([has_member, body.clone()], body.span),
+        };
+        Some(expr::quantifier(q, [&binders[..position], &binders[position + 1..]].concat(), guarded))
+    })
 }
 
 impl Rewriter<'_> {
@@ -188,6 +202,10 @@ impl Rewriter<'_> {
         kept.retain(|binder| {
             free.contains(&binder.local) || !self.has_elements(q, binder, &all, &free, &body)
         });
+        if let Some(reduced) = without_unused_range(q, &kept, &free, &body) {
+            let original = || expr::quantifier(q, all, body);
+            return self.rewrite_to_by(Rule::Unused, Vec::new(), original, &reduced);
+        }
         let is_all = kept.len() == all.len();
         let stated = expr::quantifier(q, kept, body.clone());
         if !is_all {

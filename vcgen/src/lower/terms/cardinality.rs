@@ -17,13 +17,14 @@ mod sums;
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
-use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
+use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use self::sums::Sums;
 use super::super::clauses::Lowered;
 use super::{Lowering, Polarity, equal, implies, not};
 use crate::alpha::{Key, key};
 use crate::expr;
+use crate::rewrite::rewrite_closed;
 use crate::vc::{ArithOp, Term, VarId, VcSort};
 
 /// The operands of measured sets are measured too, until there are this many sets.
@@ -245,6 +246,7 @@ impl Lowering<'_> {
         let mut stated = Vec::new();
         for set in &sets {
             stated.extend(self.constructor_axioms(set));
+            stated.extend(self.last_index_axiom(set, &sets));
         }
         let mut by_sort: IndexMap<String, Vec<Expr>> = IndexMap::new();
         for set in sets {
@@ -374,6 +376,37 @@ impl Lowering<'_> {
         out
     }
 
+    /// The size of `{k \in a..b : P(k)}` is that of `{k \in a..b - 1 : P(k)}`, plus 1 if `a =< b` and `P(b)`: both
+    /// sets are finite, and differ at most in `b`. It is stated if a filter of the shorter range is measured too.
+    fn last_index_axiom(&mut self, set: &Expr, measured: &[Expr]) -> Option<Term> {
+        use ExprKind as K;
+        let K::SetFilter(Binder { local, domain: Some(range) }, condition) = &set.kind else { return None };
+        let K::Range(low, high) = &range.kind else { return None };
+        let int = |kind| Expr::new(kind, Sort::Int, set.span);
+        let before = int(K::Arithmetic(Arithmetic::Subtract, high.clone(), int(K::Int(1))));
+        let before = rewrite_closed(self.program, &before);
+        let shorter = Expr::new(K::Range(low.clone(), before), range.sort.clone(), range.span);
+        let is_of_shorter = |other: &Expr| {
+            matches!(&other.kind, K::SetFilter(Binder { domain: Some(of), .. }, _) if key(of) == key(&shorter))
+        };
+        if !measured.iter().any(is_of_shorter) {
+            return None;
+        }
+        let rest = K::SetFilter(Binder { local: *local, domain: Some(shorter) }, condition.clone());
+        let [whole, rest] = [set.clone(), Expr::new(rest, set.sort.clone(), set.span)].map(|it| {
+            let element = self.one(&it);
+            self.cardinality_of(&set.sort, element)
+        });
+        let has_last = [
+            expr::formula(K::Compare(Comparison::LessEqual, low.clone(), high.clone()), set.span),
+            expr::substitute_one(self.program, condition, *local, high),
+        ];
+        let has_last = rewrite_closed(self.program, &expr::and(has_last, set.span));
+        let has_last = self.formula(&has_last, Polarity::Both);
+        let last = Term::Ite(has_last.into(), Term::Int(1).into(), Term::Int(0).into());
+        Some(equal(whole, arith(ArithOp::Add, rest, last)))
+    }
+
     /// The formula that `image` is injective, for use as a premise.
     fn injective(&mut self, image: &Expr, binder: &Binder) -> Term {
         let fresh: Vec<Expr> = (0..2).map(|_| self.program.fresh_constant(binder.local)).collect();
@@ -388,7 +421,7 @@ impl Lowering<'_> {
             .collect();
         let same = expr::implies(&expr::equal(&images[0], &images[1]), &expr::equal(&fresh[0], &fresh[1]));
         let injective = expr::quantifier(Quantifier::Forall, binders, same);
-        let injective = crate::rewrite::rewrite_closed(self.program, &injective);
+        let injective = rewrite_closed(self.program, &injective);
         self.formula(&injective, Polarity::Refuted)
     }
 

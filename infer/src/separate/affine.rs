@@ -1,0 +1,185 @@
+//! Finds the linear equations that hold in sampled states, such as conservation laws, by Gaussian elimination.
+//!
+//! A *column* holds the values of one number in many states. A column that is a linear combination of earlier
+//! ones yields an equation. There are too many such sums to enumerate as atoms.
+
+use lang::sort::Sort;
+
+use super::evaluate::{InternedState, TermEvaluator};
+use super::grammar::Grammar;
+use super::terms::{Op, Term};
+
+/// The maximum numbers of rows, and of columns of each kind.
+const MAX_ROWS: usize = 600;
+const MAX_COLUMNS: usize = 24;
+/// Equations with larger coefficients or more summands are coincidences.
+const MAX_COEFFICIENT: i64 = 4;
+const MAX_SUMMANDS: usize = 7;
+/// The cost of an equation. It is low, because each implies many short clauses that are not inductive.
+const COST: u32 = 1;
+
+/// The numbers that an equation may mention.
+struct Numbers {
+    constants: Vec<Term>,
+    /// Counters, lengths, and totals that the module defines.
+    quantities: Vec<Term>,
+    /// The sizes of sets, the numbers of processes in some state, and conditions as 0 or 1.
+    counts: Vec<Term>,
+}
+
+/// The equations over at most one bound variable that hold in the first of these states.
+pub(super) fn find_equations<'m, 's>(
+    grammar: &mut Grammar<'m>,
+    evaluator: &mut TermEvaluator<'m>,
+    names: &[Term],
+    states: impl Iterator<Item = &'s InternedState>,
+) -> Vec<Term> {
+    if names.len() > 1 || grammar.terms.vocabulary.counters.is_empty() {
+        return Vec::new();
+    }
+    let Numbers { constants, quantities, counts } = collect_numbers(grammar, names);
+    let one = number(grammar, 1);
+    let terms: Vec<Term> = [&[one], &counts[..], &constants, &quantities].concat();
+    let mut columns = vec![Some(Vec::new()); terms.len()];
+    let mut n_rows = 0;
+    for state in states {
+        evaluator.view(&grammar.terms, state).for_each_case(names, 0, &mut |view| {
+            n_rows += 1;
+            for (column, term) in columns.iter_mut().zip(&terms) {
+                *column = column.take().zip(view.number(*term)).map(|(mut column, value)| {
+                    column.push(value);
+                    column
+                });
+            }
+        });
+        if n_rows >= MAX_ROWS {
+            break;
+        }
+    }
+    let mut columns: Vec<(Term, Vec<i64>)> =
+        terms.into_iter().zip(columns).filter_map(|(term, column)| Some((term, column?))).collect();
+    let mut equations = Vec::new();
+    // Counts are harder for the solver, so they explain only the quantities that nothing else does.
+    for uses_counts in [false, true] {
+        let used: Vec<_> = columns.iter().filter(|(term, _)| uses_counts || !counts.contains(term)).collect();
+        let mut explained = Vec::new();
+        for coefficients in dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>()) {
+            let mut summands: Vec<(i64, Term)> =
+                coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
+            summands.retain(|(coefficient, _)| *coefficient != 0);
+            if let Some((_, last)) = summands.last().filter(|(_, last)| quantities.contains(last)) {
+                explained.push(*last);
+                equations.extend(equation(grammar, &summands, names.len()));
+            }
+        }
+        columns.retain(|(term, _)| !explained.contains(term));
+    }
+    equations
+}
+
+fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
+    let mut values = grammar.enumerate_terms(names);
+    values.retain(|term| {
+        let is_total = grammar.terms[*term].slots == 0 && matches!(grammar.terms.node(*term).0, Op::Word(_));
+        grammar.terms[*term].cost <= 1 || is_total
+    });
+    let integers = || values.iter().copied().filter(|term| grammar.terms[*term].sort == Sort::Int);
+    let constants = integers().filter(|term| grammar.is_constant(*term)).take(MAX_COLUMNS).collect();
+    let quantities = integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
+    values.retain(|term| grammar.terms[*term].cost <= 1);
+    let mut counts = grammar.cardinalities(names, &values);
+    counts.retain(|count| match grammar.terms.node(*count) {
+        (Op::Count, [_, condition]) => is_case(grammar, *condition),
+        _ => true,
+    });
+    for condition in grammar.comparisons(&values) {
+        if grammar.terms[condition].reads_state() && is_case(grammar, condition) {
+            let role = grammar.terms[condition].role;
+            counts.push(grammar.terms.intern(Op::Indicator, &[condition], Sort::Int, role, COST));
+        }
+    }
+    counts.truncate(MAX_COLUMNS);
+    Numbers { constants, quantities, counts }
+}
+
+/// Whether an atom is a flag, or compares a value with a constant.
+fn is_case(grammar: &Grammar<'_>, atom: Term) -> bool {
+    match grammar.terms.node(atom) {
+        (Op::Equal, [_, value]) => grammar.is_constant(*value),
+        (op, _) => matches!(op, Op::Variable(_) | Op::Index | Op::Part(_)),
+    }
+}
+
+fn number(grammar: &mut Grammar<'_>, value: i64) -> Term {
+    let role = grammar.roles.fresh();
+    grammar.terms.intern(Op::Number(value), &[], Sort::Int, role, 0)
+}
+
+/// The atom that a sum is 0, written without subtraction. Returns `None` if it is implausible, has no need of
+/// the bound variable, or is so short that the grammar generates it.
+fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
+    let largest = summands.iter().map(|(coefficient, _)| coefficient.abs()).max()?;
+    let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
+    let is_short = summands.len() < 3 && largest == 1;
+    if largest > MAX_COEFFICIENT || summands.len() > MAX_SUMMANDS || depth != n_names || is_short {
+        return None;
+    }
+    let (sign, role) = (summands.last()?.0.signum(), grammar.roles.fresh());
+    let sides = [sign, -sign].map(|sign| {
+        let mut sum = None;
+        for &(coefficient, term) in summands.iter().rev().filter(|(it, _)| it.signum() == sign) {
+            let scaled = match (grammar.terms.node(term).0, coefficient.abs()) {
+                (_, 1) => term,
+                (Op::Number(_), factor) => number(grammar, factor),
+                (_, factor) => grammar.terms.intern(Op::Scale(factor), &[term], Sort::Int, role, COST),
+            };
+            let add = |sum| grammar.terms.intern(Op::Sum, &[sum, scaled], Sort::Int, role, COST);
+            sum = Some(sum.map_or(scaled, add));
+        }
+        sum.unwrap_or_else(|| number(grammar, 0))
+    });
+    Some(grammar.terms.intern(Op::Equal, &sides, Sort::Bool, role, COST))
+}
+
+/// For each column that depends on the earlier ones, coprime coefficients with which the columns add up to zero.
+fn dependencies(columns: &[&[i64]]) -> Vec<Vec<i64>> {
+    let (mut basis, mut found) = (Vec::<(usize, Vec<i64>)>::new(), Vec::new());
+    for (position, column) in columns.iter().enumerate() {
+        // The entries after the values record which combination of the columns this is.
+        let unit = (0..columns.len()).map(|other| i64::from(other == position));
+        let extended: Vec<i64> = column.iter().copied().chain(unit).collect();
+        let reduced = basis.iter().try_fold(extended, |it, (pivot, by)| eliminate(&it, by, *pivot));
+        let Some(mut reduced) = reduced else { continue };
+        match reduced[..column.len()].iter().position(|value| *value != 0) {
+            Some(pivot) => basis.push((pivot, reduced)),
+            None => found.push(reduced.split_off(column.len())),
+        }
+    }
+    found
+}
+
+/// The primitive combination of two vectors that is zero at `pivot`, unless it overflows.
+fn eliminate(vector: &[i64], by: &[i64], pivot: usize) -> Option<Vec<i64>> {
+    let entry = |(one, other): (&i64, &i64)| one.checked_mul(by[pivot])?.checked_sub(other.checked_mul(vector[pivot])?);
+    let combined: Vec<i64> = vector.iter().zip(by).map(entry).collect::<Option<_>>()?;
+    let divisor = combined.iter().try_fold(0, |divisor, value| Some(gcd(divisor, value.checked_abs()?)))?;
+    Some(combined.into_iter().map(|value| value / divisor.max(1)).collect())
+}
+
+fn gcd(one: i64, other: i64) -> i64 {
+    if other == 0 { one } else { gcd(other, one % other) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::dependencies;
+
+    #[test]
+    fn only_dependent_columns_give_equations() {
+        let (one, x, y) = ([1, 1, 1, 1], [0, 1, 2, 5], [3, 0, 0, 1]);
+        assert_eq!(dependencies(&[&one, &x, &y]), Vec::<Vec<i64>>::new());
+        // 2x + y + 1
+        let found = dependencies(&[&one, &x, &y, &[4, 3, 5, 12]]);
+        assert!(found == [[1, 2, 1, -1]] || found == [[-1, -2, -1, 1]], "{found:?}");
+    }
+}
