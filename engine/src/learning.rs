@@ -53,6 +53,8 @@ pub struct Proposal {
     pub conjuncts: Vec<String>,
     /// The names of the theorems that it is meant to prove.
     pub theorems: Vec<String>,
+    /// The constant sets that its proof assumes to be finite.
+    pub finite_sets: Vec<String>,
     /// An assumption that it may need and that the module does not state.
     pub assumed: Option<String>,
 }

@@ -23,11 +23,11 @@ use eval::instance::Instance;
 use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
-use lang::sort::Sort;
 use lang::source::{SourceMap, Span};
 use lang::{resolved, typed};
 
 use self::assumptions::Strength;
+use self::backend::Value;
 use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::Configuration;
@@ -254,23 +254,19 @@ impl ConfiguredModel {
     /// substitutes may violate an assumption.
     pub fn similar_instance(&self, module: &typed::Module) -> Option<Instance> {
         let mut values = self.family().values.clone();
-        for n_replaced in (0..).take(module.constants.len() + 1) {
-            let name = match eval::compiled::configured_instance(module, &values, -1..=3) {
-                Ok((instance, _)) => return Some(instance),
-                Err(name) => name.to_owned(),
+        let members: Vec<Value> = values
+            .values()
+            .flat_map(|value| if let Value::Set(members) = value { members.clone() } else { Vec::new() })
+            .collect();
+        for (position, constant) in (1..).zip(&module.constants) {
+            // Members of sets become positive numbers, and model values that stand for "none" negative ones.
+            let number = |value: &Value| {
+                (1..).zip(&members).find(|(_, member)| *member == value).map_or(-position, |(number, _)| number)
             };
-            tracing::debug!("the configured value of `{name}` is not of its sort");
-            let substitute = match module.constants.iter().find(|it| it.name == name)?.sort {
-                Sort::Str => backend::Value::Str(name.clone()),
-                Sort::Int => backend::Value::Int(-1 - n_replaced),
-                Sort::Uninterpreted(_) => backend::Value::Model(name.clone()),
-                Sort::Bool | Sort::Set(_) | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => {
-                    return None;
-                }
-            };
-            values.insert(name, substitute);
+            let value = values.entry(constant.name.clone()).or_insert_with(|| Value::Model(constant.name.clone()));
+            *value = family::with_sort(value, &constant.sort, &number);
         }
-        None
+        eval::compiled::configured_instance(module, &values, -1..=3).ok().map(|(instance, _)| instance)
     }
 
     /// Records a formula that is true of the model by the meaning of model values, but that cannot be evaluated.

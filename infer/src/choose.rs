@@ -21,8 +21,10 @@ use crate::counterexamples::{Claims, Goal, Path, Query, StepId, Store};
 use crate::pool::{CandidateId, Pool};
 use crate::states::{Explorer, InstanceId};
 
-/// The number of states that sampling visits before a selection counts as inductive, if there is no circuit.
+/// The number of states that sampling visits before a selection counts as inductive. A circuit leaves only
+/// the other instances and well-definedness to be tested.
 const SAMPLING_BUDGET: usize = 20_000;
+const SAMPLING_BUDGET_WITH_CIRCUIT: usize = 3_000;
 
 /// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,29 +62,20 @@ impl<'a> Chooser<'a> {
         claims: Claims<'a>,
         circuit: Option<Circuit<'a>>,
     ) -> Self {
-        let mut chooser = Self {
+        // Well-definedness is a goal only if the sampled states suggest that it holds.
+        let defined = (!pool.has_evaluation_error()).then_some(Goal::Defined);
+        Self {
             pool,
             explorer,
             claims,
             store: Store::default(),
             circuit,
             sampler: Sampler::new(explorer, claims),
-            roots: (0..claims.len()).map(Goal::Claim).collect(),
+            roots: (0..claims.len()).map(Goal::Claim).chain(defined).collect(),
             supports: BTreeMap::new(),
             are_implied: false,
             may_drop_roots: false,
             open: None,
-        };
-        if chooser.circuit.is_none() {
-            chooser.require_definedness();
-        }
-        chooser
-    }
-
-    /// Makes it a goal that the next-state action is well defined, if it is in all sampled states.
-    pub(crate) fn require_definedness(&mut self) {
-        if !self.roots.contains(&Goal::Defined) && !self.pool.has_evaluation_error() {
-            self.roots.push(Goal::Defined);
         }
     }
 
@@ -173,13 +166,13 @@ impl<'a> Chooser<'a> {
         Some(self.store.path(step, goal))
     }
 
-    /// Searches for new counterexamples to the selection: on the circuit, or else by sampling.
+    /// Searches for new counterexamples to the selection: on the circuit, and then by sampling.
     pub(crate) fn has_counterexample(&mut self) -> bool {
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
         match self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query)) {
-            Some(Answer::Preserved) if !goals.contains(&Goal::Defined) => return false,
-            Some(Answer::Preserved) | None => {}
+            Some(Answer::Preserved) => return self.sample(SAMPLING_BUDGET_WITH_CIRCUIT),
+            None => {}
             Some(Answer::Counterexample(path)) if self.record([path.clone()]) => return true,
             // The circuit is too hard, or it disagrees with the evaluator.
             Some(Answer::Counterexample(_) | Answer::Unknown) => {

@@ -6,6 +6,7 @@ use engine::event::unwatched;
 use engine::learning::{Demand, Learned, Proposal};
 
 use crate::edit::ModuleEdit;
+use crate::proof::finite_sets;
 use crate::protocol::extract_protocol;
 use crate::result::InferenceOutcome;
 use crate::search::{Budget, Options, infer_for};
@@ -38,13 +39,14 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
         dump_smt: None,
         ..*solving
     };
-    let proposal = |change: ModuleEdit, learned: Vec<String>, theorems| {
+    let proposal = |change: ModuleEdit, learned: Vec<String>, theorems, finite_sets| {
         Learned::Invariant(Proposal {
             name: change.invariant,
             definition: change.definition,
             modules: change.modules,
             conjuncts: change.typing.into_iter().chain(learned).collect(),
             theorems,
+            finite_sets,
             assumed: change.assumed,
         })
     };
@@ -55,11 +57,12 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
                 found.change,
                 learned,
                 theorems.iter().map(|idx| typed.facts[*idx].name.clone()).collect(),
+                finite_sets(&found.run),
             )
         }
         Ok(InferenceOutcome::Partial(found)) if found.is_inductive => Learned::Inductive,
         Ok(InferenceOutcome::Partial(found)) => {
-            found.lemmas.map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems))
+            found.lemmas.map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems, it.finite_sets))
         }
         Ok(InferenceOutcome::Violation(_)) => Learned::Violation,
         Ok(InferenceOutcome::AlreadyProved(_)) | Err(_) => Learned::Nothing,

@@ -6,7 +6,7 @@ use anyhow::Result;
 
 use crate::counterexamples::Goal;
 use crate::edit::InvariantForm;
-use crate::proof::Effort;
+use crate::proof::{Effort, finite_sets};
 use crate::result::Lemmas;
 use crate::stage::StageContext;
 
@@ -35,10 +35,10 @@ impl StageContext<'_> {
             let texts: Vec<String> =
                 claims.iter().map(|claim| self.claim_text(*claim)).chain(printed.texts).collect();
             match self.prove_conjuncts(&texts, InvariantForm::Lemmas, Effort::Brief)? {
-                Ok((change, _)) => {
+                Ok((change, run)) => {
                     let theorems =
                         complete.iter().map(|(fact, _)| module.facts[*fact].name.clone()).collect();
-                    return Ok(Some(Lemmas { texts, change, theorems }));
+                    return Ok(Some(Lemmas { texts, change, finite_sets: finite_sets(&run), theorems }));
                 }
                 Err(gaps) if gaps.unproved_conjuncts.is_empty() => break,
                 Err(gaps) => {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Result;
+use engine::assumptions::added_assumptions;
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Run, Until};
 use engine::evidence::SearchFinding;
@@ -16,7 +17,7 @@ use eval::replay::Counterexample;
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
-use lang::typed::{FactKind, Module, Proof};
+use lang::typed::{FactKind, ImplicitAssumptionKind, Module, Proof};
 use lang::{ast, parse};
 use vcgen::obligation::{Obligation, ObligationIdx, ObligationKind, VacuitySubject};
 
@@ -36,7 +37,7 @@ const SEARCH_TIME: Duration = Duration::from_secs(10);
 const STANDARD_OPERATORS: [(&str, &[&str]); 4] = [
     ("Naturals", &["Nat", "..", "+", "*", "<", "=<", ">", ">="]),
     ("Integers", &["Int", "-", "-."]),
-    ("Sequences", &["Seq", "Len"]),
+    ("Sequences", &["Seq", "Len", "\\o"]),
     ("FiniteSets", &["Cardinality"]),
 ];
 
@@ -67,8 +68,6 @@ pub(crate) struct ProofGaps {
     pub(crate) open: Vec<String>,
     /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
     pub(crate) dead_actions: Vec<String>,
-    /// Whether an obligation about well-definedness is among the unproved ones.
-    pub(crate) has_undefined: bool,
     /// The run, unless the edited module was rejected.
     run: Option<Box<Run>>,
 }
@@ -142,13 +141,11 @@ impl Prover<'_> {
             change.conjunct_ranges.iter().position(holds).filter(|_| span.file == file)
         };
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
-        let has_undefined = failed_obligations(&run).any(|(_, it)| it.undefined.is_some());
         let dead = contradictory_premises(&run);
         Ok(Err(ProofGaps {
             unproved_conjuncts: failed,
             open: open.into_iter().map(|(id, _)| id).collect(),
             dead_actions: dead,
-            has_undefined,
             run: (!is_refused).then(|| Box::new(run)),
         }))
     }
@@ -258,6 +255,12 @@ impl Prover<'_> {
             wanted.extend(more);
         }
     }
+}
+
+/// The constant sets that a run has assumed to be finite.
+pub(crate) fn finite_sets(run: &Run) -> Vec<String> {
+    let assumed = added_assumptions(run).filter(|it| it.about == ImplicitAssumptionKind::Size);
+    assumed.map(|it| it.name.clone()).collect()
 }
 
 /// The theorems outside `wanted` that the wanted proofs depend on: imported theorems, and theorems about

@@ -131,6 +131,8 @@ pub struct Lemmas {
     pub texts: Vec<String>,
     /// The edit that adds them to the module as a theorem, from which another search continues.
     pub change: ModuleEdit,
+    /// The constant sets that their proof assumes to be finite.
+    pub finite_sets: Vec<String>,
     /// The theorems of the module that they imply.
     pub theorems: Vec<String>,
 }

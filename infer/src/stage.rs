@@ -159,9 +159,6 @@ impl StageContext<'_> {
         tracing::debug!("not proved: {:?}", gaps.open);
         let is_falsified = |chooser: &Chooser<'_>| chosen.iter().any(|id| !chooser.pool.alive().contains(id));
         let chooser = &mut self.chooser;
-        if gaps.has_undefined {
-            chooser.require_definedness();
-        }
         chooser.pool.grow_once();
         let mut is_found = is_falsified(chooser);
         let mut without_initial_state = Vec::new();

@@ -9,7 +9,9 @@
 //! the nested quantifiers of a clause.
 
 mod flow;
+mod loops;
 pub(crate) mod roles;
+mod sequences;
 pub(crate) mod unused;
 mod weaken;
 mod windows;

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lang::sort::Sort;
 use lang::ast::{self, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
 use lang::resolve::{UnparsedNames, resolve};
@@ -263,3 +264,18 @@ fn contains(value: &Value, is_wanted: fn(&Value) -> bool) -> bool {
             Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Symbolic(_) => false,
         }
 }
+
+/// A value with strings or numbers for the model values in the places where its sort has those.
+pub(super) fn with_sort(value: &Value, sort: &Sort, number: &dyn Fn(&Value) -> i64) -> Value {
+    match (value, sort) {
+        (Value::Model(name), Sort::Str) => Value::Str(name.clone()),
+        (Value::Model(_), Sort::Int) => Value::Int(number(value)),
+        (Value::Set(members), Sort::Set(of)) => Value::Set(members.iter().map(|it| with_sort(it, of, number)).collect()),
+        (Value::Function(pairs), Sort::Function(from, to)) => {
+            let pair = |(key, value): &(Value, Value)| (with_sort(key, from, number), with_sort(value, to, number));
+            Value::Function(pairs.iter().map(pair).collect())
+        }
+        _ => value.clone(),
+    }
+}
+

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use anyhow::Result;
 use lang::parse;
 use lang::typed::{ImplicitAssumptionKind, Module};
-use vcgen::decompose::{Guidance, with_finiteness};
+use vcgen::decompose::{Guidance, assume_finite};
 
 use super::written_proofs::reanalyze;
 use super::{ProofState, Prover, Tie};
@@ -94,12 +94,14 @@ fn propose(
     let mut open =
         facts.filter(|(idx, fact)| proposal.theorems.contains(&fact.name) && !before.contains(idx));
     let Some((first_open, _)) = open.next() else { return Ok(()) };
-    let Some(module) = with_definition(prover, &state.module, &mut front, proposal) else { return Ok(()) };
-    let guidance = guidance_for(proposal, first_open);
-    let Some(mut candidate) = prover.prove_variant(state, module, &guidance)? else { return Ok(()) };
-    candidate.strength = front.model.as_ref().map(|model| model.strength);
-    candidate.sources = Some(front.sources);
-    let mut note = if state.accept(candidate, Tie::Current) {
+    let mut candidate = None;
+    if let Some(module) = with_definition(prover, &state.module, &mut front, proposal) {
+        candidate = prover.prove_variant(state, module, &guidance_for(proposal, first_open))?;
+    }
+    let (strength, sources) = (front.model.as_ref().map(|model| model.strength), Some(front.sources));
+    let is_accepted =
+        candidate.is_some_and(|it| state.accept(ProofState { strength, sources, ..it }, Tie::Current));
+    let mut note = if is_accepted {
         let new = &state.theorems(|status| *status == TheoremStatus::Proved) - &before;
         let names: Vec<String> = new.iter().map(|idx| state.module.facts[*idx].name.clone()).collect();
         format!(
@@ -145,10 +147,10 @@ pub(super) fn with_definition(
     }
     let followed = current.facts.iter().filter(|fact| !fact.steps.is_empty());
     let followed = followed.map(|fact| fact.name.clone()).collect();
-    let mut module = reanalyze(front, &original, followed, prover.solving.is_strict)?;
-    let may_count = !prover.solving.is_strict && proposal.definition.contains("Cardinality(");
-    if may_count || current.implicit_assumptions.iter().any(|it| it.about == ImplicitAssumptionKind::Size) {
-        module = with_finiteness(&module).unwrap_or(module);
-    }
-    Some(module)
+    let module = reanalyze(front, &original, followed, prover.solving.is_strict)?;
+    let assumed = current.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Size);
+    let names: Vec<&String> = assumed.map(|it| &it.name).chain(&proposal.finite_sets).collect();
+    let sets = module.constants.iter_enumerated().filter(|(_, it)| names.contains(&&it.name)).map(|(id, _)| id);
+    let finite = assume_finite(&module, sets);
+    Some(finite.unwrap_or(module))
 }

@@ -10,7 +10,7 @@ use anyhow::Result;
 use lang::check::check_isolating_errors;
 use lang::resolve::{Options, UnparsedNames, resolve_with};
 use lang::source::Span;
-use lang::typed::{Module, Proof};
+use lang::typed::{FactKind, Module, Proof};
 use vcgen::decompose::{Decomposition, Guidance, may_follow_steps};
 use vcgen::obligation::{Alternative, Effort, ObligationIdx, TheoremPlan};
 
@@ -93,7 +93,7 @@ fn open_theorems<'s>(prover: &Prover<'_>, state: &'s ProofState) -> Vec<&'s Theo
 }
 
 /// Resolves and checks the module of `front` with the proof steps of the given theorems. Returns it if it has
-/// the same facts as `current`.
+/// the same theorems as `current`, in the same positions.
 pub(super) fn reanalyze(
     front: &Front,
     current: &Module,
@@ -112,6 +112,9 @@ pub(super) fn reanalyze(
     if let (Some(model), false) = (&front.model, is_strict) {
         assumptions::add_model_assumptions(&mut typed, model, model.strength);
     }
-    let spans = |module: &Module| module.facts.iter().map(|fact| fact.span).collect::<Vec<Span>>();
+    let spans = |module: &Module| {
+        let theorems = module.facts.iter().enumerate().filter(|(_, fact)| fact.kind == FactKind::Theorem);
+        theorems.map(|(position, fact)| (position, fact.span)).collect::<Vec<(usize, Span)>>()
+    };
     (spans(&typed) == spans(current)).then_some(typed)
 }

@@ -85,7 +85,7 @@ fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
     });
     let integers = || values.iter().copied().filter(|term| grammar.terms[*term].sort == Sort::Int);
     let constants = integers().filter(|term| grammar.is_constant(*term)).take(MAX_COLUMNS).collect();
-    let quantities = integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
+    let quantities: Vec<Term> = integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
     values.retain(|term| grammar.terms[*term].cost <= 1);
     let mut counts = grammar.cardinalities(names, &values);
     counts.retain(|count| match grammar.terms.node(*count) {
@@ -93,7 +93,9 @@ fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
         _ => true,
     });
     for condition in grammar.comparisons(&values) {
-        if grammar.terms[condition].reads_state() && is_case(grammar, condition) {
+        // A number with few values is a linear combination of the tests for these.
+        let is_about_number = grammar.terms.node(condition).1.iter().any(|it| quantities.contains(it));
+        if grammar.terms[condition].reads_state() && is_case(grammar, condition) && !is_about_number {
             let role = grammar.terms[condition].role;
             counts.push(grammar.terms.intern(Op::Indicator, &[condition], Sort::Int, role, COST));
         }

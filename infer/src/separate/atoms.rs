@@ -10,7 +10,7 @@ use lang::sort::Sort;
 
 use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
-use super::terms::{Literal, Op, Term, set_bits};
+use super::terms::{Literal, Op, Term, TermInfo, set_bits};
 use crate::expr::is_scalar;
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
@@ -19,6 +19,8 @@ const MAX_COST_OF_CALLS: u32 = 5;
 /// The extra cost of comparing values of different roles, and of a quantifier inside an atom.
 const UNRELATED_ROLE_COST: u32 = 4;
 const QUANTIFIER_COST: u32 = 2;
+/// The depth of the parts of a sequence that are searched for a value: its items, and their fields.
+const MAX_ITEM_DEPTH: usize = 2;
 /// The maximum number of terms considered as summands.
 const MAX_SUMMANDS: usize = 10;
 
@@ -47,6 +49,7 @@ impl Grammar<'_> {
     fn atoms(&mut self, names: &[Term], most: usize) -> Vec<Term> {
         let values = self.enumerate_terms(names);
         let mut later = self.comparisons(&values);
+        later.extend(self.item_atoms(names, &values));
         let mut all: IndexSet<Term> = IndexSet::new();
         for cost in 0..=MAX_COST {
             if all.len() >= most {
@@ -306,6 +309,31 @@ impl Grammar<'_> {
                             let none = self.atom(Op::Not, &[some], 0);
                             all.push(self.atom(Op::Exists, &[quorum, none], QUANTIFIER_COST + 1));
                         }
+                    }
+                }
+            }
+        }
+        all
+    }
+
+    /// Builds the atoms asserting that a sequence has an item that equals a value, or has it as a part.
+    fn item_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+        let mut all = Vec::new();
+        for &sequence in values {
+            let info = self.terms[sequence].clone();
+            if info.cost > 1 || !info.reads_state() || !self.terms.vocabulary.sequences.contains(&info.role) {
+                continue;
+            }
+            let indices = self.domain(sequence, &Sort::Int);
+            for index in self.bound_variables_in(indices, names.len()) {
+                let mut parts = IndexSet::new();
+                self.add_parts(sequence, &[index], MAX_ITEM_DEPTH, &mut parts);
+                parts.retain(|part| self.terms[*part].depth() > names.len());
+                for part in parts {
+                    let TermInfo { sort, role, .. } = self.terms[part].clone();
+                    for value in self.matching_terms(values, &sort, role) {
+                        let is_it = self.atom(Op::Equal, &[part, value], 0);
+                        all.push(self.atom(Op::Exists, &[index, is_it], 1));
                     }
                 }
             }

@@ -91,7 +91,7 @@ impl<'m> Grammar<'m> {
     }
 
     /// Adds a term, its fields, and its applications to `keys`, recursively.
-    fn add_parts(&mut self, whole: Term, keys: &[Term], depth: usize, all: &mut IndexSet<Term>) {
+    pub(crate) fn add_parts(&mut self, whole: Term, keys: &[Term], depth: usize, all: &mut IndexSet<Term>) {
         all.insert(whole);
         let Some(depth) = depth.checked_sub(1) else { return };
         let info = self.terms[whole].clone();
@@ -181,7 +181,7 @@ impl<'m> Grammar<'m> {
         sorts.iter().enumerate().map(column).collect()
     }
 
-    fn domain(&mut self, function: Term, from: &Sort) -> Term {
+    pub(crate) fn domain(&mut self, function: Term, from: &Sort) -> Term {
         let key = self.roles.part(self.terms[function].role, Part::Argument);
         let role = self.roles.with_parts([(Part::Element, key)]);
         self.terms.intern(

@@ -18,7 +18,9 @@ use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind as K, LocalId, Module, 
 use vcgen::expr::{any, conjuncts, free_locals, is_in, map_children, quantifier};
 
 use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
+use super::loops::{loop_of_guard, partial_results};
 use super::roles::{Part, Role};
+use super::sequences::concatenation;
 use super::weaken::weaken_quorum_condition;
 use super::windows::{generalize_lookup, window_of_guard};
 use super::{RecordForm, Vocabulary, Word, WordId, WordKind};
@@ -53,6 +55,8 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Voc
             .for_each(|occurrence| words.add_occurrence(occurrence));
     }
     words.add_windows(&occurrences);
+    words.add_partial_results(&occurrences);
+    words.add_concatenations(&occurrences);
     let all = words.vocabulary.words.clone();
     for word in &all {
         for body in weaken_quorum_condition(words.module, &mut words.facts, word, &all) {
@@ -108,6 +112,43 @@ impl VocabularyBuilder<'_> {
                     &between,
                     &Occurrence { usage: WordKind::Window, role, ..lookup.clone() },
                 );
+            }
+        }
+    }
+
+    /// Adds the numbers and sets that the module computes from the bound of a loop, for its counter instead.
+    fn add_partial_results(&mut self, occurrences: &[Occurrence]) {
+        let phrases = || occurrences.iter().filter(|occurrence| occurrence.usage == WordKind::Phrase);
+        let mut loops: Vec<_> = phrases().filter_map(|guard| loop_of_guard(&guard.expr)).collect();
+        loops.retain(|(counter, _)| {
+            let K::Variable(id, _) = counter.kind else { return false };
+            let FlowFacts { roles, counters, variables, .. } = &self.facts;
+            counters.iter().any(|role| roles.root(*role) == roles.root(variables[id]))
+        });
+        for result in phrases().filter(|it| matches!(it.expr.sort, Sort::Int | Sort::Set(_))) {
+            if self.is_phrase(&result.expr) && !self.reads.of(&result.expr, Time::Now).is_empty() {
+                for partial in loops.iter().flat_map(|(counter, bound)| partial_results(&result.expr, counter, bound)) {
+                    self.add_generalized(&partial, result);
+                }
+            }
+        }
+    }
+
+    /// Adds concatenation for each kind of item that occurs in sequences of several roles.
+    fn add_concatenations(&mut self, occurrences: &[Occurrence]) {
+        let sequences: BTreeSet<Role> = self.facts.sequences.iter().map(|it| self.facts.roles.root(*it)).collect();
+        let mut by_item: BTreeMap<Role, BTreeMap<Role, &Expr>> = BTreeMap::new();
+        for Occurrence { expr, role, .. } in occurrences {
+            let role = self.facts.roles.root(*role);
+            if sequences.contains(&role) && is_plain(expr) && !self.reads.of(expr, Time::Now).is_empty() {
+                by_item.entry(self.facts.roles.part(role, Part::Result)).or_default().insert(role, expr);
+            }
+        }
+        for (role, like) in by_item.values().filter_map(|by_role| by_role.iter().nth(1)) {
+            if let Some((body, params)) = concatenation(self.module, &like.sort, like.span) {
+                self.reads = Reads::new(self.module);
+                let (params, role) = (params.map(|param| (param, *role)).to_vec(), *role);
+                self.add(Word { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost: 0 });
             }
         }
     }

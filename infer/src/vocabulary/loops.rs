@@ -1,0 +1,34 @@
+//! Partial results of loops. A loop that counts up to a bound keeps its postcondition true with the counter in
+//! the place of that bound (Gries's "replacing a constant by a variable").
+
+use lang::sort::Sort;
+use lang::typed::{Arithmetic, Expr, ExprKind as K};
+use vcgen::alpha::is_alpha_equivalent;
+use vcgen::expr::{free_locals, map_children};
+
+/// For a guard that compares an integer variable with a bound other than a number, returns the two.
+pub(super) fn loop_of_guard(guard: &Expr) -> Option<(&Expr, &Expr)> {
+    let (K::Compare(_, one, other) | K::Equal(one, other)) = &guard.kind else { return None };
+    let is_loop = |(counter, bound): &(&Expr, &Expr)| {
+        matches!((&counter.kind, &counter.sort), (K::Variable(..), Sort::Int))
+            && !matches!(bound.kind, K::Int(_))
+            && free_locals(bound).is_empty()
+    };
+    [(one, other), (other, one)].into_iter().find(is_loop)
+}
+
+/// A term with the counter, and with its predecessor, for the bound, where that ends a range or is passed to an
+/// operator.
+pub(super) fn partial_results(term: &Expr, counter: &Expr, bound: &Expr) -> Vec<Expr> {
+    let int = |kind| Expr::new(kind, Sort::Int, counter.span);
+    let before = int(K::Arithmetic(Arithmetic::Subtract, counter.clone(), int(K::Int(1))));
+    let results = [counter, &before].map(|value| replace_bound(term, bound, value));
+    results.into_iter().filter(|result| !is_alpha_equivalent(result, term)).collect()
+}
+
+fn replace_bound(term: &Expr, bound: &Expr, value: &Expr) -> Expr {
+    let takes_bound = matches!(term.kind, K::Range(..) | K::Apply(..));
+    map_children(term, &mut |part| {
+        if takes_bound && is_alpha_equivalent(part, bound) { value.clone() } else { replace_bound(part, bound, value) }
+    })
+}
