@@ -34,7 +34,8 @@ pub enum Learned {
     Invariant(Proposal),
     /// A property is false for some values of the constants.
     Violation,
-    /// The properties have no counterexample to induction, and the solver has yet to be given its whole budget.
+    /// The properties have no counterexample to induction. Only the quick sweep and a [`Demand`] get this answer;
+    /// otherwise the search goes on with the prover's counterexamples.
     Inductive,
     /// None of these was found.
     Nothing,

@@ -36,7 +36,7 @@ use crate::attempt::Solving;
 use crate::cache::memo::MemoKey;
 use crate::driver::Front;
 use crate::event::{Event, Phase};
-use crate::evidence::search::SearchEffort;
+use crate::evidence::search::{SearchEffort, has_failed};
 use crate::model::assumptions::Strength;
 use crate::resources::{StageTimes, timed};
 use crate::saved::hash_sources;
@@ -116,11 +116,19 @@ impl ProofState {
     /// Replaces this state by a better candidate. Returns whether it did.
     fn accept(&mut self, candidate: Self, tie: Tie) -> bool {
         let is_accepted = self.prefers(&candidate, tie);
-        tracing::debug!(n_proved = candidate.n_proved(), is_accepted, "candidate proof");
+        tracing::debug!(n_proved = candidate.n_proved(), is_accepted, open = ?candidate.first_failure(), "candidate proof");
         if is_accepted {
             *self = candidate;
         }
         is_accepted
+    }
+
+    /// The id of the first obligation that a theorem needs and that is not proved.
+    fn first_failure(&self) -> Option<&str> {
+        let Verdicts { theorems, obligations, .. } = &self.results.verdicts;
+        let mut needed = theorems.iter().flat_map(|verdict| &verdict.needed);
+        let failed = needed.find(|idx| obligations.get(idx).is_some_and(has_failed))?;
+        Some(&self.decomposition.tree.obligations[*failed].id)
     }
 
     /// The number of theorems that are proved as far as they are selected.

@@ -13,8 +13,10 @@ use crate::search::{Budget, Options, infer_for};
 
 /// The number of counterexamples to induction that the search may exclude.
 const MAX_COUNTEREXAMPLES: usize = 300;
-/// The number of candidate invariants that may be given to the prover.
-const MAX_PROOFS: usize = 5;
+/// The number of candidate invariants that may be given to the prover, and the resource units that it may
+/// spend on them in vain.
+const MAX_PROOFS: usize = 12;
+const MAX_WASTE: u64 = 8_000_000;
 /// The processor time, as a multiple of that of a counterexample search.
 const TIME_FACTOR: u32 = 2;
 
@@ -25,7 +27,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
     let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
     let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
     let processor_time = processor_time * TIME_FACTOR;
-    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, processor_time, needs_counterexample: solving.postpones };
+    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, waste: MAX_WASTE, processor_time, needs_counterexample: solving.postpones || demand.is_some() };
     let options = Options {
         time: Options::default().time.max(processor_time * 3),
         budget: Some(budget),

@@ -17,8 +17,9 @@ use eval::replay::Counterexample;
 use indexmap::IndexSet;
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
-use lang::typed::{FactKind, ImplicitAssumptionKind, Module, Proof};
+use lang::typed::{ExprKind, FactKind, Module, Proof};
 use lang::{ast, parse};
+use solver::discharge::Waste;
 use vcgen::obligation::{Obligation, ObligationIdx, ObligationKind, VacuitySubject};
 
 use crate::edit::ModuleEdit;
@@ -101,6 +102,11 @@ impl Prover<'_> {
     fn with_effort(&self, effort: Effort) -> Self {
         let rlimit = Some(if effort == Effort::Brief { BRIEF_RLIMIT } else { FULL_RLIMIT });
         Self { solving: Solving { rlimit, ..self.solving }, ..*self }
+    }
+
+    /// The resource units that the run has spent in vain, if it counts them.
+    pub(crate) fn waste(&self) -> u64 {
+        self.solving.waste.map_or(0, Waste::net)
     }
 
     /// Proves the unedited module, strengthening it with the predicates that it defines.
@@ -259,8 +265,10 @@ impl Prover<'_> {
 
 /// The constant sets that a run has assumed to be finite.
 pub(crate) fn finite_sets(run: &Run) -> Vec<String> {
-    let assumed = added_assumptions(run).filter(|it| it.about == ImplicitAssumptionKind::Size);
-    assumed.map(|it| it.name.clone()).collect()
+    let facts = run.front.decomposition.iter().flat_map(|it| &it.program.module.facts);
+    let finite = facts.filter(|fact| matches!(fact.statement.kind, ExprKind::IsFinite(_)));
+    let names: Vec<&String> = finite.map(|fact| &fact.name).collect();
+    added_assumptions(run).filter(|it| names.contains(&&it.statement)).map(|it| it.name.clone()).collect()
 }
 
 /// The theorems outside `wanted` that the wanted proofs depend on: imported theorems, and theorems about

@@ -43,6 +43,8 @@ pub(crate) struct Protocol {
     pub(crate) claims_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
     pub(crate) implicit_assumption: Option<Expr>,
+    /// The module's state predicates without parameters.
+    pub(crate) predicates: Vec<Expr>,
     /// The refinements as the theorems state them.
     pub(crate) refinements: Vec<Refinement>,
 }
@@ -132,6 +134,7 @@ fn protocol_of(
         includes_stuttering: false,
         claims_of_theorems: Vec::new(),
         implicit_assumption: distinctness_assumption(module),
+        predicates: state_predicates(module),
         refinements: Vec::new(),
     };
     let mut known = BTreeMap::new();
@@ -185,7 +188,7 @@ impl Protocol {
         }
         let is_unused = |predicate: &Expr| matches!(predicate.kind, K::Apply(id, ..) if !used.contains(&id));
         let about_states = module.facts.iter().filter(|fact| mentions_variables(module, &fact.statement));
-        state_predicates(module).iter().any(is_unused)
+        self.predicates.iter().any(is_unused)
             || about_states.count() > self.theorems.len()
             || !module.inherited.is_empty()
     }
@@ -211,7 +214,7 @@ fn distinctness_assumption(module: &Module) -> Option<Expr> {
 }
 
 /// A reference to each state predicate without parameters that the module defines.
-pub(crate) fn state_predicates(module: &Module) -> Vec<Expr> {
+fn state_predicates(module: &Module) -> Vec<Expr> {
     let reads = Reads::new(module);
     let predicates = module.operators.iter_enumerated().filter(|(_, operator)| {
         operator.params.is_empty()

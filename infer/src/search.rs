@@ -20,6 +20,7 @@ use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::Predicate;
 use eval::successors::SpecPlan;
+use lang::ids::Id;
 use lang::typed::{Expr, FactKind};
 use refute::{StepProblem, StepSolver, process_time};
 use solver::backend::Limits;
@@ -88,6 +89,8 @@ pub struct Budget {
     pub n_counterexamples: usize,
     /// The number of selections of conjuncts that may be given to the prover.
     pub n_proofs: usize,
+    /// The resource units that the prover may spend on them in vain.
+    pub waste: u64,
     /// The processor time of this process, without its solvers.
     pub processor_time: Duration,
     /// Whether the search ends at once if the properties have no counterexample to induction.
@@ -182,6 +185,8 @@ fn run_inference(
             typed.name
         );
     };
+    // The module of a demand may have an invariant that was inferred earlier, and that the user's text lacks.
+    protocol.predicates.retain(|it| it.span.file.index() < prover.front.sources.files.len());
     // An `ASSUME` that the TLC configuration violates must not be written into the module.
     if let Some(model) = &prover.front.model {
         protocol.implicit_assumption.take_if(|assumed| {
@@ -369,6 +374,7 @@ impl Inference<'_> {
                 claims,
                 chooser,
                 best,
+                first_waste: prover.waste(),
                 n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
             },
             first,
@@ -409,7 +415,7 @@ impl Inference<'_> {
             match context.run_stage()? {
                 StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
                 StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
-                StageOutcome::NotFound if context.chooser.pool.is_over() || context.n_proofs_left == 0 => {
+                StageOutcome::NotFound if context.chooser.pool.is_over() || !context.may_prove() => {
                     break;
                 }
                 StageOutcome::NotFound => context.chooser.pool.grow_once(),

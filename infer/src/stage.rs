@@ -48,6 +48,8 @@ pub(crate) struct StageContext<'a> {
     pub(crate) best: PartialResult,
     /// The number of selections that may still be given to the prover.
     pub(crate) n_proofs_left: usize,
+    /// The prover's [waste](Prover::waste) before the first of them.
+    pub(crate) first_waste: u64,
 }
 
 /// The outcome of a stage.
@@ -78,11 +80,20 @@ impl PrintedConjuncts {
 }
 
 impl StageContext<'_> {
+    /// Whether the budget allows another selection to be given to the prover.
+    pub(crate) fn may_prove(&self) -> bool {
+        let waste = self.prover.waste().saturating_sub(self.first_waste);
+        self.n_proofs_left > 0 && self.explorer.options.budget.is_none_or(|budget| waste < budget.waste)
+    }
+
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
         let (mut may_require_implication, mut may_omit_claims) = (true, true);
         self.chooser.set_must_imply_claims(false);
-        for _ in 0..N_ATTEMPTS.min(self.n_proofs_left) {
+        for _ in 0..N_ATTEMPTS {
+            if !self.may_prove() {
+                break;
+            }
             let chosen = match self.chooser.choose() {
                 Ok(chosen) => chosen,
                 Err(_) if self.chooser.set_must_imply_claims(false) => continue,

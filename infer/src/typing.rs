@@ -18,7 +18,7 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
 
 use crate::pretty::print_candidate;
-use crate::protocol::{Protocol, state_predicates};
+use crate::protocol::{Protocol};
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
 use guess::{Observed, TypeGuesser};
@@ -74,8 +74,10 @@ pub(crate) fn infer_type_invariant(
         .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
         .collect();
     let states = || reached.iter().copied();
-    let mut predicates: Vec<_> = state_predicates(module)
-        .into_iter()
+    let mut predicates: Vec<_> = protocol
+        .predicates
+        .iter()
+        .cloned()
         .map(|definition| (conjuncts(module, "typing", &definition), definition))
         .collect();
     // Prefer predicates with few conjuncts other than type constraints, since a predicate must be proved as a

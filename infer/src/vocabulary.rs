@@ -45,6 +45,14 @@ pub(crate) struct Word {
     pub(crate) variables: Vec<VariableId>,
     /// A measure of syntactic size.
     pub(crate) cost: u32,
+    /// A condition without parameters under which it is defined, if the module may not ensure that.
+    pub(crate) guard: Option<Expr>,
+}
+
+impl Word {
+    fn phrase(body: Expr, params: Vec<(LocalId, Role)>, role: Role, cost: u32) -> Self {
+        Self { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost, guard: None }
+    }
 }
 
 /// The kind of a word.

@@ -127,6 +127,12 @@ fn write(names: &Names<'_>, e: &Expr, around: Precedence, out: &mut String) {
     if let Some(operand) = e.as_conversion(&names.module.sorts) {
         return write(names, operand, around, out);
     }
+    if let ExprKind::Apply(id, operands, Time::Now) = &e.kind
+        && names.module.operators[*id].name == "\\o"
+        && around <= Precedence::Relation
+    {
+        return separated(names, operands, " \\o ", Precedence::Prefix, out);
+    }
     let strength = strength(&e.kind);
     // A junction inside a junction is of the other kind, for which TLA+ requires parentheses.
     let parens =
@@ -446,6 +452,13 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
         ExprKind::SequenceSet(a) => applied(names, "Seq", std::slice::from_ref(a), out),
         ExprKind::IsSequence(a) => applied(names, "IsSequence", std::slice::from_ref(a), out),
         ExprKind::Domain(a) => prefix(names, "DOMAIN ", a, Precedence::Prefix, out),
+        ExprKind::Arithmetic(Arithmetic::Add, a, b)
+            if matches!(a.kind, ExprKind::Arithmetic(Arithmetic::Add, ..)) =>
+        {
+            write(names, a, Precedence::Relation, out);
+            out.push_str(" + ");
+            write(names, b, Precedence::Sum, out);
+        }
         ExprKind::Arithmetic(operator, a, b) => {
             let (symbol, around) = match operator {
                 Arithmetic::Add => ("+", Precedence::Sum),

@@ -27,6 +27,8 @@ const MAX_TRIED: usize = 4_000;
 const MAX_ATOMS: usize = 700;
 /// The maximum number of integer terms that are combined with each other.
 const MAX_NUMBERS: usize = 28;
+/// The number of predicates that are conjoined with each other.
+const MAX_CONJOINED: usize = 8;
 /// The cost of the predicate that a fairness condition is enabled, and of a quantifier.
 const ENABLED_COST: u32 = 14;
 const QUANTIFIER_COST: u32 = 12;
@@ -238,7 +240,23 @@ impl Builder<'_> {
                 self.add_atom(self.quantify(quantifier, atom));
             }
         }
+        self.add_conjunctions();
         self.all.atoms.sort_by_key(|atom| atom.cost);
+    }
+
+    /// Adds the conjunctions of two cheap literals about each member of a set, which describe its phase.
+    fn add_conjunctions(&mut self) {
+        let scoped = self.all.atoms.iter().filter(|atom| atom.scope != UNSCOPED && atom.is_changing);
+        let atoms: Vec<Column> = scoped.take(MAX_CONJOINED).cloned().collect();
+        for (position, left) in atoms.iter().enumerate() {
+            for right in atoms[position + 1..].iter().filter(|right| right.scope == left.scope) {
+                for signs in [[1, 1], [1, 0], [0, 1], [0, 0]] {
+                    let literal = |atom: &Column, sign| if sign == 1 { atom.term.clone() } else { expr::not(&atom.term) };
+                    let term = expr::and([literal(left, signs[0]), literal(right, signs[1])], left.term.span);
+                    self.add_atom(self.combine(term, left, right, |a, b| Some(Code::from([a, b] == signs))));
+                }
+            }
+        }
     }
 
     fn add_atom(&mut self, atom: Column) {

@@ -20,7 +20,8 @@ use vcgen::decompose::liveness::Goal;
 
 /// The size of constant sets and the greatest integer of each instance, with the number of its states. On a
 /// single small instance, terms that decrease by accident would pass for ranking functions.
-const SIZES: [(u32, usize); 3] = [(3, 250), (2, 80), (4, 100)];
+/// In the last one, a threshold is well below the number of processes.
+const SIZES: [(u32, u32, usize); 4] = [(3, 3, 250), (2, 2, 80), (4, 4, 100), (4, 2, 60)];
 /// The number of states of the configured instance, and of the only one if there are no others.
 const CONFIGURED_STATES: usize = 80;
 const ONLY_STATES: usize = 500;
@@ -57,7 +58,7 @@ pub(crate) fn reachable(
     is_over: &dyn Fn() -> bool,
 ) -> Vec<World> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
-    let small = SIZES.iter().filter_map(|(size, n_states)| Some((sampler.pick_instance(*size)?, *n_states)));
+    let small = SIZES.iter().filter_map(|(size, highest, n_states)| Some((sampler.pick_instance(*size, *highest)?, *n_states)));
     let mut picked: Vec<(Instance, usize)> = Vec::new();
     for (instance, n_states) in small.chain(configured.map(|it| (it.clone(), CONFIGURED_STATES))) {
         if picked.iter().all(|(known, _)| known.constants != instance.constants) {
@@ -80,7 +81,7 @@ pub(crate) fn reachable(
 pub(crate) fn small_instances(module: &Module, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
     let mut instances: Vec<Instance> =
-        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(size)).collect();
+        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(size, size)).collect();
     instances.dedup_by(|one, other| one.constants == other.constants);
     instances
 }
@@ -111,8 +112,8 @@ struct Sampler<'a> {
 impl Sampler<'_> {
     /// The first enumerated instance of a size, unless random walks find many more states and actions in
     /// another.
-    fn pick_instance(&self, size: u32) -> Option<Instance> {
-        let sizes = Sizes::all(self.module, size, -1..=i64::from(size));
+    fn pick_instance(&self, size: u32, highest: u32) -> Option<Instance> {
+        let sizes = Sizes::all(self.module, size, -1..=i64::from(highest));
         let n_tries = Cell::new(0);
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || (self.is_over)();
         let is_degenerate = |constant: &Constant| {

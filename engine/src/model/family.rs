@@ -265,11 +265,14 @@ fn contains(value: &Value, is_wanted: fn(&Value) -> bool) -> bool {
         }
 }
 
-/// A value with strings or numbers for the model values in the places where its sort has those.
+/// A value of a sort that resembles a configured value. They differ where the module compares a model value with
+/// strings or numbers, or ignores the structure of a value.
 pub(super) fn with_sort(value: &Value, sort: &Sort, number: &dyn Fn(&Value) -> i64) -> Value {
     match (value, sort) {
         (Value::Model(name), Sort::Str) => Value::Str(name.clone()),
         (Value::Model(_), Sort::Int) => Value::Int(number(value)),
+        (Value::Model(_), Sort::Uninterpreted(_)) => value.clone(),
+        (_, Sort::Uninterpreted(_)) => Value::Model(value.to_string()),
         (Value::Set(members), Sort::Set(of)) => Value::Set(members.iter().map(|it| with_sort(it, of, number)).collect()),
         (Value::Function(pairs), Sort::Function(from, to)) => {
             let pair = |(key, value): &(Value, Value)| (with_sort(key, from, number), with_sort(value, to, number));

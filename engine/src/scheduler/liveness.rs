@@ -172,7 +172,7 @@ fn learn(
     variant: &mut Variant,
     theorems: &BTreeSet<usize>,
 ) -> Result<bool> {
-    let lacking = variant.open.iter().find(|(_, it)| it.has_counterexample && !it.first_proposal.is_empty());
+    let lacking = variant.open.iter().find(|(_, it)| !it.first_proposal.is_empty());
     let Some((&theorem, _)) = lacking.filter(|_| !variant.is_out_of_budget(prover)) else { return Ok(false) };
     let Some(decomposition) = prover.decompose(&variant.module, &with_first_proposals(variant)) else {
         return Ok(false);

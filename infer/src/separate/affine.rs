@@ -122,7 +122,10 @@ fn number(grammar: &mut Grammar<'_>, value: i64) -> Term {
 fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
     let largest = summands.iter().map(|(coefficient, _)| coefficient.abs()).max()?;
     let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
-    let is_short = summands.len() < 3 && largest == 1;
+    let is_indicator = |term: Term| grammar.terms.node(term).0 == Op::Indicator;
+    let numbers = summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term));
+    let has_indicator = summands.iter().any(|(_, term)| is_indicator(*term));
+    let is_short = summands.len() < 3 && largest == 1 || has_indicator && numbers.count() < 2;
     if largest > MAX_COEFFICIENT || summands.len() > MAX_SUMMANDS || depth != n_names || is_short {
         return None;
     }

@@ -316,7 +316,8 @@ impl Grammar<'_> {
         all
     }
 
-    /// Builds the atoms asserting that a sequence has an item that equals a value, or has it as a part.
+    /// Builds the atoms asserting that a sequence has an item that equals a value, or has it as a part; also
+    /// below an index that a variable holds.
     fn item_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for &sequence in values {
@@ -326,6 +327,9 @@ impl Grammar<'_> {
             }
             let indices = self.domain(sequence, &Sort::Int);
             for index in self.bound_variables_in(indices, names.len()) {
+                let mut cursors = self.matching_terms(values, &Sort::Int, self.terms[index].role);
+                cursors.retain(|cursor| self.terms[*cursor].cost == 1 && matches!(self.terms.node(*cursor).0, Op::Variable(_) | Op::Index));
+                let bounds: Vec<Term> = cursors.iter().map(|cursor| self.atom(Op::Less, &[index, *cursor], 0)).collect();
                 let mut parts = IndexSet::new();
                 self.add_parts(sequence, &[index], MAX_ITEM_DEPTH, &mut parts);
                 parts.retain(|part| self.terms[*part].depth() > names.len());
@@ -334,6 +338,9 @@ impl Grammar<'_> {
                     for value in self.matching_terms(values, &sort, role) {
                         let is_it = self.atom(Op::Equal, &[part, value], 0);
                         all.push(self.atom(Op::Exists, &[index, is_it], 1));
+                        for bound in &bounds {
+                            all.push(self.atom(Op::Exists, &[index, *bound, is_it], 1));
+                        }
                     }
                 }
             }

@@ -8,6 +8,7 @@
 //! *slot* is the position of a bound variable among the nested quantifiers of a clause. A *tag* is a record
 //! field that identifies the kind of record, such as a message type.
 
+use std::collections::BTreeSet;
 use std::ops::Index;
 
 use eval::hash::FastHash;
@@ -18,12 +19,12 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
-use vcgen::expr::{and, equal, for_all, is_in, not};
+use vcgen::expr::{and, equal, for_all, is_in, not, or};
 
 use crate::candidate::{BoundVariable, Candidate};
 use crate::expr::{is_literal, local_expr, project, variable_mask};
 use crate::vocabulary::roles::Role;
-use crate::vocabulary::{N_SLOTS, Vocabulary, WordId};
+use crate::vocabulary::{N_SLOTS, RecordForm, Vocabulary, WordId};
 
 define_id! {
     /// The id of a term.
@@ -222,9 +223,34 @@ impl<'m> Terms<'m> {
                     is_in(&key, &Expr::new(K::Domain(function), Sort::Set(key.sort.clone().into()), key.span))
                 })
             }
+            (Op::Part(field), &[record]) => self.shape_guard(record, field, &others),
+            (Op::Word(word), _) => self.vocabulary.words[word].guard.clone(),
             _ => None,
         };
         self.subterms(atom).into_iter().filter_map(guard).collect()
+    }
+
+    /// The condition on its tag under which a record has a field, unless all records of its role have that field,
+    /// or the tag is known or occurs in `others`.
+    fn shape_guard(&self, record: Term, field: usize, others: &[Term]) -> Option<Expr> {
+        let forms = self.vocabulary.forms.iter().filter(|form| form.role == self[record].role);
+        let (with, without): (Vec<_>, Vec<_>) = forms.partition(|form| form.fields.contains_key(&field));
+        let is_tagged = matches!(self.node(record).0, Op::Bound { tag: Some(_), .. });
+        if without.is_empty() || is_tagged || self.module.sorts.is_union(&self[record].sort) {
+            return None;
+        }
+        let values = |forms: &[&RecordForm], tag: &usize| -> Option<BTreeSet<WordId>> {
+            forms.iter().map(|form| *form.fields.get(tag)?).collect()
+        };
+        let (tag, values) = with.first()?.fields.keys().find_map(|tag| {
+            let wanted = values(&with, tag)?;
+            wanted.is_disjoint(&values(&without, tag)?).then_some((*tag, wanted))
+        })?;
+        if others.iter().any(|other| self.node(*other) == (Op::Part(tag), &[record][..])) {
+            return None;
+        }
+        let tag = project(self.module, &self.to_expr(record), tag);
+        Some(or(values.into_iter().map(|value| equal(&tag, &self.vocabulary.words[value].body)), tag.span))
     }
 
     /// The distinct terms that a term always evaluates, each after its arguments.

@@ -153,18 +153,19 @@ impl TypeGuesser<'_> {
             .map(|(set, _)| set)
             .chain((!literals.is_empty()).then(|| self.set(K::SetEnum(literals), sort)));
         tried.into_iter().find(has_all).map(|(set, _)| set).or_else(|| match sort {
-            Sort::Int => Some(self.number_type(observed)),
+            Sort::Int => Some(self.number_type(observed, is_counter)),
             _ => all.reduce(|others, entry| self.set(K::Union(others, entry), sort)),
         })
     }
 
-    /// Chooses `Nat`, `Nat \cup {-1}` or `Int`, or `{0, 1}` if exactly these two values were observed.
-    fn number_type(&self, observed: &Observed<'_>) -> Expr {
+    /// Chooses `Nat`, `Nat \cup {-1}` or `Int`, or `{0, 1}` if exactly these two values were observed of a
+    /// number that is not a counter.
+    fn number_type(&self, observed: &Observed<'_>, is_counter: bool) -> Expr {
         let set = |kind| self.set(kind, &Sort::Int);
         let number = |integer: i128| Expr::new(K::Int(integer), Sort::Int, self.span);
         let all: BTreeSet<&Value> = observed.iter().map(|(_, value)| *value).collect();
         match (all.first(), all.last()) {
-            (Some(Value::Int(0)), Some(Value::Int(1))) => set(K::SetEnum(vec![number(0), number(1)])),
+            (Some(Value::Int(0)), Some(Value::Int(1))) if !is_counter => set(K::SetEnum(vec![number(0), number(1)])),
             (Some(Value::Int(..-1)), _) => set(K::Builtin(BuiltinSet::Int)),
             (Some(Value::Int(-1)), _) => {
                 set(K::Union(set(K::Builtin(BuiltinSet::Nat)), set(K::SetEnum(vec![number(-1)]))))
@@ -241,7 +242,9 @@ impl TypeGuesser<'_> {
                 let tags = forms.clone().map(|form| Some(&vocabulary.words[form.fields[at]?].body));
                 let tags: Option<IndexMap<_, _>> =
                     tags.map(|tag| Some((print(self.module, tag?), tag?.clone()))).collect();
-                let tags = tags.filter(|tags| !tags.is_empty()).and_then(|tags| {
+                let field_role = self.roles.part(role, Part::Field(*at));
+                let is_counter = vocabulary.counters.contains(&field_role);
+                let tags = tags.filter(|tags| !tags.is_empty() && !is_counter).and_then(|tags| {
                     self.evaluate_set(self.set(K::SetEnum(tags.into_values().collect()), of))
                 });
                 let parts = self.parts(&matching, Part::Field(*at));

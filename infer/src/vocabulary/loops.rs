@@ -2,9 +2,11 @@
 //! the place of that bound (Gries's "replacing a constant by a variable").
 
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Expr, ExprKind as K};
+use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K};
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{free_locals, map_children};
+
+use crate::expr::formula;
 
 /// For a guard that compares an integer variable with a bound other than a number, returns the two.
 pub(super) fn loop_of_guard(guard: &Expr) -> Option<(&Expr, &Expr)> {
@@ -18,12 +20,15 @@ pub(super) fn loop_of_guard(guard: &Expr) -> Option<(&Expr, &Expr)> {
 }
 
 /// A term with the counter, and with its predecessor, for the bound, where that ends a range or is passed to an
-/// operator.
-pub(super) fn partial_results(term: &Expr, counter: &Expr, bound: &Expr) -> Vec<Expr> {
+/// operator. Each comes with the condition that the bound is not exceeded.
+pub(super) fn partial_results(term: &Expr, counter: &Expr, bound: &Expr) -> Vec<(Expr, Expr)> {
     let int = |kind| Expr::new(kind, Sort::Int, counter.span);
     let before = int(K::Arithmetic(Arithmetic::Subtract, counter.clone(), int(K::Int(1))));
-    let results = [counter, &before].map(|value| replace_bound(term, bound, value));
-    results.into_iter().filter(|result| !is_alpha_equivalent(result, term)).collect()
+    let results = [counter, &before].map(|value| {
+        let is_within = K::Compare(Comparison::LessEqual, value.clone(), bound.clone());
+        (replace_bound(term, bound, value), formula(is_within, value))
+    });
+    results.into_iter().filter(|(result, _)| !is_alpha_equivalent(result, term)).collect()
 }
 
 fn replace_bound(term: &Expr, bound: &Expr, value: &Expr) -> Expr {

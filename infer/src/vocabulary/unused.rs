@@ -18,7 +18,7 @@ use lang::print_typed::expr as print;
 use lang::typed::{self, Module};
 
 use crate::expr::is_plain_name;
-use crate::protocol::{Protocol, state_predicates};
+use crate::protocol::Protocol;
 
 /// The prefix of the names of synthetic definitions.
 const PREFIX: &str = "Unused_";
@@ -69,7 +69,7 @@ pub(crate) fn usable_predicates(front: &Front, module: &Module, protocol: &Proto
             && !name.starts_with(PREFIX)
             && !known.contains(&name)
     };
-    state_predicates(module).into_iter().filter(is_new).collect()
+    protocol.predicates.iter().cloned().filter(is_new).collect()
 }
 
 fn has_same_sorts(one: &Module, other: &Module) -> bool {

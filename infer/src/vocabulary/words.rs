@@ -31,6 +31,10 @@ use crate::protocol::is_type_constraint;
 const MAX_PARAMS: usize = 4;
 /// The number of expression nodes that cost as much as one state variable.
 const PARTS_PER_COST: u32 = 10;
+/// The same for a predicate without parameters, whose definitions are unfolded to a depth, and its largest cost.
+const UNFOLDED_PARTS_PER_COST: u32 = 25;
+const MAX_UNFOLDINGS: usize = 3;
+const MAX_PREDICATE_COST: u32 = 5;
 
 /// Builds the vocabulary, except for the bound variables of conjuncts.
 pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Vocabulary {
@@ -127,8 +131,12 @@ impl VocabularyBuilder<'_> {
         });
         for result in phrases().filter(|it| matches!(it.expr.sort, Sort::Int | Sort::Set(_))) {
             if self.is_phrase(&result.expr) && !self.reads.of(&result.expr, Time::Now).is_empty() {
-                for partial in loops.iter().flat_map(|(counter, bound)| partial_results(&result.expr, counter, bound)) {
-                    self.add_generalized(&partial, result);
+                for (counter, bound) in &loops {
+                    for (partial, guard) in partial_results(&result.expr, counter, bound) {
+                        if let Some(word) = self.generalize(&partial, result) {
+                            self.add(Word { guard: inline_local_operators(self.module, &guard), ..word });
+                        }
+                    }
                 }
             }
         }
@@ -148,7 +156,7 @@ impl VocabularyBuilder<'_> {
             if let Some((body, params)) = concatenation(self.module, &like.sort, like.span) {
                 self.reads = Reads::new(self.module);
                 let (params, role) = (params.map(|param| (param, *role)).to_vec(), *role);
-                self.add(Word { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost: 0 });
+                self.add(Word::phrase(body, params, role, 0));
             }
         }
     }
@@ -172,7 +180,7 @@ impl VocabularyBuilder<'_> {
                     span: e.span,
                 });
                 let (body, params) = (is_in(&local_expr(self.module, param), &set), vec![(param, role)]);
-                self.add(Word { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost: 1 });
+                self.add(Word::phrase(body, params, role, 1));
             }
         }
     }
@@ -281,9 +289,15 @@ impl VocabularyBuilder<'_> {
         }
     }
 
-    /// Adds a word for an expression, turning its free variables and their fields into parameters.
     fn add_generalized(&mut self, e: &Expr, occurrence: &Occurrence) {
-        let Some(e) = inline_local_operators(self.module, e) else { return };
+        if let Some(word) = self.generalize(e, occurrence) {
+            self.add(word);
+        }
+    }
+
+    /// Makes a word of an expression, turning its free variables and their fields into parameters.
+    fn generalize(&mut self, e: &Expr, occurrence: &Occurrence) -> Option<Word> {
+        let e = inline_local_operators(self.module, e)?;
         let free: BTreeMap<LocalId, Role> = free_locals(&e)
             .into_iter()
             .filter_map(|local| Some((local, *occurrence.free.get(&local)?)))
@@ -296,7 +310,7 @@ impl VocabularyBuilder<'_> {
                 || sets.any(|set| matches!(&set.kind, K::Powerset(of) if !is_plain(of)))
         };
         if params.len() > MAX_PARAMS || any(&body, &mut { is_costly }) {
-            return;
+            return None;
         }
         let is_short = match &body.kind {
             K::Index(_, key) => self.is_literal_key(key),
@@ -306,11 +320,15 @@ impl VocabularyBuilder<'_> {
             ),
         };
         let cost = match occurrence.usage {
+            // A large closed predicate is usually another property, which is as hard to prove as it is large.
+            WordKind::Phrase if params.is_empty() && body.sort == Sort::Bool && is_short => {
+                (1 + unfolded_size(self.module, &body, MAX_UNFOLDINGS) / UNFOLDED_PARTS_PER_COST).min(MAX_PREDICATE_COST)
+            }
             WordKind::Phrase => (1 + body.n_nodes() / PARTS_PER_COST).max(1 + u32::from(!is_short)),
             WordKind::Literal | WordKind::Domain | WordKind::Window => 0,
         };
         let (params, role) = (params.into_values().collect(), self.facts.roles.root(occurrence.role));
-        self.add(Word { body, params, role, kind: occurrence.usage, variables: Vec::new(), cost });
+        Some(Word { kind: occurrence.usage, ..Word::phrase(body, params, role, cost) })
     }
 
     fn with_params(
@@ -426,6 +444,18 @@ fn is_plain(e: &Expr) -> bool {
         K::Apply(_, items, _) | K::SetEnum(items) | K::Sequence(items) => !items.is_empty(),
         _ => true,
     })
+}
+
+/// The number of nodes of an expression and of the definitions that it uses, up to a depth.
+fn unfolded_size(module: &Module, e: &Expr, depth: usize) -> u32 {
+    let mut size = e.n_nodes();
+    any(e, &mut |part| {
+        if let (K::Apply(id, ..), Some(depth)) = (&part.kind, depth.checked_sub(1)) {
+            size = size.saturating_add(unfolded_size(module, &module.operators[*id].body, depth));
+        }
+        false
+    });
+    size
 }
 
 /// Whether an expression only selects the elements of a set that have given values in some fields.

@@ -65,8 +65,6 @@ pub(super) struct Failure {
     pub(super) impasse: Option<Impasse>,
     /// Or the definition that only the configuration makes finite, although the proof needs that.
     pub(super) overridden: Option<String>,
-    /// Whether a premise had a counterexample.
-    pub(super) has_counterexample: bool,
     /// Whether the run gave up before the search had ended.
     pub(super) is_cut_short: bool,
 }
@@ -241,7 +239,6 @@ impl Rounds<'_> {
                     break;
                 }
                 Review::Refuted(counterexamples) => {
-                    self.failure.has_counterexample = true;
                     prover.charge(REFUTED_COST);
                     let rules = &proposal.proof.argument.rules;
                     self.n_guesses += usize::from(rules.iter().any(|rule| matches!(rule, Rule::Keep(_))));
