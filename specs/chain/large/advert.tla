@@ -1,0 +1,1 @@
+../../advert/advert.pax
