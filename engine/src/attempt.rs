@@ -16,7 +16,9 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use solver::backend::{Limits, SolverError, UnknownReason};
-use solver::discharge::{CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, Waste, discharge};
+use solver::discharge::{
+    CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, Waste, discharge,
+};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Closed, ClosingMethod, Effort, Hypothesis, Obligation, ObligationIdx, ObligationKind, ProofTree, Source,
@@ -232,7 +234,14 @@ impl<'a> Solving<'a> {
             dropped.into_iter().map(|position| open[position]).collect()
         };
         let triage = triage.map(|_| &by_index as &solver::discharge::Triage<'_>);
-        let hooks = Hooks { on_start: &on_start, on_done: &on_done, triage, waste: self.waste, calls: self.calls, postpones: self.postpones };
+        let hooks = Hooks {
+            on_start: &on_start,
+            on_done: &on_done,
+            triage,
+            waste: self.waste,
+            calls: self.calls,
+            postpones: self.postpones,
+        };
         discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
 
@@ -330,10 +339,12 @@ fn attempt_until_failure(
         let batch: Vec<ObligationIdx> = open.drain(..size.min(open.len())).collect();
         attempt_in_batches(decomposition, &batch, withdrawn, context, Pass::Last, attempts, times)?;
         let failed = batch.into_iter().filter(|idx| {
-            is_needed(*idx) && attempts.get(idx).is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
+            is_needed(*idx)
+                && attempts.get(idx).is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
         });
         let failed: BTreeSet<&str> = failed.map(|idx| theorem_name(tree, idx)).collect();
-        let postponed = open.extract_if(.., |idx| is_needed(*idx) && failed.contains(theorem_name(tree, *idx)));
+        let postponed =
+            open.extract_if(.., |idx| is_needed(*idx) && failed.contains(theorem_name(tree, *idx)));
         attempts.extend(postponed.map(|idx| (idx, Attempt::skipped(POSTPONED.to_owned()))));
         size = if failed.is_empty() { 2 * size } else { FIRST_QUICK_BATCH };
     }

@@ -261,9 +261,13 @@ impl ConfiguredModel {
         for (position, constant) in (1..).zip(&module.constants) {
             // Members of sets become positive numbers, and model values that stand for "none" negative ones.
             let number = |value: &Value| {
-                (1..).zip(&members).find(|(_, member)| *member == value).map_or(-position, |(number, _)| number)
+                (1..)
+                    .zip(&members)
+                    .find(|(_, member)| *member == value)
+                    .map_or(-position, |(number, _)| number)
             };
-            let value = values.entry(constant.name.clone()).or_insert_with(|| Value::Model(constant.name.clone()));
+            let value =
+                values.entry(constant.name.clone()).or_insert_with(|| Value::Model(constant.name.clone()));
             *value = family::with_sort(value, &constant.sort, &number);
         }
         eval::compiled::configured_instance(module, &values, -1..=3).ok().map(|(instance, _)| instance)

@@ -52,8 +52,10 @@ struct Strategy {
 
 const IMPLICIT_ASSUMPTIONS: Strategy =
     Strategy { name: "implicit assumptions", apply: assumptions::add_implicit };
-const BREADTH_FIRST: Strategy =
-    Strategy { name: "breadth-first SMT", apply: |prover, state| retry::retry(prover, state, retry::SHALLOW) };
+const BREADTH_FIRST: Strategy = Strategy {
+    name: "breadth-first SMT",
+    apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
+};
 const CLAUSE_LEARNING: Strategy = Strategy { name: "clause learning", apply: learning::strengthen };
 
 /// The strategies of the quick sweep, in order.

@@ -27,7 +27,13 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
     let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
     let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
     let processor_time = processor_time * TIME_FACTOR;
-    let budget = Budget { n_counterexamples: MAX_COUNTEREXAMPLES, n_proofs: MAX_PROOFS, waste: MAX_WASTE, processor_time, needs_counterexample: solving.postpones || demand.is_some() };
+    let budget = Budget {
+        n_counterexamples: MAX_COUNTEREXAMPLES,
+        n_proofs: MAX_PROOFS,
+        waste: MAX_WASTE,
+        processor_time,
+        needs_counterexample: solving.postpones || demand.is_some(),
+    };
     let options = Options {
         time: Options::default().time.max(processor_time * 3),
         budget: Some(budget),
@@ -63,9 +69,9 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
             )
         }
         Ok(InferenceOutcome::Partial(found)) if found.is_inductive => Learned::Inductive,
-        Ok(InferenceOutcome::Partial(found)) => {
-            found.lemmas.map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems, it.finite_sets))
-        }
+        Ok(InferenceOutcome::Partial(found)) => found
+            .lemmas
+            .map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems, it.finite_sets)),
         Ok(InferenceOutcome::Violation(_)) => Learned::Violation,
         Ok(InferenceOutcome::AlreadyProved(_)) | Err(_) => Learned::Nothing,
     }

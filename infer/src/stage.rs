@@ -129,15 +129,17 @@ impl StageContext<'_> {
                 continue;
             }
             // The instance of the circuit may be too small to show that the conjuncts rely on the properties.
-            if form == InvariantForm::WithoutClaims && may_require_implication {
-                may_omit_claims = false;
-                continue;
-            }
-            if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT {
+            let may_add_claims = form == InvariantForm::WithoutClaims && may_require_implication;
+            let may_rely_on_claims = may_add_claims && !gaps.unproved_conjuncts.is_empty();
+            if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT && !may_rely_on_claims {
                 gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
                     Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                     Err(gaps) => gaps,
                 };
+            }
+            if may_add_claims {
+                may_omit_claims = false;
+                continue;
             }
             // If only the properties are unproved, retry once with conjuncts that imply them on their own.
             let mut failed = printed.unproved_candidates(&gaps);

@@ -18,7 +18,7 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
 
 use crate::pretty::print_candidate;
-use crate::protocol::{Protocol};
+use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
 use guess::{Observed, TypeGuesser};

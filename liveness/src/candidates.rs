@@ -251,7 +251,9 @@ impl Builder<'_> {
         for (position, left) in atoms.iter().enumerate() {
             for right in atoms[position + 1..].iter().filter(|right| right.scope == left.scope) {
                 for signs in [[1, 1], [1, 0], [0, 1], [0, 0]] {
-                    let literal = |atom: &Column, sign| if sign == 1 { atom.term.clone() } else { expr::not(&atom.term) };
+                    let literal = |atom: &Column, sign| {
+                        if sign == 1 { atom.term.clone() } else { expr::not(&atom.term) }
+                    };
                     let term = expr::and([literal(left, signs[0]), literal(right, signs[1])], left.term.span);
                     self.add_atom(self.combine(term, left, right, |a, b| Some(Code::from([a, b] == signs))));
                 }

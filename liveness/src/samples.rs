@@ -58,7 +58,9 @@ pub(crate) fn reachable(
     is_over: &dyn Fn() -> bool,
 ) -> Vec<World> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
-    let small = SIZES.iter().filter_map(|(size, highest, n_states)| Some((sampler.pick_instance(*size, *highest)?, *n_states)));
+    let small = SIZES
+        .iter()
+        .filter_map(|(size, highest, n_states)| Some((sampler.pick_instance(*size, *highest)?, *n_states)));
     let mut picked: Vec<(Instance, usize)> = Vec::new();
     for (instance, n_states) in small.chain(configured.map(|it| (it.clone(), CONFIGURED_STATES))) {
         if picked.iter().all(|(known, _)| known.constants != instance.constants) {

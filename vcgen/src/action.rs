@@ -183,7 +183,9 @@ fn split(
                 }
                 return;
             }
-            K::Apply(operator, args, time) if !program.is_opaque(*operator) => {
+            K::Apply(operator, args, time)
+                if !program.is_opaque(*operator) || may_assign(program, *operator, args, &partial) =>
+            {
                 if fresh && partial.pending.is_some() {
                     let definition = &program.module.operators[*operator];
                     partial.segments.push(definition.name.clone());
@@ -221,6 +223,15 @@ fn split(
     }
     name_by_position(&mut partial, true, true);
     done.push(partial);
+}
+
+/// Whether a predicate may assign a variable through a parameter, as in `Drop(queue', queue)`.
+fn may_assign(program: &Program, operator: OperatorId, args: &[Expr], partial: &PartialBranch) -> bool {
+    let is_unassigned = |arg: &Expr| match arg.kind {
+        ExprKind::Variable(id, Time::Next) => partial.assigned.iter().all(|(other, _)| *other != id),
+        _ => false,
+    };
+    !program.is_recursive(operator) && args.iter().any(is_unassigned)
 }
 
 /// Names a disjunct by its position, once it is known not to be an operator application.

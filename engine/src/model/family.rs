@@ -6,11 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::sort::Sort;
 use lang::ast::{self, UnitKind};
 use lang::config::{self, Binding, Config, Replacement};
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::{self, ExprKind, Outline};
+use lang::sort::Sort;
 
 use super::ParsedSpec;
 use super::backend::{self, Value};
@@ -273,12 +273,14 @@ pub(super) fn with_sort(value: &Value, sort: &Sort, number: &dyn Fn(&Value) -> i
         (Value::Model(_), Sort::Int) => Value::Int(number(value)),
         (Value::Model(_), Sort::Uninterpreted(_)) => value.clone(),
         (_, Sort::Uninterpreted(_)) => Value::Model(value.to_string()),
-        (Value::Set(members), Sort::Set(of)) => Value::Set(members.iter().map(|it| with_sort(it, of, number)).collect()),
+        (Value::Set(members), Sort::Set(of)) => {
+            Value::Set(members.iter().map(|it| with_sort(it, of, number)).collect())
+        }
         (Value::Function(pairs), Sort::Function(from, to)) => {
-            let pair = |(key, value): &(Value, Value)| (with_sort(key, from, number), with_sort(value, to, number));
+            let pair =
+                |(key, value): &(Value, Value)| (with_sort(key, from, number), with_sort(value, to, number));
             Value::Function(pairs.iter().map(pair).collect())
         }
         _ => value.clone(),
     }
 }
-

@@ -150,7 +150,8 @@ pub(super) fn with_definition(
     let module = reanalyze(front, &original, followed, prover.solving.is_strict)?;
     let assumed = current.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Size);
     let names: Vec<&String> = assumed.map(|it| &it.name).chain(&proposal.finite_sets).collect();
-    let sets = module.constants.iter_enumerated().filter(|(_, it)| names.contains(&&it.name)).map(|(id, _)| id);
+    let sets =
+        module.constants.iter_enumerated().filter(|(_, it)| names.contains(&&it.name)).map(|(id, _)| id);
     let finite = assume_finite(&module, sets);
     Some(finite.unwrap_or(module))
 }

@@ -93,7 +93,15 @@ impl<'a> Prover<'a> {
         // A user who selects obligations wants an answer for each.
         let is_exhaustive = !self.selection.is_everything();
         let (front, on_counterexample) = (self.front, self.solving.on_counterexample);
-        Some(Refuter { module, decomposition, limits, is_exhaustive, wants_traces: true, front, on_counterexample })
+        Some(Refuter {
+            module,
+            decomposition,
+            limits,
+            is_exhaustive,
+            wants_traces: true,
+            front,
+            on_counterexample,
+        })
     }
 
     /// Attempts obligations until none is left: the alternatives of each theorem in turn, and the helper

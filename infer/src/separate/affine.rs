@@ -85,7 +85,8 @@ fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
     });
     let integers = || values.iter().copied().filter(|term| grammar.terms[*term].sort == Sort::Int);
     let constants = integers().filter(|term| grammar.is_constant(*term)).take(MAX_COLUMNS).collect();
-    let quantities: Vec<Term> = integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
+    let quantities: Vec<Term> =
+        integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
     values.retain(|term| grammar.terms[*term].cost <= 1);
     let mut counts = grammar.cardinalities(names, &values);
     counts.retain(|count| match grammar.terms.node(*count) {
@@ -123,7 +124,8 @@ fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize)
     let largest = summands.iter().map(|(coefficient, _)| coefficient.abs()).max()?;
     let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
     let is_indicator = |term: Term| grammar.terms.node(term).0 == Op::Indicator;
-    let numbers = summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term));
+    let numbers =
+        summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term));
     let has_indicator = summands.iter().any(|(_, term)| is_indicator(*term));
     let is_short = summands.len() < 3 && largest == 1 || has_indicator && numbers.count() < 2;
     if largest > MAX_COEFFICIENT || summands.len() > MAX_SUMMANDS || depth != n_names || is_short {
@@ -165,7 +167,9 @@ fn dependencies(columns: &[&[i64]]) -> Vec<Vec<i64>> {
 
 /// The primitive combination of two vectors that is zero at `pivot`, unless it overflows.
 fn eliminate(vector: &[i64], by: &[i64], pivot: usize) -> Option<Vec<i64>> {
-    let entry = |(one, other): (&i64, &i64)| one.checked_mul(by[pivot])?.checked_sub(other.checked_mul(vector[pivot])?);
+    let entry = |(one, other): (&i64, &i64)| {
+        one.checked_mul(by[pivot])?.checked_sub(other.checked_mul(vector[pivot])?)
+    };
     let combined: Vec<i64> = vector.iter().zip(by).map(entry).collect::<Option<_>>()?;
     let divisor = combined.iter().try_fold(0, |divisor, value| Some(gcd(divisor, value.checked_abs()?)))?;
     Some(combined.into_iter().map(|value| value / divisor.max(1)).collect())

@@ -27,7 +27,12 @@ const MAX_SUMMANDS: usize = 10;
 impl Grammar<'_> {
     /// Returns up to `most` of the cheapest atoms over these bound variables, each with both signs, and the
     /// `equations`, by ascending cost.
-    pub(crate) fn literals(&mut self, names: &[Term], most: usize, equations: &[Term]) -> Vec<(Literal, u32)> {
+    pub(crate) fn literals(
+        &mut self,
+        names: &[Term],
+        most: usize,
+        equations: &[Term],
+    ) -> Vec<(Literal, u32)> {
         let mut all: Vec<_> = equations.iter().map(|atom| ((*atom, true), self.terms[*atom].cost)).collect();
         for atom in self.atoms(names, most) {
             let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
@@ -328,8 +333,12 @@ impl Grammar<'_> {
             let indices = self.domain(sequence, &Sort::Int);
             for index in self.bound_variables_in(indices, names.len()) {
                 let mut cursors = self.matching_terms(values, &Sort::Int, self.terms[index].role);
-                cursors.retain(|cursor| self.terms[*cursor].cost == 1 && matches!(self.terms.node(*cursor).0, Op::Variable(_) | Op::Index));
-                let bounds: Vec<Term> = cursors.iter().map(|cursor| self.atom(Op::Less, &[index, *cursor], 0)).collect();
+                cursors.retain(|cursor| {
+                    self.terms[*cursor].cost == 1
+                        && matches!(self.terms.node(*cursor).0, Op::Variable(_) | Op::Index)
+                });
+                let bounds: Vec<Term> =
+                    cursors.iter().map(|cursor| self.atom(Op::Less, &[index, *cursor], 0)).collect();
                 let mut parts = IndexSet::new();
                 self.add_parts(sequence, &[index], MAX_ITEM_DEPTH, &mut parts);
                 parts.retain(|part| self.terms[*part].depth() > names.len());

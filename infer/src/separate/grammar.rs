@@ -103,7 +103,13 @@ impl<'m> Grammar<'m> {
             } else if vocabulary.partial.contains(&info.role) {
                 all.insert(self.domain(whole, from));
             }
-            for key in [self.matching_terms(keys, from, key), self.tuples(keys, from, key), self.injections(keys, from, key)].concat() {
+            for key in [
+                self.matching_terms(keys, from, key),
+                self.tuples(keys, from, key),
+                self.injections(keys, from, key),
+            ]
+            .concat()
+            {
                 let cost = info.cost + self.cost_as_argument(key);
                 if cost <= MAX_COST {
                     // There are very many terms `f[g[p]]`. Those that occur in the module are words, which

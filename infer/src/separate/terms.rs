@@ -317,7 +317,9 @@ impl<'m> Terms<'m> {
             Op::Scale(factor) => {
                 K::Arithmetic(Arithmetic::Multiply, make_expr(K::Int(factor.into()), &Sort::Int), arg(0))
             }
-            Op::Indicator => K::If(arg(0), make_expr(K::Int(1), &Sort::Int), make_expr(K::Int(0), &Sort::Int)),
+            Op::Indicator => {
+                K::If(arg(0), make_expr(K::Int(1), &Sort::Int), make_expr(K::Int(0), &Sort::Int))
+            }
             Op::Less => K::Compare(Comparison::Less, arg(0), arg(1)),
             Op::In => K::In(arg(0), arg(1)),
             Op::Subset => K::SubsetEq(arg(0), arg(1)),

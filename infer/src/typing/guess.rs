@@ -165,7 +165,9 @@ impl TypeGuesser<'_> {
         let number = |integer: i128| Expr::new(K::Int(integer), Sort::Int, self.span);
         let all: BTreeSet<&Value> = observed.iter().map(|(_, value)| *value).collect();
         match (all.first(), all.last()) {
-            (Some(Value::Int(0)), Some(Value::Int(1))) if !is_counter => set(K::SetEnum(vec![number(0), number(1)])),
+            (Some(Value::Int(0)), Some(Value::Int(1))) if !is_counter => {
+                set(K::SetEnum(vec![number(0), number(1)]))
+            }
             (Some(Value::Int(..-1)), _) => set(K::Builtin(BuiltinSet::Int)),
             (Some(Value::Int(-1)), _) => {
                 set(K::Union(set(K::Builtin(BuiltinSet::Nat)), set(K::SetEnum(vec![number(-1)]))))

@@ -34,6 +34,10 @@ pub(super) fn partial_results(term: &Expr, counter: &Expr, bound: &Expr) -> Vec<
 fn replace_bound(term: &Expr, bound: &Expr, value: &Expr) -> Expr {
     let takes_bound = matches!(term.kind, K::Range(..) | K::Apply(..));
     map_children(term, &mut |part| {
-        if takes_bound && is_alpha_equivalent(part, bound) { value.clone() } else { replace_bound(part, bound, value) }
+        if takes_bound && is_alpha_equivalent(part, bound) {
+            value.clone()
+        } else {
+            replace_bound(part, bound, value)
+        }
     })
 }

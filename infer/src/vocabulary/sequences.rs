@@ -3,7 +3,9 @@
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Operator, Symbol, Time};
+use lang::typed::{
+    Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Operator, Symbol, Time,
+};
 use vcgen::expr::equal;
 
 use crate::expr::local_expr;
@@ -11,7 +13,8 @@ use crate::expr::local_expr;
 /// Builds `whole = front \o back` for sequences of a sort, and returns it with these three parameters.
 pub(super) fn concatenation(module: &mut Module, sort: &Sort, span: Span) -> Option<(Expr, [LocalId; 3])> {
     let Sort::Function(_, item) = sort else { return None };
-    let mut local = |sort: &Sort| module.locals.push(Symbol { name: "x".to_owned(), sort: sort.clone(), span });
+    let mut local =
+        |sort: &Sort| module.locals.push(Symbol { name: "x".to_owned(), sort: sort.clone(), span });
     let (index, operands, params) = (local(&Sort::Int), [sort; 2].map(&mut local), [sort; 3].map(local));
     let make = |kind, sort: &Sort| Expr::new(kind, sort.clone(), span);
     let int = |kind| make(kind, &Sort::Int);

@@ -144,7 +144,8 @@ impl VocabularyBuilder<'_> {
 
     /// Adds concatenation for each kind of item that occurs in sequences of several roles.
     fn add_concatenations(&mut self, occurrences: &[Occurrence]) {
-        let sequences: BTreeSet<Role> = self.facts.sequences.iter().map(|it| self.facts.roles.root(*it)).collect();
+        let sequences: BTreeSet<Role> =
+            self.facts.sequences.iter().map(|it| self.facts.roles.root(*it)).collect();
         let mut by_item: BTreeMap<Role, BTreeMap<Role, &Expr>> = BTreeMap::new();
         for Occurrence { expr, role, .. } in occurrences {
             let role = self.facts.roles.root(*role);
@@ -321,9 +322,9 @@ impl VocabularyBuilder<'_> {
         };
         let cost = match occurrence.usage {
             // A large closed predicate is usually another property, which is as hard to prove as it is large.
-            WordKind::Phrase if params.is_empty() && body.sort == Sort::Bool && is_short => {
-                (1 + unfolded_size(self.module, &body, MAX_UNFOLDINGS) / UNFOLDED_PARTS_PER_COST).min(MAX_PREDICATE_COST)
-            }
+            WordKind::Phrase if params.is_empty() && body.sort == Sort::Bool && is_short => (1
+                + unfolded_size(self.module, &body, MAX_UNFOLDINGS) / UNFOLDED_PARTS_PER_COST)
+                .min(MAX_PREDICATE_COST),
             WordKind::Phrase => (1 + body.n_nodes() / PARTS_PER_COST).max(1 + u32::from(!is_short)),
             WordKind::Literal | WordKind::Domain | WordKind::Window => 0,
         };

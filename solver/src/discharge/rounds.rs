@@ -53,8 +53,14 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[usize]) -> Vec<usize> + 'a;
 
 impl Hooks<'_> {
     /// No callbacks.
-    pub const NONE: Hooks<'static> =
-        Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None, waste: None, calls: None, postpones: false };
+    pub const NONE: Hooks<'static> = Hooks {
+        on_start: &|_| {},
+        on_done: &|_, _| {},
+        triage: None,
+        waste: None,
+        calls: None,
+        postpones: false,
+    };
 }
 
 /// A round of solver calls.
@@ -128,8 +134,19 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
     let Hooks { on_start, on_done, triage, waste, calls, postpones } = hooks;
     calls.inspect(|calls| calls.begin_batch());
-    let rounds =
-        Rounds { jobs, states, backends, limits, make_backend, stop, on_start, on_done, has_started, waste, calls };
+    let rounds = Rounds {
+        jobs,
+        states,
+        backends,
+        limits,
+        make_backend,
+        stop,
+        on_start,
+        on_done,
+        has_started,
+        waste,
+        calls,
+    };
     let (deferred, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|job_idx| jobs[*job_idx].borrow().is_deferred);
     let mut open = rounds.run_and_triage(&first, Round::Cheap, triage);
@@ -284,7 +301,11 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 JobState::InProgress(begun) => begun,
                 JobState::Done(_) => return known,
             };
-            begun.advance(job, round, &mut Solver { backend, limits: self.limits, stop: self.stop, calls: self.calls });
+            begun.advance(
+                job,
+                round,
+                &mut Solver { backend, limits: self.limits, stop: self.stop, calls: self.calls },
+            );
             // A job that the user interrupted has no result.
             let is_through = begun.is_through(job) && !self.stop.load(Ordering::Relaxed);
             if begun.is_settled() || is_through {

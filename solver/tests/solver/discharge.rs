@@ -5,7 +5,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use solver::discharge::{Discharged, Hooks, Job, NotProved, Outcome, Round, SatResultKind, Waste, discharge};
+use solver::discharge::{
+    CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, SatResultKind, Waste, discharge,
+};
 use solver::model::Model;
 use solver::scripted::Scripted;
 use solver::z3::Z3;
@@ -355,4 +357,37 @@ fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
     assert!(!waste.allows(Round::Moderate));
     assert_eq!(n_tried_fully(1, Some(&Waste::new(10_000))), 40);
     assert_eq!(n_tried_fully(3, Some(&Waste::new(jobs.len()))), 4);
+}
+
+#[test]
+fn a_call_is_made_once_for_conditions_that_differ_only_in_names() {
+    let calls = CallCache::default();
+    let hooks = Hooks { calls: Some(&calls), ..Hooks::NONE };
+    let outcome = |vc, answer: Answer| {
+        let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order([Ok(answer.clone())])) };
+        let jobs = [job(vc, vec![stage(2)])];
+        discharge(&jobs, 1, limits(), &make, &AtomicBool::new(false), hooks).remove(0).unwrap().outcome
+    };
+    assert!(matches!(outcome(simple(), unsat()), Outcome::Proved { .. }));
+
+    let mut renamed = socrates(["Animal", "cat", "furry"]);
+    let used = renamed.hypotheses.iter_mut().find(|it| it.label == "men are mortal").unwrap();
+    used.label = "cats are furry".to_owned();
+    let core = vec![used.label.clone()];
+    assert_eq!(outcome(renamed, unknown("asked again")), Outcome::Proved { core });
+
+    let weaker = simple().filter_hypotheses(|it| it.label != "men are mortal");
+    assert!(matches!(outcome(weaker, unknown("asked again")), Outcome::NotProved(_)));
+}
+
+#[test]
+fn a_postponed_job_gets_only_the_cheap_round() {
+    let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
+    let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
+    let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
+    let hooks = Hooks { postpones: true, ..Hooks::NONE };
+    let done =
+        discharge(&[cheap_then_costly()], 1, limits(), &make, &AtomicBool::new(false), hooks).remove(0);
+    let reason = UnknownReason::Incomplete(POSTPONED.to_owned());
+    assert_eq!(done.unwrap().outcome, Outcome::NotProved(NotProved::Unknown(reason)));
 }

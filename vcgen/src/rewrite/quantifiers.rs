@@ -37,7 +37,12 @@ fn n_body_copies(domain: &Expr) -> u64 {
 }
 
 /// Replaces an unused variable over `a..b` by the condition `a =< b`, under which that range has a member.
-fn without_unused_range(q: Quantifier, binders: &[Binder], free: &BTreeSet<LocalId>, body: &Expr) -> Option<Expr> {
+fn without_unused_range(
+    q: Quantifier,
+    binders: &[Binder],
+    free: &BTreeSet<LocalId>,
+    body: &Expr,
+) -> Option<Expr> {
     binders.iter().enumerate().filter(|(_, it)| !free.contains(&it.local)).find_map(|(position, binder)| {
         let ExprKind::Range(low, high) = &binder.domain.as_ref()?.kind else { return None };
         let has_member =

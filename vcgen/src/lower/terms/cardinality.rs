@@ -386,9 +386,7 @@ impl Lowering<'_> {
         let before = int(K::Arithmetic(Arithmetic::Subtract, high.clone(), int(K::Int(1))));
         let before = rewrite_closed(self.program, &before);
         let shorter = Expr::new(K::Range(low.clone(), before), range.sort.clone(), range.span);
-        let is_of_shorter = |other: &Expr| {
-            matches!(&other.kind, K::SetFilter(Binder { domain: Some(of), .. }, _) if key(of) == key(&shorter))
-        };
+        let is_of_shorter = |other: &Expr| matches!(&other.kind, K::SetFilter(Binder { domain: Some(of), .. }, _) if key(of) == key(&shorter));
         if !measured.iter().any(is_of_shorter) {
             return None;
         }

@@ -1,0 +1,121 @@
+//! Tests of the invariants that `prove` infers for TLC models. Each model has a twin with a bug.
+
+#[path = "support/program.rs"]
+mod program;
+
+use std::fs;
+
+use program::{folder, run};
+
+/// A model with the definitions `Init`, `Next` and `Inv`.
+struct Model<'a> {
+    name: &'a str,
+    body: &'a str,
+    constants: &'a str,
+    /// A part of the body, and a replacement for it that violates the invariant.
+    bug: (&'a str, &'a str),
+}
+
+impl Model<'_> {
+    fn prove(&self, body: &str, options: &[&str]) -> (i32, String) {
+        let file = folder(&format!("inferred-{}", self.name)).join("M.tla");
+        let module = format!("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets\n{body}\n====\n");
+        let config = format!(
+            "INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\nCONSTANTS {}\n",
+            self.constants
+        );
+        fs::write(&file, module).expect("a module");
+        fs::write(file.with_extension("cfg"), config).expect("a configuration");
+        // The time limit is so long that only the deterministic budgets end a search.
+        run(&[&[&file.display().to_string(), "--search", "600"], options].concat())
+    }
+
+    /// Asserts that the model is proved, with `expected` in the report, and that its twin is violated.
+    fn assert_proved_with(&self, expected: &str) {
+        let (code, report) = self.prove(self.body, &[]);
+        assert!(
+            code == 0 && report.contains("an inferred invariant") && report.contains(expected),
+            "{report}"
+        );
+        let (code, report) = self.prove(&self.body.replace(self.bug.0, self.bug.1), &[]);
+        assert!(code == 1 && report.contains("error[violated]"), "{report}");
+    }
+}
+
+const CREDITS: Model = Model {
+    name: "credits",
+    body: r"CONSTANTS Window, Data
+VARIABLES credit, wire, buffer
+Init == credit = Window /\ wire = <<>> /\ buffer = <<>>
+Send(d) == credit > 0 /\ credit' = credit - 1 /\ wire' = Append(wire, d) /\ UNCHANGED buffer
+Arrive == wire # <<>> /\ buffer' = Append(buffer, Head(wire)) /\ wire' = Tail(wire) /\ UNCHANGED credit
+Consume == buffer # <<>> /\ buffer' = Tail(buffer) /\ credit' = credit + 1 /\ UNCHANGED wire
+Next == (\E d \in Data : Send(d)) \/ Arrive \/ Consume
+Inv == Len(buffer) <= Window",
+    constants: "Window = 3 Data = {d1, d2}",
+    bug: ("credit > 0", "credit >= 0"),
+};
+
+#[test]
+fn a_conservation_law_is_inferred() {
+    CREDITS.assert_proved_with("Len(buffer) + Len(wire) + credit = Window");
+}
+
+#[test]
+fn inference_precedes_the_postponed_queries() {
+    let (code, log) = Model { name: "order", ..CREDITS }.prove(CREDITS.body, &["-vv"]);
+    assert_eq!(code, 0, "{log}");
+    let position = |strategy| log.find(&format!("strategy: {strategy}")).unwrap_or(usize::MAX);
+    assert!(position("clause learning") < position("postponed SMT"), "{log}");
+}
+
+#[test]
+fn an_inferred_count_makes_its_set_finite() {
+    let references = Model {
+        name: "references",
+        body: r"CONSTANT Thread
+VARIABLES count, holders, freed
+Init == \E t \in Thread : count = 1 /\ holders = {t} /\ freed = FALSE
+Share(t) == holders # {} /\ t \notin holders /\ count' = count + 1 /\ holders' = holders \cup {t} /\ UNCHANGED freed
+Drop(t) == t \in holders /\ holders' = holders \ {t} /\ count' = count - 1 /\ freed' = (count = 1)
+Next == \E t \in Thread : Share(t) \/ Drop(t)
+Inv == freed => holders = {}",
+        constants: "Thread = {a, b, c}",
+        bug: ("(count = 1)", "(count <= 2)"),
+    };
+    references.assert_proved_with("`IsFiniteSet(Thread)`");
+}
+
+#[test]
+fn a_concatenation_is_inferred() {
+    let channel = Model {
+        name: "channel",
+        body: r"CONSTANTS Data, Max
+VARIABLES sent, wire, received
+Init == sent = <<>> /\ wire = <<>> /\ received = <<>>
+Send(d) == Len(sent) < Max /\ sent' = Append(sent, d) /\ wire' = Append(wire, d) /\ UNCHANGED received
+Receive == wire # <<>> /\ received' = Append(received, Head(wire)) /\ wire' = Tail(wire) /\ UNCHANGED sent
+Next == (\E d \in Data : Send(d)) \/ Receive
+Inv == Len(received) <= Len(sent) /\ \A i \in 1..Len(received) : received[i] = sent[i]",
+        constants: "Data = {d1, d2} Max = 3",
+        bug: ("Head(wire)", "wire[Len(wire)]"),
+    };
+    channel.assert_proved_with(r"sent = received \o wire");
+}
+
+#[test]
+fn the_partial_result_of_a_loop_is_inferred() {
+    let count = Model {
+        name: "loop",
+        body: r"CONSTANTS Values, Max
+VARIABLES a, i, hits, done
+Init == (\E n \in 0..Max : a \in [1..n -> Values]) /\ i = 1 /\ hits = 0 /\ done = FALSE
+Step == i <= Len(a) /\ hits' = (IF a[i] > 0 THEN hits + 1 ELSE hits) /\ i' = i + 1 /\ UNCHANGED <<a, done>>
+Finish == i > Len(a) /\ done' = TRUE /\ UNCHANGED <<a, i, hits>>
+Next == Step \/ Finish
+Inv == done => hits = Cardinality({k \in 1..Len(a) : a[k] > 0})",
+        constants: "Values = {0, 1} Max = 3",
+        bug: ("i > Len(a)", "i >= Len(a)"),
+    };
+    count.assert_proved_with("1 .. (i - 1)");
+}
