@@ -5,7 +5,7 @@ mod program;
 
 use std::fs;
 
-use program::{folder, run};
+use program::{command, folder};
 
 /// A model with the definitions `Init`, `Next` and `Inv`.
 struct Model<'a> {
@@ -17,7 +17,8 @@ struct Model<'a> {
 }
 
 impl Model<'_> {
-    fn prove(&self, body: &str, options: &[&str]) -> (i32, String) {
+    /// Returns the exit code, the report and the log.
+    fn prove(&self, body: &str) -> (i32, String, String) {
         let file = folder(&format!("inferred-{}", self.name)).join("M.tla");
         let module = format!("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets\n{body}\n====\n");
         let config = format!(
@@ -27,22 +28,25 @@ impl Model<'_> {
         fs::write(&file, module).expect("a module");
         fs::write(file.with_extension("cfg"), config).expect("a configuration");
         // The time limit is so long that only the deterministic budgets end a search.
-        run(&[&[&file.display().to_string(), "--search", "600"], options].concat())
+        let output =
+            command(&[&file.display().to_string(), "--search", "600", "-vv"]).output().expect("a run");
+        let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
+        (output.status.code().expect("an exit code"), text(output.stdout), text(output.stderr))
     }
 
     /// Asserts that the model is proved, with `expected` in the report, and that its twin is violated.
     fn assert_proved_with(&self, expected: &str) {
-        let (code, report) = self.prove(self.body, &[]);
+        let (code, report, _) = self.prove(self.body);
         assert!(
             code == 0 && report.contains("an inferred invariant") && report.contains(expected),
             "{report}"
         );
-        let (code, report) = self.prove(&self.body.replace(self.bug.0, self.bug.1), &[]);
+        let (code, report, _) = self.prove(&self.body.replace(self.bug.0, self.bug.1));
         assert!(code == 1 && report.contains("error[violated]"), "{report}");
     }
 }
 
-const CREDITS: Model = Model {
+const CREDITS: Model<'_> = Model {
     name: "credits",
     body: r"CONSTANTS Window, Data
 VARIABLES credit, wire, buffer
@@ -63,7 +67,7 @@ fn a_conservation_law_is_inferred() {
 
 #[test]
 fn inference_precedes_the_postponed_queries() {
-    let (code, log) = Model { name: "order", ..CREDITS }.prove(CREDITS.body, &["-vv"]);
+    let (code, _, log) = Model { name: "order", ..CREDITS }.prove(CREDITS.body);
     assert_eq!(code, 0, "{log}");
     let position = |strategy| log.find(&format!("strategy: {strategy}")).unwrap_or(usize::MAX);
     assert!(position("clause learning") < position("postponed SMT"), "{log}");

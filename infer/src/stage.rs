@@ -79,6 +79,18 @@ impl PrintedConjuncts {
     }
 }
 
+/// Whether the properties are part of the invariant that a stage gives to the prover. A stage goes through these
+/// in order, as proofs fail.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ClaimHandling {
+    /// Properties that the conjuncts imply only slow the solver down.
+    OmitIfImplied,
+    /// The instance of the circuit may be too small to show that the conjuncts rely on the properties.
+    Include,
+    /// Only the properties were not proved, so the conjuncts must imply them on their own.
+    MustBeImplied,
+}
+
 impl StageContext<'_> {
     /// Whether the budget allows another selection to be given to the prover.
     pub(crate) fn may_prove(&self) -> bool {
@@ -88,7 +100,7 @@ impl StageContext<'_> {
 
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
-        let (mut may_require_implication, mut may_omit_claims) = (true, true);
+        let mut claims = ClaimHandling::OmitIfImplied;
         self.chooser.set_must_imply_claims(false);
         for _ in 0..N_ATTEMPTS {
             if !self.may_prove() {
@@ -107,9 +119,8 @@ impl StageContext<'_> {
             let texts = &printed.texts;
             tracing::debug!("proving {texts:#?}");
             (self.report_progress)(&format!("proving with {}", counted(texts.len(), "conjunct")));
-            // Properties that the conjuncts imply only slow the solver down if they are part of the
-            // invariant.
-            let form = if may_omit_claims && !chosen.is_empty() && self.chooser.implies_claims() {
+            let may_omit = claims != ClaimHandling::Include && !chosen.is_empty();
+            let form = if may_omit && self.chooser.implies_claims() {
                 InvariantForm::WithoutClaims
             } else {
                 InvariantForm::WithClaims
@@ -128,8 +139,8 @@ impl StageContext<'_> {
             if self.has_new_counterexample(&chosen, &gaps) {
                 continue;
             }
-            // The instance of the circuit may be too small to show that the conjuncts rely on the properties.
-            let may_add_claims = form == InvariantForm::WithoutClaims && may_require_implication;
+            let may_add_claims =
+                form == InvariantForm::WithoutClaims && claims == ClaimHandling::OmitIfImplied;
             let may_rely_on_claims = may_add_claims && !gaps.unproved_conjuncts.is_empty();
             if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT && !may_rely_on_claims {
                 gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
@@ -138,22 +149,21 @@ impl StageContext<'_> {
                 };
             }
             if may_add_claims {
-                may_omit_claims = false;
+                claims = ClaimHandling::Include;
                 continue;
             }
-            // If only the properties are unproved, retry once with conjuncts that imply them on their own.
             let mut failed = printed.unproved_candidates(&gaps);
             if failed.is_empty()
                 && form == InvariantForm::WithClaims
-                && std::mem::take(&mut may_require_implication)
+                && claims != ClaimHandling::MustBeImplied
             {
                 self.chooser.set_must_imply_claims(true);
-                may_omit_claims = true;
+                claims = ClaimHandling::MustBeImplied;
                 continue;
             }
             if failed.is_empty() {
-                let claims = self.chooser.claims().into_iter().map(Goal::Claim);
-                let used = claims.flat_map(|claim| self.chooser.support_of(claim));
+                let goals = self.chooser.claims().into_iter().map(Goal::Claim);
+                let used = goals.flat_map(|claim| self.chooser.support_of(claim));
                 let Some(costliest) = used.max_by_key(|id| self.chooser.pool.candidate(*id).cost) else {
                     break;
                 };

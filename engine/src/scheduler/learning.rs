@@ -67,9 +67,9 @@ pub(super) fn learn(
             add_model_assumptions(&mut demand.module, model, strength);
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
-        let learned = timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref()));
-        prover.has_learned = !matches!(learned, Learned::Inductive);
-        match learned {
+        let outcome = timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref()));
+        prover.has_learned = !matches!(outcome, Learned::Inductive);
+        match outcome {
             Learned::Inductive => break,
             Learned::Invariant(proposal) => return Some((front, proposal)),
             Learned::Violation => is_violated = true,

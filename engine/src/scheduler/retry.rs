@@ -51,11 +51,11 @@ const MAX_HELPERS: usize = 4;
 pub(super) fn resume_postponed(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let ProofState { module, decomposition, results, .. } = state;
     let theorems = decomposition.tree.theorems.iter().zip(&results.verdicts.theorems);
-    let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
-    let proved: BTreeSet<&str> = proved.map(|(plan, _)| plan.name.as_str()).collect();
+    let done = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+    let done: BTreeSet<&str> = done.map(|(plan, _)| plan.name.as_str()).collect();
     let n_attempts = results.attempts.len();
     results.attempts.retain(|idx, attempt| {
-        !attempt.is_postponed() || proved.contains(theorem_name(&decomposition.tree, *idx))
+        !attempt.is_postponed() || done.contains(theorem_name(&decomposition.tree, *idx))
     });
     if results.attempts.len() < n_attempts {
         // Obligations may have failed for want of a postponed helper lemma.

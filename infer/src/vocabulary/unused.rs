@@ -63,13 +63,13 @@ pub(crate) fn usable_predicates(front: &Front, module: &Module, protocol: &Proto
         .chain(&protocol.written)
         .map(|predicate| print(module, predicate))
         .collect();
-    let is_new = |predicate: &typed::Expr| {
+    let is_new = |predicate: &&typed::Expr| {
         let name = print(module, predicate);
         (predicate.span.file != file || predicate.span.start < end)
             && !name.starts_with(PREFIX)
             && !known.contains(&name)
     };
-    protocol.predicates.iter().cloned().filter(is_new).collect()
+    protocol.predicates.iter().filter(is_new).cloned().collect()
 }
 
 fn has_same_sorts(one: &Module, other: &Module) -> bool {
