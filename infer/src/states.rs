@@ -58,6 +58,13 @@ pub(crate) struct InstanceSet {
     pub(crate) spare: [OnceLock<Instance>; N_SPARE_INSTANCES],
 }
 
+/// The number of constants that are sets with one member.
+fn n_singletons(instance: &Instance) -> usize {
+    let is_singleton =
+        |it: &&Constant| matches!(it, Constant::Value(Value::Set(members)) if members.len() == 1);
+    instance.constants.iter().filter(is_singleton).count()
+}
+
 /// The context for exploring the states of a protocol.
 #[derive(Clone, Copy)]
 pub(crate) struct Explorer<'a> {
@@ -140,7 +147,14 @@ impl<'a> Explorer<'a> {
                 }
             }
         }
-        picked.extend(configured.map(|(instance, _)| (PREFERRED_SAMPLE_DIVISOR, instance)));
+        if let Some((instance, _)) = configured {
+            // Disjoint sets share the elements of a sort, which may leave one with a single member. Clauses
+            // learned there confuse "some" with "all".
+            let first = picked.iter().min_by_key(|(divisor, _)| *divisor);
+            let is_richer = first.is_some_and(|(_, first)| n_singletons(&instance) < n_singletons(first));
+            let is_small = instance.sizes.iter().all(|n_elements| *n_elements <= 2 * size);
+            picked.push((if is_richer && is_small { 1 } else { PREFERRED_SAMPLE_DIVISOR }, instance));
+        }
         // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
         // enumerated.
         let is_finite = |(_, entry): &(usize, Instance)| {
