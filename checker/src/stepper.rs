@@ -111,6 +111,11 @@ impl Stepper {
         self.run(state, |m, model| model.code.invariants[invariant].test(m))
     }
 
+    /// The truth value, in a step, of the action property at this position of the task.
+    pub fn allows(&mut self, property: usize, before: &[Handle], after: &[Handle]) -> Option<bool> {
+        self.run(&[before, after].concat(), |m, model| model.code.action_properties[property].test(m))
+    }
+
     /// A 64-bit hash of a state. With `is_orbit`, the states that the model's symmetry identifies have the
     /// same.
     pub fn fingerprint(&mut self, state: &[Handle], is_orbit: bool) -> u64 {

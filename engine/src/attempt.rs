@@ -29,10 +29,8 @@ use vcgen::vc::Vc;
 use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
-use crate::driver::Front;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
 use crate::learning::Learner;
-use crate::model::outcome::ModelOutcome;
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -154,8 +152,6 @@ pub struct Solving<'a> {
     pub waste: Option<&'a Waste>,
     /// Receives progress events.
     pub on_event: Tell<'a>,
-    /// Receives the result of the configured model's check, before the proof begins.
-    pub on_model_checked: &'a (dyn Fn(&Front, &ModelOutcome) + Sync),
     /// Receives each counterexample as soon as it is confirmed.
     pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
 }
@@ -204,7 +200,6 @@ impl<'a> Solving<'a> {
             calls: None,
             postpones: false,
             waste: None,
-            on_model_checked: &|_, _| {},
             on_event: &unwatched,
             on_counterexample: &|_| {},
         }

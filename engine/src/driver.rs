@@ -6,9 +6,12 @@
 //! adds, such as that a set is finite.
 
 mod strict;
+mod unbounded;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Result;
 use lang::ast;
@@ -17,7 +20,9 @@ use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::SourceMap;
 use lang::typed::{self, FactKind};
 use lang::{check, resolve, resolved};
-use vcgen::decompose::{self, Decomposition, Extras, Guidance};
+use solver::clock::Stopwatch;
+use vcgen::budget::Budget;
+use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
 use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
 
@@ -35,14 +40,20 @@ use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
-use crate::options::ProofRequest;
+use crate::options::{DEFAULT_SEARCH, ProofRequest};
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
 use crate::scheduler::{self, ProofState, Results};
 use crate::select::Selection;
+use crate::stop::Stop;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Verdicts};
 use strict::prove_strictly;
+
+/// The processor time after which the proof of a TLC model gives up, as a multiple of `--search`.
+const BACKSTOP_FACTOR: u32 = 4;
+/// The share of that time, in percent, that the proof without bounding overrides may take.
+const UNBOUNDED_PERCENT: u32 = 75;
 
 /// The output of the front end: a module and its obligations, as far as it had no errors.
 #[derive(Debug)]
@@ -159,6 +170,13 @@ pub enum Until {
     Trails,
 }
 
+impl Until {
+    /// The optional outputs of decomposition that this stage needs.
+    pub fn extras(self) -> Extras {
+        Extras { rechecks: matches!(self, Self::Rechecks | Self::Trails), trails: self == Self::Trails }
+    }
+}
+
 /// Reads a module from a file and takes it as far as `until`. An error means that a file cannot be read.
 pub fn read(file: &Path, include: &[PathBuf], until: Until) -> Result<Front> {
     read_main(file, &ProofRequest { include: include.to_vec(), ..ProofRequest::default() }, until)
@@ -222,7 +240,6 @@ pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
 pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Until) -> Front {
     let LoadedModule { sources, root, library, mut diagnostics, lost, configuration: _, mut model } = loaded;
     model.take_if(|_| has_errors(&diagnostics));
-    let mut decomposition = None;
     // Each stage continues with the parts that have no error, so that one run reports all errors.
     let options =
         resolve::Options { bindings: model::bindings(model.as_ref()), ..resolve::Options::default() };
@@ -245,33 +262,42 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     if let (Some(typed), Some(model)) = (&mut typed, &model) {
         assumptions::add_model_assumptions(typed, model, model.strength);
     }
-    let extras =
-        Extras { rechecks: matches!(until, Until::Rechecks | Until::Trails), trails: until == Until::Trails };
-    if let (Some(typed), true) = (&typed, until != Until::Typed) {
-        let guidance = Guidance::default();
-        let decomposed =
-            timed(&mut times.decompose, || decompose::decompose_with_guidance(typed, extras, &guidance));
-        diagnostics.extend(decomposed.diagnostics);
-        decomposition = (!has_errors(&diagnostics)).then_some(decomposed.value);
-        if let Some(decomposition) = &mut decomposition {
-            decomposition.tree.notes.extend(origin_note(&root, &sources));
-        }
-    }
     diagnostics.extend(refused.into_iter().flat_map(|refused| refused.diagnostics));
     diagnostics.sort_by_key(Diagnostic::sort_key);
     diagnostics.dedup();
-    Front {
+    let mut front = Front {
         file: file.to_owned(),
         sources,
         ast: root,
         library,
         model,
         typed,
-        decomposition,
-        extras,
+        decomposition: None,
+        extras: until.extras(),
         diagnostics,
         times,
+    };
+    if until != Until::Typed {
+        decompose(&mut front, until.extras(), &Stop::default());
     }
+    front
+}
+
+/// Takes a module that has sorts as far as its obligations. It gets none if this finds an error or is canceled.
+pub fn decompose(front: &mut Front, extras: Extras, stop: &Stop) {
+    let Some(typed) = &front.typed else { return };
+    let budget = Budget::new(Arc::clone(stop.flag()));
+    let mut decomposed =
+        timed(&mut front.times.decompose, || decompose_within(typed, budget, extras, &Guidance::default()));
+    if stop.is_set() {
+        return;
+    }
+    decomposed.value.tree.notes.extend(origin_note(&front.ast, &front.sources));
+    front.extras = extras;
+    front.decomposition = (!has_errors(&decomposed.diagnostics)).then_some(decomposed.value);
+    front.diagnostics.extend(decomposed.diagnostics);
+    front.diagnostics.sort_by_key(Diagnostic::sort_key);
+    front.diagnostics.dedup();
 }
 
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that
@@ -287,9 +313,32 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 
 /// [`prove`], accepting every implicit assumption that is not false of the configured model.
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let mut run = check_model(front, solving);
-    let Some(mut outcome) = run.model.take() else { return prove_theorems(run.front, selection, solving) };
-    (solving.on_model_checked)(&run.front, &outcome);
+    let run = check_model(front, solving);
+    // A smaller `--search` than the default does not shorten the proof.
+    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
+    let (allowed, stopwatch) = (BACKSTOP_FACTOR * search, Stopwatch::start());
+    let first_share = allowed * UNBOUNDED_PERCENT / 100;
+    match unbounded::prove(&run, selection, solving, first_share)? {
+        Some(run) => Ok(run),
+        None => prove_checked(
+            run,
+            selection,
+            solving,
+            allowed.saturating_sub(stopwatch.elapsed().min(first_share)),
+        ),
+    }
+}
+
+/// Proves a module whose model has been checked. The proof of a TLC model gives up at the `backstop`.
+fn prove_checked(
+    mut run: Run,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    backstop: Duration,
+) -> Result<Run> {
+    let Some(mut outcome) = run.model.take() else {
+        return prove_theorems(run.front, selection, solving, None);
+    };
     // A selection asks about particular obligations, whatever the model does.
     let is_settled = selection.is_everything()
         && (outcome.is_violated()
@@ -300,7 +349,7 @@ fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -
                 .zip(run.front.model.as_ref())
                 .is_some_and(|(typed, model)| outcome.rejects_all_theorems(typed, model)));
     if !is_settled {
-        run = prove_theorems(run.front, selection, solving)?;
+        run = prove_theorems(run.front, selection, solving, Some(backstop))?;
     }
     if let Some(proof) = &mut run.proof {
         outcome.conclude(&mut run.front, proof, solving);
@@ -329,13 +378,18 @@ fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
 }
 
 /// Runs the scheduler, explains contradictions, and collects internal errors.
-fn prove_theorems(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+fn prove_theorems(
+    mut front: Front,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    backstop: Option<Duration>,
+) -> Result<Run> {
     let Some((decomposition, module)) = front.decomposition.take().zip(front.typed.clone()) else {
         return Ok(Run { front, proof: None, model: None });
     };
     let mut times = front.times;
     let ProofState { module, strength, sources, mut decomposition, mut results } =
-        scheduler::prove(&front, module, decomposition, selection, solving, &mut times)?;
+        scheduler::prove(&front, module, decomposition, selection, solving, backstop, &mut times)?;
     let contradictions =
         contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));

@@ -12,6 +12,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
+use lang::ast::UnitKind;
 use lang::sort::RecordSort;
 use lang::source::Span;
 use lang::typed::{self, FactKind};
@@ -29,6 +30,8 @@ use crate::verdict::TheoremStatus;
 /// The result of proving a module whose theorems are imported.
 #[derive(Clone, Debug, Default)]
 pub struct ImportedModule {
+    /// The spans of the theorems that were left out, because they follow the last one that is used.
+    omitted: Vec<Span>,
     /// The names of the proved theorems.
     pub proved: BTreeSet<String>,
     /// The span of each proved theorem, with the conversions in its statement.
@@ -61,10 +64,14 @@ pub fn prove_imported_modules(
     imported_modules: &mut ImportedModules,
 ) -> Result<()> {
     let inherited = &decomposition.program.module.inherited;
+    let mut used: BTreeMap<&String, Vec<Span>> = BTreeMap::new();
     for position in used_theorems(decomposition, attempts) {
-        let module = &inherited[position].module;
-        if !imported_modules.contains_key(module) {
-            imported_modules.insert(module.clone(), prove_imported_module(front, module, solving)?);
+        used.entry(&inherited[position].module).or_default().push(inherited[position].span);
+    }
+    for (module, spans) in used {
+        let lacks = |known: &ImportedModule| known.omitted.iter().any(|unit| is_used(*unit, &spans));
+        if imported_modules.get(module).is_none_or(lacks) {
+            imported_modules.insert(module.clone(), prove_imported_module(front, module, &spans, solving)?);
         }
     }
     Ok(())
@@ -89,7 +96,18 @@ pub fn used_theorems(
     used
 }
 
-fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> Result<ImportedModule> {
+/// Whether a unit contains one of the used theorems.
+fn is_used(unit: Span, used: &[Span]) -> bool {
+    used.iter().any(|span| span.file == unit.file && (unit.start..unit.end).contains(&span.start))
+}
+
+/// Proves a module up to the last of the `used` theorems.
+fn prove_imported_module(
+    front: &Front,
+    module: &str,
+    used: &[Span],
+    solving: &Solving<'_>,
+) -> Result<ImportedModule> {
     let Some(root) = front.library.iter().find(|known| known.name.text == module) else {
         return Ok(ImportedModule::default());
     };
@@ -101,8 +119,21 @@ fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> 
     {
         return Ok(ImportedModule::default());
     }
-    let loaded = LoadedModule::from_parsed(front.sources.clone(), root.clone(), front.library.clone(), None);
-    let imported_front = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
+    let analyze = |omitted: &[Span]| {
+        let mut root = root.clone();
+        root.units.retain(|unit| !omitted.contains(&unit.span));
+        let loaded = LoadedModule::from_parsed(front.sources.clone(), root, front.library.clone(), None);
+        driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations)
+    };
+    let later = root.units.iter().rev().take_while(|unit| !is_used(unit.span, used));
+    let mut omitted: Vec<Span> =
+        later.filter(|unit| matches!(unit.kind, UnitKind::Theorem(_))).map(|unit| unit.span).collect();
+    let mut imported_front = analyze(&omitted);
+    if imported_front.has_errors() && !omitted.is_empty() {
+        // A definition may refer to a theorem.
+        omitted.clear();
+        imported_front = analyze(&omitted);
+    }
     let solving = Solving { search: None, dump_smt: None, ..*solving };
     let run = driver::prove(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
@@ -119,6 +150,7 @@ fn prove_imported_module(front: &Front, module: &str, solving: &Solving<'_>) -> 
         theorems.flat_map(|(_, verdict)| verdict.needed.iter().copied()).collect();
     let rlimit = needed.iter().filter_map(|idx| proof.attempts.get(idx)).map(|attempt| attempt.rlimit).sum();
     Ok(ImportedModule {
+        omitted,
         proved: proved.clone().map(|(plan, _)| plan.name.clone()).collect(),
         theorems: proved
             .map(|(plan, _)| (plan.span, conversions(typed, &typed.facts[plan.fact].statement)))

@@ -9,9 +9,20 @@ use lang::typed::{Expr, Module};
 use crate::attempt::Solving;
 use crate::driver::Front;
 
-/// Learns an inductive invariant for the properties of a module, which has sorts but no obligations; or
-/// for a [`Demand`], if there is one.
-pub type Learner = fn(&Front, &Solving<'_>, Option<&Demand>) -> Learned;
+/// Learns an inductive invariant for a module, which has sorts but no obligations.
+pub type Learner = fn(&Front, &Solving<'_>, &Request) -> Learned;
+
+/// The purpose of the invariant.
+#[derive(Clone, Debug)]
+pub enum Request {
+    /// It should imply the properties that the module's theorems state.
+    Properties {
+        /// The names of the theorems that follow from the others, so that they need not be part of it.
+        implied: BTreeSet<String>,
+    },
+    /// It should imply the premises of liveness proofs.
+    Premises(Box<Demand>),
+}
 
 /// Formulas that an invariant should imply, although no theorem states them: the premises of the rules in
 /// liveness proofs.

@@ -364,11 +364,14 @@ fn load_external_module(
     Some(Checked { value: module, diagnostics })
 }
 
-/// Adds a built-in module to `library`, unless it already has a module of that name.
+/// Adds a built-in module to `library`, with those that it refers to, unless it already has a module of that name.
 pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::Module>) {
     if let Some(text) = stdlib::module(name).filter(|_| library.iter().all(|known| known.name.text != name)) {
         let modules = parse::parse_all(sources.add(format!("stdlib/{name}.pax"), text), text).value;
+        let referenced: Vec<String> =
+            modules.iter().flat_map(|module| module.referenced_modules()).map(|it| it.to_string()).collect();
         library.extend(modules.into_iter().map(|module| ast::Module { standard: true, ..module }));
+        referenced.iter().for_each(|name| add_standard(name, sources, library));
     }
 }
 

@@ -6,14 +6,15 @@
 //!
 //! The *family* is the set of models that a proof covers. Invariant: it includes the configured model.
 //! Constants either keep their configured values ([`family`]) or are *generalized*: left free under
-//! assumptions that were evaluated to `TRUE` on the model ([`assumptions`]).
+//! assumptions that were evaluated to `TRUE` on the model ([`assumptions`]). The exception is the family
+//! [without bounds](ConfiguredModel::without_bounds), which counts only after a complete model check.
 
 pub mod assumptions;
 mod backend;
 pub mod family;
 pub(crate) mod lassos;
 pub mod outcome;
-pub(crate) mod sizes;
+pub mod sizes;
 mod theorems;
 
 use std::collections::BTreeMap;
@@ -38,6 +39,7 @@ use crate::wording::{counted, grouped};
 #[derive(Clone, Debug)]
 pub struct ConfiguredModel {
     shared: Arc<SharedModel>,
+    family: Arc<Family>,
     /// The strongest class of assumptions about the constants that a proof starts with.
     pub(crate) strength: Strength,
     /// Whether the module still has the behaviors of the model; a mutant (a copy changed by mutation
@@ -49,7 +51,6 @@ pub struct ConfiguredModel {
 struct SharedModel {
     configuration: Configuration,
     spec: ParsedSpec,
-    family: Family,
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
     check: OnceLock<ModelCheck>,
@@ -157,16 +158,20 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             root: loaded.root.clone(),
             library: loaded.library.clone(),
         };
+        let family = Arc::new(Family::new(&spec, &config));
         let shared = SharedModel {
-            family: Family::new(&spec, &config),
             configuration: Configuration { config: config.clone(), ..configuration },
             spec,
             unavailable,
             check: OnceLock::new(),
             truths: Mutex::default(),
         };
-        loaded.model =
-            Some(ConfiguredModel { shared: Arc::new(shared), strength: Strength::Basic, is_original: true });
+        loaded.model = Some(ConfiguredModel {
+            shared: Arc::new(shared),
+            family,
+            strength: Strength::Basic,
+            is_original: true,
+        });
     }
     match config::theorems(&config, &loaded.root, &loaded.library) {
         Ok(theorems) => loaded.root.units.extend(theorems),
@@ -202,7 +207,12 @@ impl ConfiguredModel {
 
     /// Which constants are generalized, and which keep their values.
     pub fn family(&self) -> &Family {
-        &self.shared.family
+        &self.family
+    }
+
+    /// The same model with a family that drops the bounding overrides, such as `Nat <- SmallNat`, if it has any.
+    pub fn without_bounds(&self) -> Option<Self> {
+        Some(Self { family: Arc::new(self.family.without_bounds()?), ..self.clone() })
     }
 
     /// The same family for a module with different behaviors, to which the model check does not apply.

@@ -22,6 +22,9 @@ pub struct ProofRequest {
     pub config: Option<PathBuf>,
 }
 
+/// The default of [`Options::search`].
+pub(crate) const DEFAULT_SEARCH: u32 = 10;
+
 /// The solver and search settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
@@ -55,7 +58,7 @@ impl Default for Options {
             timeout: 60,
             memory: 2048,
             seed: 0,
-            search: 10,
+            search: DEFAULT_SEARCH,
             dump_smt: None,
             is_strict: false,
             may_infer: true,

@@ -24,6 +24,7 @@ mod written_proofs;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Result;
 use lang::source::SourceMap;
@@ -82,6 +83,11 @@ const FULL_SWEEP: [Strategy; 14] = [
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];
 
+/// The processor time for proving the result of a search, however late that has ended.
+const MIN_PROOF: Duration = Duration::from_secs(10);
+/// With less time than this until the backstop, the larger counterexample searches are skipped.
+const MIN_SEARCH: Duration = Duration::from_secs(3);
+
 /// A variant of the module, its obligations, and their results.
 pub(crate) struct ProofState {
     /// The module, with the assumptions and proof steps that strategies have added.
@@ -138,6 +144,11 @@ impl ProofState {
         self.theorems(|status| matches!(status, TheoremStatus::Proved | TheoremStatus::Partial)).len()
     }
 
+    /// Whether all selected theorems are proved.
+    fn is_complete(&self) -> bool {
+        self.n_proved() == self.theorems(|it| *it != TheoremStatus::NotSelected).len()
+    }
+
     /// The theorems with a matching status, as indices of their facts.
     fn theorems(&self, is_wanted: fn(&TheoremStatus) -> bool) -> BTreeSet<usize> {
         let theorems = self.decomposition.tree.theorems.iter().zip(&self.results.verdicts.theorems);
@@ -173,49 +184,63 @@ pub(crate) fn prove(
     decomposition: Decomposition,
     selection: &Selection,
     solving: &Solving<'_>,
+    backstop: Option<Duration>,
     times: &mut StageTimes,
 ) -> Result<ProofState> {
     let calls = CallCache::default();
-    // A user who selects obligations or sets their budget wants each to get all of it.
-    let waste = Waste::new(decomposition.tree.obligations.iter().filter(|it| it.closed.is_none()).count());
-    let waste =
-        solving.waste.or(Some(&waste).filter(|_| selection.is_everything() && solving.rlimit.is_none()));
-    let full = &Solving { calls: solving.calls.or(Some(&calls)), waste, postpones: false, ..*solving };
-    let quick = &Solving { postpones: true, ..*full };
-    let mut prover = Prover { front, selection, solving: full, times, has_learned: false };
-    if prover.wants_quick_sweep(&decomposition) {
-        prover.solving = quick;
+    let is_plain_model = is_plain_model(front, &decomposition, selection, solving);
+    let mut waste =
+        Waste::new(decomposition.tree.obligations.iter().filter(|it| it.closed.is_none()).count());
+    if let Some(allowed) = backstop {
+        waste = waste.with_backstop(allowed);
     }
+    // A user who selects obligations or sets their budget wants each to get all of it.
+    let limited = Some(&waste).filter(|_| selection.is_everything() && solving.rlimit.is_none());
+    let full = &Solving {
+        calls: solving.calls.or(Some(&calls)),
+        waste: solving.waste.or(limited),
+        postpones: false,
+        ..*solving
+    };
+    let first = &Solving { postpones: is_plain_model, ..*full };
+    let mut prover = Prover { front, selection, solving: first, times, has_learned: false };
     let mut state = prover.first_pass(module, decomposition)?;
-    if prover.solving.postpones {
+    if is_plain_model {
         prover.sweep(&QUICK_SWEEP, &mut state)?;
         prover.solving = full;
     }
     prover.sweep(&FULL_SWEEP, &mut state)?;
+    if full.waste.is_some_and(Waste::is_out_of_time) && !state.is_complete() {
+        let note = "the search for a proof ran out of time; a larger `--search` goes further";
+        state.decomposition.tree.notes.push(note.to_owned());
+    }
     Ok(state)
 }
 
-impl Prover<'_> {
-    /// Whether the module is a TLC model that may be strengthened. An author who has written proofs has also
-    /// written the invariants.
-    fn wants_quick_sweep(&self, decomposition: &Decomposition) -> bool {
-        let Decomposition { program, tree, .. } = decomposition;
-        self.front.model.is_some()
-            && self.selection.is_everything()
-            && self.solving.may_redecompose
-            && self.solving.rlimit.is_none()
-            && !tree.theorems.iter().any(|plan| may_follow_steps(program, &program.module.facts[plan.fact]))
-    }
+/// Whether the module is a TLC model that may be strengthened. An author who has written proofs has also written
+/// the invariants.
+fn is_plain_model(
+    front: &Front,
+    Decomposition { program, tree, .. }: &Decomposition,
+    selection: &Selection,
+    solving: &Solving<'_>,
+) -> bool {
+    front.model.is_some()
+        && selection.is_everything()
+        && solving.may_redecompose
+        && solving.rlimit.is_none()
+        && !tree.theorems.iter().any(|plan| may_follow_steps(program, &program.module.facts[plan.fact]))
+}
 
+impl Prover<'_> {
     /// Applies strategies in order, until all selected theorems are proved.
     fn sweep(&mut self, strategies: &[Strategy], state: &mut ProofState) -> Result<()> {
         for Strategy { name, apply } in strategies {
-            let n_proved = state.n_proved();
-            let is_done = n_proved == state.theorems(|it| *it != TheoremStatus::NotSelected).len();
-            if self.solving.stop.is_set() || (is_done && !liveness::is_wanted(self, state)) {
+            if self.solving.stop.is_set() || (state.is_complete() && !liveness::is_wanted(self, state)) {
                 break;
             }
-            tracing::info!(n_proved, waste = self.solving.waste.map(Waste::net), "strategy: {name}");
+            let waste = self.solving.waste.map(Waste::net);
+            tracing::info!(n_proved = state.n_proved(), waste, "strategy: {name}");
             apply(self, state)?;
         }
         Ok(())
@@ -227,6 +252,22 @@ impl Prover<'_> {
         run(&mut Prover { front, selection, solving, times: self.times, has_learned })
     }
 
+    /// Runs a function with a new budget, so that the effort spent in vain does not cost the run a proof that a
+    /// search has found.
+    fn with_new_budget<T>(&mut self, run: impl FnOnce(&mut Prover<'_>) -> T) -> T {
+        let mut waste = Waste::new(0);
+        if let Some(left) = self.time_left() {
+            waste = waste.with_backstop(left.max(MIN_PROOF));
+        }
+        let waste = self.solving.waste.map(|_| &waste);
+        self.with_solving(&Solving { waste, postpones: false, ..*self.solving }, run)
+    }
+
+    /// The processor time until the run gives up, if that is limited.
+    fn time_left(&self) -> Option<Duration> {
+        self.solving.waste?.time_left()
+    }
+
     /// Solves the obligations of the module as written, with the cache's memo (results by obligation name)
     /// for unchanged sources.
     fn first_pass(&mut self, module: Module, mut decomposition: Decomposition) -> Result<ProofState> {
@@ -235,11 +276,13 @@ impl Prover<'_> {
         let is_reduced = written_proofs::reduce_budgets(self, &mut decomposition, &BTreeSet::new());
         let cache = self.solving.cache.filter(|_| !is_reduced);
         let memo = cache.and_then(|cache| {
-            // The same sources have other obligations under other assumptions about the model.
+            // The same sources have other obligations under other assumptions or overrides.
             let assumed = decomposition.program.module.implicit_assumptions.iter();
             let assumed = assumed.filter(|it| it.about == ImplicitAssumptionKind::Value);
+            let dropped = self.front.model.iter().flat_map(|model| &model.family().dropped);
+            let conditions = assumed.map(|it| &it.statement).chain(dropped);
             cache.memo(&MemoKey {
-                texts: &assumed.fold(hash_sources(&self.front.sources), |all, it| all + "\n" + &it.statement),
+                texts: &conditions.fold(hash_sources(&self.front.sources), |all, it| all + "\n" + it),
                 module: &decomposition.program.module.name,
                 rlimit: self.solving.rlimit,
                 seed: self.solving.limits.seed,
@@ -308,7 +351,14 @@ impl Prover<'_> {
     #[expect(clippy::unnecessary_wraps, reason = "has the signature of a strategy")]
     fn search(&mut self, state: &mut ProofState, effort: SearchEffort) -> Result<()> {
         let ProofState { module, decomposition, results, .. } = state;
-        let Some(refuter) = self.refuter(module, decomposition) else { return Ok(()) };
+        let Some(mut refuter) = self.refuter(module, decomposition) else { return Ok(()) };
+        // The brief search always runs, because its counterexamples explain the failure.
+        if let Some(left) = self.time_left().filter(|_| effort > SearchEffort::Brief) {
+            if left < MIN_SEARCH {
+                return Ok(());
+            }
+            refuter.limits.time = refuter.limits.time.min(left / 3);
+        }
         (self.solving.on_event)(Event::Phase(Phase::Search));
         timed(&mut self.times.search, || {
             refuter.refute_theorems(&mut results.searches, &results.verdicts, effort);

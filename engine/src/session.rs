@@ -90,7 +90,6 @@ impl Session {
             calls: None,
             postpones: false,
             waste: None,
-            on_model_checked: &|_, _| {},
             on_event: event_sink,
             on_counterexample: &|_| {},
         }

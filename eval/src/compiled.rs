@@ -13,6 +13,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use checker::{Choice, ErrorKind, EvaluationError, Fallback, Limit, Model, Options, Report, Settings, Step};
 use lang::source::Span;
+use lang::typed::Expr;
 
 pub use self::convert::{Converter, configured_instance, without_variants};
 pub use self::generator::Generator;
@@ -38,6 +39,16 @@ pub struct CompiledSearch {
 
 /// Compiles a task on its instance.
 pub fn compile(task: SearchTask<'_>, symmetry: &Symmetry, converter: &Converter<'_>) -> Model {
+    compile_with_steps(task, &[], symmetry, converter)
+}
+
+/// Compiles a task with formulas about steps, which become the action properties of the model.
+fn compile_with_steps(
+    task: SearchTask<'_>,
+    step_formulas: &[Expr],
+    symmetry: &Symmetry,
+    converter: &Converter<'_>,
+) -> Model {
     let choices = &task.instance.choices;
     let is_least = choices.seed == 0 && choices.table.is_empty();
     let settings = Settings {
@@ -47,7 +58,7 @@ pub fn compile(task: SearchTask<'_>, symmetry: &Symmetry, converter: &Converter<
         choice: if is_least { Choice::FirstScalar } else { Choice::Unique },
         ..Settings::default()
     };
-    let (module, task) = erase::erase(task, symmetry, converter);
+    let (module, task) = erase::erase(task, step_formulas, symmetry, converter);
     Model::new(module, task, &settings)
 }
 

@@ -25,6 +25,8 @@ use crate::states::{Explorer, InstanceId};
 /// the other instances and well-definedness to be tested.
 const SAMPLING_BUDGET: usize = 20_000;
 const SAMPLING_BUDGET_WITH_CIRCUIT: usize = 3_000;
+/// The maximum number of order facts that are offered to the prover.
+const MAX_ORDER_FACTS: usize = 8;
 
 /// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,6 +91,23 @@ impl<'a> Chooser<'a> {
         (self.may_drop_roots, self.are_implied) = (true, false);
         self.roots.retain(|goal| !matches!(goal, Goal::Claim(at) if *at >= self.claims.of_states.len()));
         self.roots.extend(kept.iter().copied().map(Goal::Candidate));
+    }
+
+    /// Adds the *order facts* as goals: comparisons such as `m.mbal < m.bal` that hold in all sampled states.
+    /// Returns whether any is not selected yet.
+    ///
+    /// An invariant may be inductive for a reason that the solver cannot find, such as an induction over ballots.
+    /// No counterexample then leads to the comparison that would make the proof short.
+    pub(crate) fn add_order_facts(&mut self) -> bool {
+        let (chosen, mut facts) = (self.proof_graph().0, self.pool.order_facts());
+        facts.retain(|id| !chosen.contains(id));
+        self.roots.extend(facts.iter().copied().take(MAX_ORDER_FACTS).map(Goal::Candidate));
+        !facts.is_empty()
+    }
+
+    /// Keeps only these of the order facts as goals.
+    pub(crate) fn retain_order_facts(&mut self, kept: &[CandidateId]) {
+        self.roots.retain(|root| !matches!(root, Goal::Candidate(id) if !kept.contains(id)));
     }
 
     /// Gives up on a goal.

@@ -37,7 +37,9 @@ pub(crate) enum Goal {
 pub(crate) struct Claims<'a> {
     /// The module's state properties, followed by the inferred types, which have their text as their name.
     pub(crate) of_states: &'a [Predicate],
-    /// The number of the former.
+    /// The same with [bounded quantifiers](crate::bounded).
+    pub(crate) bounded: &'a [Predicate],
+    /// The number of the module's state properties.
     pub(crate) n_written: usize,
     pub(crate) of_steps: &'a [(String, Expr)],
 }

@@ -42,10 +42,15 @@ pub struct ModuleEdit {
     /// The theorems to prove: the new inductive one, the module's own, and any added for external properties.
     pub theorems: Vec<String>,
     /// The byte range of each inferred conjunct in the edited text.
-    pub(crate) conjunct_ranges: Vec<Range<usize>>,
+    conjunct_ranges: Vec<Range<usize>>,
 }
 
 impl ModuleEdit {
+    /// The position of the inferred conjunct in which a span of the edited text begins.
+    pub(crate) fn conjunct_at(&self, span: Span) -> Option<usize> {
+        self.conjunct_ranges.iter().position(|range| range.contains(&(span.start as usize)))
+    }
+
     /// Applies the insertion to the module's text.
     pub fn apply(&self, text: &str) -> String {
         let (before, after) = text.split_at(self.at);

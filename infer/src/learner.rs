@@ -3,7 +3,7 @@
 use engine::attempt::Solving;
 use engine::driver::Front;
 use engine::event::unwatched;
-use engine::learning::{Demand, Learned, Proposal};
+use engine::learning::{Learned, Proposal, Request};
 
 use crate::edit::ModuleEdit;
 use crate::proof::finite_sets;
@@ -22,17 +22,20 @@ const TIME_FACTOR: u32 = 2;
 
 /// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; processor time
 /// is a backstop.
-pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> Learned {
+pub fn learn(front: &Front, solving: &Solving<'_>, request: &Request) -> Learned {
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
-    let stated = extract_protocol(typed).map(|protocol| protocol.theorems);
-    let Some(theorems) = demand.map(|it| vec![it.theorem]).or(stated) else { return Learned::Nothing };
+    let theorems = match request {
+        Request::Properties { implied } => extract_protocol(typed, implied).map(|protocol| protocol.theorems),
+        Request::Premises(demand) => Some(vec![demand.theorem]),
+    };
+    let Some(theorems) = theorems else { return Learned::Nothing };
     let processor_time = processor_time * TIME_FACTOR;
     let budget = Budget {
         n_counterexamples: MAX_COUNTEREXAMPLES,
         n_proofs: MAX_PROOFS,
         waste: MAX_WASTE,
         processor_time,
-        needs_counterexample: solving.postpones || demand.is_some(),
+        needs_counterexample: solving.postpones || matches!(request, Request::Premises(_)),
     };
     let options = Options {
         time: Options::default().time.max(processor_time * 3),
@@ -40,13 +43,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
         ..Options::default()
     };
     // The caller's own run reports dead actions.
-    let solving = Solving {
-        on_event: &unwatched,
-        on_model_checked: &|_, _| {},
-        allows_dead_actions: true,
-        dump_smt: None,
-        ..*solving
-    };
+    let solving = Solving { on_event: &unwatched, allows_dead_actions: true, dump_smt: None, ..*solving };
     let proposal = |change: ModuleEdit, learned: Vec<String>, theorems, finite_sets| {
         Learned::Invariant(Proposal {
             name: change.invariant,
@@ -58,7 +55,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, demand: Option<&Demand>) -> L
             assumed: change.assumed,
         })
     };
-    match infer_for(front, &solving, options, demand, &|_| {}).map(|result| result.outcome) {
+    match infer_for(front, &solving, options, request, &|_| {}).map(|result| result.outcome) {
         Ok(InferenceOutcome::Invariant(found)) => {
             let learned = found.conjuncts.into_iter().map(|conjunct| conjunct.text).collect();
             proposal(

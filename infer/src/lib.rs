@@ -13,6 +13,7 @@
 //! Invariant: conjuncts count as an invariant only if the prover proves the edited text. All earlier steps
 //! are heuristics.
 
+mod bounded;
 mod candidate;
 mod choose;
 mod counterexamples;

@@ -212,12 +212,22 @@ impl<'a> Pool<'a> {
             self.grow();
         }
         let (clause, candidate) = self.separator.separate(instance, state, variations)?;
+        Some(self.add(clause, candidate))
+    }
+
+    /// The comparisons between two numbers that hold in all sample states.
+    pub(crate) fn order_facts(&mut self) -> Vec<CandidateId> {
+        let facts = self.separator.order_facts().into_iter();
+        facts.map(|(clause, candidate)| self.add(clause, candidate)).collect()
+    }
+
+    fn add(&mut self, clause: Clause, candidate: Candidate) -> CandidateId {
         let entry = self.candidates.entry(clause);
         let id = CandidateId::from_index(entry.index());
         let formula = candidate.formula(self.explorer.protocol.next.span);
         entry.or_insert((candidate, formula));
         self.alive.insert(id);
-        Some(id)
+        id
     }
 
     /// Presumes a state reachable because no invariant of the current language excludes it; the same then

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use engine::assumptions::added_assumptions;
-use engine::attempt::Solving;
+use engine::attempt::{Finding, Solving};
 use engine::driver::{self, Front, Run, Until};
 use engine::evidence::SearchFinding;
 use engine::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches};
@@ -20,7 +20,8 @@ use lang::source::{SourceMap, Span};
 use lang::typed::{ExprKind, FactKind, Module, Proof};
 use lang::{ast, parse};
 use solver::discharge::Waste;
-use vcgen::obligation::{Obligation, ObligationIdx, ObligationKind, VacuitySubject};
+use vcgen::lower::hypothesis_of;
+use vcgen::obligation::{Conjunct, Obligation, ObligationIdx, ObligationKind, VacuitySubject};
 
 use crate::edit::ModuleEdit;
 
@@ -142,10 +143,7 @@ impl Prover<'_> {
             let failed = failed_obligations(&run);
             failed.map(|(idx, it)| (it.id.clone(), conjunct_span(&run, idx).unwrap_or(it.span))).collect()
         };
-        let of_conjunct = |span: Span| {
-            let holds = |range: &std::ops::Range<usize>| range.contains(&(span.start as usize));
-            change.conjunct_ranges.iter().position(holds).filter(|_| span.file == file)
-        };
+        let of_conjunct = |span: Span| change.conjunct_at(span).filter(|_| span.file == file);
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
         let dead = contradictory_premises(&run);
         Ok(Err(ProofGaps {
@@ -269,6 +267,22 @@ pub(crate) fn finite_sets(run: &Run) -> Vec<String> {
     let finite = facts.filter(|fact| matches!(fact.statement.kind, ExprKind::IsFinite(_)));
     let names: Vec<&String> = finite.map(|fact| &fact.name).collect();
     added_assumptions(run).filter(|it| names.contains(&&it.statement)).map(|it| it.name.clone()).collect()
+}
+
+/// The positions of the inferred conjuncts that the proof of something else uses, according to its unsat core.
+pub(crate) fn used_conjuncts(run: &Run, change: &ModuleEdit) -> BTreeSet<usize> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return BTreeSet::new();
+    };
+    let is_used = |conjunct: &&Conjunct| {
+        let mut others = proof.attempts.iter().filter(|(idx, _)| !conjunct.obligations.contains(idx));
+        let is_it = |label: &String| hypothesis_of(label).trim_end_matches('\'').ends_with(&conjunct.name);
+        others.any(|(_, it)| matches!(&it.finding, Finding::Proved { core, .. } if core.iter().any(is_it)))
+    };
+    let alternatives = decomposition.tree.theorems.iter().flat_map(|plan| &plan.alternatives);
+    let conjuncts =
+        alternatives.flat_map(|it| &it.conjuncts).filter(|it| it.span.file == run.front.ast.span.file);
+    conjuncts.filter(is_used).filter_map(|it| change.conjunct_at(it.span)).collect()
 }
 
 /// The theorems outside `wanted` that the wanted proofs depend on: imported theorems, and theorems about

@@ -83,15 +83,19 @@ impl TheoremClaims {
 }
 
 /// Collects the properties of the specification in the module's last theorem of the form `Spec => []P` or
-/// `Spec => M!Spec`.
-pub(crate) fn extract_protocol(module: &Module) -> Option<Protocol> {
-    let (last, claimed) = module
-        .facts
-        .iter()
-        .rev()
-        .filter(|fact| fact.root)
+/// `Spec => M!Spec`. A theorem of an extended module counts if the module itself has none. The invariants of
+/// the `implied` theorems are left out.
+pub(crate) fn extract_protocol(module: &Module, implied: &BTreeSet<String>) -> Option<Protocol> {
+    let (own, extended): (Vec<&Fact>, Vec<&Fact>) = module.facts.iter().rev().partition(|fact| fact.root);
+    let (last, claimed) = own
+        .into_iter()
+        .chain(extended)
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
-    Some(protocol_of(module, claimed.safety_spec, premise(module, last)?, &|_| true))
+    let is_implied = |position: &usize| implied.contains(&module.facts[*position].name);
+    let mut protocol =
+        protocol_of(module, claimed.safety_spec, premise(module, last)?, &|it| !is_implied(&it));
+    protocol.theorems.extend((0..module.facts.len()).filter(is_implied));
+    Some(protocol)
 }
 
 /// The premises of liveness proofs as step properties, with the invariants that these proofs may use.

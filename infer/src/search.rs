@@ -6,6 +6,7 @@
 //! A *stage* searches one *language*: the clauses within given limits on size, bound variables and literals.
 //! A *circuit* is the SAT encoding of one step of a finite instance.
 
+use std::collections::BTreeSet;
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -15,7 +16,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Result, bail};
 use engine::attempt::Solving;
 use engine::driver::Front;
-use engine::learning::Demand;
+use engine::learning::Request;
 use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::Predicate;
@@ -24,7 +25,9 @@ use lang::ids::Id;
 use lang::typed::{Expr, FactKind};
 use refute::{StepProblem, StepSolver, process_time};
 use solver::backend::Limits;
+use solver::discharge::Waste;
 
+use crate::bounded::BoundedClaims;
 use crate::choose::Chooser;
 use crate::counterexamples::Claims;
 use crate::counterexamples::circuit::Circuit;
@@ -54,6 +57,8 @@ const DEEP_SEARCH_DELAY: Duration = Duration::from_secs(2);
 
 /// The share of the time, in percent, after which no more clauses are learned.
 const LEARNING_PERCENT: u32 = 85;
+/// The share, in percent, of the time until the prover's backstop that inference may take.
+const RUN_PERCENT: u32 = 70;
 /// The size beyond which sampling finds counterexamples faster than a circuit does.
 const MAX_GATES: usize = 300_000;
 
@@ -113,24 +118,28 @@ pub fn infer(
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    infer_for(front, solving, options, None, report_progress)
+    infer_for(front, solving, options, &Request::Properties { implied: BTreeSet::new() }, report_progress)
 }
 
-/// [`infer`], for the premises of liveness proofs (`demand`) instead of the module's properties, if they are
-/// given.
+/// [`infer`], for a request of the prover.
 pub(crate) fn infer_for(
     front: &Front,
     solving: &Solving<'_>,
     options: Options,
-    demand: Option<&Demand>,
+    request: &Request,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let (start, first_time) = (Instant::now(), process_time());
-    // Whether this share of the time, or of the budget's processor time, is spent.
+    let time_left = || solving.waste.and_then(Waste::time_left);
+    let first_left = time_left();
+    // Whether this share of the time, of the budget's processor time, or of its part of the run's is spent.
     let is_spent = move |percent: u32| {
         let used = process_time().zip(first_time).map(|(now, first)| now.saturating_sub(first));
         start.elapsed() >= options.time * percent / 100
             || options.budget.zip(used).is_some_and(|(it, used)| used >= it.processor_time * percent / 100)
+            || (first_left.zip(time_left())).is_some_and(|(first, now)| {
+                first.saturating_sub(now) >= first * RUN_PERCENT / 100 * percent / 100
+            })
     };
     let clock =
         &Clock { stop: Stop::default(), is_late: AtomicBool::new(false), deadline: start + options.time };
@@ -154,7 +163,7 @@ pub(crate) fn infer_for(
             wants_all: options.budget.is_none(),
             restated: &[],
         };
-        let answer = run_inference(prover, options, demand, clock, report_progress);
+        let answer = run_inference(prover, options, request, clock, report_progress);
         drop(done);
         answer
     })
@@ -171,14 +180,20 @@ struct Clock {
 fn run_inference(
     prover: Prover<'_>,
     options: Options,
-    demand: Option<&Demand>,
+    request: &Request,
     clock: &Clock,
     on_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
-    let (mut module, unused) =
-        demand.map_or_else(|| with_synthetic_uses(prover.front, typed), |it| (it.module.clone(), Vec::new()));
-    let protocol = demand.map_or_else(|| extract_protocol(&module), |it| demanded_protocol(&module, it));
+    let (protocol, mut module, unused) = match request {
+        Request::Properties { implied } => {
+            let (module, unused) = with_synthetic_uses(prover.front, typed);
+            (extract_protocol(&module, implied), module, unused)
+        }
+        Request::Premises(demand) => {
+            (demanded_protocol(&demand.module, demand), demand.module.clone(), Vec::new())
+        }
+    };
     let Some(mut protocol) = protocol else {
         bail!(
             "`{}` has no invariant to prove: add `THEOREM Spec => []Safe`, or use `--invariant`",
@@ -209,6 +224,7 @@ fn run_inference(
     let restated = restated.filter(|fact| options.budget.is_some() || !fact.root);
     let restated: Vec<String> = restated.map(|fact| fact.name.clone()).collect();
     let prover = Prover { restated: &restated, ..prover };
+    let bounded = &BoundedClaims::new(&mut module, &protocol);
     let found = {
         let steps = SpecPlan::new(&module, &protocol.safety_spec);
         let relaxed = relax_choices(&module);
@@ -218,6 +234,7 @@ fn run_inference(
             protocol: &protocol,
             steps: &steps,
             sampling_steps: relaxed_steps.as_ref().unwrap_or(&steps),
+            bounded,
             options,
             is_late: &clock.is_late,
             stop: &clock.stop,
@@ -330,8 +347,9 @@ impl Inference<'_> {
         let mut claims = protocol.claims.clone();
         let added = typing.added.iter().cloned().zip(typing.texts.iter().cloned());
         claims.extend(added.map(|(formula, name)| Predicate { name, formula, reads_state: true }));
-        let claims =
-            Claims { of_states: &claims, n_written: protocol.claims.len(), of_steps: &protocol.step_claims };
+        let n_written = protocol.claims.len();
+        let bounded = &[&explorer.bounded.of_states, &claims[n_written..]].concat();
+        let claims = Claims { of_states: &claims, bounded, n_written, of_steps: &protocol.step_claims };
         let problem = StepProblem {
             module,
             instance: &instances.instances[first],
@@ -375,6 +393,7 @@ impl Inference<'_> {
                 chooser,
                 best,
                 first_waste: prover.waste(),
+                has_tried_order_facts: false,
                 n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
             },
             first,

@@ -33,7 +33,7 @@ pub(crate) use evaluate::InternedState;
 use evaluate::TermEvaluator;
 use grammar::Grammar;
 pub(crate) use terms::Clause;
-use terms::{Literal, Term, Terms};
+use terms::{Literal, Op, Term, Terms};
 
 /// The cost penalty of each [`Generality`], in its order.
 const PENALTIES: [u32; 3] = [0, 3, 7];
@@ -276,6 +276,42 @@ impl<'m> Separator<'m> {
             }
         }
         None
+    }
+
+    /// The clauses over at most one bound variable that compare two related numbers and hold in all good states,
+    /// cheapest first. A strict comparison replaces the weak one.
+    pub(crate) fn order_facts(&mut self) -> Vec<(Clause, Candidate)> {
+        let mut facts: Vec<(Clause, u32)> = Vec::new();
+        for scope in self.scopes.iter().filter(|scope| scope.bound_variables.len() <= 1) {
+            let names = &scope.bound_variables;
+            let mut numbers = self.grammar.enumerate_terms(names);
+            numbers.retain(|term| self.grammar.terms[*term].cost <= 1 && !self.grammar.is_constant(*term));
+            let atoms = self.grammar.comparisons(&numbers);
+            let terms = &self.grammar.terms;
+            let mut true_clause = |literal: Literal| {
+                let clause = Clause { bound_variables: names.clone(), literals: vec![literal] };
+                let is_true =
+                    |(state, _): &(InternedState, bool)| !self.evaluator.view(terms, state).violates(&clause);
+                self.good.iter().all(is_true).then_some(clause)
+            };
+            let sides = |atom: &Term| match terms.node(*atom) {
+                (Op::Less, &[low, high]) if terms[low].role == terms[high].role => Some([low, high]),
+                _ => None,
+            };
+            for atom in atoms.iter().filter(|atom| terms[**atom].depth() == names.len()) {
+                let Some([low, high]) = sides(atom) else { continue };
+                let converse = atoms.iter().find(|other| sides(other) == Some([high, low]));
+                let clause = true_clause((*atom, true)).or_else(|| true_clause((*converse?, false)));
+                let cost = scope.cost + LITERAL_COST + terms[*atom].cost;
+                facts.extend(clause.filter(|it| !self.banned.contains(it)).map(|it| (it, cost)));
+            }
+        }
+        facts.sort_by_key(|(_, cost)| *cost);
+        let with_candidate = |(clause, cost)| {
+            let candidate = self.grammar.terms.to_candidate(&clause, cost);
+            (clause, candidate)
+        };
+        facts.into_iter().map(with_candidate).collect()
     }
 
     /// Records the distinct cases of the bad state `all[0]` for a scope, and returns their indices. The other

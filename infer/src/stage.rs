@@ -20,7 +20,7 @@ use crate::justify::{induction_failure, justify_conjunct};
 use crate::merge::{Merged, merge_candidates};
 use crate::pool::CandidateId;
 use crate::pretty::print_candidate;
-use crate::proof::{Effort, ProofGaps, Prover, ProverCounterexample};
+use crate::proof::{Effort, ProofGaps, Prover, ProverCounterexample, used_conjuncts};
 use crate::protocol::is_type_constraint;
 use crate::result::{Conjunct, Falsified, InductionFailure, Invariant, PartialResult};
 use crate::states::Explorer;
@@ -50,6 +50,7 @@ pub(crate) struct StageContext<'a> {
     pub(crate) n_proofs_left: usize,
     /// The prover's [waste](Prover::waste) before the first of them.
     pub(crate) first_waste: u64,
+    pub(crate) has_tried_order_facts: bool,
 }
 
 /// The outcome of a stage.
@@ -143,6 +144,9 @@ impl StageContext<'_> {
                 form == InvariantForm::WithoutClaims && claims == ClaimHandling::OmitIfImplied;
             let may_rely_on_claims = may_add_claims && !gaps.unproved_conjuncts.is_empty();
             if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT && !may_rely_on_claims {
+                if let Some(outcome) = self.prove_with_order_facts(form)? {
+                    return Ok(outcome);
+                }
                 gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
                     Ok((change, run)) => return Ok(self.finish(printed, change, run)),
                     Err(gaps) => gaps,
@@ -174,6 +178,33 @@ impl StageContext<'_> {
             }
         }
         Ok(StageOutcome::NotFound)
+    }
+
+    /// Tries the proof once more with [order facts](Chooser::add_order_facts), and keeps those that it uses.
+    fn prove_with_order_facts(&mut self, form: InvariantForm) -> Result<Option<StageOutcome>> {
+        if std::mem::replace(&mut self.has_tried_order_facts, true) {
+            return Ok(None);
+        }
+        let mut outcome = None;
+        if let Some(Ok(chosen)) = self.chooser.add_order_facts().then(|| self.chooser.choose()) {
+            let texts: Vec<String> = chosen.iter().map(|id| self.chooser.pool.text(*id)).collect();
+            tracing::debug!("proving {texts:#?}");
+            if let Ok((change, run)) = self.prove_conjuncts(&texts, form, Effort::Brief)? {
+                let used: Vec<CandidateId> =
+                    used_conjuncts(&run, &change).into_iter().map(|at| chosen[at]).collect();
+                self.chooser.retain_order_facts(&used);
+                let printed = self.print_conjuncts(&self.chooser.proof_graph().0);
+                outcome = Some(match self.prove_conjuncts(&printed.texts, form, Effort::Full)? {
+                    Ok((change, run)) => self.finish(printed, change, run),
+                    Err(_) => {
+                        let groups = chosen.into_iter().map(|id| vec![id]).collect();
+                        self.finish(PrintedConjuncts { texts, groups }, change, run)
+                    }
+                });
+            }
+        }
+        self.chooser.retain_order_facts(&[]);
+        Ok(outcome)
     }
 
     /// Whether the prover's counterexamples, or more states, show that the selection is not an inductive

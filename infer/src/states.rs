@@ -3,11 +3,13 @@
 //! A `Swarm` is a set of random walks, with the states that they have visited.
 
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use anyhow::{Result, bail};
+use engine::model::sizes::visit_reachable;
 use engine::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Constant, Instance, Sizes, instances_until};
@@ -18,8 +20,9 @@ use eval::value::Value;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
-use lang::typed::{FactKind, Module};
+use lang::typed::{ConstantId, ExprKind, FactKind, Module};
 
+use crate::bounded::BoundedClaims;
 use crate::protocol::Protocol;
 use crate::search::Options;
 
@@ -65,6 +68,18 @@ fn n_singletons(instance: &Instance) -> usize {
     instance.constants.iter().filter(is_singleton).count()
 }
 
+/// The constants that some assumption or theorem depends on. A TLC model often declares others, such as `a1` and
+/// `a2` for the members of a set.
+fn used_constants(module: &Module) -> BTreeSet<ConstantId> {
+    let mut used = BTreeSet::new();
+    visit_reachable(module, module.facts.iter().map(|fact| &fact.statement), |expr| {
+        if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = expr.kind {
+            used.insert(id);
+        }
+    });
+    used
+}
+
 /// The context for exploring the states of a protocol.
 #[derive(Clone, Copy)]
 pub(crate) struct Explorer<'a> {
@@ -73,6 +88,8 @@ pub(crate) struct Explorer<'a> {
     pub(crate) steps: &'a SpecPlan<'a>,
     /// The specification with relaxed choices, which is used for everything but violations.
     pub(crate) sampling_steps: &'a SpecPlan<'a>,
+    /// The properties as sampling evaluates them.
+    pub(crate) bounded: &'a BoundedClaims,
     pub(crate) options: Options,
     /// Set when no more clauses may be learned, to leave time for proving the inductive ones.
     pub(crate) is_late: &'a AtomicBool,
@@ -89,12 +106,12 @@ impl<'a> Explorer<'a> {
         SearchTask { steps: self.steps, instance, predicates: &self.protocol.claims }
     }
 
-    /// Like [`Self::task`], with relaxed choices.
+    /// Like [`Self::task`], with relaxed choices and bounded quantifiers.
     pub(crate) fn sampling_task<'i>(&self, instance: &'i Instance) -> SearchTask<'i>
     where
         'a: 'i,
     {
-        SearchTask { steps: self.sampling_steps, ..self.task(instance) }
+        SearchTask { steps: self.sampling_steps, instance, predicates: &self.bounded.of_states }
     }
 
     /// Whether a sample of the states with relaxed choices satisfies the properties. If not, these may depend
@@ -203,9 +220,16 @@ impl<'a> Explorer<'a> {
         // If constant sets are disjoint, the first instances give all elements to one of them and leave the
         // others empty.
         let mut degenerate = Vec::new();
+        let (used, mut seen) = (used_constants(self.module), Vec::new());
         let mut instances = instances
             .take_while(|instance| instance.has_distinct_model_values(self.module))
             .take(MAX_SCANNED)
+            .filter(|instance| {
+                let values: Vec<Constant> = used.iter().map(|id| instance.constants[*id].clone()).collect();
+                let is_new = !seen.contains(&values);
+                seen.extend(is_new.then_some(values));
+                is_new
+            })
             .filter(|instance| {
                 let has_empty_set =
                     instance.constants.iter().any(|constant| *constant == Constant::Value(Value::set([])));
@@ -260,7 +284,13 @@ impl<'a> Explorer<'a> {
         let n_known = swarm.states().len();
         swarm.grow(n, &is_over);
         let new = n_known..swarm.states().len();
-        let mut violation_at = |position| Some((position, swarm.false_predicate(position, &is_over)?));
+        let evaluator = Evaluator::new(self.module, swarm.task().instance, Bounds::Bounded).until(&is_over);
+        let mut violation_at = |position| {
+            let claim = swarm.false_predicate(position, &is_over)?;
+            let moment = Moment { now: swarm.states().nth(position), next: None };
+            let is_false = evaluator.formula(&self.protocol.claims[claim].formula, moment) == Ok(false);
+            is_false.then_some((position, claim))
+        };
         // Checking a property costs more than a step, and a violation usually lasts several steps, so check
         // only some states at first.
         let stride = if n_known == 0 { 1 } else { 4 };

@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
+use crate::clock::{add_worker_time, process_time};
 use crate::depth::DepthBoundedZ3;
 use crate::script::Script;
 
@@ -37,7 +38,7 @@ const ADDRESS_SLACK_MB: u64 = 1536;
 /// these settings reuse their memory instead of returning it to the system.
 const ALLOCATOR_TUNING: &str = "glibc.malloc.trim_threshold=134217728:glibc.malloc.mmap_threshold=33554432:\
                                 glibc.malloc.top_pad=16777216:glibc.malloc.arena_max=1:\
-                                glibc.malloc.tcache_count=1000";
+                                glibc.malloc.tcache_count=1000:glibc.malloc.hugetlb=1";
 /// How much longer than the solver's own time limit a worker may take before it is killed.
 const GRACE: Duration = Duration::from_secs(1);
 /// How often the waiting parent checks its stop flag.
@@ -55,6 +56,8 @@ enum Request<'a> {
 struct Reply {
     fingerprint: u64,
     result: Result<Check, SolverError>,
+    /// The processor time that the request took.
+    time: Duration,
 }
 
 /// Serves the requests on `input`, writing one reply for each to `output`, until `input` ends.
@@ -65,7 +68,10 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
     let (requests, inbox) = mpsc::channel::<Vec<u8>>();
     thread::Builder::new().stack_size(STACK_BYTES).spawn(move || {
         for bytes in inbox {
-            let reply = Reply { fingerprint: fingerprint(&bytes), result: handle_request(&bytes) };
+            let start = process_time();
+            let result = handle_request(&bytes);
+            let time = process_time().saturating_sub(start);
+            let reply = Reply { fingerprint: fingerprint(&bytes), result, time };
             let sent = postcard::to_stdvec(&reply)
                 .map_err(io::Error::other)
                 .and_then(|bytes| write_frame(&mut output, &bytes));
@@ -231,6 +237,7 @@ impl Subprocess {
             }
             Err(NoReply::TimedOut) => {
                 self.kill_worker();
+                add_worker_time(limits.timeout);
                 UnknownReason::Timeout
             }
             Err(NoReply::Stopped) => {
@@ -312,6 +319,7 @@ fn await_reply(
     if !rest.is_empty() || reply.fingerprint != wanted {
         return Err(NoReply::Malformed("it belongs to a different request".to_owned()));
     }
+    add_worker_time(reply.time);
     Ok(reply.result)
 }
 

@@ -292,7 +292,7 @@ fn solve_assignments(program: &Program, mut partial: PartialBranch) -> Branch {
     Branch { name, params: partial.params, guards: partial.guards, next, equations, span: partial.span }
 }
 
-/// Replaces `x'` by its value, unfolding primed operators that read it.
+/// Replaces `x'` by its value, unfolding the operators that read it: `Op'`, or `d` in `LET d == x' IN ...`.
 pub(crate) fn substitute_next_values(
     program: &Program,
     expr: &Expr,
@@ -301,13 +301,15 @@ pub(crate) fn substitute_next_values(
     if !expr.has(Form::State) {
         return expr.clone();
     }
+    let reads_assigned = |operator: OperatorId, time: Time| {
+        let inside = if time == Time::Next { Time::Now } else { Time::Next };
+        !program.is_recursive(operator)
+            && program.support(operator, inside).iter().any(|id| next.contains_key(id))
+    };
     match &expr.kind {
         ExprKind::Variable(id, Time::Next) => next.get(id).cloned().unwrap_or_else(|| expr.clone()),
-        ExprKind::Apply(operator, args, Time::Next)
-            if !program.is_recursive(*operator)
-                && program.support(*operator, Time::Now).iter().any(|id| next.contains_key(id)) =>
-        {
-            substitute_next_values(program, &program.unfold(*operator, args, Time::Next), next)
+        ExprKind::Apply(operator, args, time) if reads_assigned(*operator, *time) => {
+            substitute_next_values(program, &program.unfold(*operator, args, *time), next)
         }
         _ => expr::map_children(expr, &mut |child| substitute_next_values(program, child, next)),
     }

@@ -222,6 +222,10 @@ impl Range {
 impl Walk<'_> {
     /// The conditions under which an expression meets a demand.
     fn visit(&mut self, e: &Expr, demand: Demand) -> Vec<Condition> {
+        // A canceled decomposition is discarded.
+        if self.program.budget().is_stopped() {
+            return Vec::new();
+        }
         self.exempt(e, demand).unwrap_or_else(|| self.defined(e))
     }
 

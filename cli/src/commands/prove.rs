@@ -10,10 +10,9 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use engine::attempt::{self, Solving};
 use engine::cache::Cache;
-use engine::driver::{self, Front, Run, Until, exit};
+use engine::driver::{self, Run, Until, exit};
 use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
-use engine::model::outcome::ModelOutcome;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
 use engine::resources::peak_memory;
@@ -202,9 +201,6 @@ pub fn prove_files(
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
     };
-    let on_model_checked = |front: &Front, outcome: &ModelOutcome| {
-        stream.inspect(|stream| stream.print_model(front, outcome, &watcher));
-    };
     let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
@@ -212,15 +208,16 @@ pub fn prove_files(
         }
         watcher.start_phase(&format!("proving {}", file.display()));
         let stop = supervisor.next_file_stop();
-        // After an interrupt, the remaining files are only type-checked and reported as not tried.
-        let until = if stop.is_set() { Until::Typed } else { until };
+        let solving = Solving { on_counterexample: &on_counterexample, ..session.solving(&stop, &on_event) };
         let mut file_runs = Vec::new();
-        for front in driver::read_all(file, wanted, until)? {
-            let solving = Solving {
-                on_counterexample: &on_counterexample,
-                on_model_checked: &on_model_checked,
-                ..session.solving(&stop, &on_event)
-            };
+        for front in driver::read_all(file, wanted, Until::Typed)? {
+            // Decomposition may be slow, so the result of the model check is printed first.
+            let Run { mut front, model, .. } = driver::check_model(front, &solving);
+            if let Some((stream, outcome)) = stream.zip(model) {
+                stream.print_model(&front, &outcome, &watcher);
+            }
+            // After an interrupt, the remaining files get no obligations and are reported as not tried.
+            driver::decompose(&mut front, until.extras(), &stop);
             let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;

@@ -54,6 +54,10 @@ pub(super) fn find_traces(
 ) {
     let (typed, stop) = (refuter.module, refuter.limits.stop);
     let default = LazyCell::new(|| {
+        // The configured model has been checked, so other constants can wait for a later search.
+        if effort == SearchEffort::Brief && refuter.front.model.is_some() {
+            return None;
+        }
         let spec =
             targets.iter().find_map(|it| specification::specification(typed, &typed.facts[it.fact]))?;
         default_instance(typed, &spec, stop)

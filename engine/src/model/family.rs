@@ -11,6 +11,7 @@ use lang::config::{self, Binding, Config, Replacement};
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::{self, ExprKind, Outline};
 use lang::sort::Sort;
+use lang::typed::BuiltinSet;
 
 use super::ParsedSpec;
 use super::backend::{self, Value};
@@ -26,6 +27,10 @@ pub struct Family {
     pub kept: Vec<String>,
     /// The definitions that are replaced, without the prefix of an instance.
     overridden: BTreeSet<String>,
+    /// The kept bindings that replace an infinite set.
+    bounds: Vec<Binding>,
+    /// The bounding overrides that do not apply, as the configuration writes them.
+    pub dropped: Vec<String>,
 }
 
 impl Family {
@@ -45,7 +50,7 @@ impl Family {
                 Replacement::Value(_) | Replacement::Constant => None,
             };
             if !is_declared(name) {
-                family.overridden.extend(name.rsplit('!').next().map(str::to_owned));
+                family.overridden.insert(unqualified(name).to_owned());
             }
             match value {
                 Some(value) if is_constant && (has_model_value(&value) || has_number(&value)) => {
@@ -55,7 +60,12 @@ impl Family {
                     family.values.insert(name.clone(), value);
                     family.bindings.push(Binding { to: Replacement::Constant, ..binding.clone() });
                 }
-                Some(_) | None => family.keep(binding),
+                Some(_) | None => {
+                    family.kept.extend(binding_text(binding));
+                    family.bindings.push(binding.clone());
+                    let is_bound = !is_declared(name) && replaces_infinite_set(&module, binding);
+                    family.bounds.extend(is_bound.then(|| binding.clone()));
+                }
             }
         }
         // The resolver declares a constant for each model value in a kept binding.
@@ -72,17 +82,19 @@ impl Family {
         family
     }
 
-    fn keep(&mut self, binding: &Binding) {
-        let args: Vec<String> = binding.args.iter().map(ToString::to_string).collect();
-        let args = if args.is_empty() { String::new() } else { format!("({})", args.join(", ")) };
-        let module = binding.module.as_ref().map(|module| format!("[{}]", module.text)).unwrap_or_default();
-        let name = &binding.name.text;
-        match &binding.to {
-            Replacement::Value(value) => self.kept.push(format!("{name}{args} ={module} {value}")),
-            Replacement::Definition(by) => self.kept.push(format!("{name} <-{module} {}", by.text)),
-            Replacement::Constant => {}
+    /// The family in which the infinite sets are not replaced, if any are.
+    pub(super) fn without_bounds(&self) -> Option<Self> {
+        let mut family = self.clone();
+        for bound in std::mem::take(&mut family.bounds) {
+            family.bindings.retain(|binding| *binding != bound);
+            family.dropped.extend(binding_text(&bound));
+            let name = unqualified(&bound.name.text);
+            if family.bindings.iter().all(|binding| unqualified(&binding.name.text) != name) {
+                family.overridden.remove(name);
+            }
         }
-        self.bindings.push(binding.clone());
+        family.kept.retain(|text| !family.dropped.contains(text));
+        (!self.bounds.is_empty()).then_some(family)
     }
 
     /// Whether the configuration gives some generalized constant a value.
@@ -97,7 +109,7 @@ impl Family {
 
     /// Whether the configuration replaces a definition by another one or by a value.
     pub(crate) fn is_overridden(&self, name: &str) -> bool {
-        name.rsplit('!').next().is_some_and(|name| self.overridden.contains(name))
+        self.overridden.contains(unqualified(name))
     }
 
     /// Whether a generalized constant is a single model value, such as `Nil`.
@@ -125,6 +137,52 @@ impl Family {
         // A name that no user's module defines is built in, and any module may mention it.
         let is_users = |name: &str| library.iter().chain([root]).any(|it| !it.standard && defines(it, name));
         self.overridden.iter().any(|name| !is_users(name) || reached.iter().any(|it| defines(it, name)))
+    }
+}
+
+/// A name without the prefix of an instance.
+fn unqualified(name: &str) -> &str {
+    name.rsplit_once('!').map_or(name, |(_, last)| last)
+}
+
+/// A binding as a configuration writes it.
+fn binding_text(binding: &Binding) -> Option<String> {
+    let args: Vec<String> = binding.args.iter().map(ToString::to_string).collect();
+    let args = if args.is_empty() { String::new() } else { format!("({})", args.join(", ")) };
+    let module = binding.module.as_ref().map(|module| format!("[{}]", module.text)).unwrap_or_default();
+    let name = &binding.name.text;
+    match &binding.to {
+        Replacement::Value(value) => Some(format!("{name}{args} ={module} {value}")),
+        Replacement::Definition(by) => Some(format!("{name} <-{module} {}", by.text)),
+        Replacement::Constant => None,
+    }
+}
+
+/// Whether a binding replaces `Nat`, `Int` or `Seq`, or a definition such as `Ballot == Nat`, by another set.
+fn replaces_infinite_set(module: &resolved::Module, binding: &Binding) -> bool {
+    let name = unqualified(&binding.name.text);
+    let mut defs = module.defs.iter().filter(|def| unqualified(&def.name) == name).peekable();
+    let is_infinite = if defs.peek().is_some() {
+        defs.all(|def| is_infinite_set(module, &def.body))
+    } else {
+        ["Nat", "Int", "Seq"].contains(&name)
+    };
+    is_infinite
+        && matches!(binding.to, Replacement::Definition(_) | Replacement::Value(config::Value::Set(_)))
+}
+
+/// Whether an expression has the form of an infinite set.
+#[expect(clippy::wildcard_enum_match_arm, reason = "a set that is not recognized keeps its override")]
+fn is_infinite_set(module: &resolved::Module, set: &resolved::Expr) -> bool {
+    match &set.kind {
+        ExprKind::Builtin(builtin) => *builtin != BuiltinSet::Boolean,
+        ExprKind::SequenceSet(_) => true,
+        ExprKind::Minus(left, _) => is_infinite_set(module, left),
+        ExprKind::Union(left, right) => is_infinite_set(module, left) || is_infinite_set(module, right),
+        ExprKind::Apply(def, ..) => {
+            !module.defs[*def].recursive && is_infinite_set(module, &module.defs[*def].body)
+        }
+        _ => false,
     }
 }
 

@@ -39,6 +39,8 @@ pub struct ModelOutcome {
     pub generalized: Vec<String>,
     /// The bindings of the configuration (`C = v`, `C <- Def`) that the proof keeps.
     pub kept: Vec<String>,
+    /// The overrides of infinite sets that the proof ignores.
+    pub dropped: Vec<String>,
     /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
     pub assumptions: Vec<String>,
     /// The checks that only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
@@ -66,9 +68,11 @@ impl ModelOutcome {
                 .collect(),
             generalized: family.values.keys().filter(|name| !family.is_model_value(name)).cloned().collect(),
             kept: family.kept.clone(),
+            dropped: family.dropped.clone(),
             assumptions: Vec::new(),
             model_only: Vec::new(),
             is_wider: family.has_values()
+                || !family.dropped.is_empty()
                 || !config.constraints.is_empty()
                 || !config.action_constraints.is_empty(),
             diagnostics: check.diagnostics.clone(),
@@ -101,7 +105,8 @@ impl ModelOutcome {
         let conditions: Vec<String> = self.kept.iter().chain(&self.assumptions).cloned().collect();
         let any = (!self.generalized.is_empty()).then(|| format!("for any {}", listed(&self.generalized)));
         let with = (!conditions.is_empty()).then(|| format!("with {}", listed(&conditions)));
-        any.into_iter().chain(with).collect::<Vec<_>>().join(", ")
+        let without = (!self.dropped.is_empty()).then(|| format!("without {}", listed(&self.dropped)));
+        any.into_iter().chain(with).chain(without).collect::<Vec<_>>().join(", ")
     }
 
     /// A clause that lists the checks that the proof does not cover.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
 /// Calls `visit` on each part of a formula and of the definitions that it mentions.
-pub(crate) fn visit_reachable<'m>(
+pub fn visit_reachable<'m>(
     module: &'m Module,
     formulas: impl IntoIterator<Item = &'m Expr>,
     mut visit: impl FnMut(&'m Expr),

@@ -13,10 +13,9 @@ use vcgen::decompose::{Guidance, assume_finite};
 
 use super::written_proofs::reanalyze;
 use super::{ProofState, Prover, Tie};
-use crate::attempt::Solving;
 use crate::driver::{Front, assume_configured};
 use crate::event::{Event, Phase};
-use crate::learning::{Demand, Learned, Proposal};
+use crate::learning::{Learned, Proposal, Request};
 use crate::load::add_standard;
 use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::resources::timed;
@@ -37,20 +36,33 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
         && selection.is_everything()
         && has_failed
         && !prover.has_learned
-        && let Some((front, proposal)) = learn(prover, None, Strength::Relations, is_violated)
+        && let Some((front, proposal)) = learn(
+            prover,
+            Request::Properties { implied: implied_theorems(state) },
+            Strength::Relations,
+            is_violated,
+        )
     {
-        // The learner has proved these obligations already.
-        let solving = &Solving { postpones: false, ..*solving };
-        prover.with_solving(solving, |prover| propose(prover, state, front, &proposal))?;
+        prover.with_new_budget(|prover| propose(prover, state, front, &proposal))?;
     }
     Ok(())
+}
+
+/// The invariants that are proved as soon as the earlier theorems are, without induction.
+fn implied_theorems(state: &ProofState) -> BTreeSet<String> {
+    let theorems = state.decomposition.tree.theorems.iter().zip(&state.results.verdicts.theorems);
+    let implied = theorems.filter(|(plan, verdict)| {
+        matches!(verdict.status, TheoremStatus::Blocked { .. })
+            && verdict.alternative.is_some_and(|idx| plan.alternatives[idx].name == "implied")
+    });
+    implied.map(|(plan, _)| plan.name.clone()).collect()
 }
 
 /// Asks the learner for an invariant, under the assumptions of the configured model up to `least`. If a property
 /// is false for some values of the constants, it tries again with stronger ones.
 pub(super) fn learn(
     prover: &mut Prover<'_>,
-    mut demand: Option<Demand>,
+    mut request: Request,
     least: Strength,
     mut is_violated: bool,
 ) -> Option<(Front, Proposal)> {
@@ -63,11 +75,11 @@ pub(super) fn learn(
         if is_violated && !is_narrower {
             continue;
         }
-        if let Some((demand, model)) = demand.as_mut().zip(model) {
+        if let (Request::Premises(demand), Some(model)) = (&mut request, model) {
             add_model_assumptions(&mut demand.module, model, strength);
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
-        let outcome = timed(&mut prover.times.search, || learner(&front, solving, demand.as_ref()));
+        let outcome = timed(&mut prover.times.search, || learner(&front, solving, &request));
         prover.has_learned = !matches!(outcome, Learned::Inductive);
         match outcome {
             Learned::Inductive => break,

@@ -17,15 +17,13 @@ use lang::source::SourceMap;
 use lang::typed::Module;
 use liveness::{Impasse, module_of};
 use refute::Deadline;
-use solver::discharge::Waste;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::liveness::{Goal, LIVENESS};
 use vcgen::decompose::{Decomposition, Guidance};
 
 use self::proposals::{Failure, prove_theorem};
 use super::{ProofState, Prover, learning};
-use crate::attempt::Solving;
-use crate::learning::Demand;
+use crate::learning::{Demand, Request};
 use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::select::glob_of;
 use crate::verdict::TheoremStatus;
@@ -56,7 +54,8 @@ impl Variant {
 }
 
 fn backstop(prover: &Prover<'_>) -> Deadline {
-    Deadline::after(BACKSTOP.max(2 * prover.solving.search.unwrap_or_default()))
+    let allowed = BACKSTOP.max(2 * prover.solving.search.unwrap_or_default());
+    Deadline::after(prover.time_left().map_or(allowed, |left| left.min(allowed)))
 }
 
 /// The liveness theorems without a proof, up to the last selected one: it may use the others as lemmas.
@@ -114,10 +113,7 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
     prove_open(prover, state, &mut variant)?;
     // A theorem that becomes a lemma may let the next one get as far as its premises.
     while learn(prover, state, &mut variant, &theorems)? {}
-    // The effort spent in vain must not cost the run the proofs that were found.
-    let waste = Waste::new(0);
-    let solving = &Solving { waste: prover.solving.waste.map(|_| &waste), ..*prover.solving };
-    prover.with_solving(solving, |prover| conclude(prover, state, variant))
+    prover.with_new_budget(|prover| conclude(prover, state, variant))
 }
 
 /// Attempts the open theorems in order, so that each can use those before it.
@@ -179,7 +175,9 @@ fn learn(
     };
     let demand = demand(&decomposition, theorem, &variant.guidance.unproved);
     let least = variant.strength.unwrap_or(Strength::Relations);
-    let Some((mut front, proposal)) = learning::learn(prover, Some(demand), least, false) else {
+    let Some((mut front, proposal)) =
+        learning::learn(prover, Request::Premises(Box::new(demand)), least, false)
+    else {
         return Ok(false);
     };
     let Some(module) = learning::with_definition(prover, &variant.module, &mut front, &proposal) else {

@@ -31,6 +31,7 @@ struct Eraser<'a> {
 /// fails.
 pub(super) fn erase(
     task: SearchTask<'_>,
+    step_formulas: &[typed::Expr],
     symmetry: &Symmetry,
     converter: &Converter<'_>,
 ) -> (resolved::Module, checker::Task) {
@@ -93,6 +94,10 @@ pub(super) fn erase(
             .predicates
             .iter()
             .map(|it| Named { name: it.name.clone(), formula: eraser.expr(&it.formula) })
+            .collect(),
+        action_properties: step_formulas
+            .iter()
+            .map(|it| Named { name: String::new(), formula: eraser.expr(it) })
             .collect(),
         constants: typed.constants.iter().zip(&task.instance.constants).filter_map(constant).collect(),
         symmetry: (symmetry.permutations().len() > 1)

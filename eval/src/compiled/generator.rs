@@ -7,9 +7,9 @@ use std::sync::Arc;
 use checker::{Handle, Model, Order, Successor};
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::{Id, IdVec};
-use lang::typed::VariableId;
+use lang::typed::{Expr, VariableId};
 
-use super::{Converter, compile};
+use super::{Converter, compile_with_steps};
 use crate::dice::Dice;
 use crate::evaluate::{Bounds, Evaluator, Moment};
 use crate::hash::FastHash;
@@ -52,8 +52,13 @@ enum Formula {
 impl<'m> Generator<'m> {
     /// Compiles a task. The symmetry affects fingerprints only.
     pub fn new(task: SearchTask<'m>, symmetry: &Symmetry) -> Self {
+        Self::with_step_formulas(task, &[], symmetry)
+    }
+
+    /// Compiles a task, and formulas for [`Self::step_truth`].
+    pub fn with_step_formulas(task: SearchTask<'m>, formulas: &[Expr], symmetry: &Symmetry) -> Self {
         let converter = Converter::new(Names::new(task.steps.module(), task.instance));
-        let model = Arc::new(compile(task, symmetry, &converter));
+        let model = Arc::new(compile_with_steps(task, formulas, symmetry, &converter));
         Self::with(task, converter, model)
     }
 
@@ -219,6 +224,13 @@ impl<'m> Generator<'m> {
         })
     }
 
+    /// The truth value of the step formula at this position, if compiled code can compute it.
+    pub fn step_truth(&mut self, position: usize, before: &State, after: &State) -> Option<bool> {
+        let before = self.import(before);
+        let after = self.intern(after);
+        self.compiled.allows(position, &before, &after)
+    }
+
     /// The position of the first predicate that is false in a state, with infinite sets read as the
     /// instance's integers.
     pub(crate) fn false_predicate(&mut self, state: &State, is_over: &dyn Fn() -> bool) -> Option<usize> {
@@ -251,6 +263,11 @@ impl<'m> Generator<'m> {
             self.compiled = checker::Stepper::new(Arc::clone(self.compiled.model()));
             (self.handles, self.values) = Default::default();
         }
+        self.intern(state)
+    }
+
+    /// Interns a state. Earlier handles stay valid.
+    fn intern(&mut self, state: &State) -> Vec<Handle> {
         let import = |value: &Value| {
             self.handles.get(value).copied().unwrap_or_else(|| {
                 let handle = self.compiled.import(&self.converter.plain(value));

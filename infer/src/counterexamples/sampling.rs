@@ -180,9 +180,9 @@ impl<'a> Sampler<'a> {
         let Self { explorer, claims, .. } = *self;
         let walker = self.walkers.entry(instance).or_insert_with(|| {
             let instance = pool.instance(instance);
-            let task = SearchTask { predicates: claims.of_states, ..explorer.sampling_task(instance) };
+            let task = SearchTask { predicates: claims.bounded, ..explorer.sampling_task(instance) };
             Walker {
-                generator: Generator::new(task, &Symmetry::none()),
+                generator: Generator::with_step_formulas(task, &explorer.bounded.of_steps, &Symmetry::none()),
                 evaluator: Evaluator::new(explorer.module, instance, Bounds::Bounded),
                 mutator: Mutator::default(),
                 n_sampled: 0,
@@ -275,6 +275,15 @@ impl Trial<'_, '_> {
         self.walker.generator.first_failing(claims, state, &|| self.explorer.stop.is_set())
     }
 
+    /// The first of these state properties that is false or undefined, also without bounds on its quantifiers.
+    fn false_claim(&mut self, claims: Vec<usize>, state: &State) -> Option<usize> {
+        let claim = self.first_failing(claims.into_iter(), state)?;
+        let formula = self.claims.formula(claim);
+        let moment = Moment { now: Some(state), next: None };
+        let is_exact = formula.same_node(&self.claims.bounded[claim].formula);
+        (is_exact || self.walker.evaluator.formula(formula, moment) != Ok(true)).then_some(claim)
+    }
+
     /// The properties among the goals that read one of these variables: those of states, then those of steps.
     fn claims_reading(&self, mask: u64) -> (Vec<usize>, Vec<usize>) {
         let claims = self.query.goals.iter().filter_map(|goal| match goal {
@@ -288,8 +297,11 @@ impl Trial<'_, '_> {
     fn false_step_claim(&mut self, claims: &[usize], before: &State, after: &State) -> Option<usize> {
         self.n_states += claims.len().min(INTERPRETER_COST);
         let moment = Moment { now: Some(before), next: Some(after) };
-        let is_false =
-            |claim: &usize| self.walker.evaluator.formula(self.claims.formula(*claim), moment) == Ok(false);
+        let Walker { generator, evaluator, .. } = &mut *self.walker;
+        let is_false = |claim: &usize| {
+            generator.step_truth(claim - self.claims.of_states.len(), before, after) != Some(true)
+                && evaluator.formula(self.claims.formula(*claim), moment) == Ok(false)
+        };
         claims.iter().copied().find(is_false)
     }
 
@@ -298,7 +310,7 @@ impl Trial<'_, '_> {
         let (mut of_states, mut of_steps) = self.claims_reading(u64::MAX);
         of_states.retain(|claim| !self.query.assumed.contains(claim));
         of_steps.retain(|_| self.explorer.protocol.includes_stuttering);
-        let claim = self.first_failing(of_states.into_iter(), state);
+        let claim = self.false_claim(of_states, state);
         claim.or_else(|| self.false_step_claim(&of_steps, state, state)).map(Goal::Claim)
     }
 
@@ -310,7 +322,7 @@ impl Trial<'_, '_> {
             Goal::Candidate(id) => Some(*id),
             Goal::Claim(_) | Goal::Defined => None,
         });
-        let claim = self.first_failing(of_states.into_iter(), after);
+        let claim = self.false_claim(of_states, after);
         let claim = claim.or_else(|| self.false_step_claim(&of_steps, before, after)).map(Goal::Claim);
         claim
             .or_else(|| self.pool.first_false(self.instance, after, candidates, changed).map(Goal::Candidate))

@@ -81,12 +81,13 @@ const MAX_PROBED: u32 = 50_000_000;
 /// The reasons why a job is given up.
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 const ABANDONED: &str = "not tried with the full budget, because many other obligations are not proved";
+const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
 /// The reason of a job that is [postponed](Hooks::postpones).
 pub const POSTPONED: &str = "not tried with the full budget yet";
 
 /// Whether a reason says that the job was given up before its last stage.
 pub fn is_skipped(reason: &UnknownReason) -> bool {
-    matches!(reason, UnknownReason::Incomplete(why) if [DROPPED, ABANDONED, POSTPONED].contains(&why.as_str()))
+    matches!(reason, UnknownReason::Incomplete(why) if [DROPPED, ABANDONED, OUT_OF_TIME, POSTPONED].contains(&why.as_str()))
 }
 
 /// Whether some stage of a job has a larger budget than the cheap round. The others are speculative
@@ -211,7 +212,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         let job = self.jobs[job_idx].borrow();
         let is_proved = matches!(begun.so_far.outcome, Outcome::Proved { .. });
         if let Some(waste) = self.waste.filter(|_| is_proved || is_large(job)) {
-            waste.add(begun.rlimit_spent, is_proved);
+            waste.add(begun.rlimit_spent, begun.so_far.time_total, is_proved);
         }
     }
 
@@ -288,6 +289,9 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         let job = self.jobs[job_idx].borrow();
         if round != Round::Full && job.vc.stages.first().is_some_and(|stage| stage.rlimit > MAX_PROBED) {
             return;
+        }
+        if round != Round::Cheap && self.waste.is_some_and(Waste::is_out_of_time) {
+            return self.give_up(job_idx, OUT_OF_TIME);
         }
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);

@@ -3,10 +3,15 @@
 //!
 //! These units are the *waste*. A *round* is a pass over the open conditions, with larger budgets than the
 //! last.
+//!
+//! Resource units track time badly, and miss the work outside the solver. So a run may also have a *backstop*:
+//! a limit on its processor time.
 
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use super::{CHEAP_BUDGET, Round};
+use crate::clock::Stopwatch;
 
 /// The waste after which a round is no longer run.
 const MAX_FOR_FULL: u64 = 16_000_000;
@@ -26,20 +31,51 @@ pub struct Waste {
     n_conditions: u64,
     proved: AtomicU64,
     unproved: AtomicU64,
+    backstop: Option<Backstop>,
+}
+
+#[derive(Debug)]
+struct Backstop {
+    stopwatch: Stopwatch,
+    allowed: Duration,
+    /// The milliseconds of costly proofs, which do not count.
+    credit_ms: AtomicU64,
 }
 
 impl Waste {
     /// No waste yet, for a module with this many conditions.
     pub fn new(n_conditions: usize) -> Self {
         let n_conditions = SMALL_MODULE.max(n_conditions as u64);
-        Self { n_conditions, proved: AtomicU64::new(0), unproved: AtomicU64::new(0) }
+        Self { n_conditions, proved: AtomicU64::new(0), unproved: AtomicU64::new(0), backstop: None }
     }
 
-    pub(super) fn add(&self, rlimit: u64, is_proved: bool) {
+    /// Also gives up after this much processor time, solvers included.
+    #[must_use]
+    pub fn with_backstop(self, allowed: Duration) -> Self {
+        let backstop = Backstop { stopwatch: Stopwatch::start(), allowed, credit_ms: AtomicU64::new(0) };
+        Self { backstop: Some(backstop), ..self }
+    }
+
+    /// The processor time until the backstop, if there is one.
+    pub fn time_left(&self) -> Option<Duration> {
+        let Backstop { stopwatch, allowed, credit_ms } = self.backstop.as_ref()?;
+        let credit = Duration::from_millis(credit_ms.load(Ordering::Relaxed));
+        Some((*allowed + credit).saturating_sub(stopwatch.elapsed()))
+    }
+
+    /// Whether the backstop has been reached.
+    pub fn is_out_of_time(&self) -> bool {
+        self.time_left() == Some(Duration::ZERO)
+    }
+
+    pub(super) fn add(&self, rlimit: u64, time: Duration, is_proved: bool) {
         if !is_proved {
             self.unproved.fetch_add(rlimit, Ordering::Relaxed);
         } else if rlimit > u64::from(CHEAP_BUDGET) {
             self.proved.fetch_add(rlimit, Ordering::Relaxed);
+            if let Some(backstop) = &self.backstop {
+                backstop.credit_ms.fetch_add(u64::try_from(time.as_millis()).unwrap_or(0), Ordering::Relaxed);
+            }
         }
     }
 
@@ -65,6 +101,6 @@ impl Waste {
 
     /// Whether the run should give up.
     pub fn is_excessive(&self) -> bool {
-        self.net() >= MAX_FOR_RUN
+        self.net() >= MAX_FOR_RUN || self.is_out_of_time()
     }
 }

@@ -170,7 +170,10 @@ pub(super) fn add_auxiliary_invariants(
     let Some(dropped) = guidance.eliminated_candidates.get(&about) else { return };
     let scope = CandidateScope { about, node, specification, dropped };
     add_inductive(program, out, library, scope, guidance);
-    add_abstract_invariants(program, out, library, scope);
+    // A learned invariant is known to suffice.
+    if guidance.candidate_definition.is_none() {
+        add_abstract_invariants(program, out, library, scope);
+    }
 }
 
 /// A specification whose candidate invariants are to be proved.
