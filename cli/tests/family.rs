@@ -315,3 +315,65 @@ fn a_constant_may_switch_off_a_disjunct_of_the_initial_predicate() {
         "CONSTANT On\nVARIABLE x\nInit == (On /\\ x = 0) \\/ (~On /\\ x = -1)\nNext == x' = x\nInv == x >= 0";
     assert_proved_only_for_good("disjunct", body, ["On = TRUE", "On = FALSE"], "`On = TRUE`");
 }
+
+/// A counter that leaves any finite `Nat`, and a constraint that keeps its model below the end of `Few`.
+const UNBOUNDED_COUNTER: &str = "VARIABLE x\nFew == 0..3\nLow == x < 3\nInit == x = 0\nNext == x' = x + 1";
+
+#[test]
+fn an_override_that_only_bounds_a_set_is_dropped() {
+    let prove = |name, definitions: &str, bounds: &str| {
+        let config = format!("CONSTANT {bounds} <- Few\nCONSTRAINT Low");
+        run(&[&write_model(name, &format!("{UNBOUNDED_COUNTER}\n{definitions}"), &config), "-q"])
+    };
+    let (code, text) = prove("nat", "Inv == x \\in Nat", "Nat");
+    assert!(code == 0 && text.contains("without `Nat <- Few`"), "{text}");
+    let (code, text) =
+        prove("ballot", "Ballot == Nat \\ {7000}\nInv == x \\in Ballot \\/ x = 7000", "Ballot");
+    assert!(code == 0 && text.contains("without `Ballot <- Few`"), "{text}");
+    let (code, text) = prove("finite", "Ballot == 0..9\nInv == x \\in Ballot \\/ x > 9", "Ballot");
+    assert!(code == 3 && !text.contains("without"), "{text}");
+    let (code, text) = prove("false", "Inv == x \\in Nat /\\ x < 9", "Nat");
+    assert!(code == 3 && !text.contains("without"), "{text}");
+}
+
+#[test]
+fn a_bounding_override_stays_if_the_proof_needs_it() {
+    let body = "VARIABLE x\nFew == 0..3\nMany == 0..4\nInit == x = 0\nNext == x' \\in Nat\nInv == x < 4";
+    assert_proved_only_for_good("needed", body, ["Nat <- Few", "Nat <- Many"], "with `Nat <- Few`");
+}
+
+#[test]
+fn a_bounding_override_stays_if_the_model_check_is_cut_short() {
+    // The invariant is true of all of `Nat`, and false of the model after a million steps.
+    let body = "VARIABLE x\nMany == 0..1000000\nInit == x = 0\nNext == x' = x + 1\nInv == x \\in Nat";
+    let (code, text) = run(&[&write_model("cut-short", body, "CONSTANT Nat <- Many"), "--search", "0", "-q"]);
+    assert!(code == 3 && text.contains("the model check stopped"), "{text}");
+}
+
+#[test]
+fn stored_results_keep_the_two_families_apart() {
+    let body = format!("{UNBOUNDED_COUNTER}\nInv == x \\in Nat");
+    let file = write_model("stored", &body, "CONSTANT Nat <- Few\nCONSTRAINT Low");
+    let (cache, certificate) = (format!("{file}-cache"), format!("{file}.json"));
+    let cached = [&file, "--cache", "rw", "--cache-dir", &cache];
+    assert_eq!(run(&[&cached[..], &["--certificate", &certificate]].concat()).0, 0);
+    // A shard proves the family with the override, in which the invariant is false.
+    let codes = ["1/2", "2/2"].map(|shard| run(&[&cached[..], &["--shard", shard]].concat()).0);
+    assert!(codes.contains(&3), "{codes:?}");
+    let (code, text) = run(&["confirm", &file, "--certificate", &certificate]);
+    assert!(code == 0 && text.contains("without `Nat <- Few`"), "{text}");
+}
+
+#[test]
+fn an_imported_module_is_proved_only_as_far_as_it_is_used() {
+    let inner = "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE x\nInit == x = 0\nNext == x' = x + 2\n\
+                 Spec == Init /\\ [][Next]_x\nTHEOREM Even == Spec => [](x % 2 = 0 /\\ x \\in Nat)\n\
+                 THEOREM Later == \\A n \\in Nat : n + 1 > n\n====";
+    fs::write(folder("family-imported").join("Inner.tla"), inner).expect("a module");
+    let body = "VARIABLE x\nI == INSTANCE Inner\nInit == I!Init\nNext == I!Next\nInv == x # 1\n\
+                THEOREM Refines == Init /\\ [][Next]_x => I!Spec";
+    let (code, text) = run(&[&write_model("imported", body, ""), "--format", "json"]);
+    let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    assert_eq!(code, 0, "{text}");
+    assert_eq!(report["modules"][0]["others"][0]["proved"], serde_json::json!(["Even"]), "{text}");
+}

@@ -123,3 +123,42 @@ Inv == done => hits = Cardinality({k \in 1..Len(a) : a[k] > 0})",
     };
     count.assert_proved_with("1 .. (i - 1)");
 }
+
+#[test]
+fn an_order_fact_replaces_an_induction_that_the_solver_cannot_do() {
+    // The second conjunct is inductive, and implies `s.low <= s.high` only by infinite descent.
+    let spans = Model {
+        name: "spans",
+        body: r"CONSTANT N
+VARIABLES spans, width
+Init == spans = {} /\ width = 0
+Add == \E low \in 0..N : \E high \in low..N : spans' = spans \cup {[low |-> low, high |-> high]} /\ UNCHANGED width
+Measure == \E s \in spans : width' = s.high - s.low /\ UNCHANGED spans
+Next == Add \/ Measure
+Inv == /\ spans \subseteq [low : 0..N, high : 0..N]
+       /\ \A s \in spans : s.high < s.low => \E t \in spans : t.high < t.low /\ t.low < s.low
+       /\ width \in Nat",
+        constants: "N = 2",
+        bug: ("s.high - s.low", "s.low - s.high"),
+    };
+    spans.assert_proved_with("s.low =< s.high");
+}
+
+#[test]
+fn an_inferred_conjunct_may_need_a_standard_module() {
+    let file = folder("inferred-standard").join("M.tla");
+    let module = r#"---- MODULE M ----
+CONSTANT Key
+VARIABLES op, args, last
+Init == op = "get" /\ args \in {<<k>> : k \in Key} /\ last \in Key
+Get(k) == op' = "get" /\ args' = <<k>> /\ UNCHANGED last
+Move(k, l) == op' = "move" /\ args' = <<k, l>> /\ UNCHANGED last
+Next == (\E k, l \in Key : Get(k) \/ Move(k, l)) \/ (op = "move" /\ last' = args[2] /\ UNCHANGED <<op, args>>)
+Inv == last \in Key /\ op \in {"get", "move"} /\ args \in {<<k>> : k \in Key} \cup {<<k, l>> : k, l \in Key}
+===="#;
+    fs::write(&file, module).expect("a module");
+    let config = "INIT Init\nNEXT Next\nINVARIANT Inv\nCONSTANT Key = {a, b}\n";
+    fs::write(file.with_extension("cfg"), config).expect("a configuration");
+    let (code, report) = program::run(&[&file.display().to_string(), "--search", "600"]);
+    assert!(code == 0 && report.contains("Len(args)"), "{report}");
+}

@@ -16,6 +16,7 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::session::Session;
 use engine::verdict::TheoremStatus;
+use engine::wording::listed;
 use engine::{load, model};
 use kernel::Source;
 use kernel::certificate::{Certificate, Rule};
@@ -53,10 +54,24 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     let source = Source { sources: loaded.sources, root: loaded.root, library: loaded.library, bindings };
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, supervisor)?;
-    let report = check(&source, &certificate, &pool, &confirm::triggers::Selective);
-    let report =
-        report.map_err(|error| anyhow!("`{name}` does not match `{}`: {}", file.display(), error.message))?;
-    let confirmation = confirmation(report, &pool)?;
+    let confirm = |source: &Source| {
+        let report = check(source, &certificate, &pool, &confirm::triggers::Selective);
+        let mismatch = |message| anyhow!("`{name}` does not match `{}`: {message}", file.display());
+        confirmation(report.map_err(|error| mismatch(error.message))?, &pool)
+    };
+    let is_confirmed =
+        |result: &Result<Confirmation>| result.as_ref().is_ok_and(|it| it.status() == ExitStatus::Proved);
+    let (mut result, mut dropped) = (confirm(&source), Vec::new());
+    // The certificate does not say whether its proof was made with the bounding overrides.
+    if let Some(unbounded) =
+        loaded.model.filter(|_| !is_confirmed(&result)).and_then(|it| it.without_bounds())
+    {
+        let other = confirm(&Source { bindings: model::bindings(Some(&unbounded)).to_vec(), ..source });
+        if is_confirmed(&other) {
+            (result, dropped) = (other, unbounded.family().dropped.clone());
+        }
+    }
+    let confirmation = result?;
     let is_added = |assumption: &&String| args.strict && assumption.starts_with("ASSUME ");
     if let Some(assumption) = confirmation.assumptions.iter().find(is_added) {
         bail!("`{name}` adds `{assumption}`, which `--strict` forbids");
@@ -74,6 +89,9 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
                     .as_ref()
                     .map_or_else(|reason| format!("not confirmed: {reason}"), |_| "confirmed".to_owned());
                 let _ = writeln!(text, "  {}: {result}", theorem.name);
+            }
+            if !dropped.is_empty() {
+                let _ = writeln!(text, "kernel: without {}", listed(&dropped));
             }
             text + &report::kernel::text(&confirmation)
                 + if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" }

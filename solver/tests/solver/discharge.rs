@@ -357,6 +357,10 @@ fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
     assert!(!waste.allows(Round::Moderate));
     assert_eq!(n_tried_fully(1, Some(&Waste::new(10_000))), 40);
     assert_eq!(n_tried_fully(3, Some(&Waste::new(jobs.len()))), 4);
+    let with_time = |seconds| Waste::new(10_000).with_backstop(Duration::from_secs(seconds));
+    assert_eq!(n_tried_fully(1, Some(&with_time(3_600))), 40);
+    assert_eq!(n_tried_fully(1, Some(&with_time(0))), 0);
+    assert!(with_time(0).is_excessive() && !with_time(3_600).is_excessive());
 }
 
 #[test]
