@@ -368,10 +368,11 @@ fn load_external_module(
 pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::Module>) {
     if let Some(text) = stdlib::module(name).filter(|_| library.iter().all(|known| known.name.text != name)) {
         let modules = parse::parse_all(sources.add(format!("stdlib/{name}.pax"), text), text).value;
-        let referenced: Vec<String> =
-            modules.iter().flat_map(|module| module.referenced_modules()).map(|it| it.to_string()).collect();
+        let referenced: Vec<String> = modules.iter().flat_map(ast::Module::referenced_modules).collect();
         library.extend(modules.into_iter().map(|module| ast::Module { standard: true, ..module }));
-        referenced.iter().for_each(|name| add_standard(name, sources, library));
+        for name in referenced {
+            add_standard(&name, sources, library);
+        }
     }
 }
 

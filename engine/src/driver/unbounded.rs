@@ -15,7 +15,7 @@ use super::{Front, Run, Until, check_model, exit, prove_checked};
 use crate::attempt::Solving;
 use crate::exit::ExitStatus;
 use crate::load::LoadedModule;
-use crate::model::CheckEnd;
+use crate::model::{CheckEnd, ConfiguredModel};
 use crate::select::Selection;
 
 /// Returns the run without bounding overrides, if there are any and it succeeds or is canceled.
@@ -29,7 +29,7 @@ pub(super) fn prove(
     // All shards must have the same obligations.
     let model =
         front.model.as_ref().filter(|_| is_complete && solving.may_redecompose && !selection.is_sharded());
-    let Some(model) = model.and_then(|model| model.without_bounds()) else { return Ok(None) };
+    let Some(model) = model.and_then(ConfiguredModel::without_bounds) else { return Ok(None) };
     let Front { file, sources, ast, library, .. } = front;
     let loaded = LoadedModule::from_parsed(sources.clone(), ast.clone(), library.clone(), Some(model));
     let mut unbounded = super::front(file, loaded, front.times, Until::Typed);
