@@ -194,12 +194,12 @@ impl StageContext<'_> {
                     used_conjuncts(&run, &change).into_iter().map(|at| chosen[at]).collect();
                 self.chooser.retain_order_facts(&used);
                 let printed = self.print_conjuncts(&self.chooser.proof_graph().0);
-                outcome = Some(match self.prove_conjuncts(&printed.texts, form, Effort::Full)? {
-                    Ok((change, run)) => self.finish(printed, change, run),
-                    Err(_) => {
-                        let groups = chosen.into_iter().map(|id| vec![id]).collect();
-                        self.finish(PrintedConjuncts { texts, groups }, change, run)
-                    }
+                let pruned = self.prove_conjuncts(&printed.texts, form, Effort::Full)?;
+                outcome = Some(if let Ok((change, run)) = pruned {
+                    self.finish(printed, change, run)
+                } else {
+                    let groups = chosen.into_iter().map(|id| vec![id]).collect();
+                    self.finish(PrintedConjuncts { texts, groups }, change, run)
                 });
             }
         }
