@@ -370,8 +370,8 @@ fn an_imported_module_is_proved_only_as_far_as_it_is_used() {
                  Spec == Init /\\ [][Next]_x\nTHEOREM Even == Spec => [](x % 2 = 0 /\\ x \\in Nat)\n\
                  THEOREM Later == \\A n \\in Nat : n + 1 > n\n====";
     fs::write(folder("family-imported").join("Inner.tla"), inner).expect("a module");
-    let body = "VARIABLE x\nI == INSTANCE Inner\nInit == I!Init\nNext == I!Next\nInv == x # 1\n\
-                THEOREM Refines == Init /\\ [][Next]_x => I!Spec";
+    let body = "VARIABLE x\nI == INSTANCE Inner\nInit == I!Init\nNext == I!Next\nInv == x = x\n\
+                THEOREM Refines == I!Spec => I!Spec\nTHEOREM Never == I!Spec => [](x # 1)";
     let (code, text) = run(&[&write_model("imported", body, ""), "--format", "json"]);
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     assert_eq!(code, 0, "{text}");

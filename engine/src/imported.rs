@@ -16,7 +16,7 @@ use lang::ast::UnitKind;
 use lang::sort::RecordSort;
 use lang::source::Span;
 use lang::typed::{self, FactKind};
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{Decomposition, Extras};
 use vcgen::obligation::{ObligationIdx, Source};
 
 use crate::assumptions::consistency::any_reachable;
@@ -123,17 +123,17 @@ fn prove_imported_module(
         let mut root = root.clone();
         root.units.retain(|unit| !omitted.contains(&unit.span));
         let loaded = LoadedModule::from_parsed(front.sources.clone(), root, front.library.clone(), None);
-        driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations)
+        driver::front(&front.file, loaded, StageTimes::default(), Until::Typed)
     };
     let later = root.units.iter().rev().take_while(|unit| !is_used(unit.span, used));
     let mut omitted: Vec<Span> =
         later.filter(|unit| matches!(unit.kind, UnitKind::Theorem(_))).map(|unit| unit.span).collect();
-    let mut imported_front = analyze(&omitted);
-    if imported_front.has_errors() && !omitted.is_empty() {
-        // A definition may refer to a theorem.
-        omitted.clear();
-        imported_front = analyze(&omitted);
+    let mut imported_front = analyze(&[]);
+    match (!omitted.is_empty()).then(|| analyze(&omitted)) {
+        Some(shorter) if has_same_sorts(&shorter, &imported_front) => imported_front = shorter,
+        _ => omitted.clear(),
     }
+    driver::decompose(&mut imported_front, Extras::default(), solving.stop);
     let solving = Solving { search: None, dump_smt: None, ..*solving };
     let run = driver::prove(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
@@ -160,6 +160,14 @@ fn prove_imported_module(
         internal: Vec::new(),
         n_obligations: needed.len(),
         rlimit,
+    })
+}
+
+/// Whether two analyses of a module have no errors, and agree on all that [`unproved_theorems`] compares.
+fn has_same_sorts(one: &Front, other: &Front) -> bool {
+    one.typed.as_ref().zip(other.typed.as_ref()).is_some_and(|(one, other)| {
+        let shapes = |module| record_shapes(module).into_iter().collect::<BTreeSet<_>>();
+        one.sorts.union().or(other.sorts.union()).is_none() && shapes(one) == shapes(other)
     })
 }
 
