@@ -23,7 +23,7 @@ use crate::z3::{LINKED, z3_version};
 pub const ENCODING: &str = env!("PAXPROVE_ENCODING");
 
 /// The version of the schedule of solver calls in `discharge/tactics.rs`, on which costs depend.
-const SCHEDULE: &[u8] = b"schedule 2";
+const SCHEDULE: &[u8] = b"schedule 3";
 
 /// The cache key of a query: 32 bytes, written as 64 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

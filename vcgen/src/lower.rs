@@ -27,6 +27,7 @@
 mod clauses;
 mod cone;
 mod extensionality;
+mod focus;
 mod levels;
 mod relevance;
 mod templates;
@@ -42,6 +43,7 @@ use crate::program::Program;
 use crate::stack::with_large_stack;
 use crate::vc::{LabeledHypothesis, Stage, Term, Vc};
 use clauses::Lowered;
+pub use focus::focus;
 pub(crate) use templates::Templates;
 use terms::{Bodies, Lowering, Polarity, declared};
 pub use triggers::makes_witnesses;

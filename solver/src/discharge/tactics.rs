@@ -1,6 +1,7 @@
 //! The solver calls for one verification condition in each round: its stages, and cheaper probes before them.
 //!
-//! Soundness: every call asserts a subset of the condition's hypotheses, so an unsat result proves it.
+//! Soundness: every call asserts a subset of the condition's hypotheses, or their [focused](focus) form, so an
+//! unsat result proves it.
 //!
 //! A *stage* is one solver call on a verification condition, with its own hypotheses and budget. Hypotheses
 //! are ranked in *tiers*, the most relevant in tier 0, and a stage asserts those up to some tier. A
@@ -11,7 +12,7 @@ use std::borrow::Cow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use vcgen::lower::{EXTRA, GOAL};
+use vcgen::lower::{EXTRA, GOAL, focus};
 use vcgen::vc::{LabeledHypothesis, Stage, Vc};
 
 use super::{CallCache, Discharged, Job, NotProved, Outcome, Round, SatResultKind, StageReport};
@@ -22,9 +23,9 @@ use crate::canonical::Key;
 pub const CHEAP_BUDGET: u32 = 200_000;
 /// The largest budget of a solver call in the second round.
 const MODERATE_BUDGET: u32 = 1_500_000;
-/// The budgets of two probes in the second round: with only the close hypotheses, and with breadth-first
+/// The budgets of two probes in the second round: with the focused condition, and with breadth-first
 /// quantifier instantiation.
-const CLOSE_BUDGET: u32 = 500_000;
+const FOCUSED_BUDGET: u32 = 500_000;
 const BREADTH_FIRST_BUDGET: u32 = 1_000_000;
 /// The budget for the attempt with the hinted hypotheses.
 const HINT_BUDGET: u32 = 100_000;
@@ -38,6 +39,8 @@ enum Premises {
     Selected,
     /// The unsat core of a similar condition.
     Hinted,
+    /// Those that remain after [`focus`].
+    Focused,
 }
 
 /// A way to call the solver. `stage.rlimit` is its budget.
@@ -67,7 +70,7 @@ impl Tactic {
     fn asserts(&self, job: &Job, hypothesis: &LabeledHypothesis) -> bool {
         self.stage.asserts(hypothesis)
             && match self.premises {
-                Premises::All => true,
+                Premises::All | Premises::Focused => true,
                 Premises::Selected => hypothesis.tier == 0 || hypothesis.is_close,
                 Premises::Hinted => hypothesis.label == GOAL || job.hint.contains(&hypothesis.label),
             }
@@ -155,6 +158,12 @@ impl InProgress {
         if self.tried.is_empty() {
             self.start(job, &stages, solver);
         }
+        if round == Round::Moderate
+            && self.tried.iter().any(|(_, end)| *end == End::Exhausted)
+            && let Some(tactic) = focused_probe(&stages)
+        {
+            self.run(job, tactic, solver);
+        }
         // E-matching with more and more hypotheses. If these already swamp the solver, more will too.
         let is_stuck =
             stages.iter().filter(|it| !it.mbqi && !it.is_close && round != Round::Full).any(|it| {
@@ -171,7 +180,7 @@ impl InProgress {
             return;
         }
         if is_stuck {
-            for tactic in unsticking_probes(job) {
+            if let Some(tactic) = breadth_first_probe(&stages) {
                 self.run(job, tactic, solver);
             }
         } else {
@@ -225,9 +234,12 @@ impl InProgress {
         if let Some(end) = self.known_end(&tactic) {
             return end;
         }
-        let is_whole = tactic.n_asserted(job) == job.vc.hypotheses.len();
+        let is_focused = tactic.premises == Premises::Focused;
+        let is_whole = !is_focused && tactic.n_asserted(job) == job.vc.hypotheses.len();
         let vc = if is_whole {
             Cow::Borrowed(&job.vc)
+        } else if is_focused {
+            Cow::Owned(focus(&job.vc.for_stage(&tactic.stage)))
         } else {
             Cow::Owned(job.vc.filter_hypotheses(|it| tactic.asserts(job, it)))
         };
@@ -273,15 +285,23 @@ fn stages(job: &Job) -> Vec<Stage> {
     job.vc.stages.iter().map(|it| Stage { rlimit: it.rlimit.min(job.max_budget), ..it.clone() }).collect()
 }
 
-/// The probes for a condition that exhausts its budget. The usual causes are irrelevant hypotheses and
-/// matching loops.
-fn unsticking_probes(job: &Job) -> Vec<Tactic> {
-    let Some(widest) = job.vc.widest_stage().filter(|it| it.depth.is_none()) else { return Vec::new() };
-    let largest = job.max_budget.min(widest.rlimit);
-    let close = Stage { rlimit: largest.min(CLOSE_BUDGET), is_close: true, ..widest.clone() };
-    let close = job.vc.hypotheses.iter().any(|it| !it.is_close).then_some(close);
-    let stages = close.into_iter().chain([widest.breadth_first(largest.min(BREADTH_FIRST_BUDGET))]);
-    stages.map(|stage| Tactic::probe(stage, Premises::All)).collect()
+/// The E-matching stage with the most hypotheses among some, unless it is speculative or already has a depth.
+fn widest_stage<'s>(stages: impl Iterator<Item = &'s Stage>) -> Option<&'s Stage> {
+    let widest = stages.filter(|it| !it.mbqi && !it.is_close).max_by_key(|it| it.tier);
+    widest.filter(|it| it.depth.is_none() && it.rlimit > CHEAP_BUDGET)
+}
+
+/// A probe against irrelevant hypotheses, the usual reason why a condition exhausts a small budget.
+fn focused_probe(stages: &[Stage]) -> Option<Tactic> {
+    let widest = widest_stage(stages.iter().filter(|it| it.tier < EXTRA))?;
+    let stage = Stage { rlimit: widest.rlimit.min(FOCUSED_BUDGET), ..widest.clone() };
+    Some(Tactic::probe(stage, Premises::Focused))
+}
+
+/// A probe against matching loops.
+fn breadth_first_probe(stages: &[Stage]) -> Option<Tactic> {
+    let widest = widest_stage(stages.iter())?;
+    Some(Tactic::probe(widest.breadth_first(widest.rlimit.min(BREADTH_FIRST_BUDGET)), Premises::All))
 }
 
 /// Model-based instantiation with the first stage's hypotheses, so that earlier lemmas cannot hinder a proof

@@ -144,7 +144,7 @@ fn with_unique_name(whole: Term, label: &str, counter: &mut usize) -> Term {
 
 /// The symbol that a hypothesis labeled as a definition defines: an operator that is not unfolded, or the
 /// fresh symbol for a set, function or `CHOOSE` expression.
-fn defined_symbol(vc: &Vc, label: &str) -> Option<SymbolId> {
+pub(super) fn defined_symbol(vc: &Vc, label: &str) -> Option<SymbolId> {
     let name = label.strip_prefix("definition:")?;
     vc.symbols.iter_enumerated().find(|(_, symbol)| symbol.name == name).map(|(id, _)| id)
 }
