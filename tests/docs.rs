@@ -23,6 +23,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "not-evaluated",
     "not-honored",
     "other-configurations",
+    "out-of-time",
     "outside-model",
     "standard-module",
     "trace-mismatch",

@@ -8,9 +8,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lang::config::{self, Config};
+use lang::config::{self, Binding, Config, Replacement};
 use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::read;
+use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::{FileId, Span};
 
 use crate::load::{LoadedModule, has_theorem};
@@ -61,8 +62,32 @@ pub fn attach(loaded: &mut LoadedModule, file: &Path, explicit: Option<&Path>) {
         return;
     };
     loaded.diagnostics.extend(parsed.diagnostics);
-    let name = loaded.sources.files[id].name.clone();
-    loaded.configuration = Some(Configuration { name, span: start_of(id), config: parsed.value });
+    let (name, mut config) = (loaded.sources.files[id].name.clone(), parsed.value);
+    drop_undeclared_constants(loaded, &mut config);
+    loaded.configuration = Some(Configuration { name, span: start_of(id), config });
+}
+
+/// Removes each `C = v` for which the module has no `C`, with a warning. TLC ignores such lines, so
+/// configurations accumulate them.
+fn drop_undeclared_constants(loaded: &mut LoadedModule, config: &mut Config) {
+    let options = resolve::Options {
+        purpose: Purpose::ModelChecking,
+        bindings: &config.bindings,
+        ..resolve::Options::default()
+    };
+    if config.bindings.is_empty() || loaded.diagnostics.iter().any(|it| it.severity == Severity::Error) {
+        return;
+    }
+    let resolved = resolve::resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &options);
+    for error in resolved.diagnostics.into_iter().filter(|it| it.code == Code("unknown-name")) {
+        let is_unknown =
+            |it: &Binding| matches!(it.to, Replacement::Value(_)) && it.name.span == error.primary.span;
+        if let Some(position) = config.bindings.iter().position(is_unknown) {
+            config.bindings.remove(position);
+            let message = format!("{}; the line is ignored, as by TLC", error.message);
+            loaded.diagnostics.push(Diagnostic { message, ..error.warning() });
+        }
+    }
 }
 
 /// Parses a configuration file, or the configuration inside a module's file.

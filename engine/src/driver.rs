@@ -5,6 +5,7 @@
 //! A *fact* is an assumption, axiom or theorem of the module. An *implicit assumption* is one that the prover
 //! adds, such as that a set is finite.
 
+mod backstop;
 mod strict;
 mod unbounded;
 
@@ -40,7 +41,7 @@ use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
-use crate::options::{DEFAULT_SEARCH, ProofRequest};
+use crate::options::ProofRequest;
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
 use crate::scheduler::{self, ProofState, Results};
@@ -48,11 +49,10 @@ use crate::select::Selection;
 use crate::stop::Stop;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Verdicts};
+pub use backstop::decompose_for_proof;
 use strict::prove_strictly;
 
-/// The processor time after which the proof of a TLC model gives up, as a multiple of `--search`.
-const BACKSTOP_FACTOR: u32 = 4;
-/// The share of that time, in percent, that the proof without bounding overrides may take.
+/// The share of the time until the backstop, in percent, that the proof without bounding overrides may take.
 const UNBOUNDED_PERCENT: u32 = 75;
 
 /// The output of the front end: a module and its obligations, as far as it had no errors.
@@ -284,7 +284,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
 }
 
 /// Takes a module that has sorts as far as its obligations. It gets none if this finds an error or is canceled.
-pub fn decompose(front: &mut Front, extras: Extras, stop: &Stop) {
+pub(crate) fn decompose(front: &mut Front, extras: Extras, stop: &Stop) {
     let Some(typed) = &front.typed else { return };
     let budget = Budget::new(Arc::clone(stop.flag()));
     let mut decomposed =
@@ -314,9 +314,7 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 /// [`prove`], accepting every implicit assumption that is not false of the configured model.
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let run = check_model(front, solving);
-    // A smaller `--search` than the default does not shorten the proof.
-    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
-    let (allowed, stopwatch) = (BACKSTOP_FACTOR * search, Stopwatch::start());
+    let (allowed, stopwatch) = (backstop::time_for_proof(&run.front, solving), Stopwatch::start());
     let first_share = allowed * UNBOUNDED_PERCENT / 100;
     match unbounded::prove(&run, selection, solving, first_share)? {
         Some(run) => Ok(run),

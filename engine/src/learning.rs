@@ -19,6 +19,8 @@ pub enum Request {
     Properties {
         /// The names of the theorems that follow from the others, so that they need not be part of it.
         implied: BTreeSet<String>,
+        /// The names of the theorems that are proved already.
+        proved: BTreeSet<String>,
     },
     /// It should imply the premises of liveness proofs.
     Premises(Box<Demand>),

@@ -16,6 +16,7 @@ mod assumptions;
 mod candidate_filter;
 mod helpers;
 mod houdini;
+mod independent;
 mod learning;
 mod liveness;
 mod retry;
@@ -60,7 +61,11 @@ const BREADTH_FIRST: Strategy = Strategy {
 const CLAUSE_LEARNING: Strategy = Strategy { name: "clause learning", apply: learning::strengthen };
 
 /// The strategies of the quick sweep, in order.
-const QUICK_SWEEP: [Strategy; 2] = [IMPLICIT_ASSUMPTIONS, CLAUSE_LEARNING];
+const QUICK_SWEEP: [Strategy; 3] = [
+    Strategy { apply: assumptions::add_implicit_unless_refuted, ..IMPLICIT_ASSUMPTIONS },
+    CLAUSE_LEARNING,
+    Strategy { name: "independent proofs", apply: independent::prove_blocked },
+];
 
 /// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
 const FULL_SWEEP: [Strategy; 14] = [
@@ -119,6 +124,12 @@ impl ProofState {
     /// The number of theorems of which everything but a liveness property is proved.
     fn n_awaiting_liveness(&self) -> usize {
         self.results.verdicts.theorems.iter().filter(|verdict| verdict.awaits_liveness()).count()
+    }
+
+    /// Whether everything but a liveness property is proved of the theorem with this fact index.
+    fn awaits_liveness(&self, fact: usize) -> bool {
+        let mut theorems = self.decomposition.tree.theorems.iter().zip(&self.results.verdicts.theorems);
+        theorems.any(|(plan, verdict)| plan.fact == fact && verdict.awaits_liveness())
     }
 
     /// Replaces this state by a better candidate. Returns whether it did.

@@ -17,19 +17,22 @@ const MAX_COUNTEREXAMPLES: usize = 300;
 /// spend on them in vain.
 const MAX_PROOFS: usize = 12;
 const MAX_WASTE: u64 = 8_000_000;
-/// The processor time, as a multiple of that of a counterexample search.
-const TIME_FACTOR: u32 = 2;
+/// The processor time, in percent of that of a counterexample search.
+const TIME_PERCENT: u32 = 230;
 
 /// The [`Learner`](engine::learning::Learner) of this crate. Its budget counts counterexamples; processor time
 /// is a backstop.
 pub fn learn(front: &Front, solving: &Solving<'_>, request: &Request) -> Learned {
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
     let theorems = match request {
-        Request::Properties { implied } => extract_protocol(typed, implied).map(|protocol| protocol.theorems),
+        // No invariant helps if only lemmas are left.
+        Request::Properties { implied, proved } => extract_protocol(typed, implied)
+            .map(|protocol| protocol.theorems)
+            .filter(|theorems| theorems.iter().any(|idx| !proved.contains(&typed.facts[*idx].name))),
         Request::Premises(demand) => Some(vec![demand.theorem]),
     };
     let Some(theorems) = theorems else { return Learned::Nothing };
-    let processor_time = processor_time * TIME_FACTOR;
+    let processor_time = processor_time * TIME_PERCENT / 100;
     let budget = Budget {
         n_counterexamples: MAX_COUNTEREXAMPLES,
         n_proofs: MAX_PROOFS,

@@ -6,6 +6,7 @@ use anyhow::Result;
 
 use crate::counterexamples::Goal;
 use crate::edit::InvariantForm;
+use crate::pool::CandidateId;
 use crate::proof::{Effort, finite_sets};
 use crate::result::Lemmas;
 use crate::stage::StageContext;
@@ -23,15 +24,10 @@ impl StageContext<'_> {
         self.chooser.settle_for_lemmas(&kept);
         (self.report_progress)("proving the inductive conjuncts");
         for _ in 0..N_ATTEMPTS {
-            let Ok(chosen) = self.chooser.choose() else { break };
+            let Some(chosen) = self.choose_lemmas(is_strategy) else { break };
             let (claims, printed) = (self.chooser.claims(), self.print_conjuncts(&chosen));
             let mut complete = protocol.claims_of_theorems.clone();
             complete.retain(|(_, own)| own.iter().all(|claim| claims.contains(claim)));
-            let needs_conjuncts = |claim: &usize| !self.chooser.support_of(Goal::Claim(*claim)).is_empty();
-            let is_useful = complete.iter().flat_map(|(_, own)| own).any(needs_conjuncts);
-            if if is_strategy { !is_useful } else { chosen.is_empty() } {
-                break;
-            }
             let texts: Vec<String> =
                 claims.iter().map(|claim| self.claim_text(*claim)).chain(printed.texts).collect();
             match self.prove_conjuncts(&texts, InvariantForm::Lemmas, Effort::Brief)? {
@@ -57,5 +53,30 @@ impl StageContext<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// Selects the candidates for the properties that are still goals, unless that is of no use. With
+    /// `needs_theorem`, the properties of theorems that cannot be completed are dropped.
+    fn choose_lemmas(&mut self, needs_theorem: bool) -> Option<Vec<CandidateId>> {
+        loop {
+            let chosen = self.chooser.choose().ok()?;
+            if !needs_theorem {
+                return Some(chosen).filter(|chosen| !chosen.is_empty());
+            }
+            let (protocol, mut claims) = (self.explorer.protocol, self.chooser.claims());
+            let (complete, incomplete): (Vec<&Vec<usize>>, Vec<&Vec<usize>>) =
+                (protocol.claims_of_theorems.iter())
+                    .map(|(_, own)| own)
+                    .partition(|own| own.iter().all(|claim| claims.contains(claim)));
+            let is_in =
+                |theorems: &[&Vec<usize>], claim: &usize| theorems.iter().any(|own| own.contains(claim));
+            claims.retain(|it| is_in(&incomplete, it) && !is_in(&complete, it) && !self.claims.is_type(*it));
+            if complete.is_empty() || claims.is_empty() {
+                return (!complete.is_empty()).then_some(chosen);
+            }
+            for claim in claims {
+                self.chooser.drop_goal(Goal::Claim(claim));
+            }
+        }
     }
 }

@@ -39,7 +39,7 @@ pub(crate) struct Protocol {
     pub(crate) step_claims: Vec<(String, Expr)>,
     /// Whether the step properties must also hold of stuttering steps.
     pub(crate) includes_stuttering: bool,
-    /// For each invariance theorem, its index among the facts and the indices of its `claims`.
+    /// For each invariance theorem that is not proved yet, its index among the facts and the indices of its `claims`.
     pub(crate) claims_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
     pub(crate) implicit_assumption: Option<Expr>,

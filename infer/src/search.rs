@@ -55,10 +55,12 @@ const SHARE_FOR_VIOLATIONS: u32 = 20;
 /// The delay after which a second thread searches for violations far from the initial states.
 const DEEP_SEARCH_DELAY: Duration = Duration::from_secs(2);
 
-/// The share of the time, in percent, after which no more clauses are learned.
+/// The share of the time, in percent, after which no more clauses are learned; the rest is for proving the
+/// inductive part. It is smaller for a [`Budget`], which is too short for a proof otherwise.
 const LEARNING_PERCENT: u32 = 85;
+const BUDGET_LEARNING_PERCENT: u32 = 75;
 /// The share, in percent, of the time until the prover's backstop that inference may take.
-const RUN_PERCENT: u32 = 70;
+const RUN_PERCENT: u32 = 80;
 /// The size beyond which sampling finds counterexamples faster than a circuit does.
 const MAX_GATES: usize = 300_000;
 
@@ -118,7 +120,8 @@ pub fn infer(
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    infer_for(front, solving, options, &Request::Properties { implied: BTreeSet::new() }, report_progress)
+    let request = Request::Properties { implied: BTreeSet::new(), proved: BTreeSet::new() };
+    infer_for(front, solving, options, &request, report_progress)
 }
 
 /// [`infer`], for a request of the prover.
@@ -141,6 +144,7 @@ pub(crate) fn infer_for(
                 first.saturating_sub(now) >= first * RUN_PERCENT / 100 * percent / 100
             })
     };
+    let learning_percent = if options.budget.is_some() { BUDGET_LEARNING_PERCENT } else { LEARNING_PERCENT };
     let clock =
         &Clock { stop: Stop::default(), is_late: AtomicBool::new(false), deadline: start + options.time };
     let (done, is_done) = mpsc::channel::<()>();
@@ -148,7 +152,7 @@ pub(crate) fn infer_for(
     thread::scope(|scope| {
         scope.spawn(move || {
             while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                clock.is_late.store(is_spent(LEARNING_PERCENT), Ordering::Relaxed);
+                clock.is_late.store(is_spent(learning_percent), Ordering::Relaxed);
                 if let Some(reason) = user.reason().or(is_spent(100).then_some(Reason::Time)) {
                     clock.stop.set(reason);
                     break;
@@ -186,9 +190,13 @@ fn run_inference(
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
     let (protocol, mut module, unused) = match request {
-        Request::Properties { implied } => {
+        Request::Properties { implied, proved } => {
             let (module, unused) = with_synthetic_uses(prover.front, typed);
-            (extract_protocol(&module, implied), module, unused)
+            let mut protocol = extract_protocol(&module, implied);
+            if let Some(protocol) = &mut protocol {
+                protocol.claims_of_theorems.retain(|(fact, _)| !proved.contains(&module.facts[*fact].name));
+            }
+            (protocol, module, unused)
         }
         Request::Premises(demand) => {
             (demanded_protocol(&demand.module, demand), demand.module.clone(), Vec::new())

@@ -176,36 +176,67 @@ fn subset_of_size(binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
 
 /// The sets that must be finite, if `\E n \in Nat : P` then holds of every sufficiently large `n`.
 fn exceeded_sets(program: &Program, binder: &Binder, body: &Expr) -> Option<Vec<Expr>> {
-    let is_unbounded = |set: &Expr| matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int));
-    let is_number = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == binder.local);
-    let is_fixed = |e: &Expr| !expr::mentions_free(e, binder.local);
-    let holds_if_large = |atom: &Expr| match &atom.kind {
-        ExprKind::Compare(_, low, high) => is_fixed(low) && is_number(high),
-        ExprKind::In(element, set) => is_number(element) && is_unbounded(set),
-        ExprKind::Not(inner) => matches!(&inner.kind, ExprKind::Equal(left, right)
-            if (is_number(left) && is_fixed(right)) || (is_fixed(left) && is_number(right))),
-        _ => false,
-    };
-    let domain = binder.domain.as_ref();
     if program.sort_of(binder.local) != Sort::Int || !expr::mentions_free(body, binder.local) {
         return None;
     }
-    let mut sets = Vec::new();
-    for part in expr::conjuncts(body).iter().filter(|part| !holds_if_large(part)) {
-        sets.push(match (&part.kind, part.binders()) {
-            (ExprKind::Not(inner), _) => match &inner.kind {
-                ExprKind::In(element, set) if is_number(element) && is_fixed(set) => set.clone(),
-                _ => return None,
-            },
-            (ExprKind::Quantifier(Quantifier::Forall, _, atom), [Binder { domain: Some(set), .. }])
-                if is_fixed(set) && holds_if_large(atom) =>
-            {
-                set.clone()
+    let sets = LargeNumber(binder.local).finite_sets_for(body, true).filter(|sets| !sets.is_empty())?;
+    binder.domain.as_ref().is_none_or(|set| is_unbounded(&rewrite_closed(program, set))).then_some(sets)
+}
+
+fn is_unbounded(set: &Expr) -> bool {
+    matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int))
+}
+
+/// An integer variable that is taken to be sufficiently large.
+#[derive(Clone, Copy)]
+struct LargeNumber(LocalId);
+
+impl LargeNumber {
+    /// The sets that must be finite for a formula to have this truth value from some number on; `None` if it
+    /// need not. Finitely many such formulas have their values together from the greatest of their numbers on.
+    fn finite_sets_for(self, formula: &Expr, value: bool) -> Option<Vec<Expr>> {
+        let is_number = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == self.0);
+        let is_fixed = |e: &Expr| !expr::mentions_free(e, self.0);
+        let exceeds = |high: &Expr, low: &Expr| is_number(high) && is_fixed(low);
+        let junction = |parts: &[(&Expr, bool)], needs_all: bool| {
+            let mut sets = parts.iter().map(|(part, value)| self.finite_sets_for(part, *value));
+            if needs_all { Some(sets.collect::<Option<Vec<_>>>()?.concat()) } else { sets.find_map(|it| it) }
+        };
+        match &formula.kind {
+            ExprKind::Not(inner) => self.finite_sets_for(inner, !value),
+            ExprKind::And(items) | ExprKind::Or(items) => {
+                let parts: Vec<(&Expr, bool)> = items.iter().map(|item| (item, value)).collect();
+                junction(&parts, matches!(formula.kind, ExprKind::And(_)) == value)
             }
-            _ => return None,
-        });
+            ExprKind::Implies(premise, conclusion) => {
+                junction(&[(premise, !value), (conclusion, value)], !value)
+            }
+            ExprKind::Compare(_, low, high) => {
+                (if value { exceeds(high, low) } else { exceeds(low, high) }).then(Vec::new)
+            }
+            ExprKind::Equal(left, right) => {
+                (!value && (exceeds(left, right) || exceeds(right, left))).then(Vec::new)
+            }
+            ExprKind::In(element, set) if exceeds(element, set) => {
+                if value {
+                    is_unbounded(set).then(Vec::new)
+                } else {
+                    Some(vec![set.clone()])
+                }
+            }
+            ExprKind::Quantifier(quantifier, binders, body)
+                if (*quantifier == Quantifier::Forall) == value =>
+            {
+                let mut sets = self.finite_sets_for(body, value)?;
+                for binder in binders {
+                    sets.push(binder.domain.clone().filter(is_fixed)?);
+                }
+                let is_closed = |set: &Expr| binders.iter().all(|it| !expr::mentions_free(set, it.local));
+                sets.iter().all(is_closed).then_some(sets)
+            }
+            _ => None,
+        }
     }
-    (!sets.is_empty() && domain.is_none_or(|set| is_unbounded(&rewrite_closed(program, set)))).then_some(sets)
 }
 
 /// The formula that the sets are finite of which `set` is a subset, an image or a union.

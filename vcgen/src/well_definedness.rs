@@ -99,6 +99,8 @@ struct Walk<'a> {
     facts: Vec<Rc<TypeFact>>,
     /// The facts whose own conditions are being computed.
     facts_in_use: Vec<Rc<TypeFact>>,
+    /// During a search for evidence, the number of terms that it may still visit. At zero it is discarded.
+    evidence_budget: Option<usize>,
     /// The variables whose next values are known to be defined.
     typed_next: BTreeSet<VariableId>,
     /// The next values that the enclosing branch assigns.
@@ -198,6 +200,7 @@ impl<'p> Analysis<'p> {
             bound: Vec::new(),
             facts: Vec::new(),
             facts_in_use: Vec::new(),
+            evidence_budget: None,
             typed_next: self.program.module.variables.ids().filter(is_typed).collect(),
             assigned: BTreeMap::new(),
             recursive: Vec::new(),
@@ -222,10 +225,11 @@ impl Range {
 impl Walk<'_> {
     /// The conditions under which an expression meets a demand.
     fn visit(&mut self, e: &Expr, demand: Demand) -> Vec<Condition> {
-        // A canceled decomposition is discarded.
-        if self.program.budget().is_stopped() {
+        // A canceled decomposition is discarded, and so is evidence that exceeds its budget.
+        if self.program.budget().is_stopped() || self.evidence_budget == Some(0) {
             return Vec::new();
         }
+        self.evidence_budget = self.evidence_budget.map(|left| left - 1);
         self.exempt(e, demand).unwrap_or_else(|| self.defined(e))
     }
 

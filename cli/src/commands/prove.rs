@@ -217,7 +217,7 @@ pub fn prove_files(
                 stream.print_model(&front, &outcome, &watcher);
             }
             // After an interrupt, the remaining files get no obligations and are reported as not tried.
-            driver::decompose(&mut front, until.extras(), &stop);
+            driver::decompose_for_proof(&mut front, until.extras(), &solving);
             let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;

@@ -13,7 +13,7 @@ use vcgen::obligation::VacuitySubject;
 use super::{ProofState, Prover, Tie, has_open_theorem, houdini, retry};
 use crate::attempt::Solving;
 use crate::model::assumptions::{Strength, add_model_assumptions, without_model_assumptions};
-use crate::verdict::VacuityVerdict;
+use crate::verdict::{TheoremStatus, VacuityVerdict};
 
 /// The maximum number of assumptions whose removal is tried.
 const MAX_TRIALS: usize = 6;
@@ -58,16 +58,23 @@ pub(super) fn add_implicit(prover: &mut Prover<'_>, state: &mut ProofState) -> R
     Ok(())
 }
 
+/// [`add_implicit`], unless there is a counterexample to induction. That mostly calls for a stronger invariant,
+/// and clause learning makes the same assumptions.
+pub(super) fn add_implicit_unless_refuted(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    let is_violated = !state.theorems(|status| matches!(status, TheoremStatus::Refuted(_))).is_empty();
+    if state.results.has_counterexample() && !is_violated { Ok(()) } else { add_implicit(prover, state) }
+}
+
 /// Proves again for the narrowest family of models, then drops the assumptions that the proof does not need.
 pub(super) fn narrow_family(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let Some(model) = prover.front.model.as_ref().filter(|_| prover.solving.may_redecompose) else {
         return Ok(());
     };
-    let base = state.module.clone();
-    let mut module = base.clone();
+    let mut module = state.module.clone();
     if !may_assume(prover, state) || !add_model_assumptions(&mut module, model, Strength::Values) {
         return Ok(());
     }
+    let base = state.module.clone();
     // These assumptions exclude degenerate instances and make arithmetic linear, which leaves easy queries.
     let solving = &Solving { postpones: true, ..*prover.solving };
     prover.with_solving(solving, |prover| {

@@ -1,9 +1,8 @@
 //! Houdini: strengthens an invariant with the largest inductive subset of the module's other state
 //! predicates.
 //!
-//! The same strategy proves a refinement jointly with the invariants of the abstract module, and proves
-//! blocked theorems without the unproved ones. A theorem is *blocked* if its proof uses an unproved one. All
-//! three only set the `Guidance`, the options for another decomposition of the same module.
+//! The same strategy proves a refinement jointly with the invariants of the abstract module, and ends with the
+//! [independent proofs](super::independent) of blocked theorems. All three only set the `Guidance`, the options for another decomposition of the same module.
 
 use std::collections::BTreeSet;
 
@@ -17,6 +16,7 @@ use vcgen::obligation::{GeneratedInvariants, ObligationIdx, ObligationKind, Theo
 
 use super::candidate_filter::filter_candidates;
 use super::helpers::{obligations_of, untried_helpers, used_obligations, withdraw_failed};
+use super::independent::prove_separable;
 use super::{ProofState, Prover, Results, Tie};
 use crate::attempt::{AttemptContext, Finding, attempt};
 use crate::event::{Event, Phase};
@@ -27,9 +27,6 @@ use crate::wording::listed;
 /// The budget in resource units, or half the cost of the first pass if that is more: a failure should not
 /// take many times as long as a proof.
 const BUDGET: u64 = 20_000_000;
-
-/// After a counterexample, only a proof of fewer resource units is repeated without the unproved theorems.
-const CHEAP: u64 = 500_000;
 
 const OUT_OF_BUDGET: &str = "the search for invariants among the module's other definitions ran out of budget; \
                              state those that you know to be invariants as theorems";
@@ -123,26 +120,12 @@ impl Houdini<'_, '_> {
                 state.accept(candidate, Tie::Current);
             }
         }
-        // A blocked theorem may have a proof without the unproved ones. Each round may expose more of those.
-        while self.budget > 0 && has_separable_theorem(state) {
-            let unproved = state.theorems(|status| {
-                matches!(
-                    status,
-                    TheoremStatus::NotProved(_)
-                        | TheoremStatus::Refuted(_)
-                        | TheoremStatus::NoProof
-                        | TheoremStatus::Assumed
-                )
-            });
-            if unproved.is_subset(&self.guidance.unproved) {
-                break;
-            }
-            self.guidance.unproved.extend(unproved);
-            if !self.propose(state)? {
-                break;
-            }
+        if self.budget == 0 {
+            return Ok(());
         }
-        Ok(())
+        // The effort that the unproved theorems have wasted should not cost the others their proofs.
+        let guidance = std::mem::take(&mut self.guidance);
+        self.prover.with_new_budget(|prover| prove_separable(prover, state, guidance))
     }
 
     /// Proves the module with the current guidance. Returns whether the result was accepted.
@@ -225,17 +208,6 @@ impl Houdini<'_, '_> {
         }
         Ok(!failed.is_empty())
     }
-}
-
-/// Whether a blocked theorem is worth another proof without the unproved ones. After a counterexample, that is
-/// so only if it has no other rule left, which suggests that it depends on them by accident.
-fn has_separable_theorem(state: &ProofState) -> bool {
-    let mut theorems = state.decomposition.tree.theorems.iter().zip(&state.results.verdicts.theorems);
-    theorems.any(|(plan, verdict)| {
-        let is_last_rule = verdict.alternative.is_some_and(|idx| idx + 1 == plan.alternatives.len());
-        matches!(verdict.status, TheoremStatus::Blocked { .. })
-            && (!state.results.has_counterexample() || (is_last_rule && state.results.cost() < CHEAP))
-    })
 }
 
 /// Whether a larger budget would not help an obligation.

@@ -32,13 +32,15 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
         .theorems(|status| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_)))
         .is_empty();
     let is_violated = !state.theorems(|status| matches!(status, TheoremStatus::Refuted(_))).is_empty();
+    let facts = state.theorems(|status| *status == TheoremStatus::Proved);
+    let names = facts.into_iter().map(|idx| state.module.facts[idx].name.clone()).collect();
     if solving.may_redecompose
         && selection.is_everything()
         && has_failed
         && !prover.has_learned
         && let Some((front, proposal)) = learn(
             prover,
-            Request::Properties { implied: implied_theorems(state) },
+            Request::Properties { implied: implied_theorems(state), proved: names },
             Strength::Relations,
             is_violated,
         )
@@ -108,7 +110,11 @@ fn propose(
     let Some((first_open, _)) = open.next() else { return Ok(()) };
     let mut candidate = None;
     if let Some(module) = with_definition(prover, &state.module, &mut front, proposal) {
-        candidate = prover.prove_variant(state, module, &guidance_for(proposal, first_open))?;
+        // An earlier theorem that the proposal does not cover would block those that it does.
+        let mut unproved = state.theorems(|status| *status != TheoremStatus::Proved);
+        unproved.retain(|idx| *idx < first_open && !state.awaits_liveness(*idx));
+        let guidance = Guidance { unproved, ..guidance_for(proposal, first_open) };
+        candidate = prover.prove_variant(state, module, &guidance)?;
     }
     let (strength, sources) = (front.model.as_ref().map(|model| model.strength), Some(front.sources));
     let is_accepted =

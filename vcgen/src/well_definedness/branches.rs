@@ -52,9 +52,18 @@ impl<'a> BranchWalk<'a> {
 
     /// The conditions of the next value of a variable, where the guards hold.
     pub(crate) fn value_conditions(&mut self, variable: VariableId, demand: Demand) -> Vec<Condition> {
+        distinct(self.repeated_value_conditions(variable, demand))
+    }
+
+    /// [`Self::value_conditions`] with repetitions, whose removal takes longer than the traversal.
+    pub(crate) fn repeated_value_conditions(
+        &mut self,
+        variable: VariableId,
+        demand: Demand,
+    ) -> Vec<Condition> {
         let assigned = self.walk.assigned.get(&variable).cloned();
         let value = assigned.unwrap_or_else(|| next_variable(self.walk.program, variable, self.span));
-        distinct(self.walk.visit(&value, demand))
+        self.walk.visit(&value, demand)
     }
 
     /// Whether the branch assigns a variable or puts its next value into a set.

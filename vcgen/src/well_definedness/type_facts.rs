@@ -21,6 +21,8 @@ use crate::program::Program;
 
 /// How many facts may rely on each other in a chain.
 const MAX_CHAIN: usize = 3;
+/// How many terms the search for one term's evidence may visit; along a chain their number multiplies.
+const EVIDENCE_BUDGET: usize = 1_000;
 
 /// `\A binders : guards => subject` lies in its sort, if all `sources` are defined.
 pub(super) struct TypeFact {
@@ -289,6 +291,17 @@ impl Walk<'_> {
         if self.facts_in_use.len() >= MAX_CHAIN {
             return None;
         }
+        if self.evidence_budget.is_some() {
+            return self.search_evidence(term);
+        }
+        self.evidence_budget = Some(EVIDENCE_BUDGET);
+        let found = self.search_evidence(term);
+        self.evidence_budget = None;
+        found
+    }
+
+    /// The best evidence that is complete when the budget runs out.
+    fn search_evidence(&mut self, term: &Expr) -> Option<Evidence> {
         let program = self.program;
         let is_symbol =
             matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
@@ -304,6 +317,9 @@ impl Walk<'_> {
         let mut best: Option<Evidence> = None;
         for (fact, map) in matching {
             let evidence = self.evidence_from(&fact, &map);
+            if self.evidence_budget == Some(0) {
+                break;
+            }
             if evidence.is_unconditional() {
                 return Some(evidence);
             }

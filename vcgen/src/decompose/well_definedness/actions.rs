@@ -159,12 +159,14 @@ impl<'p> StepConditions<'p> {
         let mut walk = self.analysis.branch(branch);
         let mut conditions = Vec::new();
         for id in self.cone.0.iter().copied().filter(|id| !branch.keeps(*id)) {
-            let defined = self.types.is_typed(id).then(|| walk.value_conditions(id, Demand::Defined));
+            let defined =
+                self.types.is_typed(id).then(|| walk.repeated_value_conditions(id, Demand::Defined));
             // `VariableTypes` found that another `[][A]_v` gives the type, or that the branch is never taken.
             let may_be_untyped = self.specification.next.len() > 1 || is_never_taken(self.program, branch);
             let is_untyped = |it: &Condition| it.is_impossible() || it.untyped_variable().is_some();
             let defined = defined.filter(|defined| !(may_be_untyped && defined.iter().any(is_untyped)));
-            conditions.extend(defined.unwrap_or_else(|| walk.value_conditions(id, Demand::Projected)));
+            conditions
+                .extend(defined.unwrap_or_else(|| walk.repeated_value_conditions(id, Demand::Projected)));
         }
         conditions
     }

@@ -3,11 +3,13 @@
 
 use std::collections::BTreeMap;
 
+use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
 use crate::action::{Branch, Step};
+use crate::alpha::AlphaEquivalent;
 use crate::decompose::facts::is_constant;
 use crate::decompose::step_context::tier;
 use crate::decompose::tree_builder::TreeBuilder;
@@ -43,8 +45,8 @@ impl OpenConditions {
 
     fn of(conditions: Vec<Condition>, left_of: impl Fn(&Expr) -> Option<Expr>) -> Self {
         let mut open = Vec::new();
-        for condition in conditions {
-            let parts = left_of(&condition.formula()).map_or_else(Vec::new, |left| expr::conjuncts(&left));
+        for (formula, condition) in without_subsumed(conditions) {
+            let parts = left_of(&formula).map_or_else(Vec::new, |left| expr::conjuncts(&left));
             open.extend(parts.into_iter().map(|part| (part, Some(condition.clone()))));
         }
         // `FALSE` absorbs the other conjuncts.
@@ -80,28 +82,57 @@ impl OpenConditions {
         obligations: &[ObligationIdx],
         branch: Option<&Branch>,
     ) {
+        let mut described: BTreeMap<usize, UndefinedTerm> = BTreeMap::new();
         for idx in obligations {
             let obligation = &mut out.tree.obligations[*idx];
             let segments = obligation.id.strip_prefix(path).unwrap_or_default();
             let number = segments.split(['.', '#']).nth(1).and_then(|it| it.parse::<usize>().ok());
-            let entry = match self.0.as_slice() {
-                [only] => Some(only),
-                several => number.and_then(|number| several.get(number.checked_sub(1)?)),
-            };
+            let position = if self.0.len() == 1 { Some(0) } else { number.and_then(|it| it.checked_sub(1)) };
+            let entry = position.and_then(|at| Some((at, self.0.get(at)?.1.as_ref()?)));
             // A state that falsifies a well-definedness condition does not refute the theorem.
             obligation.original = None;
-            obligation.undefined = Some(match entry.and_then(|(_, condition)| condition.as_ref()) {
-                Some(condition) => {
+            obligation.undefined = Some(match entry {
+                Some((position, condition)) => {
                     obligation.span = condition.term.span;
                     if matches!(condition.term.kind, ExprKind::Choose(..)) {
                         postpone_choices(program, &mut obligation.hypotheses);
                     }
-                    describe_undefined_term(program, condition, branch)
+                    let describe = || describe_undefined_term(program, condition, branch);
+                    described.entry(position).or_insert_with(describe).clone()
                 }
                 None => UndefinedTerm { term: None, remedy: None },
             });
         }
     }
+}
+
+/// The conditions with their formulas, without those that another one implies because it has the same conclusion
+/// and a subset of their premises. A `LET` definition has the same conditions wherever it is used.
+fn without_subsumed(conditions: Vec<Condition>) -> Vec<(Expr, Condition)> {
+    let mut formulas: Vec<Option<Expr>> = conditions.iter().map(|it| Some(it.formula())).collect();
+    let mut kept: IndexMap<AlphaEquivalent, Vec<(usize, IndexSet<AlphaEquivalent>)>> = IndexMap::new();
+    for position in 0..formulas.len() {
+        let Some(mut conclusion) = formulas[position].as_ref() else { continue };
+        let mut premises = IndexSet::new();
+        while let ExprKind::Implies(premise, rest) = &conclusion.kind {
+            premises.extend(expr::conjuncts(premise).into_iter().map(AlphaEquivalent));
+            conclusion = rest;
+        }
+        let rivals = kept.entry(AlphaEquivalent(conclusion.clone())).or_default();
+        if rivals.iter().any(|(_, others)| others.is_subset(&premises)) {
+            formulas[position] = None;
+            continue;
+        }
+        for (weaker, _) in rivals.extract_if(.., |(_, others)| premises.is_subset(others)) {
+            formulas[weaker] = None;
+        }
+        rivals.push((position, premises));
+    }
+    formulas
+        .into_iter()
+        .zip(conditions)
+        .filter_map(|(formula, condition)| Some((formula?, condition)))
+        .collect()
 }
 
 /// Moves the facts that mention a `CHOOSE` to the last tier (relevance rank), so that the solver gets them

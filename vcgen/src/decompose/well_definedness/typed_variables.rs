@@ -259,7 +259,7 @@ fn untyped_cause(
     if !walk.gives_value(variable) {
         return cause(None, false);
     }
-    let conditions = walk.value_conditions(variable, Demand::Defined);
+    let conditions = walk.repeated_value_conditions(variable, Demand::Defined);
     match conditions.iter().find_map(Condition::untyped_variable) {
         Some((from, Time::Now)) => cause(Some(from), false),
         Some((_, Time::Next)) => cause(None, false),

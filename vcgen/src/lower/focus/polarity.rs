@@ -42,7 +42,8 @@ pub(super) fn drop_blocked_clauses(vc: &mut Vc) {
     let mut uses = uses.iter();
     vc.hypotheses.retain_mut(|hypothesis| {
         let clauses = clauses_of(&hypothesis.formula).iter().zip(&mut uses);
-        let kept: Vec<Term> = clauses.filter(|(_, it)| it.is_kept).map(|(clause, _)| clause.clone()).collect();
+        let kept: Vec<Term> =
+            clauses.filter(|(_, it)| it.is_kept).map(|(clause, _)| clause.clone()).collect();
         let has_clause = !kept.is_empty();
         hypothesis.formula = Term::And(kept);
         has_clause
@@ -80,9 +81,9 @@ fn collect(term: &Term, polarity: Option<bool>, into: &mut Occurrences) {
             collect(conclusion, polarity, into);
         }
         Term::And(_) | Term::Or(_) | Term::Quant(_) => each_child(term, |it| collect(it, polarity, into)),
-        Term::App(symbol, args) => {
+        Term::App(symbol, _) => {
             into.extend([true, false].into_iter().filter(|it| Some(*it) != opposite).map(|it| (*symbol, it)));
-            args.iter().for_each(|arg| collect(arg, None, into));
+            each_child(term, |arg| collect(arg, None, into));
         }
         Term::Bool(_)
         | Term::Int(_)

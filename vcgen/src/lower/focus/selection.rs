@@ -21,10 +21,13 @@ const BACKGROUND: &str = "background:";
 /// The VC with the hypotheses of tier 0 and the selected ones.
 pub(super) fn select_premises(vc: &Vc) -> Vc {
     let mentions: Vec<BTreeSet<SymbolId>> = vc.hypotheses.iter().map(|it| symbols(vc, &it.formula)).collect();
-    let defined: Vec<Option<SymbolId>> = vc.hypotheses.iter().map(|it| defined_symbol(vc, &it.label)).collect();
+    let defined: Vec<Option<SymbolId>> =
+        vc.hypotheses.iter().map(|it| defined_symbol(vc, &it.label)).collect();
     let mut frequency: BTreeMap<SymbolId, usize> = BTreeMap::new();
     for (_, symbols) in vc.hypotheses.iter().zip(&mentions).filter(|(it, _)| !it.label.contains(INTEGERS)) {
-        symbols.iter().for_each(|symbol| *frequency.entry(*symbol).or_default() += 1);
+        for symbol in symbols {
+            *frequency.entry(*symbol).or_default() += 1;
+        }
     }
     let operators: BTreeSet<SymbolId> = defined.iter().flatten().copied().collect();
     let triggers = |(symbols, defined): (&BTreeSet<SymbolId>, &Option<SymbolId>)| {
