@@ -85,6 +85,22 @@ fn only_a_stuttering_disjunct_may_be_dead() {
 }
 
 #[test]
+fn a_definition_that_is_used_under_further_conditions_is_checked_only_once() {
+    let n_conditions = |first: &str| {
+        let text = format!(
+            "---- MODULE M ----\nEXTENDS Integers\nVARIABLES f, i, x, y\n\
+             Init == f = [k \\in 1..3 |-> 0] /\\ i \\in Nat /\\ x = 0 /\\ y = 0\n\
+             Next == LET v == f[i] + 1 IN x' = {first} /\\ y' = (IF y > 0 THEN v ELSE 0) /\\ UNCHANGED <<f, i>>\n\
+             THEOREM T == Init /\\ [][Next]_<<f, i, x, y>> => [](x + y \\in Int)\n====\n"
+        );
+        let decomposition = read("M.tla", &text, &[]).decomposition.expect("the module has no errors");
+        decomposition.tree.obligations.iter().filter(|it| it.undefined.is_some()).count()
+    };
+    assert_eq!(n_conditions("v"), 1);
+    assert_eq!(n_conditions("(IF x > 0 THEN v ELSE 0)"), 2);
+}
+
+#[test]
 fn hypotheses_about_unrelated_variables_are_left_out() {
     let names: Vec<String> = (0..45).map(|number| format!("v{number}")).collect();
     let each = |form: &dyn Fn(&String) -> String| names.iter().map(form).collect::<Vec<_>>().join(" /\\ ");

@@ -377,3 +377,27 @@ fn an_imported_module_is_proved_only_as_far_as_it_is_used() {
     assert_eq!(code, 0, "{text}");
     assert_eq!(report["modules"][0]["others"][0]["proved"], serde_json::json!(["Even"]), "{text}");
 }
+
+#[test]
+fn a_configured_invariant_does_not_wait_for_an_unproved_theorem_that_implies_it() {
+    let prove = |name: &str, step: &str| {
+        let body = format!(
+            "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x < 3 /\\ x' = x + 1 /\\ y' = {step}\n\
+             Inv == y \\in Nat\nTHEOREM Hard == Init /\\ [][Next]_<<x, y>> => [](Inv /\\ x \\in Nat /\\ y # 1)"
+        );
+        run(&[&write_model(name, &body, "CHECK_DEADLOCK FALSE"), "--no-infer"])
+    };
+    let (code, text) = prove("independent", "y + 2 * x");
+    assert!(code == 3 && text.contains("Inv: proved") && text.contains("Hard: not proved"), "{text}");
+    let (code, text) = prove("independent-twin", "y - 2 * x");
+    assert!(code == 1 && !text.contains("Inv: proved"), "{text}");
+}
+
+#[test]
+fn a_value_for_an_undeclared_constant_is_ignored_with_a_warning() {
+    let body = "CONSTANT N\nVARIABLE x\nInit == x = N\nNext == x' = x\nInv == x = N";
+    let prove = |name, constants| run(&[&write_model(name, body, &format!("CONSTANTS {constants}"))]);
+    let (code, text) = prove("undeclared", "N = 1 Old = 2");
+    assert!(code == 0 && text.contains("warning[unknown-name]") && text.contains("`Old`"), "{text}");
+    assert_eq!(prove("undeclared-override", "N = 1 Old <- Init").0, 2);
+}

@@ -68,7 +68,7 @@ const QUICK_SWEEP: [Strategy; 3] = [
 ];
 
 /// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
-const FULL_SWEEP: [Strategy; 14] = [
+const FULL_SWEEP: [Strategy; 15] = [
     Strategy { name: "postponed SMT", apply: retry::resume_postponed },
     Strategy { name: "written proofs", apply: written_proofs::follow },
     IMPLICIT_ASSUMPTIONS,
@@ -79,6 +79,7 @@ const FULL_SWEEP: [Strategy; 14] = [
     },
     Strategy { name: "helper lemmas", apply: retry::retry_helpers },
     BREADTH_FIRST,
+    Strategy { name: "independent proofs", apply: independent::prove_with_new_budget },
     Strategy { name: "Houdini", apply: houdini::strengthen },
     CLAUSE_LEARNING,
     Strategy { name: "narrower family", apply: assumptions::narrow_family },

@@ -134,6 +134,11 @@ impl<'a> StepSolver<'a> {
         }
     }
 
+    /// The size of the circuit.
+    pub fn n_gates(&self) -> usize {
+        self.builder.circuit.len()
+    }
+
     /// Whether construction hit the time or size limit. If so, query results are meaningless.
     pub fn is_incomplete(&self) -> bool {
         self.builder.has_stopped

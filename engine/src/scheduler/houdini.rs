@@ -120,12 +120,13 @@ impl Houdini<'_, '_> {
                 state.accept(candidate, Tie::Current);
             }
         }
-        if self.budget == 0 {
+        let guidance = std::mem::take(&mut self.guidance);
+        if self.budget == 0
+            || (guidance.eliminated_candidates.is_empty() && guidance.use_abstract_invariants.is_empty())
+        {
             return Ok(());
         }
-        // The effort that the unproved theorems have wasted should not cost the others their proofs.
-        let guidance = std::mem::take(&mut self.guidance);
-        self.prover.with_new_budget(|prover| prove_separable(prover, state, guidance))
+        prove_separable(self.prover, state, guidance)
     }
 
     /// Proves the module with the current guidance. Returns whether the result was accepted.

@@ -2,13 +2,14 @@
 //! which it may not need.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use anyhow::Result;
 use vcgen::decompose::{Decomposition, Guidance};
-use vcgen::obligation::Alternative;
+use vcgen::obligation::{Alternative, ObligationIdx};
 
 use super::{ProofState, Prover, Results, Tie};
-use crate::attempt::{Attempt, Finding};
+use crate::attempt::Finding;
 use crate::verdict::{ObligationVerdict, TheoremStatus};
 
 /// After a counterexample, only a proof of fewer resource units is repeated without the unproved theorems.
@@ -21,6 +22,19 @@ pub(super) fn prove_blocked(prover: &mut Prover<'_>, state: &mut ProofState) -> 
     withhold_unproved(prover, state, guidance, |state| {
         !state.theorems(|status| matches!(status, TheoremStatus::Blocked { .. })).is_empty()
     })
+}
+
+/// [`prove_separable`] with a new budget: the effort that the unproved theorems have wasted should not cost the
+/// others their proofs.
+pub(super) fn prove_with_new_budget(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    if !prover.solving.may_redecompose
+        || prover.selection.is_sharded()
+        || prover.time_left() == Some(Duration::ZERO)
+    {
+        return Ok(());
+    }
+    let guidance = state.decomposition.guidance.clone();
+    prover.with_new_budget(|prover| prove_separable(prover, state, guidance))
 }
 
 /// Proves the blocked theorems that are worth another proof. After a counterexample, a theorem is so only if it
@@ -71,17 +85,23 @@ fn withhold_unproved(
     Ok(())
 }
 
-/// The undecided obligations of the withheld theorems, which would only use up their budgets again.
+/// The undecided obligations of the withheld theorems, which would only use up their budgets again. One that has
+/// lost hypotheses gets another try, since they may have been in the way, unless it is about well-definedness.
 fn known_failures(state: &ProofState, variant: &Decomposition) -> Results {
-    let Results { attempts, verdicts, .. } = &state.results;
+    let (Results { attempts, verdicts, .. }, before) =
+        (&state.results, &state.decomposition.tree.obligations);
     let undecided = attempts.iter().filter(|(idx, attempt)| {
         matches!(attempt.finding, Finding::Unknown(_))
             && !matches!(verdicts.obligations.get(idx), Some(ObligationVerdict::Refuted(_)))
     });
-    let by_id: BTreeMap<&str, &Attempt> =
-        undecided.map(|(idx, attempt)| (&*state.decomposition.tree.obligations[*idx].id, attempt)).collect();
+    let by_id: BTreeMap<&str, ObligationIdx> = undecided.map(|(idx, _)| (&*before[*idx].id, *idx)).collect();
+    let failure = |idx| {
+        let obligation = &variant.tree.obligations[idx];
+        let known = by_id.get(&*obligation.id)?;
+        let is_same = obligation.hypotheses.len() == before[*known].hypotheses.len();
+        (is_same || obligation.undefined.is_some()).then(|| (idx, attempts[known].clone()))
+    };
     let withheld = variant.tree.theorems.iter().filter(|plan| variant.guidance.unproved.contains(&plan.fact));
     let obligations = withheld.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations);
-    let failure = |idx| Some((idx, (*by_id.get(&*variant.tree.obligations[idx].id)?).clone()));
     Results { attempts: obligations.filter_map(failure).collect(), ..Results::default() }
 }

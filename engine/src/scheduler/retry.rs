@@ -47,11 +47,20 @@ pub(super) const DOUBLE: Retry =
 /// The number of helper lemmas that get the full budget.
 const MAX_HELPERS: usize = 4;
 
-/// Gives the obligations that the quick sweep postponed their whole budget, except those of proved theorems.
+/// Gives the obligations that the quick sweep postponed their whole budget, except those of theorems that are
+/// proved or have a counterexample.
 pub(super) fn resume_postponed(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let ProofState { module, decomposition, results, .. } = state;
     let theorems = decomposition.tree.theorems.iter().zip(&results.verdicts.theorems);
-    let done = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+    let is_refuted = |idx: &ObligationIdx| {
+        decomposition.tree.obligations[*idx].effort == Effort::Decisive
+            && matches!(results.verdicts.obligations.get(idx), Some(ObligationVerdict::Refuted(_)))
+    };
+    let done = theorems.filter(|(plan, verdict)| {
+        let is_hopeless =
+            plan.alternatives.last().is_some_and(|it| it.all_obligations().any(|idx| is_refuted(&idx)));
+        verdict.status == TheoremStatus::Proved || is_hopeless
+    });
     let done: BTreeSet<&str> = done.map(|(plan, _)| plan.name.as_str()).collect();
     let n_attempts = results.attempts.len();
     results.attempts.retain(|idx, attempt| {

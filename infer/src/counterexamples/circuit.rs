@@ -12,8 +12,11 @@ use super::{Claims, Goal, Path, Query};
 use crate::pool::{CandidateId, Pool};
 use crate::states::InstanceId;
 
-/// The SAT conflict budget of a query.
+/// The SAT conflict budget of a query. Beyond `SMALL_CIRCUIT` gates it shrinks with the square of their number,
+/// down to `MIN_CONFLICTS`: each conflict costs more, and sampling finds counterexamples sooner.
 const CONFLICTS: u64 = 6_000;
+const MIN_CONFLICTS: u64 = 300;
+const SMALL_CIRCUIT: u64 = 25_000;
 
 /// The circuit of an instance, with the goals that it has verified.
 pub(crate) struct Circuit<'a> {
@@ -24,6 +27,8 @@ pub(crate) struct Circuit<'a> {
     cores: BTreeMap<(Goal, Rc<[usize]>), Vec<CandidateId>>,
     /// The goal of the last query.
     current: Option<Goal>,
+    /// The conflict budget of a query.
+    conflicts: u64,
 }
 
 /// The answer to a query.
@@ -36,7 +41,9 @@ pub(crate) enum Answer {
 
 impl<'a> Circuit<'a> {
     pub(crate) fn new(instance: InstanceId, step: StepSolver<'a>, claims: Claims<'a>) -> Self {
-        Self { instance, step, claims, cores: BTreeMap::new(), current: None }
+        let n_gates = SMALL_CIRCUIT.max(step.n_gates() as u64);
+        let conflicts = MIN_CONFLICTS.max(CONFLICTS * SMALL_CIRCUIT.pow(2) / n_gates.pow(2));
+        Self { instance, step, claims, cores: BTreeMap::new(), current: None, conflicts }
     }
 
     /// Searches for a counterexample to each goal in turn. The circuit has no ill-defined steps.
@@ -54,7 +61,7 @@ impl<'a> Circuit<'a> {
             let n_reasons = gates.len();
             gates.extend(query.assumed.iter().map(|claim| self.step.before(self.claims.formula(*claim))));
             gates.extend(query.held.iter().map(|id| self.step.before(pool.formula(*id))));
-            match self.step.is_satisfiable(&gates, CONFLICTS) {
+            match self.step.is_satisfiable(&gates, self.conflicts) {
                 Some(false) => {
                     let held = query.held.iter().zip(&gates[gates.len() - query.held.len()..]);
                     let core = held.filter(|(_, gate)| self.step.is_in_core(**gate)).map(|(id, _)| *id);
@@ -96,6 +103,9 @@ impl<'a> Circuit<'a> {
         self.current = None;
         self.step.reset_solver();
         let gates = [self.step.before(init), self.step.is_taken(), !self.step.before(formula)];
-        self.step.is_satisfiable(&gates, CONFLICTS)?.then(|| self.step.states())?.map(|(before, _)| before)
+        self.step
+            .is_satisfiable(&gates, self.conflicts)?
+            .then(|| self.step.states())?
+            .map(|(before, _)| before)
     }
 }
