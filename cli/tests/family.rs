@@ -383,13 +383,13 @@ fn a_configured_invariant_does_not_wait_for_an_unproved_theorem_that_implies_it(
     let prove = |name: &str, step: &str| {
         let body = format!(
             "VARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x < 3 /\\ x' = x + 1 /\\ y' = {step}\n\
-             Inv == y \\in Nat\nTHEOREM Hard == Init /\\ [][Next]_<<x, y>> => [](Inv /\\ x \\in Nat /\\ y # 1)"
+             Inv == y \\in Nat\nTHEOREM Hard == Init /\\ [][Next]_<<x, y>> => [](Inv /\\ x \\in Nat /\\ y # 3)"
         );
         run(&[&write_model(name, &body, "CHECK_DEADLOCK FALSE"), "--no-infer"])
     };
-    let (code, text) = prove("independent", "y + 2 * x");
+    let (code, text) = prove("independent", "y + 2");
     assert!(code == 3 && text.contains("Inv: proved") && text.contains("Hard: not proved"), "{text}");
-    let (code, text) = prove("independent-twin", "y - 2 * x");
+    let (code, text) = prove("independent-twin", "y - 2");
     assert!(code == 1 && !text.contains("Inv: proved"), "{text}");
 }
 
