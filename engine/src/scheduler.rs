@@ -43,6 +43,7 @@ use crate::model::assumptions::Strength;
 use crate::resources::{StageTimes, timed};
 use crate::saved::hash_sources;
 use crate::select::Selection;
+use crate::stop::Stop;
 use crate::verdict::{TheoremStatus, Verdicts};
 pub(crate) use solve::Results;
 
@@ -217,11 +218,17 @@ pub(crate) fn prove(
     let first = &Solving { postpones: is_plain_model, ..*full };
     let mut prover = Prover { front, selection, solving: first, times, has_learned: false };
     let mut state = prover.first_pass(module, decomposition)?;
-    if is_plain_model {
-        prover.sweep(&QUICK_SWEEP, &mut state)?;
-        prover.solving = full;
+    let mut sweep = |stop: &Stop| {
+        let quick: &[Strategy] = if is_plain_model { &QUICK_SWEEP } else { &[] };
+        prover.with_solving(&Solving { stop, ..*first }, |prover| {
+            prover.sweep(quick, &mut state)?;
+            prover.with_solving(&Solving { stop, ..*full }, |prover| prover.sweep(&FULL_SWEEP, &mut state))
+        })
+    };
+    match limited.filter(|_| backstop.is_some()) {
+        Some(waste) => solving.stop.with_limit(|| waste.is_overdue(), sweep)?,
+        None => sweep(solving.stop)?,
     }
-    prover.sweep(&FULL_SWEEP, &mut state)?;
     if full.waste.is_some_and(Waste::is_out_of_time) && !state.is_complete() {
         let note = "the search for a proof ran out of time; a larger `--search` goes further";
         state.decomposition.tree.notes.push(note.to_owned());

@@ -3,7 +3,13 @@
 //! Invariant: the first reason is kept, and the flag is never cleared.
 
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, OnceLock};
+use std::thread;
+use std::time::Duration;
+
+/// The interval at which [`Stop::with_limit`] polls.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A cancellation token. Clones share one flag, so any thread can set it.
 #[derive(Clone, Debug, Default)]
@@ -43,6 +49,25 @@ impl Stop {
         self.reason.get().copied()
     }
 
+    /// Runs `work` with a token that is set when this one is, or for [`Reason::Time`] once `is_due` holds.
+    pub fn with_limit<T>(&self, is_due: impl Fn() -> bool + Sync, work: impl FnOnce(&Self) -> T) -> T {
+        let limited = Self::default();
+        let poll = || self.reason().or_else(|| is_due().then_some(Reason::Time)).map(|it| limited.set(it));
+        let (done, is_done) = mpsc::channel::<()>();
+        poll();
+        thread::scope(|scope| {
+            let poll = &poll;
+            scope.spawn(move || {
+                while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout)
+                    && poll().is_none()
+                {}
+            });
+            let result = work(&limited);
+            drop(done);
+            result
+        })
+    }
+
     /// The raw flag, for searches and solvers, which do not need the reason.
     pub fn flag(&self) -> &Arc<AtomicBool> {
         &self.flag
@@ -52,6 +77,24 @@ impl Stop {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_limit_stops_the_work_but_not_the_caller() {
+        let (caller, is_due) = (Stop::default(), AtomicBool::new(false));
+        let wait = |stop: &Stop, cause: &dyn Fn()| {
+            assert!(!stop.is_set());
+            cause();
+            while !stop.is_set() {
+                thread::yield_now();
+            }
+            stop.reason()
+        };
+        let expire = || is_due.store(true, Ordering::Relaxed);
+        let reason = caller.with_limit(|| is_due.load(Ordering::Relaxed), |stop| wait(stop, &expire));
+        assert_eq!((reason, caller.reason()), (Some(Reason::Time), None));
+        let reason = caller.with_limit(|| false, |stop| wait(stop, &|| caller.set(Reason::Asked)));
+        assert_eq!(reason, Some(Reason::Asked));
+    }
 
     #[test]
     fn clones_share_the_flag_and_the_first_reason_is_kept() {

@@ -28,6 +28,8 @@ pub(crate) const UNDEFINED: Code = Code::MIN;
 
 /// The number of times that the evaluator may be called; after that, everything is undefined.
 const MAX_EVALUATIONS: usize = 1_000_000;
+/// The number of those calls between two polls for cancellation.
+const POLL_INTERVAL: usize = 256;
 
 /// How often the evaluator may poll for cancellation while it works on a candidate, and on a formula that the
 /// proof cannot do without. It polls only in long evaluations, at a fixed interval of steps.
@@ -216,9 +218,7 @@ impl<'a> Table<'a> {
             Rc::clone(self.store.results.borrow_mut().entry(key_with(&memo.term, &parameters)).or_default())
         });
         *results.codes.borrow_mut().entry(key).or_insert_with(|| {
-            if memo.is_abandoned()
-                || self.n_evaluations.replace(self.n_evaluations.get() + 1) > MAX_EVALUATIONS
-            {
+            if memo.is_abandoned() || !self.count_evaluation() {
                 return UNDEFINED;
             }
             self.store.n_polls_left.set(memo.max_polls - results.n_polls.get());
@@ -231,5 +231,13 @@ impl<'a> Table<'a> {
             results.n_polls.set(memo.max_polls - self.store.n_polls_left.get());
             value.map_or(UNDEFINED, |value| self.encode(&value))
         })
+    }
+
+    /// Counts a call of the evaluator. Returns whether one was left; none is once the search is over.
+    fn count_evaluation(&self) -> bool {
+        let count = self.n_evaluations.get();
+        let is_over = count.is_multiple_of(POLL_INTERVAL) && (self.is_over)();
+        self.n_evaluations.set(if is_over { MAX_EVALUATIONS } else { count } + 1);
+        count <= MAX_EVALUATIONS && !is_over
     }
 }

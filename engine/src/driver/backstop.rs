@@ -1,7 +1,5 @@
 //! The backstop: the processor time after which the proof of a TLC model gives up, decomposition included.
 
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
 use std::time::Duration;
 
 use lang::diag::{Code, Diagnostic};
@@ -11,12 +9,10 @@ use vcgen::decompose::Extras;
 use super::{Front, decompose};
 use crate::attempt::Solving;
 use crate::options::DEFAULT_SEARCH;
-use crate::stop::{Reason, Stop};
+use crate::stop::Stop;
 
 /// The backstop, as a multiple of `--search`.
 const FACTOR: u32 = 4;
-/// The interval at which the time and the user's interrupt are polled during decomposition.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// A smaller `--search` than the default does not shorten the proof.
 fn total_time(solving: &Solving<'_>) -> Duration {
@@ -39,22 +35,16 @@ pub fn decompose_for_proof(front: &mut Front, extras: Extras, solving: &Solving<
 }
 
 fn decompose_before(front: &mut Front, extras: Extras, user: &Stop, allowed: Duration) {
-    let (stop, stopwatch) = (&Stop::default(), Stopwatch::start());
-    let should_stop = move || {
-        let reason = user.reason().or((stopwatch.elapsed() >= allowed).then_some(Reason::Time));
-        reason.inspect(|reason| stop.set(*reason)).is_some()
-    };
-    let (done, is_done) = mpsc::channel::<()>();
-    should_stop();
-    thread::scope(|scope| {
-        scope.spawn(move || {
-            while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) && !should_stop() {}
-        });
-        decompose(front, extras, stop);
-        drop(done);
-    });
+    let stopwatch = Stopwatch::start();
+    let is_stopped = user.with_limit(
+        || stopwatch.elapsed() >= allowed,
+        |stop| {
+            decompose(front, extras, stop);
+            stop.is_set()
+        },
+    );
     front.times.decompose = stopwatch.elapsed();
-    if stop.is_set() && !user.is_set() && front.decomposition.is_none() && !front.has_errors() {
+    if is_stopped && !user.is_set() && front.decomposition.is_none() && !front.has_errors() {
         let message = format!("the obligations were not generated within {} s", allowed.as_secs());
         let error = Diagnostic::error(Code("out-of-time"), message, front.ast.name.span, "not proved");
         let help = "raise `--search`, or choose one property with `--invariant`";

@@ -23,6 +23,8 @@ const SMALL_MODULE: u64 = 150;
 /// Each unit of a costly proof makes up for this many wasted ones, so that a module whose hard conditions are
 /// provable gets larger limits.
 const CREDIT: u64 = 3;
+/// The time after the backstop, in percent of the time before it, in which a run may finish what it has begun.
+const GRACE_PERCENT: u32 = 25;
 
 /// The resource units of a run's finished conditions. Read it between rounds only: then it does not depend on
 /// the number of workers.
@@ -42,6 +44,14 @@ struct Backstop {
     credit_ms: AtomicU64,
 }
 
+impl Backstop {
+    /// The processor time until this share of the allowed time is used.
+    fn time_until(&self, percent: u32) -> Duration {
+        let credit = Duration::from_millis(self.credit_ms.load(Ordering::Relaxed));
+        (self.allowed * percent / 100 + credit).saturating_sub(self.stopwatch.elapsed())
+    }
+}
+
 impl Waste {
     /// No waste yet, for a module with this many conditions.
     pub fn new(n_conditions: usize) -> Self {
@@ -58,9 +68,12 @@ impl Waste {
 
     /// The processor time until the backstop, if there is one.
     pub fn time_left(&self) -> Option<Duration> {
-        let Backstop { stopwatch, allowed, credit_ms } = self.backstop.as_ref()?;
-        let credit = Duration::from_millis(credit_ms.load(Ordering::Relaxed));
-        Some((*allowed + credit).saturating_sub(stopwatch.elapsed()))
+        self.backstop.as_ref().map(|backstop| backstop.time_until(100))
+    }
+
+    /// Whether the grace period after the backstop is over too.
+    pub fn is_overdue(&self) -> bool {
+        self.backstop.as_ref().is_some_and(|backstop| backstop.time_until(100 + GRACE_PERCENT).is_zero())
     }
 
     /// Whether the backstop has been reached.
