@@ -94,11 +94,11 @@ pub(crate) fn extract_protocol(module: &Module, implied: &BTreeSet<String>) -> O
     let is_implied = |position: &usize| implied.contains(&module.facts[*position].name);
     let mut protocol =
         protocol_of(module, claimed.safety_spec, premise(module, last)?, &|it| !is_implied(&it));
+    let texts: Vec<String> = protocol.claims.iter().map(|it| print(module, &it.formula)).collect();
     for position in (0..module.facts.len()).filter(is_implied) {
         protocol.theorems.push(position);
         let invariants = TheoremClaims::from_fact(module, &module.facts[position]).map(|it| it.invariants);
         let parts = invariants.iter().flatten().flat_map(|it| conjuncts(module, "implied", it));
-        let texts: Vec<String> = protocol.claims.iter().map(|it| print(module, &it.formula)).collect();
         let claim_of = |part: Predicate| texts.iter().position(|text| *text == print(module, &part.formula));
         // A theorem that restates some of the claims is proved as soon as those are.
         let restated: Option<Vec<usize>> = parts.map(claim_of).collect();

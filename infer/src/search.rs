@@ -9,7 +9,7 @@
 use std::collections::BTreeSet;
 use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{self, RecvTimeoutError};
+use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -44,8 +44,6 @@ use crate::violation::ViolationSearch;
 use crate::vocabulary::unused::{usable_predicates, with_synthetic_uses};
 use crate::vocabulary::{Vocabulary, extract_vocabulary};
 
-/// The interval at which the deadline and the interrupt flag are polled.
-const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The time limit for one verification condition. It is short because other conjuncts can be tried instead.
 const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 /// The first breadth-first search for a violation is limited to `FIRST_STATES` states and to the total time
@@ -145,39 +143,30 @@ pub(crate) fn infer_for(
             })
     };
     let learning_percent = if options.budget.is_some() { BUDGET_LEARNING_PERCENT } else { LEARNING_PERCENT };
-    let clock =
-        &Clock { stop: Stop::default(), is_late: AtomicBool::new(false), deadline: start + options.time };
-    let (done, is_done) = mpsc::channel::<()>();
-    let user = solving.stop;
-    thread::scope(|scope| {
-        scope.spawn(move || {
-            while is_done.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
-                clock.is_late.store(is_spent(learning_percent), Ordering::Relaxed);
-                if let Some(reason) = user.reason().or(is_spent(100).then_some(Reason::Time)) {
-                    clock.stop.set(reason);
-                    break;
-                }
-            }
-        });
+    let is_late = &AtomicBool::new(false);
+    let poll = move || {
+        is_late.store(is_spent(learning_percent), Ordering::Relaxed);
+        is_spent(100)
+    };
+    solving.stop.with_limit(poll, |stop| {
         let timeout = solving.limits.timeout.min(QUERY_TIMEOUT);
         let limits = Limits { timeout, ..solving.limits };
         let prover = Prover {
             front,
-            solving: Solving { stop: &clock.stop, limits, ..*solving },
+            solving: Solving { stop, limits, ..*solving },
             wants_all: options.budget.is_none(),
             restated: &[],
         };
-        let answer = run_inference(prover, options, request, clock, report_progress);
-        drop(done);
-        answer
+        let clock = Clock { stop, is_late, deadline: start + options.time };
+        run_inference(prover, options, request, &clock, report_progress)
     })
 }
 
 /// The time limits of a run.
-struct Clock {
-    stop: Stop,
+struct Clock<'a> {
+    stop: &'a Stop,
     /// Set a little earlier, when no more clauses may be learned.
-    is_late: AtomicBool,
+    is_late: &'a AtomicBool,
     deadline: Instant,
 }
 
@@ -185,7 +174,7 @@ fn run_inference(
     prover: Prover<'_>,
     options: Options,
     request: &Request,
-    clock: &Clock,
+    clock: &Clock<'_>,
     on_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
@@ -244,8 +233,8 @@ fn run_inference(
             sampling_steps: relaxed_steps.as_ref().unwrap_or(&steps),
             bounded,
             options,
-            is_late: &clock.is_late,
-            stop: &clock.stop,
+            is_late: clock.is_late,
+            stop: clock.stop,
             n_workers: prover.solving.n_workers,
         };
         on_progress("sampling reachable states");

@@ -2,7 +2,8 @@
 //! predicates.
 //!
 //! The same strategy proves a refinement jointly with the invariants of the abstract module, and ends with the
-//! [independent proofs](super::independent) of blocked theorems. All three only set the `Guidance`, the options for another decomposition of the same module.
+//! [independent proofs](super::independent) of blocked theorems. All three only set the `Guidance`, the
+//! options for another decomposition of the same module.
 
 use std::collections::BTreeSet;
 
