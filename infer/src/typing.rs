@@ -9,6 +9,7 @@ mod parts;
 
 use std::collections::BTreeSet;
 
+use engine::model::sizes::visit_reachable;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::{Predicate, conjuncts};
 use eval::value::State;
@@ -46,6 +47,21 @@ impl TypeInvariant {
 fn constrained_variable(e: &Expr) -> Option<VariableId> {
     let (K::In(element, _) | K::SubsetEq(element, _)) = &e.kind else { return None };
     if let K::Variable(id, Time::Now) = &element.kind { Some(*id) } else { None }
+}
+
+/// The variables whose next values are arguments of constant operators, as in `Send(p, channel, channel')`. The
+/// samples have only one interpretation of such an operator, so they say nothing about the type.
+fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<VariableId> {
+    let mut variables = BTreeSet::new();
+    visit_reachable(module, [&protocol.next], |e| {
+        let K::ConstantApply(_, args) = &e.kind else { return };
+        for arg in args {
+            if let K::Variable(id, Time::Next) = arg.kind {
+                variables.insert(id);
+            }
+        }
+    });
+    variables
 }
 
 /// Finds a type constraint for each variable.
@@ -99,7 +115,7 @@ pub(crate) fn infer_type_invariant(
             invariant.added.extend(is_new.then_some(predicate));
         }
     }
-    for id in missing {
+    for id in &missing - &uninterpreted_variables(module, protocol) {
         let span = module.variables[id].span;
         let observed: Observed<'_> = states().map(|(instance_id, state)| (instance_id, &state[id])).collect();
         let mut shapes = TypeGuesser {

@@ -82,6 +82,14 @@ impl Budget {
         true
     }
 
+    /// Runs optional work with at most `n_steps` steps, which are not charged to the current obligation.
+    pub(crate) fn with_limit<T>(&self, n_steps: u64, work: impl FnOnce() -> T) -> T {
+        let taken = self.n_steps.swap(self.max_steps.saturating_sub(n_steps), Relaxed);
+        let result = work();
+        self.n_steps.store(if self.is_stopped() { self.max_steps } else { taken }, Relaxed);
+        result
+    }
+
     /// The number of steps taken for the current obligation.
     pub(crate) fn n_steps(&self) -> u64 {
         self.n_steps.load(Relaxed)

@@ -30,13 +30,14 @@ mod property;
 mod recheck;
 mod recursion;
 mod refinement;
+mod singletons;
 mod specification;
 mod split_limits;
 mod step_context;
 mod structured_proof;
 mod tree_builder;
+mod type_checking;
 mod type_invariants;
-
 mod unfolding;
 mod vacuity;
 mod well_definedness;
@@ -72,6 +73,7 @@ use tree_builder::TreeBuilder;
 
 pub(crate) use unfolding::match_recursive_equation;
 pub use vacuity::branch_source_hypotheses;
+pub(crate) use well_definedness::is_error_branch;
 
 /// The result of decomposing a module.
 #[derive(Debug)]
@@ -294,6 +296,9 @@ fn plan_theorem(
             specification,
             guidance,
         );
+    }
+    if let [property] = properties.as_slice() {
+        candidate_invariants::add_conjectures(program, out, library, (index, 0), node, property, guidance);
     }
     let (properties, claims) = liveness::separate(properties);
     let n_defined_guards = out.defined_guards.len();

@@ -22,11 +22,13 @@ mod recursion;
 mod shapes;
 mod type_facts;
 mod type_text;
+mod visited;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use indexmap::IndexSet;
 use lang::sort::Sort;
 use lang::typed::{
     Arithmetic, Binder, Comparison, ConstantId, Expr, ExprKind, FactKind, ImplicitAssumptionKind, LocalId,
@@ -35,6 +37,8 @@ use lang::typed::{
 
 use self::condition::{Scope, distinct, within};
 use self::type_facts::TypeFact;
+use self::visited::Visited;
+use crate::alpha::AlphaEquivalent;
 use crate::expr;
 use crate::program::Program;
 pub(crate) use branches::BranchWalk;
@@ -46,7 +50,7 @@ pub(crate) use shapes::Shapes;
 pub(crate) use type_text::type_text;
 
 /// How the two readings of an expression must be related.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Demand {
     /// Both give the same value. This is the default, and it implies the others.
     Defined,
@@ -72,6 +76,8 @@ pub(crate) struct Analysis<'p> {
     facts: Vec<Rc<TypeFact>>,
     /// The conditions of the bodies of opaque operators, in terms of their parameters.
     summaries: RefCell<Summaries>,
+    /// The sources of the type facts that have turned out too large to be useful for compound terms.
+    large_sources: RefCell<IndexSet<Vec<AlphaEquivalent>>>,
 }
 
 type Summaries = BTreeMap<(OperatorId, Demand), Rc<[Condition]>>;
@@ -107,6 +113,8 @@ struct Walk<'a> {
     assigned: BTreeMap<VariableId, Expr>,
     /// The recursive operators whose bodies are being visited.
     recursive: Vec<OperatorId>,
+    /// The terms that need no further conditions here; `None` between independent visits.
+    visited: Option<Visited>,
 }
 
 /// Whether a sort is a record sort that may be taken to contain every TLA+ value.
@@ -150,6 +158,7 @@ impl<'p> Analysis<'p> {
             implicit_constants: module.constants.ids().filter(is_implicit).collect(),
             facts: facts.clone(),
             summaries: RefCell::default(),
+            large_sources: RefCell::default(),
         };
         analysis.distrust(&facts);
         for formula in always {
@@ -204,6 +213,7 @@ impl<'p> Analysis<'p> {
             typed_next: self.program.module.variables.ids().filter(is_typed).collect(),
             assigned: BTreeMap::new(),
             recursive: Vec::new(),
+            visited: None,
         }
     }
 }
@@ -230,7 +240,7 @@ impl Walk<'_> {
             return Vec::new();
         }
         self.evidence_budget = self.evidence_budget.map(|left| left - 1);
-        self.exempt(e, demand).unwrap_or_else(|| self.defined(e))
+        self.visit_once(e, demand, |walk| walk.exempt(e, demand).unwrap_or_else(|| walk.defined(e)))
     }
 
     /// The default: all operands are defined, and the operation is defined on them.
@@ -365,7 +375,7 @@ impl Walk<'_> {
             let is_typed = domain.is_some() || range.is_sorted;
             self.bound.push(Bound { local: *local, is_typed, is_fixed, is_implicit });
         }
-        conditions.extend(within(&Scope::Forall(binders.into()), body(self)));
+        conditions.extend(within(&Scope::Forall(binders.into()), self.scoped(body)));
         self.bound.truncate(n_bound);
         conditions
     }

@@ -9,6 +9,7 @@
 //! these assumptions by name.
 
 mod atoms;
+mod witnesses;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -91,6 +92,7 @@ pub(crate) fn add_model_assumptions(
     atoms::assume_distinct_tags(module, &constants);
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
+    generator.witnesses(&constants);
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
     }

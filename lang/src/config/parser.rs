@@ -46,7 +46,8 @@ pub fn parse(file: FileId, text: &str) -> Checked<Config> {
 }
 
 /// Parses the configuration in the file of a module, if there is one: the section `---- CONFIG Name ----`, or
-/// else the text after the last `====` if it begins with a keyword.
+/// else the text after the last `====` if it begins with a keyword. Discarded TLA+ there may begin with
+/// `CONSTANTS` too; it has no other keyword, and does not parse.
 pub fn embedded(file: FileId, text: &str, module_name: &str) -> Option<Checked<Config>> {
     let is_header = |line: &str| {
         let words: Vec<&str> = line.trim().trim_matches('-').split_whitespace().collect();
@@ -67,8 +68,12 @@ pub fn embedded(file: FileId, text: &str, module_name: &str) -> Option<Checked<C
         }
     }
     let tokens = tokenize(file, text, section.or(after_module)?);
-    let is_config = section.is_some() || tokens.first().is_some_and(is_keyword);
-    is_config.then(|| parse_tokens(tokens))
+    if section.is_none() && !tokens.first().is_some_and(is_keyword) {
+        return None;
+    }
+    let is_meant =
+        section.is_some() || tokens.iter().any(|it| is_keyword(it) && !it.text.starts_with("CONSTANT"));
+    Some(parse_tokens(tokens)).filter(|parsed| is_meant || !parsed.has_errors())
 }
 
 fn parse_tokens(tokens: Vec<Name>) -> Checked<Config> {

@@ -30,7 +30,7 @@ use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::type_invariants::infer_type_invariants;
 use super::well_definedness::{add_to_property, variant_invariants};
-use super::{Decomposition, Guidance};
+use super::{Decomposition, Guidance, singletons};
 use crate::action::branches;
 use crate::alpha::{Key, key};
 use crate::expr;
@@ -44,6 +44,8 @@ use crate::rewrite::rewrite_closed;
 
 /// The name prefix of candidates that are invariants of an abstract specification.
 const IMAGE: &str = "image";
+/// The name of the conjecture that a set has at most one member.
+const SINGLETON: &str = "singleton";
 
 /// The candidate invariants of a module.
 #[derive(Clone, Debug)]
@@ -172,8 +174,37 @@ pub(super) fn add_auxiliary_invariants(
     add_inductive(program, out, library, scope, guidance);
     // A learned invariant is known to suffice.
     if guidance.candidate_definition.is_none() {
-        add_abstract_invariants(program, out, library, scope);
+        add_implied(program, out, library, scope, IMAGE, abstract_invariants(program, specification));
     }
+}
+
+/// Adds the invariant that the form of a refinement suggests, if any. It is attempted only if a proof uses it.
+pub(super) fn add_conjectures(
+    program: &Program,
+    out: &mut TreeBuilder,
+    library: &mut FactLibrary,
+    about: SpecPosition,
+    node: NodeId,
+    property: &Property,
+    guidance: &Guidance,
+) {
+    let Property::Refinement { specification, simulated, .. } = property else { return };
+    let known: Vec<Expr> = library.raw_invariants_of(specification).collect();
+    let Some(formula) = singletons::conjecture(program, simulated, &known).filter(|_| !known.is_empty())
+    else {
+        return;
+    };
+    let leaves = split_into_leaves(program, &formula).into_iter();
+    let leaves = leaves.map(|leaf| Leaf { name: SINGLETON.to_owned(), ..leaf }).collect();
+    let dropped = &guidance.eliminated_candidates.get(&about).cloned().unwrap_or_default();
+    add_implied(
+        program,
+        out,
+        library,
+        CandidateScope { about, node, specification, dropped },
+        SINGLETON,
+        leaves,
+    );
 }
 
 /// A specification whose candidate invariants are to be proved.
@@ -228,19 +259,20 @@ fn add_inductive(
     });
 }
 
-/// Adds the obligations that the invariants of abstract specifications follow from the known invariants.
-fn add_abstract_invariants(
+/// Adds the obligations that candidates follow from the known invariants, below a node called `group`.
+fn add_implied(
     program: &Program,
     out: &mut TreeBuilder,
     library: &mut FactLibrary,
     scope: CandidateScope<'_>,
+    group: &'static str,
+    mut kept: Vec<Leaf>,
 ) {
     let CandidateScope { about, node, specification, dropped } = scope;
-    let mut kept = abstract_invariants(program, specification);
     kept.retain(|leaf| !dropped.contains(&leaf.name));
     let Some(span) = kept.first().map(|leaf| leaf.span) else { return };
     let title = "invariants of the abstract specification";
-    let child = out.fresh_child(node, IMAGE, title, program.module.facts[about.0].span);
+    let child = out.fresh_child(node, group, title, program.module.facts[about.0].span);
     let known = library.invariants_of(specification, tier::FACTS);
     let before = library.raw_invariants_of(specification).collect();
     let kind = ObligationKind::Implication;
@@ -255,7 +287,7 @@ fn add_abstract_invariants(
         );
         let claimed =
             Property::Invariant { specification: specification.clone(), invariant: leaf.raw.clone() };
-        let mut alternative = [Alternative::of(IMAGE, child, implied)];
+        let mut alternative = [Alternative::of(group, child, implied)];
         add_to_property(program, out, library, about.0, child, &claimed, &mut alternative);
         let [Alternative { obligations, .. }] = alternative;
         for obligation in &obligations {
@@ -386,15 +418,10 @@ fn abstract_invariants(program: &Program, specification: &Specification) -> Vec<
 /// `\A x, y \in S : x = y`; any other use gives `None`.
 fn eliminate_cardinality(program: &Program, formula: Expr) -> Option<Expr> {
     use ExprKind as K;
-    let span = formula.span;
     if let K::Compare(Comparison::LessEqual, size, one) = &formula.kind
         && let (K::Cardinality(set), K::Int(1)) = (&size.kind, &one.kind)
-        && let Sort::Set(element) = &set.sort
     {
-        let names = ["x", "y"].map(|name| program.fresh(name, (**element).clone(), span));
-        let binders = names.map(|local| Binder { local, domain: Some(set.clone()) });
-        let [one, other] = names.map(|local| expr::local(local, (**element).clone(), span));
-        return Some(expr::quantifier(Quantifier::Forall, binders.to_vec(), expr::equal(&one, &other)));
+        return singletons::at_most_one(program, set);
     }
     let counts = expr::any(&formula, &mut |part| matches!(part.kind, K::IsFinite(_) | K::Cardinality(_)));
     (!counts).then_some(formula)

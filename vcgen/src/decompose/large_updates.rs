@@ -4,63 +4,67 @@
 //! Examples are a chain of `LET` definitions that each update a function conditionally, an `EXCEPT` with a
 //! hundred clauses, and a `CASE` with a thousand arms. Each update may double the size of the expansion.
 //!
-//! The proof is by recursion on the value. A conjunct holds for `IF c THEN a ELSE b` if it holds for `a` and
-//! for `b`, and `[g EXCEPT ![i] = v]` is in `[D -> R]` if `g` is and `v` is in `R`.
+//! The proof is by recursion on the value. A type invariant is checked by `type_checking.rs`. Another conjunct
+//! holds for `IF c THEN a ELSE b` if it holds for `a` and for `b`.
 //!
-//! Sound: these rules only ignore the conditions. If they do not suffice, the conjunct is split as usual.
+//! Sound: this only ignores the conditions. If it does not suffice, the conjunct is split as usual.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind, Time, VariableId};
+use lang::typed::{Expr, ExprKind, Time, VariableId};
 
-use crate::action::{Branch, is_unprimed};
-use crate::alpha::{Key, key};
+use super::goal::Leaf;
+use super::step_context::SharedHypotheses;
+use super::type_checking::{TypeChecker, as_membership};
+use crate::action::{Step, is_unprimed};
+use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::expr;
 use crate::program::Program;
-use crate::rewrite::{Known, rewrite};
+use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::stack::with_large_stack;
 
 /// The number of nested updates from which this method is used. Smaller values are expanded.
-const MIN_UPDATES: usize = 20;
+const MIN_UPDATES: usize = 10;
 
-/// Whether a branch preserves a conjunct by these rules. The conjunct is given in source form and in
-/// rewritten form. It must read exactly one changed variable, whose next value has many nested updates.
-pub(super) fn preserves_conjunct(
-    program: &Program,
-    branch: &Branch,
-    known: &Known,
-    raw: &Expr,
-    before: &Expr,
-) -> bool {
-    let mut read = BTreeSet::new();
-    expr::reads(program, raw, Time::Now, &mut read);
-    let mut changed = read.into_iter().filter(|variable| !branch.keeps(*variable));
-    let (Some(variable), None) = (changed.next(), changed.next()) else { return false };
-    let Some(value) = branch.next.get(&variable) else { return false };
-    let mut steps = UpdateCounter { program, seen: BTreeSet::new(), unfolded: BTreeMap::new() };
-    if !with_large_stack(|| steps.has_many_updates(value)) {
-        return false;
+/// Shows by these rules that a step preserves a conjunct, and returns the labels of the pre-state hypotheses that
+/// this uses. The conjunct must read exactly one changed variable, whose next value has many nested updates.
+pub(super) fn prove_preserved(
+    step: &Step<'_>,
+    shared: &SharedHypotheses,
+    leaf: &Leaf,
+) -> Option<Vec<String>> {
+    let Step { program, branch, .. } = *step;
+    let changed = |e: &Expr| {
+        let mut read = BTreeSet::new();
+        expr::reads(program, e, Time::Now, &mut read);
+        read.into_iter().filter(|variable| !branch.keeps(*variable)).collect::<Vec<VariableId>>()
+    };
+    let [variable] = changed(&leaf.raw)[..] else { return None };
+    let value = branch.next.get(&variable)?;
+    let mut updates = UpdateCounter { program, seen: BTreeSet::new(), unfolded: BTreeMap::new() };
+    if !with_large_stack(|| updates.has_many_updates(value)) {
+        return None;
     }
-    let mut known = known.clone();
-    known.assume(before);
-    let range = match &raw.kind {
-        ExprKind::In(element, set) if is_unprimed(element, variable) => match &set.kind {
-            ExprKind::FunctionSet(domain, range) => Some((domain, range)),
-            _ => None,
-        },
-        _ => None,
-    };
-    let mut values = PreservationCheck {
-        program,
-        known,
-        variable,
-        raw,
-        range,
-        updates: steps,
-        holds_cache: BTreeMap::new(),
-        in_range_cache: BTreeMap::new(),
-    };
-    with_large_stack(|| values.holds_for(value))
+    let mut known = step.known.clone();
+    known.assume(&leaf.formula);
+    let mut labels = vec![leaf.name.clone()];
+    let stated_type =
+        as_membership(&leaf.raw).filter(|(term, set)| is_unprimed(term, variable) && changed(set).is_empty());
+    if let Some((_, set)) = stated_type {
+        let facts = shared.before.iter().cloned().chain(branch.guards.iter().flat_map(expr::conjuncts));
+        let mut checker = TypeChecker::new(program, known, facts.collect());
+        with_large_stack(|| checker.check(value, &set)).then_some(())?;
+        for invariant in checker.used.iter().filter_map(|position| shared.before.get(*position)) {
+            let formula = rewrite_closed(program, invariant);
+            labels.push(
+                shared.pre_state.iter().find(|it| is_alpha_equivalent(&it.formula, &formula))?.label.clone(),
+            );
+        }
+        return Some(labels);
+    }
+    let mut check =
+        PreservationCheck { program, known, variable, raw: &leaf.raw, updates, holds_cache: BTreeMap::new() };
+    with_large_stack(|| check.holds_for(value)).then_some(labels)
 }
 
 /// Counts the nested conditionals and updates in a value.
@@ -87,15 +91,17 @@ impl UpdateCounter<'_> {
             return true;
         }
         match &value.kind {
-            ExprKind::If(_, then, otherwise) => {
-                self.seen.insert(value.address());
-                self.has_many_updates(otherwise)
-                    || (!self.seen.contains(&then.address()) && self.has_many_updates(then))
+            ExprKind::If(_, first, second)
+            | ExprKind::Except(first, _, second)
+            | ExprKind::FieldUpdate(first, _, second) => {
+                self.seen.insert(value.address())
+                    && (self.has_many_updates(first) || self.has_many_updates(second))
             }
-            ExprKind::Except(base, ..) => {
-                self.seen.insert(value.address());
-                self.has_many_updates(base)
+            ExprKind::Union(left, right) => self.has_many_updates(right) || self.has_many_updates(left),
+            ExprKind::SetEnum(items) | ExprKind::Record(_, _, items) => {
+                items.iter().any(|item| self.has_many_updates(item))
             }
+            ExprKind::Index(base, _) | ExprKind::Field(base, _) => self.has_many_updates(base),
             ExprKind::Apply(..) => {
                 self.unfold(value).is_some_and(|unfolded| self.has_many_updates(&unfolded))
             }
@@ -110,12 +116,9 @@ struct PreservationCheck<'a> {
     known: Known,
     variable: VariableId,
     raw: &'a Expr,
-    /// `D` and `R`, if the conjunct is `variable \in [D -> R]`.
-    range: Option<(&'a Expr, &'a Expr)>,
     updates: UpdateCounter<'a>,
-    /// Memoized results by expression address: whether the conjunct holds, and whether a value is in `R`.
+    /// Whether the conjunct holds, by the address of the value.
     holds_cache: BTreeMap<usize, bool>,
-    in_range_cache: BTreeMap<usize, bool>,
 }
 
 impl PreservationCheck<'_> {
@@ -124,11 +127,10 @@ impl PreservationCheck<'_> {
         if let Some(known) = self.holds_cache.get(&value.address()) {
             return *known;
         }
-        let holds = match (&value.kind, self.range) {
+        let holds = match &value.kind {
             _ if is_unprimed(value, self.variable) => true,
-            (ExprKind::If(_, then, otherwise), _) => self.holds_for(then) && self.holds_for(otherwise),
-            (ExprKind::Except(base, _, new), Some(_)) => self.holds_for(base) && self.is_in_range(new),
-            (ExprKind::Apply(..), _) => {
+            ExprKind::If(_, then, otherwise) => self.holds_for(then) && self.holds_for(otherwise),
+            ExprKind::Apply(..) => {
                 let unfolded = self.updates.unfold(value);
                 unfolded.is_some_and(|unfolded| self.holds_for(&unfolded))
             }
@@ -139,35 +141,6 @@ impl PreservationCheck<'_> {
         };
         self.holds_cache.insert(value.address(), holds);
         holds
-    }
-
-    /// Whether a value that is stored in the function is in its range `R`.
-    fn is_in_range(&mut self, value: &Expr) -> bool {
-        let Some((domain, range)) = self.range else { return false };
-        if let Some(known) = self.in_range_cache.get(&value.address()) {
-            return *known;
-        }
-        let is_natural = matches!(range.kind, ExprKind::Builtin(BuiltinSet::Nat));
-        let is_member = match &value.kind {
-            ExprKind::If(_, then, otherwise) => self.is_in_range(then) && self.is_in_range(otherwise),
-            ExprKind::Arithmetic(Arithmetic::Add, left, right) if is_natural => {
-                self.is_in_range(left) && self.is_in_range(right)
-            }
-            ExprKind::Index(function, argument) if function.sort == self.sort() => {
-                self.is_true(&expr::is_in(argument, domain)) && self.holds_for(function)
-            }
-            ExprKind::Apply(..) => {
-                let unfolded = self.updates.unfold(value);
-                unfolded.is_some_and(|unfolded| self.is_in_range(&unfolded))
-            }
-            _ => self.is_true(&expr::is_in(value, range)),
-        };
-        self.in_range_cache.insert(value.address(), is_member);
-        is_member
-    }
-
-    fn sort(&self) -> lang::sort::Sort {
-        self.program.module.variables[self.variable].sort.clone()
     }
 
     fn is_true(&self, formula: &Expr) -> bool {

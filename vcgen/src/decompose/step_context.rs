@@ -254,15 +254,12 @@ impl<'a> StepContext<'a> {
         kind: &ObligationKind,
     ) -> Vec<ObligationIdx> {
         let primed = expr::prime(self.step.program, &leaf.formula);
-        let is_kept = self.has_pre_state()
-            && large_updates::preserves_conjunct(
-                self.step.program,
-                self.step.branch,
-                self.step.known,
-                &leaf.raw,
-                &leaf.formula,
-            );
-        let forward = if is_kept { primed.clone() } else { self.step.substitute_next(&primed) };
+        let preserved_by = self
+            .has_pre_state()
+            .then(|| large_updates::prove_preserved(self.step, self.shared, leaf))
+            .flatten();
+        let forward =
+            if preserved_by.is_some() { primed.clone() } else { self.step.substitute_next(&primed) };
         let stated = StepGoal {
             trail: self.trail_of(leaf, &primed, &forward),
             name: &leaf.name,
@@ -285,10 +282,10 @@ impl<'a> StepContext<'a> {
             let by = Closed { means: ClosingMethod::Frame, used: vec![leaf.name.clone()] };
             return self.add_closed_conjunct(out, node, &stated, by, &leaf.trail, kept);
         }
-        if is_kept {
+        if let Some(labels) = preserved_by {
             let holds = expr::bool(true, leaf.span);
             let kept = Move::new(Rule::Cases, &primed, &holds, self.step.known.formulas());
-            let used = self.typing.iter().chain([&leaf.name]).cloned().collect();
+            let used = self.typing.iter().cloned().chain(labels).collect();
             let by = Closed { means: ClosingMethod::Rewriting, used };
             return self.add_closed_conjunct(out, node, &stated, by, &stated.trail, kept);
         }

@@ -46,7 +46,8 @@ pub(super) use assumptions::AssumptionConditions;
 pub(super) use cone::is_tautology;
 pub(super) use hoisting::Hoisting;
 pub(super) use restated_invariant::add_to_restated;
-pub(super) use typed_variables::{VariableTypesCache, is_error_branch};
+pub(super) use typed_variables::VariableTypesCache;
+pub(crate) use typed_variables::is_error_branch;
 pub(super) use variants::variant_invariants;
 
 /// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.

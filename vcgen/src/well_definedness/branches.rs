@@ -10,6 +10,7 @@ use lang::typed::{Expr, LocalId, VariableId};
 
 use super::condition::distinct;
 use super::type_facts::TypeFact;
+use super::visited::without_placeholders;
 use super::{Analysis, Condition, Demand, Walk, next_variable};
 use crate::action::{Branch, substitute_next_values};
 
@@ -43,11 +44,12 @@ impl<'a> BranchWalk<'a> {
     /// The conditions under which the guards, if true in TLA+, are true in many-sorted logic; and for each
     /// guard whether it has none.
     pub(crate) fn guard_conditions(&mut self) -> (Vec<Condition>, Vec<bool>) {
-        let each: Vec<_> =
-            self.guards.iter().map(|guard| self.walk.visit(guard, Demand::Hypothesis)).collect();
+        let each: Vec<_> = self
+            .walk
+            .sharing(|walk| self.guards.iter().map(|guard| walk.visit(guard, Demand::Hypothesis)).collect());
         let is_total = each.iter().map(Vec::is_empty).collect();
         let rank = |conditions: &[Condition]| usize::from(!conditions.is_empty());
-        (distinct(self.walk.in_order(&self.guards, each, rank)), is_total)
+        (distinct(without_placeholders(self.walk.in_order(&self.guards, each, rank))), is_total)
     }
 
     /// The conditions of the next value of a variable, where the guards hold.

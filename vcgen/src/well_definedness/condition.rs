@@ -148,6 +148,11 @@ impl Condition {
         expr::is_bool(&self.requirement, false)
     }
 
+    /// Whether it only records that an earlier occurrence of its term has conditions (`visited.rs`).
+    pub(super) fn is_placeholder(&self) -> bool {
+        expr::is_bool(&self.requirement, true)
+    }
+
     /// Whether the condition is unconditionally false.
     pub(crate) fn is_impossible(&self) -> bool {
         self.is_untyped() && expr::is_bool(&self.formula(), false)

@@ -295,7 +295,7 @@ impl Walk<'_> {
         conditions.extend(self.visit(argument, Demand::Defined));
         let is_inside = self.is_in_domain(function, argument);
         conditions.extend(
-            self.visit(value, demand)
+            self.scoped(|walk| walk.visit(value, demand))
                 .into_iter()
                 .filter(|it| !is_alpha_equivalent(&it.requirement, &is_inside)),
         );
@@ -308,6 +308,9 @@ impl Walk<'_> {
         // The body of an opaque operator was visited for the current state, where less may be known.
         if matches!(condition.untyped_variable(), Some((id, Time::Next)) if self.typed_next.contains(&id)) {
             return Vec::new();
+        }
+        if condition.is_placeholder() {
+            return vec![condition];
         }
         let Some(evidence) = self.evidence(&condition.term) else { return vec![condition] };
         if evidence.is_unconditional() {
@@ -333,9 +336,11 @@ impl Walk<'_> {
 
     /// TYPE FACT, for the application of an operator: `\A S \in D : Max(S) \in S`.
     fn typed_application(&mut self, e: &Expr, demand: Demand) -> Vec<Condition> {
+        let n_visited = self.n_visited();
         let of_body = self.operands(e, demand);
         let evidence = if of_body.is_empty() { None } else { self.evidence(e) };
         let Some(evidence) = evidence else { return of_body };
+        self.forget_visited(n_visited);
         let mut conditions = self.children(e, Demand::Defined);
         conditions.extend(self.operands(e, Demand::Projected));
         if !evidence.is_unconditional() {
@@ -350,7 +355,7 @@ impl Walk<'_> {
         for formula in formulas {
             self.facts.extend(TypeFact::all_of(self.program, formula));
         }
-        let result = traverse(self);
+        let result = self.scoped(traverse);
         self.facts.truncate(n_facts);
         result
     }

@@ -17,7 +17,7 @@ use super::type_facts::TypeFact;
 use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
 use crate::alpha::is_alpha_equivalent;
-use crate::decompose::match_recursive_equation;
+use crate::decompose::{is_error_branch, match_recursive_equation};
 use crate::equivalence::is_respelling;
 use crate::expr;
 use crate::program::Program;
@@ -100,6 +100,19 @@ fn action_branches(program: &Program, premise: &Expr) -> Option<Vec<Branch>> {
         .filter(|all| all.iter().any(|it| !it.next.is_empty()))
 }
 
+/// For an inductive step such as `I /\ I' /\ J /\ Next => J'`, the formula `I /\ I' /\ J /\ J'`. The conditions of
+/// the conclusion assume it in place of the action, as those of an invariant do. It follows from the premises,
+/// since the lemma is proved in many-sorted logic.
+fn post_state_invariants(program: &Program, premises: &[Expr], conclusion: &Expr) -> Option<Expr> {
+    let states = premises.iter().filter(|it| !expr::mentions_next(program, it));
+    let after: Vec<Expr> = states.clone().map(|state| expr::prime(program, state)).collect();
+    let is_among = |all: &[Expr], e: &Expr| all.iter().any(|it| is_alpha_equivalent(it, e));
+    let concluded = expr::conjuncts(conclusion);
+    let is_inductive_step = concluded.iter().all(|it| is_among(&after, it))
+        && after.iter().all(|it| is_among(&concluded, it) || is_among(premises, it));
+    is_inductive_step.then(|| expr::and(states.cloned().chain(after), conclusion.span))
+}
+
 impl Walk<'_> {
     fn lemma(&mut self, e: &Expr) -> Vec<Condition> {
         let program = self.program;
@@ -131,11 +144,13 @@ impl Walk<'_> {
         let program = self.program;
         let premises = expr::conjuncts(premise);
         let outer_next = self.typed_next.clone();
+        let mut assumed = premise.clone();
         let mut conditions;
         if let Some(steps) = action_branches(program, premise) {
             let states: Vec<Expr> =
                 premises.iter().filter(|it| !expr::mentions_next(program, it)).cloned().collect();
             conditions = self.premises(&states);
+            assumed = post_state_invariants(program, &premises, conclusion).unwrap_or(assumed);
             let of_steps = self.assuming(&states, |walk| walk.steps(&steps, conclusion));
             conditions.extend(within(&Scope::Premise(expr::and(states, premise.span)), indirect(of_steps)));
         } else {
@@ -147,7 +162,7 @@ impl Walk<'_> {
             }
         }
         let of_conclusion = self.assuming(&premises, |walk| walk.lemma(conclusion));
-        conditions.extend(within(&Scope::Premise(premise.clone()), of_conclusion));
+        conditions.extend(within(&Scope::Premise(assumed), of_conclusion));
         self.typed_next = outer_next;
         conditions
     }
@@ -169,8 +184,11 @@ impl Walk<'_> {
             expr::reads(self.program, conclusion, Time::Now, &mut read);
             expr::reads(self.program, conclusion, Time::Next, &mut read);
         }
-        let mut walks: Vec<BranchWalk<'_>> =
-            steps.iter().map(|branch| BranchWalk::new(self.clone(), branch)).collect();
+        // The conditions of its guards show that an error branch is never taken, so its next values do not matter.
+        let (errors, steps): (Vec<&Branch>, Vec<&Branch>) =
+            steps.iter().partition(|branch| is_error_branch(self.program, branch));
+        let enter = |branch: &&Branch| BranchWalk::new(self.clone(), branch);
+        let mut walks: Vec<BranchWalk<'_>> = steps.iter().map(enter).collect();
         let mut is_typed = |id: &VariableId| {
             let of_value = |walk: &mut BranchWalk<'_>| walk.value_conditions(*id, Demand::Defined);
             // The type of a variable in the current state may become a type premise, which the lemma is
@@ -179,7 +197,8 @@ impl Walk<'_> {
             !walks.iter_mut().flat_map(of_value).any(|it| it.is_impossible() && !is_of_state(&it))
         };
         let typed: BTreeSet<VariableId> = read.iter().copied().filter(|id| is_typed(id)).collect();
-        let mut conditions = Vec::new();
+        let mut conditions: Vec<Condition> =
+            errors.iter().flat_map(|it| enter(it).close(Vec::new())).collect();
         for mut walk in walks {
             let demand = |id| if typed.contains(id) { Demand::Defined } else { Demand::Projected };
             let of_values = read.iter().flat_map(|id| walk.value_conditions(*id, demand(id))).collect();

@@ -15,7 +15,7 @@ use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
 
 use super::{Analysis, Bound, Condition, Demand, Walk, is_plain};
-use crate::alpha::is_alpha_equivalent;
+use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
 
@@ -23,6 +23,8 @@ use crate::program::Program;
 const MAX_CHAIN: usize = 3;
 /// How many terms the search for one term's evidence may visit; along a chain their number multiplies.
 const EVIDENCE_BUDGET: usize = 1_000;
+/// A source with more conditions than this is large.
+const MAX_CONDITIONS: usize = 12;
 
 /// `\A binders : guards => subject` lies in its sort, if all `sources` are defined.
 pub(super) struct TypeFact {
@@ -316,7 +318,17 @@ impl Walk<'_> {
             facts.filter_map(|fact| Some((Rc::clone(fact), fact.matches(program, term)?))).collect();
         let mut best: Option<Evidence> = None;
         for (fact, map) in matching {
+            // A compound term has its own requirement, which is easier than the conditions of a large source.
+            let sources: Vec<AlphaEquivalent> = fact.sources.iter().cloned().map(AlphaEquivalent).collect();
+            if !is_symbol && self.analysis.large_sources.borrow().contains(&sources) {
+                continue;
+            }
             let evidence = self.evidence_from(&fact, &map);
+            let is_outermost = self.facts_in_use.is_empty();
+            if evidence.conditions.len() > MAX_CONDITIONS || (is_outermost && self.evidence_budget == Some(0))
+            {
+                self.analysis.large_sources.borrow_mut().insert(sources);
+            }
             if self.evidence_budget == Some(0) {
                 break;
             }
@@ -336,6 +348,7 @@ impl Walk<'_> {
     fn evidence_from(&mut self, fact: &Rc<TypeFact>, map: &BTreeMap<LocalId, Expr>) -> Evidence {
         let program = self.program;
         let (n_bound, recursive) = (self.bound.len(), std::mem::take(&mut self.recursive));
+        let visited = self.visited.take();
         self.facts_in_use.push(Rc::clone(fact));
         let bound = |binder: &Binder| Bound {
             local: binder.local,
@@ -350,7 +363,7 @@ impl Walk<'_> {
             relied_on.flat_map(|part| self.visit(part, Demand::Defined)).collect();
         self.bound.truncate(n_bound);
         self.facts_in_use.pop();
-        self.recursive = recursive;
+        (self.recursive, self.visited) = (recursive, visited);
         let in_domain =
             |binder: &Binder| Some(expr::is_in(&program.local_expr(binder.local), binder.domain.as_ref()?));
         let premises = fact.binders.iter().filter_map(in_domain).chain(fact.guards.iter().cloned());

@@ -15,9 +15,12 @@ use crate::decompose::step_context::tier;
 use crate::decompose::tree_builder::TreeBuilder;
 use crate::obligation::{Hypothesis, ObligationIdx, Remedy, UndefinedTerm};
 use crate::program::Program;
-use crate::rewrite::{Known, rewrite};
+use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::well_definedness::{Condition, Shapes};
 use crate::{expr, print};
+
+/// The rewriting steps for deciding which fix to suggest.
+const REMEDY_STEPS: u64 = 200;
 
 /// The conjuncts that remain to be proved, each with the well-definedness condition that it comes from.
 #[derive(Default)]
@@ -172,7 +175,8 @@ fn describe_undefined_term(
     );
     let conjunct = closed.conjunct(program);
     let text = print::formula(program, &conjunct);
-    let remedy = if expr::is_bool(&rewrite(program, &Known::default(), &conjunct), false) {
+    let rewritten = program.budget().with_limit(REMEDY_STEPS, || rewrite_closed(program, &conjunct));
+    let remedy = if expr::is_bool(&rewritten, false) {
         Remedy::Unreachable
     } else if expr::mentions_next(program, &conjunct) {
         Remedy::Guard(print::formula(program, &condition.conjunct(program)))

@@ -275,7 +275,7 @@ pub(super) fn is_never_taken(program: &Program, branch: &Branch) -> bool {
 
 /// Whether a guard is a failed `Assert`, or the value of a `CASE` without a true guard. The well-definedness
 /// obligations of the guards show that such a branch is never reached.
-pub(in crate::decompose) fn is_error_branch(program: &Program, branch: &Branch) -> bool {
+pub(crate) fn is_error_branch(program: &Program, branch: &Branch) -> bool {
     let has_no_witness =
         |e: &Expr| matches!(&e.kind, ExprKind::Choose(_, body) if expr::is_bool(body, false));
     let is_failure = |e: &Expr| {

@@ -1,0 +1,51 @@
+//! Assumptions that a `CHOOSE` over constants has a witness, as in
+//! `Index == CHOOSE f \in [Node -> 1..N] : IsInjective(f)`. TLC would have stopped if the model had none, so
+//! authors do not state them.
+
+use lang::typed::{Binder, Expr, ExprKind, Module, Quantifier};
+use vcgen::expr;
+
+use super::{CandidateGenerator, GeneralizedConstant, Strength};
+use crate::model::sizes::{statements, visit_reachable};
+
+impl CandidateGenerator<'_> {
+    /// Proposes `\E x \in S : P` for each `CHOOSE x \in S : P` that depends on nothing but constants and the
+    /// arguments of enclosing functions.
+    pub(super) fn witnesses(&mut self, constants: &[GeneralizedConstant<'_>]) {
+        let module = &*self.module;
+        let mut formulas = Vec::new();
+        visit_reachable(module, statements(module), |e| formulas.extend(witness_formula(e)));
+        formulas.retain(|formula| expr::free_locals(formula).is_empty() && !reads_state(module, formula));
+        for formula in formulas {
+            let mut about = None;
+            visit_reachable(self.module, [&formula], |e| {
+                let is_it = |it: &&GeneralizedConstant<'_>| vcgen::alpha::is_alpha_equivalent(&it.expr, e);
+                about = about.or_else(|| constants.iter().find(is_it));
+            });
+            if let Some(about) = about {
+                self.propose(Strength::Relations, about, formula);
+            }
+        }
+    }
+}
+
+/// The formula that a `CHOOSE`, or each value of a function whose body is one, has a witness.
+fn witness_formula(e: &Expr) -> Option<Expr> {
+    let quantified = |quantifier, binder: &Binder, body| {
+        binder.domain.is_some().then(|| expr::quantifier(quantifier, vec![binder.clone()], body))
+    };
+    match &e.kind {
+        // The assumption that a set is not empty covers `CHOOSE x \in S : TRUE`.
+        ExprKind::Choose(binder, body) if !expr::is_bool(body, true) => {
+            quantified(Quantifier::Exists, binder, body.clone())
+        }
+        ExprKind::Function(binder, body) => quantified(Quantifier::Forall, binder, witness_formula(body)?),
+        _ => None,
+    }
+}
+
+fn reads_state(module: &Module, formula: &Expr) -> bool {
+    let mut is_read = false;
+    visit_reachable(module, [formula], |e| is_read |= matches!(e.kind, ExprKind::Variable(..)));
+    is_read
+}
