@@ -126,3 +126,34 @@ fn hypotheses_about_unrelated_variables_are_left_out() {
     let weak = Setup { may_redecompose: false, ..Setup::default() };
     assert_ne!(exit(&prove(read("Many.tla", &module("< 2"), &[]), &weak)), ExitStatus::Proved);
 }
+
+#[test]
+fn nested_definitions_do_not_multiply_their_well_definedness_conditions() {
+    let n_conditions = |depth: usize| {
+        let steps = (1..=depth).map(|n| format!("a{n} == IF x > {n} THEN a{m} ELSE a{m} + 1", m = n - 1));
+        let text = format!(
+            "---- MODULE M ----\nEXTENDS Integers\nVARIABLES f, x\nInit == f = [k \\in 1..3 |-> 0] /\\ x = 1\n\
+             Next == LET a0 == f[x] {} IN x' = a0 + a{depth} /\\ f' = f\n\
+             THEOREM T == Init /\\ [][Next]_<<f, x>> => [](x \\in Int)\n====\n",
+            steps.collect::<Vec<_>>().join(" ")
+        );
+        let decomposition = read("M.tla", &text, &[]).decomposition.expect("the module has no errors");
+        decomposition.tree.obligations.iter().filter(|it| it.undefined.is_some()).count()
+    };
+    assert_eq!((n_conditions(1), n_conditions(12)), (1, 1));
+}
+
+#[test]
+fn an_invariant_does_not_wait_for_a_lemma_that_it_can_do_without() {
+    let status = |invariant: &str| {
+        let text = format!(
+            "---- MODULE M ----\nEXTENDS Integers\nVARIABLE x\nBig(n) == \\E m \\in Nat : n = m + 1\n\
+             LEMMA False == \\A n \\in Int : Big(n)\n\
+             THEOREM T == x = 1 /\\ [][x' = x + 1]_x => [](x \\in Nat /\\ {invariant})\n====\n"
+        );
+        let run = prove(read("M.tla", &text, &[]), &Setup { may_redecompose: false, ..Setup::default() });
+        run.proof.expect("the module has no errors").verdicts.theorems[1].status.clone()
+    };
+    assert_eq!(status("Big(x)"), TheoremStatus::Proved);
+    assert_ne!(status("Big(x - 1)"), TheoremStatus::Proved);
+}

@@ -401,3 +401,17 @@ fn a_value_for_an_undeclared_constant_is_ignored_with_a_warning() {
     assert!(code == 0 && text.contains("warning[unknown-name]") && text.contains("`Old`"), "{text}");
     assert_eq!(prove("undeclared-override", "N = 1 Old <- Init").0, 2);
 }
+
+#[test]
+fn a_choice_among_constants_is_assumed_to_have_a_witness_if_it_has_one_in_the_model() {
+    let body = "CONSTANTS Slot, Low\nVARIABLE x\nFirst == CHOOSE s \\in Slot : s > 2 * Low + 7\n\
+                Init == x = First\nNext == x' = x + 1\nInv == x > 2 * Low + 7";
+    let prove = |low| {
+        let constants = format!("CONSTANTS Slot = {{1, 12}} Low = {low}");
+        run(&[&write_model("witness", body, &constants), "--search", "0", "-q"])
+    };
+    let (code, text) = prove(1);
+    assert!(code == 0 && text.contains("`\\E s \\in Slot : "), "{text}");
+    let (code, text) = prove(5);
+    assert!(code != 0 && !text.contains("`\\E s \\in Slot : "), "{text}");
+}

@@ -255,6 +255,8 @@ pub struct Withdrawn {
     /// Obligations whose proof depends on a recursion that is not proved to terminate, with that proof. They
     /// are retried without the recursive definition, and are blocked if that fails. Others may still use it.
     pub waiting: BTreeMap<ObligationIdx, Attempt>,
+    /// Facts of the module, by index. Hypotheses that depend on them are omitted too.
+    pub facts: BTreeSet<usize>,
 }
 
 /// Attempts the obligations in `wanted` that have no attempt yet, without the hypotheses that depend on
@@ -518,7 +520,8 @@ pub fn without_withdrawn<'a>(
     let rests_on_withdrawn = |hypothesis: &Hypothesis| {
         hypothesis.sources.iter().any(|source| match source {
             Source::Obligation(used) => withdrawn.obligations.contains(used) && may_go(used),
-            Source::Fact(_) | Source::Inherited(_) | Source::Definition(_) => false,
+            Source::Fact(fact) => withdrawn.facts.contains(fact),
+            Source::Inherited(_) | Source::Definition(_) => false,
         })
     };
     if !obligation.hypotheses.iter().any(rests_on_withdrawn) {

@@ -21,6 +21,7 @@ mod learning;
 mod liveness;
 mod retry;
 mod solve;
+mod without_lemmas;
 mod written_proofs;
 
 use std::collections::BTreeSet;
@@ -59,6 +60,7 @@ const BREADTH_FIRST: Strategy = Strategy {
     name: "breadth-first SMT",
     apply: |prover, state| retry::retry(prover, state, retry::SHALLOW),
 };
+const WITHOUT_LEMMAS: Strategy = Strategy { name: "SMT without lemmas", apply: without_lemmas::retry };
 const CLAUSE_LEARNING: Strategy = Strategy { name: "clause learning", apply: learning::strengthen };
 
 /// The strategies of the quick sweep, in order.
@@ -69,10 +71,12 @@ const QUICK_SWEEP: [Strategy; 3] = [
 ];
 
 /// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
-const FULL_SWEEP: [Strategy; 15] = [
+const FULL_SWEEP: [Strategy; 17] = [
     Strategy { name: "postponed SMT", apply: retry::resume_postponed },
+    WITHOUT_LEMMAS,
     Strategy { name: "written proofs", apply: written_proofs::follow },
     IMPLICIT_ASSUMPTIONS,
+    WITHOUT_LEMMAS,
     Strategy { name: "short trace search", apply: |prover, state| prover.search(state, SearchEffort::Brief) },
     Strategy {
         name: "counterexample search",

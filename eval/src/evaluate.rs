@@ -289,6 +289,7 @@ impl<'m> Evaluator<'m> {
             bound: Vec::new(),
             n_calls: 0,
             memo: IndexMap::new(),
+            bases: Vec::new(),
             truths: IndexMap::default(),
             fragments: IndexMap::new(),
             with_families: None,
@@ -321,6 +322,9 @@ struct Evaluation<'e> {
     /// Memoized applications of recursive or costly operators. Without it, a chain of `LET` definitions that
     /// each use the previous one twice would take exponential time.
     memo: IndexMap<(OperatorId, bool, Vec<Value>), Result<LazyValue, Stuck>>,
+    /// The values of the `EXCEPT` expressions whose update is being evaluated, by address and innermost last.
+    /// Each `@` repeats its base, so several clauses would otherwise take exponential time.
+    bases: Vec<((usize, bool), Value)>,
     /// Memoized applications of predicates, in the current states.
     truths: IndexMap<(OperatorId, bool, Vec<Value>), bool, FastHash>,
     /// The cached analyses of quantifiers, for states in which a variable is a set with families.

@@ -238,6 +238,7 @@ fn functions_records_sequences() {
         ("f'[A1]", "3"),
         ("[f EXCEPT ![A1] = @ - 1]", "(a1 :> -2 @@ a2 :> 2 @@ a3 :> 2)"),
         ("[seq EXCEPT ![9] = 1] = seq", "TRUE"),
+        ("\\A k \\in 1..2 : [rec EXCEPT !.a = k, !.a = @ + @, !.a = @ * @].a = 4 * k * k", "TRUE"),
         ("DOMAIN f = A", "TRUE"),
         ("DOMAIN seq", "{1, 2, 3}"),
         ("[a \\in A |-> 0] = [a \\in {A1} |-> 0]", "FALSE"),

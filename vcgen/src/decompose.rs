@@ -86,6 +86,13 @@ pub struct Decomposition {
     pub guidance: Guidance,
 }
 
+impl Decomposition {
+    /// Whether the fact with this index is about behaviors.
+    pub fn is_temporal(&self, fact: usize) -> bool {
+        is_temporal(&self.program, &self.program.module.facts[fact].statement)
+    }
+}
+
 /// Optional outputs of decomposition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Extras {

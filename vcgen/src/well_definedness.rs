@@ -76,7 +76,7 @@ pub(crate) struct Analysis<'p> {
     facts: Vec<Rc<TypeFact>>,
     /// The conditions of the bodies of opaque operators, in terms of their parameters.
     summaries: RefCell<Summaries>,
-    /// The sources of the type facts that have turned out too large to be useful for compound terms.
+    /// The sources of the type facts that have turned out too large to be useful.
     large_sources: RefCell<IndexSet<Vec<AlphaEquivalent>>>,
 }
 

@@ -88,7 +88,7 @@ pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState, retry: Retr
     let open = open_obligations(decomposition, results, selection, retry);
     let rlimit = solving.rlimit.or(Some(retry.rlimit));
     let retrying = Solving { rlimit, is_breadth_first: retry.is_breadth_first, ..*solving };
-    if !prove_again(prover, &retrying, decomposition, results, &open)?.is_empty() {
+    if !prove_again(prover, &retrying, decomposition, results, &BTreeSet::new(), &open)?.is_empty() {
         *results = prover.solve(module, decomposition, std::mem::take(results), None)?;
     }
     Ok(())
@@ -120,7 +120,7 @@ pub(super) fn retry_helpers(prover: &mut Prover<'_>, state: &mut ProofState) -> 
         users.iter().flat_map(|it| helpers_of(*it)).filter(is_exhausted).collect();
     let helpers = helpers.into_iter().take(MAX_HELPERS).collect();
     let retrying = Solving { rlimit: Some(budget::ALL), ..*prover.solving };
-    let settled = prove_again(prover, &retrying, decomposition, results, &helpers)?;
+    let settled = prove_again(prover, &retrying, decomposition, results, &BTreeSet::new(), &helpers)?;
     if !settled.is_empty() {
         for user in users.into_iter().filter(|user| helpers_of(*user).any(|it| settled.contains(&it))) {
             results.attempts.remove(&user);
@@ -130,12 +130,14 @@ pub(super) fn retry_helpers(prover: &mut Prover<'_>, state: &mut ProofState) -> 
     Ok(())
 }
 
-/// Attempts obligations with other settings, and records the proofs. Returns those that are now proved.
-fn prove_again(
+/// Attempts obligations with other settings and without the `withheld` facts, and records the proofs. Returns the
+/// obligations that are now proved.
+pub(super) fn prove_again(
     prover: &mut Prover<'_>,
     solving: &Solving<'_>,
     decomposition: &Decomposition,
     results: &mut Results,
+    withheld: &BTreeSet<usize>,
     open: &BTreeSet<ObligationIdx>,
 ) -> Result<BTreeSet<ObligationIdx>> {
     if open.is_empty() {
@@ -146,7 +148,7 @@ fn prove_again(
     attempt(
         decomposition,
         open,
-        &results.withdrawn,
+        &Withdrawn { facts: withheld.clone(), ..results.withdrawn.clone() },
         AttemptContext::plain(solving),
         &mut proofs,
         prover.times,

@@ -46,8 +46,20 @@ impl Evaluation<'_> {
                 Value::Function(entries) => find(entries, self.peek(argument)?),
                 _ => None,
             },
+            ExprKind::Except(..) | ExprKind::FieldUpdate(..) => {
+                let key = (e.address(), self.under_prime);
+                self.bases.iter().rfind(|(known, _)| *known == key).map(|(_, value)| value)
+            }
             _ => None,
         }
+    }
+
+    /// The new value in an `EXCEPT` clause, where `@` may refer to `base`, whose value is `old`.
+    fn updated_value(&mut self, base: &Expr, old: Value, new: &Expr) -> Result<Value, Stuck> {
+        self.bases.push(((base.address(), self.under_prime), old));
+        let value = self.value(new);
+        self.bases.pop();
+        value
     }
 
     /// The index of a field among the values of a record shape, if the shape has that field with that sort.
@@ -191,9 +203,10 @@ impl Evaluation<'_> {
                 };
                 match self.slot(sort, shape, *field) {
                     Some(slot) => {
+                        let before = Value::Record(sort, shape, Arc::clone(&values));
                         let mut values = values.to_vec();
                         if let Some(old) = values.get_mut(slot) {
-                            *old = self.value(value)?;
+                            *old = self.updated_value(record, before, value)?;
                         }
                         Value::Record(sort, shape, values.into())
                     }
@@ -268,13 +281,13 @@ impl Evaluation<'_> {
     }
 
     /// `[f EXCEPT ![x] = e]`
-    fn except(&mut self, function: &Expr, argument: &Expr, value: &Expr, span: Span) -> Result<Value, Stuck> {
-        let (function, argument) = (self.value(function)?, self.value(argument)?);
+    fn except(&mut self, base: &Expr, argument: &Expr, value: &Expr, span: Span) -> Result<Value, Stuck> {
+        let (function, argument) = (self.value(base)?, self.value(argument)?);
         match &function {
             Value::Function(entries) => {
                 let Some(position) = self.position(entries, &argument, span)? else { return Ok(function) };
                 let mut entries = entries.to_vec();
-                entries[position].1 = self.value(value)?;
+                entries[position].1 = self.updated_value(base, function.clone(), value)?;
                 Ok(Value::Function(entries.into()))
             }
             Value::Sparse(sparse) => Ok(Sparse::clone(sparse).except(argument, self.value(value)?).into()),

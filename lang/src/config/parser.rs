@@ -412,5 +412,6 @@ mod tests {
         assert_eq!(init("\\* history\nINIT A"), Some(Some("A".to_owned())));
         assert_eq!(init("---- CONFIG Other ----\nINIT A\n====\n"), None);
         assert_eq!(init("Notes: INIT A"), None);
+        assert_eq!(init("CONSTANTS b, Q\nOld == 1"), None);
     }
 }

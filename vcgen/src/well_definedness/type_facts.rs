@@ -318,9 +318,9 @@ impl Walk<'_> {
             facts.filter_map(|fact| Some((Rc::clone(fact), fact.matches(program, term)?))).collect();
         let mut best: Option<Evidence> = None;
         for (fact, map) in matching {
-            // A compound term has its own requirement, which is easier than the conditions of a large source.
+            // Only a bound variable has no other way to be defined than the conditions of a large source.
             let sources: Vec<AlphaEquivalent> = fact.sources.iter().cloned().map(AlphaEquivalent).collect();
-            if !is_symbol && self.analysis.large_sources.borrow().contains(&sources) {
+            if !matches!(term.kind, K::Local(_)) && self.analysis.large_sources.borrow().contains(&sources) {
                 continue;
             }
             let evidence = self.evidence_from(&fact, &map);
