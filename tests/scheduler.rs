@@ -147,13 +147,13 @@ fn nested_definitions_do_not_multiply_their_well_definedness_conditions() {
 fn an_invariant_does_not_wait_for_a_lemma_that_it_can_do_without() {
     let status = |invariant: &str| {
         let text = format!(
-            "---- MODULE M ----\nEXTENDS Integers\nVARIABLE x\nBig(n) == \\E m \\in Nat : n = m + 1\n\
-             LEMMA False == \\A n \\in Int : Big(n)\n\
-             THEOREM T == x = 1 /\\ [][x' = x + 1]_x => [](x \\in Nat /\\ {invariant})\n====\n"
+            "---- MODULE M ----\nEXTENDS Integers\nCONSTANT P(_)\nVARIABLE x\nEven(n) == \\E m \\in Nat : n = 2 * m\n\
+             LEMMA Unproved == \\A n \\in Int : P(n) /\\ (Even(n) => Even(n + 2))\n\
+             THEOREM T == x = 0 /\\ [][x' = x + 2]_x => []({invariant})\n====\n"
         );
         let run = prove(read("M.tla", &text, &[]), &Setup { may_redecompose: false, ..Setup::default() });
         run.proof.expect("the module has no errors").verdicts.theorems[1].status.clone()
     };
-    assert_eq!(status("Big(x)"), TheoremStatus::Proved);
-    assert_ne!(status("Big(x - 1)"), TheoremStatus::Proved);
+    assert_eq!(status("Even(x)"), TheoremStatus::Proved);
+    assert_ne!(status("Even(x) /\\ P(x)"), TheoremStatus::Proved);
 }

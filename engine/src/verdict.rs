@@ -222,8 +222,8 @@ pub fn selected_obligations(
 }
 
 /// Whether an obligation that a proof uses may be attempted, because it or its whole theorem is selected.
-/// Continuity and termination lemmas are conjectured by the prover and may be false, so they are always
-/// attempted when used.
+/// Continuity lemmas, termination lemmas and auxiliary invariants are conjectured by the prover and may be false,
+/// so they are always attempted when used.
 pub fn is_selected_with_owner(
     decomposition: &Decomposition,
     selection: &Selection,
@@ -231,7 +231,13 @@ pub fn is_selected_with_owner(
 ) -> bool {
     let tree = &decomposition.tree;
     let obligation = &tree.obligations[obligation_idx];
-    if matches!(obligation.kind, ObligationKind::Termination { .. } | ObligationKind::Continuity { .. }) {
+    let is_auxiliary = tree.generated_invariants.iter().any(|found| {
+        found.whole == obligation_idx
+            || found.conjuncts.iter().any(|it| it.obligations.contains(&obligation_idx))
+    });
+    if is_auxiliary
+        || matches!(obligation.kind, ObligationKind::Termination { .. } | ObligationKind::Continuity { .. })
+    {
         return true;
     }
     let owner =

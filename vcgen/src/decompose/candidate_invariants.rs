@@ -250,7 +250,7 @@ fn add_inductive(
             if guidance.has_larger_budget { Effort::Likely } else { Effort::Guess };
     }
     let whole = add_conjunction(out, child, &proof.obligations, span);
-    library.add_auxiliary(kept, Source::Obligation(whole), &specification.key);
+    library.add_auxiliary(kept, vec![Source::Obligation(whole)], &specification.key);
     out.tree.generated_invariants.push(GeneratedInvariants {
         about,
         conjuncts: proof.conjuncts,
@@ -301,7 +301,9 @@ fn add_implied(
         conjuncts.iter().flat_map(|child| child.obligations.iter().copied()).collect();
     let whole = add_conjunction(out, child, &all, span);
     let texts = kept.iter().map(|leaf| print::formula(program, &leaf.raw)).collect();
-    library.add_auxiliary(kept, Source::Obligation(whole), &specification.key);
+    // A hypothesis is withdrawn only if one of its direct sources fails.
+    let sources = all.into_iter().chain([whole]).map(Source::Obligation).collect();
+    library.add_auxiliary(kept, sources, &specification.key);
     out.tree.generated_invariants.push(GeneratedInvariants { about, conjuncts, texts, whole });
 }
 

@@ -135,8 +135,8 @@ impl FactLibrary {
     }
 
     /// Adds inferred auxiliary invariants, given as conjuncts.
-    pub(crate) fn add_auxiliary(&mut self, leaves: Vec<Leaf>, source: Source, specification: &Key) {
-        let (name, sources) = (FOUND.to_owned(), vec![source]);
+    pub(crate) fn add_auxiliary(&mut self, leaves: Vec<Leaf>, sources: Vec<Source>, specification: &Key) {
+        let name = FOUND.to_owned();
         self.invariants.push(KnownInvariant {
             name,
             sources,
