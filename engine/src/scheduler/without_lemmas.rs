@@ -18,12 +18,12 @@ pub(super) fn retry(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
     if !prover.solving.may_retry || prover.solving.rlimit.is_some() || prover.selection.is_sharded() {
         return Ok(());
     }
-    let proved = state.theorems(|status| *status == TheoremStatus::Proved);
+    let established = state.theorems(|status| *status == TheoremStatus::Proved);
     let ProofState { module, decomposition, results, .. } = state;
     let tree = &decomposition.tree;
     let is_formula = |fact: &usize| !decomposition.is_temporal(*fact);
     let lemmas: BTreeSet<usize> = tree.theorems.iter().map(|plan| plan.fact).filter(is_formula).collect();
-    let unproved = &lemmas - &proved;
+    let unproved = &lemmas - &established;
     let is_from = |hypothesis: &Hypothesis, facts: &BTreeSet<usize>| {
         hypothesis.sources.iter().any(|source| matches!(source, Source::Fact(fact) if facts.contains(fact)))
     };

@@ -34,14 +34,12 @@ fn witness_formula(e: &Expr) -> Option<Expr> {
     let quantified = |quantifier, binder: &Binder, body| {
         binder.domain.is_some().then(|| expr::quantifier(quantifier, vec![binder.clone()], body))
     };
-    match &e.kind {
-        // The assumption that a set is not empty covers `CHOOSE x \in S : TRUE`.
-        ExprKind::Choose(binder, body) if !expr::is_bool(body, true) => {
-            quantified(Quantifier::Exists, binder, body.clone())
-        }
-        ExprKind::Function(binder, body) => quantified(Quantifier::Forall, binder, witness_formula(body)?),
-        _ => None,
+    if let ExprKind::Function(binder, body) = &e.kind {
+        return quantified(Quantifier::Forall, binder, witness_formula(body)?);
     }
+    let ExprKind::Choose(binder, body) = &e.kind else { return None };
+    // The assumption that a set is not empty covers `CHOOSE x \in S : TRUE`.
+    quantified(Quantifier::Exists, binder, body.clone()).filter(|_| !expr::is_bool(body, true))
 }
 
 fn reads_state(module: &Module, formula: &Expr) -> bool {
