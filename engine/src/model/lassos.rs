@@ -26,7 +26,9 @@ pub(crate) fn refute_on_small_instances(
     let Decomposition { program, tree, .. } = decomposition;
     let is_wanted = front.model.is_none() && solving.search.is_some();
     for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems).filter(|_| is_wanted) {
-        let is_open = matches!(verdict.status, TheoremStatus::NoProof | TheoremStatus::NotProved(_));
+        // A run that was stopped must get to its report.
+        let is_open = !solving.stop.is_set()
+            && matches!(verdict.status, TheoremStatus::NoProof | TheoremStatus::NotProved(_));
         let Some(goal) = tree.liveness.iter().find(|goal| is_open && goal.id.0 == plan.fact) else {
             continue;
         };
