@@ -148,9 +148,10 @@ impl Condition {
         expr::is_bool(&self.requirement, false)
     }
 
-    /// Whether it only records that an earlier occurrence of its term has conditions (`visited.rs`).
+    /// Whether it only records that an earlier occurrence of its term has conditions (`visited.rs`). The
+    /// requirement does not tell: that of a recursive call may be `TRUE`, and still demands termination.
     pub(super) fn is_placeholder(&self) -> bool {
-        expr::is_bool(&self.requirement, true)
+        expr::is_bool(&self.term, true)
     }
 
     /// Whether the condition is unconditionally false.

@@ -34,7 +34,8 @@ impl Walk<'_> {
         let key = |demand| (AlphaEquivalent(e.clone()), demand);
         if let Some(has_conditions) = visited.get(&key(demand)).or_else(|| visited.get(&key(Demand::Defined)))
         {
-            return has_conditions.then(|| Condition::new(e, expr::bool(true, e.span))).into_iter().collect();
+            let holds = expr::bool(true, e.span);
+            return has_conditions.then(|| Condition::new(&holds, holds.clone())).into_iter().collect();
         }
         let mut conditions = generate(self);
         if let Some(Visited(visited)) = &mut self.visited {
