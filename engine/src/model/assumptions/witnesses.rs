@@ -2,7 +2,7 @@
 //! `Index == CHOOSE f \in [Node -> 1..N] : IsInjective(f)`. TLC would have stopped if the model had none, so
 //! authors do not state them.
 
-use lang::typed::{Binder, Expr, ExprKind, Module, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind, Quantifier, mentions_variables};
 use vcgen::expr;
 
 use super::{CandidateGenerator, GeneralizedConstant, Strength};
@@ -15,7 +15,8 @@ impl CandidateGenerator<'_> {
         let module = &*self.module;
         let mut formulas = Vec::new();
         visit_reachable(module, statements(module), |e| formulas.extend(witness_formula(e)));
-        formulas.retain(|formula| expr::free_locals(formula).is_empty() && !reads_state(module, formula));
+        formulas
+            .retain(|formula| expr::free_locals(formula).is_empty() && !mentions_variables(module, formula));
         for formula in formulas {
             let mut about = None;
             visit_reachable(self.module, [&formula], |e| {
@@ -40,10 +41,4 @@ fn witness_formula(e: &Expr) -> Option<Expr> {
     let ExprKind::Choose(binder, body) = &e.kind else { return None };
     // The assumption that a set is not empty covers `CHOOSE x \in S : TRUE`.
     quantified(Quantifier::Exists, binder, body.clone()).filter(|_| !expr::is_bool(body, true))
-}
-
-fn reads_state(module: &Module, formula: &Expr) -> bool {
-    let mut is_read = false;
-    visit_reachable(module, [formula], |e| is_read |= matches!(e.kind, ExprKind::Variable(..)));
-    is_read
 }
