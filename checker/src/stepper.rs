@@ -43,7 +43,7 @@ pub enum Order {
     /// All, in TLC's order.
     All,
     /// The first few in a random order of the disjuncts and of the values of bound variables, without
-    /// stuttering steps.
+    /// stuttering steps. Of a large set of functions, records or subsets, only some members are tried.
     Random {
         /// Determines the order.
         seed: u64,

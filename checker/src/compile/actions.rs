@@ -18,7 +18,7 @@ use super::binders::Domain;
 use super::sampling::any_shuffled;
 use super::{Compiler, Form, Operand};
 use crate::heap::Id;
-use crate::ir::{Binder, Infinite, Node, NodeId, Op};
+use crate::ir::{Binder, Infinite, Node, NodeId, Op, Primitive};
 use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg, Witness};
 use crate::report::ErrorKind;
 use crate::stack::with_stack;
@@ -236,6 +236,9 @@ impl Compiler<'_> {
     /// The domain of a choice. With [`crate::Settings::integers`], `Nat` and `Int` are read as that range.
     fn step_domain(&mut self, id: NodeId) -> Domain {
         let Node { op, span, .. } = &self.graph[id];
+        if let Op::Primitive(Primitive::Powerset | Primitive::FunctionSet | Primitive::Product(_)) = op {
+            return Domain::Shaped(self.root(id), Box::new(self.set_shape(id)));
+        }
         let (Some(range), Op::Infinite(set @ (Infinite::Nat | Infinite::Int))) =
             (&self.settings.integers, op)
         else {

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use super::sampling::any_shuffled;
+use super::sampling::{MAX_DRAWS, SetShape, any_shuffled};
 use super::{Compiler, Form, Operand};
 use crate::heap::{Class, Id, Kind};
 use crate::ir::{Binder, Node, NodeId, Op, Primitive};
@@ -17,6 +17,8 @@ pub(super) enum Domain {
     Interval(Box<[Operand; 2]>),
     /// The values of a function.
     Values(Operand),
+    /// A set that an action chooses from, with its structure for random walks.
+    Shaped(Operand, Box<SetShape>),
 }
 
 impl Domain {
@@ -55,7 +57,20 @@ impl Domain {
         if m.sampling.is_none() {
             return self.any(m, register, visit);
         }
-        let ((first, last), saved) = (self.bounds(m)?, m.registers[register]);
+        let saved = m.registers[register];
+        if let Self::Shaped(_, shape) = self
+            && shape.size(m)? > MAX_DRAWS
+        {
+            let mut draw = |m: &mut Machine<'_>, _| {
+                let item = shape.draw(m)?;
+                m.registers[register] = item;
+                visit(m, item)
+            };
+            let result = any_shuffled(m, MAX_DRAWS as usize, &mut draw);
+            m.registers[register] = saved;
+            return result;
+        }
+        let (first, last) = self.bounds(m)?;
         let n = usize::try_from(last.saturating_sub(first).saturating_add(1)).unwrap_or(0);
         let result = any_shuffled(m, n, &mut |m, position| {
             let at = first + position as i64;
@@ -76,7 +91,7 @@ impl Domain {
     fn bounds(&self, m: &mut Machine<'_>) -> Eval<(i64, i64)> {
         Ok(match self {
             Self::Interval(ends) => (ends[0].int(m)?, ends[1].int(m)?),
-            Self::Set(set) => {
+            Self::Set(set) | Self::Shaped(set, _) => {
                 let id = set.value(m)?;
                 bounds(m.elements(id).map_err(|_| m.locate(set.span))?)
             }
