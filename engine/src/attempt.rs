@@ -40,7 +40,7 @@ use crate::vacuity::witness;
 /// conditions take a few hundred megabytes.
 const MAX_PARTS_AT_A_TIME: u64 = 2_000_000;
 
-/// The number of obligations in the first batch of the quick sweep.
+/// The number of obligations in the first batch, if a theorem is given up or postponed at its first failure.
 const FIRST_QUICK_BATCH: usize = 8;
 
 /// The budget of the vacuity check of a branch. Usually there is no contradiction, and the whole budget is
@@ -77,7 +77,7 @@ impl Attempt {
     }
 
     /// Whether the obligation has yet to get its whole budget.
-    pub(crate) fn is_postponed(&self) -> bool {
+    pub fn is_postponed(&self) -> bool {
         matches!(&self.finding, Finding::Unknown(UnknownReason::Incomplete(why)) if why == POSTPONED)
     }
 
@@ -148,6 +148,8 @@ pub struct Solving<'a> {
     pub calls: Option<&'a CallCache>,
     /// Whether queries get only the cheap round for now. The scheduler sets this.
     pub postpones: bool,
+    /// Whether a theorem is given up at its first unproved obligations, by a caller that has other candidates.
+    pub stops_at_failure: bool,
     /// The resource units that this run has spent in vain, if they are limited.
     pub waste: Option<&'a Waste>,
     /// Receives progress events.
@@ -199,6 +201,7 @@ impl<'a> Solving<'a> {
             cache: None,
             calls: None,
             postpones: false,
+            stops_at_failure: false,
             waste: None,
             on_event: &unwatched,
             on_counterexample: &|_| {},
@@ -304,7 +307,7 @@ pub fn attempt(
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
-    if solving.postpones {
+    if solving.postpones || solving.stops_at_failure {
         return attempt_until_failure(decomposition, open, withdrawn, context, attempts, times);
     }
     if batch_size(tree, &open) < open.len() {

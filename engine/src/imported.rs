@@ -134,7 +134,7 @@ fn prove_imported_module(
         _ => omitted.clear(),
     }
     driver::decompose(&mut imported_front, Extras::default(), solving.stop);
-    let solving = Solving { search: None, dump_smt: None, ..*solving };
+    let solving = Solving { search: None, dump_smt: None, stops_at_failure: false, ..*solving };
     let run = driver::prove(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
         (&run.proof, &run.front.typed, &run.front.decomposition)

@@ -71,7 +71,7 @@ const QUICK_SWEEP: [Strategy; 3] = [
 ];
 
 /// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
-const FULL_SWEEP: [Strategy; 17] = [
+const FULL_SWEEP: [Strategy; 13] = [
     Strategy { name: "postponed SMT", apply: retry::resume_postponed },
     WITHOUT_LEMMAS,
     Strategy { name: "written proofs", apply: written_proofs::follow },
@@ -88,12 +88,18 @@ const FULL_SWEEP: [Strategy; 17] = [
     Strategy { name: "Houdini", apply: houdini::strengthen },
     CLAUSE_LEARNING,
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
+];
+
+/// The strategies after the full sweep.
+const LAST_SWEEP: [Strategy; 4] = [
     Strategy { name: "liveness", apply: liveness::prove },
     BREADTH_FIRST,
     Strategy { name: "full search", apply: |prover, state| prover.search(state, SearchEffort::Full) },
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];
 
+/// The share of the backstop, in percent, that the earlier strategies leave to liveness theorems.
+const LIVENESS_PERCENT: u32 = 40;
 /// The processor time for proving the result of a search, however late that has ended.
 const MIN_PROOF: Duration = Duration::from_secs(10);
 /// With less time than this until the backstop, the larger counterexample searches are skipped.
@@ -222,17 +228,25 @@ pub(crate) fn prove(
     let first = &Solving { postpones: is_plain_model, ..*full };
     let mut prover = Prover { front, selection, solving: first, times, has_learned: false };
     let mut state = prover.first_pass(module, decomposition)?;
-    let mut sweep = |stop: &Stop| {
-        let quick: &[Strategy] = if is_plain_model { &QUICK_SWEEP } else { &[] };
-        prover.with_solving(&Solving { stop, ..*first }, |prover| {
-            prover.sweep(quick, &mut state)?;
-            prover.with_solving(&Solving { stop, ..*full }, |prover| prover.sweep(&FULL_SWEEP, &mut state))
-        })
-    };
-    match limited.filter(|_| backstop.is_some()) {
-        Some(waste) => solving.stop.with_limit(|| waste.is_overdue(), sweep)?,
-        None => sweep(solving.stop)?,
+    if solving.stops_at_failure {
+        prover.sweep(&[IMPLICIT_ASSUMPTIONS], &mut state)?;
+        return Ok(state);
     }
+    let clock = limited.filter(|_| backstop.is_some());
+    let reserved =
+        backstop.filter(|_| liveness::is_wanted(&prover, &state)).map(|it| it * LIVENESS_PERCENT / 100);
+    let mut sweep = |strategies: &[Strategy], solving: &Solving<'_>, reserved: Option<Duration>| {
+        let mut run = |stop: &Stop| {
+            prover.with_solving(&Solving { stop, ..*solving }, |prover| prover.sweep(strategies, &mut state))
+        };
+        let Some(waste) = clock else { return run(solving.stop) };
+        solving
+            .stop
+            .with_limit(|| waste.is_overdue() || reserved.is_some() && waste.time_left() < reserved, run)
+    };
+    sweep(if is_plain_model { &QUICK_SWEEP } else { &[] }, first, reserved)?;
+    sweep(&FULL_SWEEP, full, reserved)?;
+    sweep(&LAST_SWEEP, full, None)?;
     if full.waste.is_some_and(Waste::is_out_of_time) && !state.is_complete() {
         let note = "the search for a proof ran out of time; a larger `--search` goes further";
         state.decomposition.tree.notes.push(note.to_owned());
@@ -272,7 +286,10 @@ impl Prover<'_> {
     /// Runs a function with other solver settings.
     fn with_solving<T>(&mut self, solving: &Solving<'_>, run: impl FnOnce(&mut Prover<'_>) -> T) -> T {
         let Self { front, selection, has_learned, .. } = *self;
-        run(&mut Prover { front, selection, solving, times: self.times, has_learned })
+        let mut inner = Prover { front, selection, solving, times: self.times, has_learned };
+        let result = run(&mut inner);
+        self.has_learned = inner.has_learned;
+        result
     }
 
     /// Runs a function with a new budget, so that the effort spent in vain does not cost the run a proof that a

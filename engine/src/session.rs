@@ -89,6 +89,7 @@ impl Session {
             cache: self.cache.as_ref(),
             calls: None,
             postpones: false,
+            stops_at_failure: false,
             waste: None,
             on_event: event_sink,
             on_counterexample: &|_| {},

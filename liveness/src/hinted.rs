@@ -63,7 +63,7 @@ pub(crate) fn propose(
     // The contradiction has no term.
     terms.push(None);
     let proof = proof_of(table.program, goal, Argument { rules, cases: None });
-    Some(Proposal { proof, is_sampled: false, terms })
+    Some(Proposal { proof, is_sampled: false, guesses_invariant: false, needs_invariant: false, terms })
 }
 
 /// The ways in which a term may be a rank. Growth comes first, since most protocols only add to their state.

@@ -37,7 +37,7 @@ use vcgen::program::Program;
 use self::candidates::Candidates;
 use self::graph::Graph;
 use self::moves::Board;
-use self::planner::Planner;
+use self::planner::{Latitude, Planner};
 use self::proposal::SETTLE;
 use self::samples::World;
 use self::table::{Store, Table};
@@ -57,6 +57,8 @@ pub struct Search<'a> {
     banned: BTreeSet<String>,
     /// The texts of the rules in refuted proposals.
     refuted: BTreeSet<String>,
+    /// Whether a `keep` rule may stand in for an invariant.
+    may_guess: bool,
     is_over: &'a dyn Fn() -> bool,
 }
 
@@ -76,6 +78,7 @@ impl<'a> Search<'a> {
             store: Store::default(),
             banned: BTreeSet::new(),
             refuted: BTreeSet::new(),
+            may_guess: true,
             is_over,
         }
     }
@@ -87,7 +90,7 @@ impl<'a> Search<'a> {
 
     /// Finds a proof whose premises hold of all samples.
     pub fn propose(&self) -> Result<Proposal, Impasse> {
-        let Self { program, goal, worlds, store, banned, refuted, is_over } = self;
+        let Self { program, goal, worlds, store, banned, refuted, may_guess, is_over } = self;
         let module = module_of(program);
         let graph = Graph::new(&module, worlds, &goal.violation.fixed);
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
@@ -101,7 +104,7 @@ impl<'a> Search<'a> {
         let search = |n_terms: usize, is_last: bool| {
             let candidates = Candidates::new(&table, goal, &vocabulary, n_terms, banned);
             let board = Board::new(&table, goal, &vocabulary, &candidates);
-            match Planner::new(&board, refuted).find(is_last) {
+            match Planner::new(&board, refuted).find(Latitude { is_last, may_guess: *may_guess }) {
                 Ok(plan) => Ok(Proposal::new(&board, &plan)),
                 Err(stuck) if is_last => Err(Impasse::new(&board, &stuck)),
                 Err(_) => Err(Impasse::default()),
@@ -112,8 +115,10 @@ impl<'a> Search<'a> {
         first.flatten().map_or_else(|| search(many, true), Ok)
     }
 
-    /// Adds states or steps of which premises of a proposal are false. They need not be reachable.
-    pub fn refute(&mut self, proposal: &Proposal, counterexamples: &[Counterexample]) {
+    /// Adds states or steps of which premises of a proposal are false. They need not be reachable. Unless
+    /// `may_guess`, later proposals leave it to an invariant to exclude those that are not.
+    pub fn refute(&mut self, proposal: &Proposal, counterexamples: &[Counterexample], may_guess: bool) {
+        self.may_guess = may_guess;
         let module = module_of(&self.program);
         self.worlds
             .extend(counterexamples.iter().map(|it| samples::around(&module, &self.goal, it, self.is_over)));

@@ -105,6 +105,14 @@ impl<'a> Board<'a> {
         if cannot_start { 0 } else { tail.nodes.len() + tail.edges.len() }
     }
 
+    /// The number of those samples that are known to be reachable. An invariant can exclude the others.
+    pub(crate) fn reachable_remainder(&self, tail: &Tail) -> usize {
+        let graph = self.table.graph;
+        let is_reachable = |node: &usize| graph.worlds[graph.frame(*node).world].is_reachable;
+        let cannot_start = self.starts(tail).is_some_and(|starts| !starts.iter().any(is_reachable));
+        if cannot_start { 0 } else { self.nodes(tail).filter(is_reachable).count() }
+    }
+
     /// The tail after a move, even if that removes no sample.
     pub(crate) fn play(&self, next: &Move, tail: Tail) -> Option<Tail> {
         let rest = self.apply(next, &tail).ok()?.unwrap_or(tail);

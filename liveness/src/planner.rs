@@ -34,6 +34,28 @@ const MAX_TRAP_LITERALS: usize = 400;
 pub(crate) struct Plan {
     pub(crate) moves: Vec<Move>,
     pub(crate) cases: Option<Cases>,
+    pub(crate) unreachable: Exclusion,
+}
+
+/// What excludes the samples that come from counterexamples, and may be unreachable.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Exclusion {
+    /// The moves that the reachable samples need too.
+    #[default]
+    Argument,
+    /// A `Move::Keep`, which guesses an invariant.
+    Guess,
+    /// Nothing yet: the premises about steps hold of them, but the contradiction needs an invariant.
+    Invariant,
+}
+
+/// The settings of one search.
+#[derive(Clone, Copy)]
+pub(crate) struct Latitude {
+    /// Whether no search with more terms follows.
+    pub(crate) is_last: bool,
+    /// Whether a plan may end in [`Exclusion::Guess`].
+    pub(crate) may_guess: bool,
 }
 
 /// An atom, with the plans for the cases in which it is true and false.
@@ -100,26 +122,43 @@ impl<'a> Planner<'a> {
         Self { board, moves, limit: Cell::new(MAX_STEPS), refuted }
     }
 
-    /// Prefers a plan without `Keep`, and then one without cases. Only the last search explains a failure.
-    pub(crate) fn find(&self, is_last: bool) -> Result<Plan, Stuck> {
+    /// Prefers a plan without `Keep`, then one without cases, and last one that needs an invariant. Only the last
+    /// search explains a failure.
+    pub(crate) fn find(&self, Latitude { is_last, may_guess }: Latitude) -> Result<Plan, Stuck> {
         let first = self.board.first_tail();
-        let (mut moves, mut position) = self.open(&first, false);
-        moves.extend(self.saturate(&mut position));
-        if self.board.remainder(&position.tail) > 0 {
-            (moves, position) = self.open(&first, true);
+        let saturated = |may_keep| {
+            let (mut moves, mut position) = self.open(&first, may_keep);
             moves.extend(self.saturate(&mut position));
+            (moves, position)
+        };
+        let leaves_reachable = |position: &Position| self.board.reachable_remainder(&position.tail) > 0;
+        let (mut moves, mut position) = saturated(false);
+        let mut unreachable = Exclusion::Argument;
+        let mut for_invariant = (!leaves_reachable(&position)).then(|| moves.clone());
+        if self.board.remainder(&position.tail) > 0 && (may_guess || for_invariant.is_none()) {
+            unreachable = if for_invariant.is_some() { Exclusion::Guess } else { Exclusion::Argument };
+            (moves, position) = saturated(true);
+            for_invariant = for_invariant.or_else(|| (!leaves_reachable(&position)).then(|| moves.clone()));
         }
-        let cases = self.split(&position, if is_last { MAX_DEPTH } else { FIRST_DEPTH });
+        let depth = match &for_invariant {
+            Some(_) if !may_guess => 0,
+            None if is_last => MAX_DEPTH,
+            Some(_) | None => FIRST_DEPTH,
+        };
+        let cases = self.split(&position, depth);
         self.limit.set(self.board.n_steps.get() + MAX_STEPS);
-        match cases {
-            Ok(cases) => {
-                let plan = self.shrink(Plan { moves, cases }, &first, 0);
+        let plan_of = |moves| Plan { moves, ..Plan::default() };
+        match (cases, for_invariant) {
+            (Ok(cases), _) => {
+                let plan = self.shrink(Plan { moves, cases, unreachable }, &first, 0);
                 Ok(self.shrink(self.settle_variables_first(plan, &first), &first, 0))
             }
-            Err(rest) if !is_last => Err(Stuck { moves, rest }),
-            Err(rest) => {
-                let plan =
-                    self.shrink(Plan { moves, cases: None }, &first, self.board.remainder(&position.tail));
+            (Err(_), Some(moves)) if is_last || !may_guess => {
+                Ok(self.shrink(Plan { unreachable: Exclusion::Invariant, ..plan_of(moves) }, &first, 0))
+            }
+            (Err(rest), _) if !is_last => Err(Stuck { moves, rest }),
+            (Err(rest), _) => {
+                let plan = self.shrink(plan_of(moves), &first, self.board.remainder(&position.tail));
                 Err(Stuck { moves: plan.moves, rest })
             }
         }
@@ -218,7 +257,11 @@ impl<'a> Planner<'a> {
         }
         let (_, atom, [first, second]) = best.ok_or_else(|| Box::new(position.tail.clone()))?;
         let plan = |case: Saturated| {
-            Ok::<_, Box<Tail>>(Plan { cases: self.split(&case.1, depth - 1)?, moves: case.0 })
+            Ok::<_, Box<Tail>>(Plan {
+                cases: self.split(&case.1, depth - 1)?,
+                moves: case.0,
+                ..Plan::default()
+            })
         };
         Ok(Some(Box::new((atom, [plan(first)?, plan(second)?]))))
     }
@@ -226,6 +269,9 @@ impl<'a> Planner<'a> {
     /// The number of samples that remain after a plan, if all its moves apply.
     fn remainder(&self, plan: &Plan, from: usize, tail: &Tail) -> Option<usize> {
         let tail = self.play(&plan.moves[from..], tail)?;
+        if plan.unreachable == Exclusion::Invariant {
+            return Some(self.board.reachable_remainder(&tail));
+        }
         let Some(cases) = &plan.cases else { return Some(self.board.remainder(&tail)) };
         let tails = self.board.split(&tail, cases.0)?;
         cases.1.iter().zip(&tails).map(|(plan, tail)| self.remainder(plan, 0, tail)).sum()

@@ -16,7 +16,7 @@ use vcgen::{expr, print};
 
 use crate::candidates::{Literal, Measure};
 use crate::moves::{Board, Move, Tail};
-use crate::planner::{Plan, Stuck};
+use crate::planner::{Exclusion, Plan, Stuck};
 use crate::samples;
 
 /// The number of remaining steps whose actions are looked up.
@@ -31,6 +31,10 @@ pub struct Proposal {
     pub proof: Proof,
     /// Whether samples suggested it, and not just hints.
     pub is_sampled: bool,
+    /// Whether it has a `keep` rule only to exclude states that may be unreachable.
+    pub guesses_invariant: bool,
+    /// Whether its contradiction is known to need an invariant that the module does not state.
+    pub needs_invariant: bool,
     /// For each rule, the text by which it can be banned.
     pub(crate) terms: Vec<Option<String>>,
 }
@@ -50,7 +54,14 @@ impl Proposal {
     pub(crate) fn new(board: &Board<'_>, plan: &Plan) -> Self {
         let mut terms = Vec::new();
         let argument = argument(board, plan, board.first_tail(), &mut terms);
-        Self { proof: proof_of(board.table.program, board.goal, argument), is_sampled: true, terms }
+        Self {
+            proof: proof_of(board.table.program, board.goal, argument),
+            is_sampled: true,
+            guesses_invariant: plan.unreachable == Exclusion::Guess
+                && plan.moves.iter().any(|it| matches!(it, Move::Keep(_))),
+            needs_invariant: plan.unreachable == Exclusion::Invariant,
+            terms,
+        }
     }
 }
 
@@ -63,7 +74,7 @@ pub(crate) fn proof_of(program: &Program, goal: &Goal, argument: Argument) -> Pr
 impl Impasse {
     pub(crate) fn new(board: &Board<'_>, stuck: &Stuck) -> Self {
         let Board { table, goal, .. } = *board;
-        let proof = Proposal::new(board, &Plan { moves: stuck.moves.clone(), cases: None }).proof;
+        let proof = Proposal::new(board, &Plan { moves: stuck.moves.clone(), ..Plan::default() }).proof;
         let mut lines = derive(table.program, &goal.violation, &proof, goal.span).unwrap_or_default().lines;
         // The last line claims a contradiction.
         lines.pop();

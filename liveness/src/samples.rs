@@ -5,6 +5,7 @@
 use std::cell::Cell;
 
 use eval::compiled::Generator;
+use eval::dice::Dice;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::hash::FastHash;
 use eval::instance::{Constant, Instance, Sizes, instances_until};
@@ -15,8 +16,9 @@ use eval::specification::SafetySpec;
 use eval::successors::SpecPlan;
 use eval::value::{State, Value};
 use indexmap::IndexSet;
-use lang::typed::Module;
+use lang::typed::{Module, Quantifier};
 use vcgen::decompose::liveness::Goal;
+use vcgen::expr::{and, quantifier};
 
 /// The size of constant sets and the greatest integer of each instance, with the number of its states. On a
 /// single small instance, terms that decrease by accident would pass for ranking functions.
@@ -27,6 +29,8 @@ const CONFIGURED_STATES: usize = 80;
 const ONLY_STATES: usize = 500;
 /// The number of states around a counterexample.
 const NEARBY_STATES: usize = 20;
+/// The length of a walk that stays in the tail of a violation.
+const WALK_LENGTH: usize = 30;
 /// The number of successors of one state that may be new.
 const MAX_NEW_SUCCESSORS: usize = 12;
 /// The numbers of constant values tried, of instances scanned and of instances probed for each size, and of
@@ -70,11 +74,24 @@ pub(crate) fn reachable(
     if let [(_, n_states)] = picked.as_mut_slice() {
         *n_states = ONLY_STATES;
     }
+    let facts = goal.violation.suffixes.iter().flat_map(|suffix| suffix.states.iter().cloned());
+    let in_tail = quantifier(Quantifier::Exists, goal.violation.fixed.clone(), and(facts, goal.span));
     let sample = |(instance, n_states): (Instance, usize)| {
         // Random walks reach deep states, and the neighbors of these add the steps that the walks did not take.
         let mut swarm = Swarm::new(SearchTask::unchecked(sampler.plan, &instance), 0);
         swarm.grow(n_states / 2, is_over);
-        sampler.explore(&instance, swarm.states().cloned().collect(), n_states)
+        let mut states: Vec<State> = swarm.states().cloned().collect();
+        let evaluator = Evaluator::new(module, &instance, Bounds::Bounded);
+        let is_in_tail =
+            |state: &State| evaluator.formula(&in_tail, Moment { now: Some(state), next: None }) != Ok(false);
+        let starts: Vec<State> = states.iter().filter(|state| is_in_tail(state)).cloned().collect();
+        if 2 * starts.len() >= states.len() {
+            return sampler.explore(&instance, states, n_states, &|_| true);
+        }
+        // Most walks soon reach the goal of the theorem, for example by a crash, and say nothing about its proof.
+        states.truncate(n_states / 8);
+        states.extend(sampler.walk_within(&instance, starts, n_states / 2, &is_in_tail));
+        sampler.explore(&instance, states, n_states, &is_in_tail)
     };
     picked.into_iter().map(sample).filter(|world| !world.states.is_empty()).collect()
 }
@@ -97,7 +114,8 @@ pub(crate) fn around(
 ) -> World {
     let Counterexample { instance, before, after } = counterexample;
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
-    let mut world = sampler.explore(instance, before.iter().chain(after).cloned().collect(), NEARBY_STATES);
+    let mut world =
+        sampler.explore(instance, before.iter().chain(after).cloned().collect(), NEARBY_STATES, &|_| true);
     let position = |state: &Option<State>| world.states.get_index_of(state.as_ref()?);
     let step = position(before).zip(position(after)).filter(|step| !world.steps.contains(step));
     world.steps.extend(step);
@@ -137,8 +155,41 @@ impl Sampler<'_> {
         swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4)
     }
 
-    /// Adds successors to `first`, breadth first, and records all steps among the resulting states.
-    fn explore(&self, instance: &Instance, first: Vec<State>, n_states: usize) -> World {
+    /// Adds to `starts` the states of random walks that never leave the wanted states.
+    fn walk_within(
+        &self,
+        instance: &Instance,
+        starts: Vec<State>,
+        n_states: usize,
+        is_wanted: &dyn Fn(&State) -> bool,
+    ) -> IndexSet<State, FastHash> {
+        let mut generator = Generator::new(SearchTask::unchecked(self.plan, instance), &Symmetry::none());
+        let (mut states, dice): (IndexSet<State, FastHash>, _) = (starts.into_iter().collect(), Dice::new(0));
+        for _ in 0..n_states {
+            let start = states.get_index(dice.below(states.len())).cloned();
+            let Some(mut state) = start.filter(|_| states.len() < n_states && !(self.is_over)()) else {
+                break;
+            };
+            for _ in 0..WALK_LENGTH {
+                let steps = generator.random_steps(&state, &dice, MAX_NEW_SUCCESSORS, self.is_over);
+                let Some((_, next)) = steps.into_iter().flatten().find(|(_, next)| is_wanted(next)) else {
+                    break;
+                };
+                states.insert(next.clone());
+                state = next;
+            }
+        }
+        states
+    }
+
+    /// Adds wanted successors to `first`, breadth first, and records all steps among the resulting states.
+    fn explore(
+        &self,
+        instance: &Instance,
+        first: Vec<State>,
+        n_states: usize,
+        is_wanted: &dyn Fn(&State) -> bool,
+    ) -> World {
         let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
         let is_allowed = |state: &State| {
             let moment = Moment { now: Some(state), next: None };
@@ -153,9 +204,10 @@ impl Sampler<'_> {
             steps.push((from, from));
             for (position, successor) in successors.into_iter().enumerate() {
                 let may_add = states.len() < n_states && (position + from) % stride == 0;
-                let to = states
-                    .get_index_of(&successor)
-                    .or_else(|| (may_add && is_allowed(&successor)).then(|| states.insert_full(successor).0));
+                let to = states.get_index_of(&successor).or_else(|| {
+                    (may_add && is_allowed(&successor) && is_wanted(&successor))
+                        .then(|| states.insert_full(successor).0)
+                });
                 steps.extend(to.filter(|to| *to != from).map(|to| (from, to)));
             }
             from += 1;

@@ -7,9 +7,11 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use indexmap::IndexSet;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, OperatorId, Quantifier, Time, VariableId};
 
+use crate::alpha::AlphaEquivalent;
 use crate::alpha::{is_alpha_equivalent, key};
 use crate::expr;
 use crate::program::Program;
@@ -348,12 +350,15 @@ pub struct Step<'a> {
     /// The known facts about the current state and the branch's parameters.
     pub known: &'a Known,
     next_value: RefCell<BTreeMap<OperatorId, NextValue>>,
+    /// The well-definedness conditions that rewriting has proved of this step. The premises of a liveness proof
+    /// share most of theirs.
+    pub(crate) closed_conditions: RefCell<IndexSet<AlphaEquivalent>>,
 }
 
 impl<'a> Step<'a> {
     /// A step across a branch.
     pub fn new(program: &'a Program, branch: &'a Branch, known: &'a Known) -> Self {
-        Self { program, branch, known, next_value: RefCell::default() }
+        Self { program, branch, known, next_value: RefCell::default(), closed_conditions: RefCell::default() }
     }
 
     /// Substitutes the next values of variables and opaque operators. The result is not rewritten.

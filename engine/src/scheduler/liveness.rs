@@ -84,9 +84,18 @@ pub(super) fn is_wanted(prover: &Prover<'_>, state: &ProofState) -> bool {
 /// Searches for proofs of the liveness theorems, and proves the module with them.
 pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
     let theorems = wanted_theorems(prover, state);
-    if theorems.is_empty() {
+    if theorems.is_empty() || prover.time_left() == Some(Duration::ZERO) {
         return Ok(());
     }
+    // The effort that the invariants have wasted should not cost the liveness theorems their proofs.
+    prover.with_new_budget(|prover| search_and_prove(prover, state, &theorems))
+}
+
+fn search_and_prove(
+    prover: &mut Prover<'_>,
+    state: &mut ProofState,
+    theorems: &BTreeSet<usize>,
+) -> Result<()> {
     let mut guidance = state.decomposition.guidance.clone();
     guidance.unproved = state.theorems(|status| {
         matches!(
@@ -112,7 +121,7 @@ pub(super) fn prove(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
     }
     prove_open(prover, state, &mut variant)?;
     // A theorem that becomes a lemma may let the next one get as far as its premises.
-    while learn(prover, state, &mut variant, &theorems)? {}
+    while learn(prover, state, &mut variant, theorems)? {}
     prover.with_new_budget(|prover| conclude(prover, state, variant))
 }
 
@@ -149,13 +158,13 @@ fn problem_key(state: &ProofState, fact: usize) -> (Key, BTreeSet<Key>, usize) {
     (key(&theorem.statement), invariants.map(key).collect(), position)
 }
 
-/// The guidance with the first proposal for each open theorem. Those fit the reachable states.
-fn with_first_proposals(variant: &Variant) -> Guidance {
+/// The guidance with the best proposal for each open theorem. Those fit the reachable states.
+fn with_best_proposals(variant: &Variant) -> Guidance {
     let mut guidance = variant.guidance.clone();
     for (fact, failure) in &variant.open {
         guidance
             .liveness_proofs
-            .extend(failure.first_proposal.iter().map(|(id, proof)| (*id, Arc::clone(proof))));
+            .extend(failure.best_proposal.iter().map(|(id, proof)| (*id, Arc::clone(proof))));
         guidance.unproved.insert(*fact);
     }
     guidance
@@ -168,9 +177,9 @@ fn learn(
     variant: &mut Variant,
     theorems: &BTreeSet<usize>,
 ) -> Result<bool> {
-    let lacking = variant.open.iter().find(|(_, it)| !it.first_proposal.is_empty());
+    let lacking = variant.open.iter().find(|(_, it)| !it.best_proposal.is_empty());
     let Some((&theorem, _)) = lacking.filter(|_| !variant.is_out_of_budget(prover)) else { return Ok(false) };
-    let Some(decomposition) = prover.decompose(&variant.module, &with_first_proposals(variant)) else {
+    let Some(decomposition) = prover.decompose(&variant.module, &with_best_proposals(variant)) else {
         return Ok(false);
     };
     let demand = demand(&decomposition, theorem, &variant.guidance.unproved);
@@ -218,10 +227,10 @@ fn demand(decomposition: &Decomposition, theorem: usize, unproved: &BTreeSet<usi
     Demand { module: module_of(&decomposition.program), theorem, premises, unproved: unproved.clone() }
 }
 
-/// Proves the module with the proofs that were found. An open theorem gets its first proposal, so that the
+/// Proves the module with the proofs that were found. An open theorem gets its best proposal, so that the
 /// report shows the premises that fail, or else an account of the search.
 fn conclude(prover: &mut Prover<'_>, state: &mut ProofState, variant: Variant) -> Result<()> {
-    let guidance = with_first_proposals(&variant);
+    let guidance = with_best_proposals(&variant);
     let Variant { module, strength, sources, learned, open, .. } = variant;
     if !guidance.liveness_proofs.is_empty()
         && let Some(mut candidate) = prover.prove_variant(state, module, &guidance)?

@@ -153,7 +153,14 @@ impl<'a> Prover<'a> {
             wanted = untried_helpers(decomposition, selection, attempts);
             wanted.extend(withdraw_failed(decomposition, attempts, withdrawn));
             if wanted.is_empty() {
-                let blocked = timed(&mut self.times.search, || triage.blocked_by_counterexample(verdicts));
+                let blocked = if self.solving.stops_at_failure {
+                    let theorems = decomposition.tree.theorems.iter().zip(&verdicts.theorems);
+                    let blocked =
+                        theorems.filter(|(_, it)| matches!(it.status, TheoremStatus::Blocked { .. }));
+                    blocked.map(|(plan, _)| plan.name.clone()).collect()
+                } else {
+                    timed(&mut self.times.search, || triage.blocked_by_counterexample(verdicts))
+                };
                 if !next_choice(decomposition, selection, attempts, verdicts, &blocked, choice) {
                     break;
                 }

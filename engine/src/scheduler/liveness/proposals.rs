@@ -21,7 +21,7 @@ use liveness::{Impasse, Proposal, Search, module_of};
 use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome};
 use solver::discharge::Round;
 use vcgen::alpha::is_alpha_equivalent;
-use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof, Rule};
+use vcgen::decompose::liveness::{Goal, GoalId, Premise, Proof};
 use vcgen::decompose::{Decomposition, Guidance, assume_finite};
 use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
@@ -42,7 +42,7 @@ const MAX_ROUNDS: usize = 16;
 const MAX_UNDECIDED: usize = 3;
 /// The maximum number of refuted proposals with a `keep` rule. It stands in for a missing invariant, which
 /// clause learning finds more reliably.
-const MAX_GUESSES: usize = 3;
+const MAX_GUESSES: usize = 1;
 /// The solver's budget for the first attempt at a premise.
 const BRIEF_RLIMIT: u32 = 150_000;
 /// The resource units that take about as long as finding and refuting a proposal.
@@ -59,8 +59,9 @@ const BACKSTOP: Duration = Duration::from_secs(5);
 /// What is known about a theorem for which no proof was found.
 #[derive(Clone, Default)]
 pub(super) struct Failure {
-    /// The proofs that fit the reachable states, if all goals have one.
-    pub(super) first_proposal: BTreeMap<GoalId, Arc<Proof>>,
+    /// Proofs that fit the reachable states, if all goals have one: for each, the last that lacks nothing but an
+    /// invariant, or else the first.
+    pub(super) best_proposal: BTreeMap<GoalId, Arc<Proof>>,
     /// Otherwise, where the search got stuck.
     pub(super) impasse: Option<Impasse>,
     /// Or the definition that only the configuration makes finite, although the proof needs that.
@@ -76,8 +77,8 @@ impl Failure {
 
     /// The same failure for another theorem with the same goals.
     pub(super) fn transferred_to(&self, fact: usize) -> Self {
-        let proofs = self.first_proposal.iter().map(|(id, proof)| ((fact, id.1), Arc::clone(proof)));
-        Self { first_proposal: proofs.collect(), ..self.clone() }
+        let proofs = self.best_proposal.iter().map(|(id, proof)| ((fact, id.1), Arc::clone(proof)));
+        Self { best_proposal: proofs.collect(), ..self.clone() }
     }
 }
 
@@ -209,8 +210,8 @@ impl Rounds<'_> {
             }
         }
         if round == 0 {
-            self.failure.first_proposal = self.trial.guidance.liveness_proofs.clone();
-            self.failure.first_proposal.retain(|id, _| id.0 == self.fact);
+            self.failure.best_proposal = self.trial.guidance.liveness_proofs.clone();
+            self.failure.best_proposal.retain(|id, _| id.0 == self.fact);
         }
         true
     }
@@ -233,19 +234,24 @@ impl Rounds<'_> {
             let finite = finite_sets(prover, &self.trial.module, search);
             let remedies = Remedies { may_refute: proposal.is_sampled, may_assume_finite: finite.is_some() };
             match review(prover, decomposition, goal, results, remedies)? {
-                Review::Proved => drop(self.searches.remove(&goal.id)),
+                Review::Proved => {
+                    self.failure.best_proposal.insert(goal.id, Arc::new(proposal.proof.clone()));
+                    self.searches.remove(&goal.id);
+                }
                 Review::NeedsFiniteness => {
                     self.trial.module = finite.unwrap_or_else(|| self.trial.module.clone());
                     break;
                 }
-                Review::Refuted(counterexamples) => {
+                Review::Refuted { counterexamples, lacks_invariant } => {
                     prover.charge(REFUTED_COST);
-                    let rules = &proposal.proof.argument.rules;
-                    self.n_guesses += usize::from(rules.iter().any(|rule| matches!(rule, Rule::Keep(_))));
-                    if self.n_guesses > MAX_GUESSES {
+                    if lacks_invariant && !proposal.guesses_invariant {
+                        self.failure.best_proposal.insert(goal.id, Arc::new(proposal.proof.clone()));
+                    }
+                    self.n_guesses += usize::from(proposal.guesses_invariant);
+                    if lacks_invariant && proposal.needs_invariant {
                         return Ok(false);
                     }
-                    search.refute(proposal, &counterexamples);
+                    search.refute(proposal, &counterexamples, self.n_guesses < MAX_GUESSES);
                     self.proposals.remove(&goal.id);
                 }
                 Review::Undecided(premise) => {
@@ -302,7 +308,11 @@ enum Review {
     Proved,
     /// A premise that a set is finite fails.
     NeedsFiniteness,
-    Refuted(Vec<Counterexample>),
+    Refuted {
+        counterexamples: Vec<Counterexample>,
+        /// Whether only the final contradiction has failed, which an invariant would supply.
+        lacks_invariant: bool,
+    },
     /// This premise fails; without one, the specification may be undefined.
     Undecided(Option<Premise>),
 }
@@ -358,7 +368,8 @@ fn review(
             }
         }
         if !counterexamples.is_empty() {
-            return Ok(Review::Refuted(counterexamples));
+            let lacks_invariant = failed.iter().all(|premise| premise.is_contradiction());
+            return Ok(Review::Refuted { counterexamples, lacks_invariant });
         }
         if let Some(idx) = first_unproved(prover, decomposition, &open, Round::Moderate, results)? {
             let premise = failed.iter().find(|it| it.obligations.contains(&idx));

@@ -44,6 +44,16 @@ pub struct Premise {
     pub obligations: Vec<ObligationIdx>,
 }
 
+impl Premise {
+    /// Whether it states that no reachable state satisfies the facts about the tail.
+    pub fn is_contradiction(&self) -> bool {
+        self.name.starts_with(END)
+    }
+}
+
+/// The name of the last rule of an argument.
+const END: &str = "end";
+
 /// The result of checking a proof.
 #[derive(Clone, Debug, Default)]
 pub struct Derivation {
@@ -145,7 +155,7 @@ impl<'p> Checker<'p> {
             return self.split(&tail, &cases.0, &cases.1);
         }
         // END. The tail has a first state, and no state satisfies the facts about it.
-        self.begin("end", "these facts contradict each other");
+        self.begin(END, "these facts contradict each other");
         let facts = tail.start.iter().flatten().chain(&tail.states).cloned();
         self.require(&tail, &[expr::and(facts, self.span)], &expr::bool(false, self.span), false);
         Some(())

@@ -39,10 +39,18 @@ impl OpenConditions {
     pub(super) fn in_step(step: &Step<'_>, shapes: &Shapes, conditions: Vec<Condition>) -> Self {
         let program = step.program;
         Self::of(conditions, |formula| {
+            let key = AlphaEquivalent(formula.clone());
+            if step.closed_conditions.borrow().contains(&key) {
+                return None;
+            }
             let left = shapes.simplify_requirement(program, formula, &step.branch.guards);
             let forward =
                 if expr::mentions_next(program, &left) { step.substitute_next(&left) } else { left.clone() };
-            (!is_closed(program, step.known, &forward)).then_some(left)
+            if !is_closed(program, step.known, &forward) {
+                return Some(left);
+            }
+            step.closed_conditions.borrow_mut().insert(key);
+            None
         })
     }
 
