@@ -2,7 +2,7 @@
 //! invariants removed; false properties; and interrupted or restricted searches.
 //!
 //! `PAXPROVE_INFER=S` runs all specs, including those in `specs/broken`, for S seconds each, and prints
-//! tables.
+//! tables. It also runs the protocols in `infer/large`.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -125,7 +125,10 @@ const TIME_LIMIT: Duration = Duration::from_secs(600);
 #[test]
 fn protocols_get_invariants() {
     println!("\n| protocol | result | conjuncts | seconds |\n| --- | --- | ---: | ---: |");
-    for (name, path) in files(&root().join("tests/infer"), "tla") {
+    let large = requested_time_limit().map(|_| files(&root().join("tests/infer/large"), "tla"));
+    for (name, path) in
+        files(&root().join("tests/infer"), "tla").into_iter().chain(large.into_iter().flatten())
+    {
         let start = Instant::now();
         let (result, n_conjuncts) = summarize_inference(&name, &read_file(&path), &[], TIME_LIMIT);
         println!("| `{name}` | {result} | {n_conjuncts} | {:.1} |", start.elapsed().as_secs_f64());
@@ -135,8 +138,14 @@ fn protocols_get_invariants() {
 
 #[test]
 fn specs_get_invariants_again() {
-    const FOUND: [&str; 4] =
-        ["paxos", "classics/raft_elections", "classics/ring_buffer", "classics/two_phase_commit"];
+    const FOUND: [&str; 6] = [
+        "paxos",
+        "voting",
+        "chain/chain_replication",
+        "classics/raft_elections",
+        "classics/ring_buffer",
+        "classics/two_phase_commit",
+    ];
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = FOUND.to_vec();
     for (name, path) in specs() {
@@ -392,4 +401,32 @@ THEOREM Safe == Init /\ [][Offer \/ \E i \in offered : Take(i)]_<<offered, taken
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert!(matches!(texts[..], [only] if only.contains("offered") && only.contains("taken")), "{texts:?}");
+}
+
+/// Without the promise, the quorum fact that proves the original is false.
+#[test]
+fn a_protocol_with_rounds_gets_its_quorum_fact() {
+    let path = root().join("specs/voting.pax");
+    let front = read("voting", &read_file(&path), &[root().join("specs")]);
+    let text = strip_invariants(&front).expect("an invariant").text;
+    let answer = run_inference(&text, &Stop::default(), TIME_LIMIT);
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
+    assert!(texts.iter().any(|text| text.contains(r"VotedFor(a2, b, v) \/ maxBal[a2] =< b")), "{texts:?}");
+    let broken = text.replace("/\\ maxBal[a] =< b\n", "/\\ TRUE\n");
+    assert_eq!(summarize_inference("voting", &broken, &[], TIME_LIMIT).0, "violated");
+}
+
+/// The set has 10^12 members, so the walks draw from it without building it.
+#[test]
+fn a_step_may_choose_from_a_huge_set_of_functions() {
+    let tables = r"---- MODULE Tables ----
+EXTENDS Naturals
+VARIABLES table, copy, full
+Init == table = [k \in 1..12 |-> 0] /\ copy = 1 /\ full = FALSE
+Load == full' = TRUE /\ copy' = copy /\ \E new \in [1..12 -> 1..10] : table' = new
+Read == full /\ copy' = table[1] /\ UNCHANGED <<table, full>>
+THEOREM Safe == Init /\ [][Load \/ Read]_<<table, copy, full>> => [](copy > 0)
+====";
+    assert_eq!(summarize_inference("Tables.tla", tables, &[], MINUTE).0, "found");
 }

@@ -15,7 +15,7 @@ use std::rc::Rc;
 use eval::value::State;
 use lang::typed::VariableId;
 
-use crate::counterexamples::circuit::{Answer, Circuit};
+use crate::counterexamples::circuit::{Answer, Circuits};
 use crate::counterexamples::sampling::Sampler;
 use crate::counterexamples::{Claims, Goal, Path, Query, StepId, Store};
 use crate::pool::{CandidateId, Pool};
@@ -43,7 +43,7 @@ pub(crate) struct Chooser<'a> {
     explorer: Explorer<'a>,
     claims: Claims<'a>,
     store: Store,
-    circuit: Option<Circuit<'a>>,
+    circuits: Circuits<'a>,
     sampler: Sampler<'a>,
     /// The goals that need a support for their own sake.
     roots: Vec<Goal>,
@@ -62,7 +62,7 @@ impl<'a> Chooser<'a> {
         explorer: Explorer<'a>,
         pool: Pool<'a>,
         claims: Claims<'a>,
-        circuit: Option<Circuit<'a>>,
+        circuits: Circuits<'a>,
     ) -> Self {
         // Well-definedness is a goal only if the sampled states suggest that it holds.
         let defined = (!pool.has_evaluation_error()).then_some(Goal::Defined);
@@ -71,7 +71,7 @@ impl<'a> Chooser<'a> {
             explorer,
             claims,
             store: Store::default(),
-            circuit,
+            circuits,
             sampler: Sampler::new(explorer, claims),
             roots: (0..claims.len()).map(Goal::Claim).chain(defined).collect(),
             supports: BTreeMap::new(),
@@ -140,7 +140,10 @@ impl<'a> Chooser<'a> {
             let (chosen, goals) = self.proof_graph();
             if let Some(goal) = goals.into_iter().find(|goal| self.is_open(*goal)) {
                 self.find_support(goal, &chosen)?;
-            } else if !self.has_counterexample() && !self.remove_redundant(&chosen) {
+            } else if self.ask_circuits(false) != Some(true)
+                && !self.remove_redundant(&chosen)
+                && !self.has_counterexample()
+            {
                 return if self.explorer.stop.is_set() { Err(Unsupported::Budget) } else { Ok(chosen) };
             }
         }
@@ -185,21 +188,26 @@ impl<'a> Chooser<'a> {
         Some(self.store.path(step, goal))
     }
 
-    /// Searches for new counterexamples to the selection: on the circuit, and then by sampling.
+    /// Searches for new counterexamples to the selection: on the circuits, and then by sampling.
     pub(crate) fn has_counterexample(&mut self) -> bool {
+        match self.ask_circuits(true) {
+            Some(is_found) => is_found || self.sample(SAMPLING_BUDGET_WITH_CIRCUIT),
+            None => self.sample(if self.circuits.is_empty() { SAMPLING_BUDGET } else { SAMPLING_BUDGET / 4 }),
+        }
+    }
+
+    /// Whether the circuits have a new counterexample to the selection, if they can tell.
+    fn ask_circuits(&mut self, retries: bool) -> Option<bool> {
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
-        match self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query)) {
-            Some(Answer::Preserved) => return self.sample(SAMPLING_BUDGET_WITH_CIRCUIT),
-            None => {}
-            Some(Answer::Counterexample(path)) if self.record([path.clone()]) => return true,
-            // The circuit is too hard, or it disagrees with the evaluator.
-            Some(Answer::Counterexample(_) | Answer::Unknown) => {
-                tracing::debug!("the circuit is abandoned");
-                self.circuit = None;
+        loop {
+            match self.circuits.search(&self.pool, query, retries) {
+                Answer::Preserved => return Some(false),
+                Answer::Unknown => return None,
+                Answer::Counterexample(path) if self.record([path.clone()]) => return Some(true),
+                Answer::Counterexample(path) => self.circuits.abandon(path.instance),
             }
         }
-        self.sample(SAMPLING_BUDGET)
     }
 
     /// Searches for new counterexamples to the selection by sampling, visiting at most `budget` states.
@@ -215,7 +223,12 @@ impl<'a> Chooser<'a> {
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
         let path = self.sampler.examine(&mut self.pool, query, instance, before, after);
-        self.record(path)
+        let is_admitted = self.record(path);
+        // The instance has a structure that the others lack, and probably more counterexamples.
+        if is_admitted && self.pool.n_reached(instance) > 0 {
+            self.circuits.add(&self.pool, instance);
+        }
+        is_admitted
     }
 
     /// Stores paths, and returns whether the selection admits one.
@@ -234,8 +247,7 @@ impl<'a> Chooser<'a> {
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
         self.are_implied = were_implied;
-        let answer = self.circuit.as_mut().map(|circuit| circuit.search(&self.pool, query));
-        were_implied || matches!(answer, Some(Answer::Preserved))
+        were_implied || matches!(self.circuits.search(&self.pool, query, false), Answer::Preserved)
     }
 
     /// Finds a small support for a goal, preferring candidates in `chosen`, or gives the goal up.
@@ -271,33 +283,42 @@ impl<'a> Chooser<'a> {
         Ok(())
     }
 
-    /// Finds a candidate that is false before a step: the cheapest live one, or else a new one.
+    /// Finds a candidate that is false before a step: the cheapest live one that is false in its variations too, or
+    /// else the best clause of the language.
     fn exclude(&mut self, goal: Goal, step: StepId) -> Option<CandidateId> {
         let mut known: Vec<CandidateId> = self.pool.alive().iter().copied().collect();
-        known.retain(|id| Goal::Candidate(*id) != goal);
+        known.retain(|id| {
+            Goal::Candidate(*id) != goal && self.store.is_excluded(&mut self.pool, step, &[*id])
+        });
         known.sort_by_key(|id| self.pool.candidate(*id).cost);
-        if let Some(found) = known.into_iter().find(|id| self.store.is_excluded(&mut self.pool, step, &[*id]))
-        {
-            return Some(found);
+        if self.pool.is_over() || known.first().is_some_and(|id| self.pool.is_quorum_fact(*id)) {
+            return known.first().copied();
         }
-        if self.pool.is_over() {
-            return None;
-        }
-        self.open = Some((goal, step));
         let path = self.store.path(step, goal);
-        let variations = match &path.variations {
+        let mut variations = match &path.variations {
             Some(known) => known.clone(),
             None => self.with_goal(&path, Sampler::variations),
         };
+        if !variations.is_empty() {
+            variations.extend(self.with_goal(&path, Sampler::saturated));
+        }
+        let varied: Vec<_> = variations.iter().map(|state| self.pool.intern(path.instance, state)).collect();
+        if let Some(general) =
+            known.iter().find(|id| varied.iter().all(|state| !self.pool.holds(**id, state)))
+        {
+            return Some(*general);
+        }
+        self.open = Some((goal, step));
         loop {
-            let id = self.pool.learn(path.instance, path.states.last()?, &variations)?;
+            let Some(id) = self.pool.learn(path.instance, path.states.last()?, &variations) else {
+                return known.into_iter().find(|id| self.pool.alive().contains(id));
+            };
+            if known.contains(&id) {
+                return Some(id);
+            }
             tracing::debug!(?goal, "learned {id:?}: {}", self.pool.text(id));
             // The walks may have missed an initial state.
-            let (init, formula) = (&self.explorer.protocol.init, self.pool.formula(id));
-            let Some((instance, initial)) = self
-                .circuit
-                .as_mut()
-                .and_then(|it| Some((it.instance, it.falsifying_initial_state(init, formula)?)))
+            let Some((instance, initial)) = self.circuits.falsifying_initial_state(self.pool.formula(id))
             else {
                 return Some(id);
             };

@@ -15,6 +15,7 @@ use eval::search::Swarm;
 use eval::value::{State, Value};
 use indexmap::IndexMap;
 use lang::ids::{Id, define_id};
+use lang::print_typed::expr as print;
 use lang::typed::Expr;
 
 use crate::candidate::Candidate;
@@ -22,6 +23,7 @@ use crate::pretty::print_candidate;
 use crate::result::Violation;
 use crate::separate::{Clause, InternedState, Language, Separator};
 use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR, STACK_BYTES};
+use crate::vocabulary::WordId;
 
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
@@ -47,9 +49,12 @@ pub(crate) struct Pool<'a> {
     next_growth: usize,
     /// The number of counterexamples that [`Self::learn`] was given.
     n_counterexamples: usize,
+    /// The number at which the search pauses, if any.
+    pause_at: Option<usize>,
     separator: Separator<'a>,
     candidates: IndexMap<Clause, (Candidate, Expr)>,
     alive: BTreeSet<CandidateId>,
+    quorum_facts: BTreeSet<CandidateId>,
     /// A violation of a property, if a walk has found one.
     pub(crate) violation: Option<Box<Violation>>,
 }
@@ -65,9 +70,11 @@ impl<'a> Pool<'a> {
             n_states: 0,
             next_growth: CANDIDATES_PER_GROWTH,
             n_counterexamples: 0,
+            pause_at: None,
             separator,
             candidates: made,
             alive,
+            quorum_facts: BTreeSet::new(),
             violation,
         };
         for (instance, divisor) in instances.instances.iter().zip(instances.sample_divisors.iter().copied()) {
@@ -89,12 +96,18 @@ impl<'a> Pool<'a> {
 
     /// The id of an instance. A new one is sampled, unless there is no room for it.
     pub(crate) fn adopt_instance(&mut self, instance: &Instance) -> Option<InstanceId> {
+        let id = self.find_or_add_instance(instance, SAMPLE_DIVISOR / 4)?;
+        if self.n_reached(id) == 0 {
+            self.walk_all();
+        }
+        Some(id)
+    }
+
+    fn find_or_add_instance(&mut self, instance: &Instance, divisor: usize) -> Option<InstanceId> {
         self.instance_ids().find(|id| self.instance(*id) == instance).or_else(|| {
             let room = self.instance_set.spare.iter().find(|room| room.get().is_none())?;
             let task = self.explorer.sampling_task(room.get_or_init(|| instance.clone()));
-            let id = self.push_swarm(Swarm::new(task, self.explorer.options.seed), SAMPLE_DIVISOR / 4);
-            self.walk_all();
-            Some(id)
+            Some(self.push_swarm(Swarm::new(task, self.explorer.options.seed), divisor))
         })
     }
 
@@ -180,6 +193,21 @@ impl<'a> Pool<'a> {
     /// Switches to another clause language.
     pub(crate) fn set_language(&mut self, language: Language) {
         self.separator.set_language(language);
+        self.add_quorum_facts();
+    }
+
+    pub(crate) fn is_quorum_fact(&self, id: CandidateId) -> bool {
+        self.quorum_facts.contains(&id)
+    }
+
+    /// Makes the quorum facts of the current samples available, which are then preferred to new clauses.
+    fn add_quorum_facts(&mut self) {
+        for (clause, candidate) in self.separator.quorum_facts() {
+            let id = self.add(clause, candidate);
+            if self.quorum_facts.insert(id) {
+                tracing::debug!("quorum fact {id:?}: {}", self.text(id));
+            }
+        }
     }
 
     /// Discards a candidate and prevents it from being generated again.
@@ -189,12 +217,39 @@ impl<'a> Pool<'a> {
         }
     }
 
+    /// The largest word in these candidates that quantifies over numbers and compares them.
+    ///
+    /// Such a word, like "the next live process", may make a clause inductive on every finite instance, while the
+    /// proof for all sizes needs an induction over those numbers.
+    pub(crate) fn inductive_word(&self, candidates: &[CandidateId]) -> Option<WordId> {
+        let words =
+            candidates.iter().flat_map(|id| self.separator.words(&self.candidates.keys()[id.index()]));
+        let size = |id: WordId| self.separator.vocabulary().words[id].n_ordered_nodes(self.explorer.module);
+        words.map(|id| (size(id), id)).filter(|(size, _)| *size > 0).max().map(|(_, id)| id)
+    }
+
+    /// Discards all candidates with a word, and prevents new ones in this language.
+    pub(crate) fn ban_word(&mut self, word: WordId) {
+        tracing::debug!(
+            "banned {}",
+            print(self.explorer.module, &self.separator.vocabulary().words[word].body)
+        );
+        self.alive.retain(|id| !self.separator.words(&self.candidates.keys()[id.index()]).contains(&word));
+        self.separator.ban_word(word);
+    }
+
     /// Whether the search must end, because it found a violation, used up its budget or was stopped.
     pub(crate) fn is_over(&self) -> bool {
         let is_spent =
             self.explorer.options.budget.is_some_and(|it| self.n_counterexamples > it.n_counterexamples);
         let is_late = self.explorer.is_late.load(Ordering::Relaxed) || self.explorer.stop.is_set();
-        self.violation.is_some() || is_spent || is_late
+        let is_paused = self.pause_at.is_some_and(|limit| self.n_counterexamples >= limit);
+        self.violation.is_some() || is_spent || is_late || is_paused
+    }
+
+    /// Makes the search end after this many more counterexamples, or lifts that limit.
+    pub(crate) fn pause_after(&mut self, n_more: Option<usize>) {
+        self.pause_at = n_more.map(|n_more| self.n_counterexamples + n_more);
     }
 
     /// Learns a new candidate that is false in a state, and preferably in its variations, if the language has
@@ -262,6 +317,9 @@ impl<'a> Pool<'a> {
                     self.push_swarm(swarm, 2 * self.swarms[id.index()].1);
                 }
             }
+            for instance in self.explorer.unusual_instances() {
+                self.find_or_add_instance(&instance, SAMPLE_DIVISOR / 2);
+            }
         }
         let n_before = self.alive.len();
         loop {
@@ -271,6 +329,7 @@ impl<'a> Pool<'a> {
                 break;
             }
         }
+        self.add_quorum_facts();
         let n_candidates = self.candidates.len();
         self.next_growth =
             CANDIDATES_PER_GROWTH + if self.alive.len() < n_before { n_candidates } else { 2 * n_candidates };

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use engine::assumptions::added_assumptions;
-use engine::attempt::{Finding, Solving};
+use engine::attempt::{Attempt, Finding, Solving};
 use engine::driver::{self, Front, Run, Until};
 use engine::evidence::SearchFinding;
 use engine::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches};
@@ -19,6 +19,7 @@ use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
 use lang::typed::{ExprKind, FactKind, Module, Proof};
 use lang::{ast, parse};
+use solver::backend::Limits;
 use solver::discharge::Waste;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Conjunct, Obligation, ObligationIdx, ObligationKind, VacuitySubject};
@@ -29,6 +30,9 @@ use crate::edit::ModuleEdit;
 const BRIEF_RLIMIT: u32 = 300_000;
 /// The budget for conjuncts that have no counterexample on any small instance.
 const FULL_RLIMIT: u32 = 1_500_000;
+/// The time limits of one solver call with these budgets. A matching loop is slow to use up resource units.
+const BRIEF_TIMEOUT: Duration = Duration::from_secs(1);
+const FULL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of unproved obligations for which counterexamples are searched, and the time limit of a full
 /// search, of which each gets a small share.
 const MAX_SUSPECTS: usize = 12;
@@ -68,6 +72,8 @@ pub(crate) struct ProofGaps {
     pub(crate) unproved_conjuncts: BTreeSet<usize>,
     /// The ids of the unproved obligations, or the error messages if the edited module was rejected.
     pub(crate) open: Vec<String>,
+    /// The number of obligations that were not attempted after these had failed.
+    pub(crate) n_skipped: usize,
     /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
     pub(crate) dead_actions: Vec<String>,
     /// The run, unless the edited module was rejected.
@@ -101,8 +107,12 @@ impl ProofGaps {
 
 impl Prover<'_> {
     fn with_effort(&self, effort: Effort) -> Self {
-        let rlimit = Some(if effort == Effort::Brief { BRIEF_RLIMIT } else { FULL_RLIMIT });
-        Self { solving: Solving { rlimit, ..self.solving }, ..*self }
+        let (rlimit, timeout) = match effort {
+            Effort::Brief => (BRIEF_RLIMIT, BRIEF_TIMEOUT),
+            Effort::Full => (FULL_RLIMIT, FULL_TIMEOUT),
+        };
+        let limits = Limits { timeout: self.solving.limits.timeout.min(timeout), ..self.solving.limits };
+        Self { solving: Solving { rlimit: Some(rlimit), limits, ..self.solving }, ..*self }
     }
 
     /// The resource units that the run has spent in vain, if it counts them.
@@ -149,6 +159,12 @@ impl Prover<'_> {
         Ok(Err(ProofGaps {
             unproved_conjuncts: failed,
             open: open.into_iter().map(|(id, _)| id).collect(),
+            n_skipped: run
+                .proof
+                .iter()
+                .flat_map(|it| it.attempts.values())
+                .filter(|it| it.is_postponed())
+                .count(),
             dead_actions: dead,
             run: (!is_refused).then(|| Box::new(run)),
         }))
@@ -250,7 +266,12 @@ impl Prover<'_> {
             let run = driver::prove(
                 front,
                 &selection,
-                &Solving { search: None, may_redecompose: strengthens, ..self.solving },
+                &Solving {
+                    search: None,
+                    may_redecompose: strengthens,
+                    stops_at_failure: !strengthens,
+                    ..self.solving
+                },
             )?;
             let more = missing_dependencies(&run, &wanted);
             if more.is_empty() {
@@ -326,12 +347,13 @@ fn has_same_values(one: &Module, other: &Module) -> bool {
         })
 }
 
-/// The needed obligations that are not proved, except those that are merely blocked.
+/// The needed obligations that are not proved, except those that are merely blocked or were not attempted.
 fn failed_obligations(run: &Run) -> impl Iterator<Item = (ObligationIdx, &Obligation)> {
     run.proof.iter().zip(&run.front.decomposition).flat_map(|(proof, decomposition)| {
         let needed = driver::needed(proof);
         let failed = proof.verdicts.obligations.iter().filter(move |(idx, verdict)| {
             needed.contains(idx)
+                && !proof.attempts.get(idx).is_some_and(Attempt::is_postponed)
                 && !matches!(verdict, ObligationVerdict::Proved(_) | ObligationVerdict::Blocked { .. })
         });
         // A vacuity check is expected to be unprovable.

@@ -9,13 +9,13 @@ use eval::substitute::substitute;
 use eval::successors::Reads;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind as K, Module, Quantifier, Time};
-use vcgen::expr::{and, free_locals, map_children, quantifier};
+use vcgen::expr::{and, free_locals, is_in, map_children, not, quantifier};
 
 use crate::expr::{local_expr, unfold_call};
 
 /// A copy of the module in which each action `A(CHOOSE x \in S : P)` is `\E x \in S : P /\ A(x)`; `None` if
-/// there is no such action. A choice between numbers is usually unique, and one that depends on neither the
-/// state nor a parameter is a constant, so these stay.
+/// there is no such action. A choice from a finite set of numbers is usually unique, and one that depends on
+/// neither the state nor a parameter is a constant, so these stay.
 pub(crate) fn relax_choices(module: &Module) -> Option<Module> {
     let mut relaxer = Relaxer { module: module.clone(), reads: Reads::new(module) };
     for (id, operator) in module.operators.iter_enumerated() {
@@ -49,17 +49,29 @@ impl Relaxer {
         }
     }
 
+    fn is_relaxable(&self, binder: &Binder) -> bool {
+        let is_infinite = |set: &Expr| matches!(unfold_call(&self.module, set).kind, K::Builtin(_));
+        let is_number = self.module.locals[binder.local].sort == Sort::Int;
+        binder.domain.as_ref().is_some_and(|set| !is_number || is_infinite(set))
+    }
+
     /// Replaces the choices that an expression always evaluates by new variables, which it adds to `choices`
     /// with their predicates.
     fn lift(&mut self, e: &Expr, choices: &mut Vec<(Binder, Expr)>) -> Expr {
         let is_constant = free_locals(e).is_empty() && self.reads.of(e, Time::Now).is_empty();
         match &e.kind {
             _ if is_constant || e.sort == Sort::Bool => e.clone(),
-            K::Choose(binder, condition) if binder.domain.is_some() && e.sort != Sort::Int => {
+            K::Choose(binder, condition) if self.is_relaxable(binder) => {
                 let local = self.module.locals.push(self.module.locals[binder.local].clone());
                 let chosen = local_expr(&self.module, local);
                 let condition = substitute(condition, &[(binder.local, chosen.clone())].into());
-                choices.push((Binder { local, domain: binder.domain.clone() }, condition));
+                // Members can be drawn from `SUBSET S` without building it, but not from `SUBSET S \ T`.
+                let (mut domain, mut conditions) = (binder.domain.clone(), vec![condition]);
+                while let Some(K::Minus(whole, excluded)) = domain.clone().as_ref().map(|set| &set.kind) {
+                    conditions.insert(0, not(&is_in(&chosen, excluded)));
+                    domain = Some(whole.clone());
+                }
+                choices.push((Binder { local, domain }, and(conditions, e.span)));
                 chosen
             }
             K::Apply(id, _, Time::Now) if !self.module.operators[*id].recursive => {

@@ -23,14 +23,13 @@ use eval::search::Predicate;
 use eval::successors::SpecPlan;
 use lang::ids::Id;
 use lang::typed::{Expr, FactKind};
-use refute::{StepProblem, StepSolver, process_time};
-use solver::backend::Limits;
-use solver::discharge::Waste;
+use refute::process_time;
+use solver::discharge::{CallCache, Waste};
 
 use crate::bounded::BoundedClaims;
 use crate::choose::Chooser;
 use crate::counterexamples::Claims;
-use crate::counterexamples::circuit::Circuit;
+use crate::counterexamples::circuit::Circuits;
 use crate::pool::Pool;
 use crate::proof::{Effort, Prover};
 use crate::protocol::{demanded_protocol, extract_protocol};
@@ -44,8 +43,9 @@ use crate::violation::ViolationSearch;
 use crate::vocabulary::unused::{usable_predicates, with_synthetic_uses};
 use crate::vocabulary::{Vocabulary, extract_vocabulary};
 
-/// The time limit for one verification condition. It is short because other conjuncts can be tried instead.
-const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
+/// The proof of the unedited module may take the total time divided by one of these numbers: the first if its
+/// properties have no counterexample to induction.
+const SHARES_FOR_UNEDITED: [u32; 2] = [4, 20];
 /// The first breadth-first search for a violation is limited to `FIRST_STATES` states and to the total time
 /// divided by `SHARE_FOR_VIOLATIONS`. A search without a state limit runs after the last stage.
 const FIRST_STATES: usize = 1_000;
@@ -59,14 +59,12 @@ const LEARNING_PERCENT: u32 = 85;
 const BUDGET_LEARNING_PERCENT: u32 = 75;
 /// The share, in percent, of the time until the prover's backstop that inference may take.
 const RUN_PERCENT: u32 = 80;
-/// The size beyond which sampling finds counterexamples faster than a circuit does.
-const MAX_GATES: usize = 300_000;
 
 /// The clause language of each stage, from least to most expressive.
 const STAGES: [Language; 3] = [
     Language { cost: 13, n_names: 3, n_literals: 4, n_state_domains: 2, n_scopes: 200, n_atoms: 400 },
-    Language { cost: 17, n_names: 4, n_literals: 4, n_state_domains: 3, n_scopes: 400, n_atoms: 1_200 },
-    Language { cost: 24, n_names: 5, n_literals: 6, n_state_domains: 4, n_scopes: 800, n_atoms: 3_000 },
+    Language { cost: 17, n_names: 4, n_literals: 4, n_state_domains: 3, n_scopes: 700, n_atoms: 1_200 },
+    Language { cost: 24, n_names: 5, n_literals: 6, n_state_domains: 4, n_scopes: 1_500, n_atoms: 3_000 },
 ];
 
 /// The options of invariant inference.
@@ -149,11 +147,11 @@ pub(crate) fn infer_for(
         is_spent(100)
     };
     solving.stop.with_limit(poll, |stop| {
-        let timeout = solving.limits.timeout.min(QUERY_TIMEOUT);
-        let limits = Limits { timeout, ..solving.limits };
+        // Successive selections of conjuncts share many solver calls.
+        let calls = CallCache::default();
         let prover = Prover {
             front,
-            solving: Solving { stop, limits, ..*solving },
+            solving: Solving { stop, calls: solving.calls.or(Some(&calls)), ..*solving },
             wants_all: options.budget.is_none(),
             restated: &[],
         };
@@ -319,7 +317,7 @@ impl Inference<'_> {
         })
     }
 
-    /// Searches for conjuncts, with the circuit of the first instance if that is small.
+    /// Searches for conjuncts, with the circuits of instances that are small enough.
     fn infer_conjuncts(&self, vocabulary: &Vocabulary, instances: &InstanceSet) -> Result<InferenceOutcome> {
         let Some(first) = instances.instances.ids().next() else {
             return Ok(self.partial_outcome(PartialResult::default()));
@@ -347,18 +345,9 @@ impl Inference<'_> {
         let n_written = protocol.claims.len();
         let bounded = &[&explorer.bounded.of_states, &claims[n_written..]].concat();
         let claims = Claims { of_states: &claims, bounded, n_written, of_steps: &protocol.step_claims };
-        let problem = StepProblem {
-            module,
-            instance: &instances.instances[first],
-            typing: &typing.constraints,
-            next: &protocol.next,
-            is_exhaustive: true,
-            max_gates: MAX_GATES,
-        };
-        let step = StepSolver::new(&problem, stop.flag(), deadline.into(), &is_over);
-        tracing::debug!(n_instances = instances.instances.len(), "{step:?}");
-        let circuit = (!step.is_incomplete()).then(|| Circuit::new(first, step, claims));
-        let mut chooser = Chooser::new(explorer, pool, claims, circuit);
+        let mut circuits = Circuits::new(explorer, &typing.constraints, claims, deadline, &is_over);
+        circuits.add_first(&pool, first, instances.smallest);
+        let mut chooser = Chooser::new(explorer, pool, claims, circuits);
         let is_inductive = !chooser.has_counterexample();
         if is_inductive && explorer.options.budget.is_some_and(|it| it.needs_counterexample) {
             return Ok(self.partial_outcome(PartialResult { is_inductive, ..best }));
@@ -373,11 +362,17 @@ impl Inference<'_> {
         }
         // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
         // other facts that could help.
-        if (is_inductive || protocol.has_unused_facts(module))
-            && let Some(outcome) =
-                self.prove_unchanged(if is_inductive { Effort::Full } else { Effort::Brief })?
-        {
-            return Ok(outcome);
+        if is_inductive || protocol.has_unused_facts(module) {
+            let effort = if is_inductive { Effort::Full } else { Effort::Brief };
+            let until =
+                Instant::now() + explorer.options.time / SHARES_FOR_UNEDITED[usize::from(!is_inductive)];
+            let prove = |stop: &Stop| {
+                let prover = Prover { solving: Solving { stop, ..prover.solving }, ..prover };
+                Inference { prover, ..*self }.prove_unchanged(effort)
+            };
+            if let Some(outcome) = stop.with_limit(|| Instant::now() >= until, prove)? {
+                return Ok(outcome);
+            }
         }
         self.run_stages(
             StageContext {
@@ -391,6 +386,7 @@ impl Inference<'_> {
                 best,
                 first_waste: prover.waste(),
                 has_tried_order_facts: false,
+                deferred: None,
                 n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
             },
             first,
@@ -428,7 +424,7 @@ impl Inference<'_> {
             tracing::debug!("stage {}", number + 1);
             (self.report_progress)(&format!("inferring conjuncts, stage {} of {}", number + 1, STAGES.len()));
             context.chooser.pool.set_language(limited(language));
-            match context.run_stage()? {
+            match context.run_stage(number + 1 == STAGES.len())? {
                 StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
                 StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
                 StageOutcome::NotFound if context.chooser.pool.is_over() || !context.may_prove() => {

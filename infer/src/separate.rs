@@ -14,6 +14,7 @@ mod cover;
 mod evaluate;
 mod grammar;
 mod intern;
+mod quorums;
 mod terms;
 
 use std::collections::BTreeSet;
@@ -27,11 +28,12 @@ use lang::typed::Module;
 use crate::candidate::Candidate;
 use crate::expr::is_scalar;
 use crate::states::InstanceId;
-use crate::vocabulary::Vocabulary;
+use crate::vocabulary::{Vocabulary, WordId};
 use cover::{CoverLimits, NoCover, cheapest_cover};
 pub(crate) use evaluate::InternedState;
 use evaluate::TermEvaluator;
 use grammar::Grammar;
+use quorums::QuorumTable;
 pub(crate) use terms::Clause;
 use terms::{Literal, Op, Term, Terms};
 
@@ -96,7 +98,10 @@ pub(crate) struct Separator<'m> {
     good: Vec<(InternedState, bool)>,
     /// Indices into `good`, in move-to-front order: the state that last falsified a clause is first.
     order: Vec<usize>,
+    /// The tables of the quorum facts, and the number of good states that they have observed.
+    quorum_tables: (Vec<QuorumTable>, usize),
     banned: Vec<Clause>,
+    banned_words: BTreeSet<WordId>,
     is_over: &'m dyn Fn() -> bool,
 }
 
@@ -112,8 +117,20 @@ impl<'m> Separator<'m> {
         let grammar = Grammar::new(Terms::new(module, vocabulary));
         let (evaluator, scratch) =
             (TermEvaluator::new(module, is_stopped), TermEvaluator::new(module, is_stopped));
-        let (language, scopes, good, order, banned) = Default::default();
-        Self { grammar, evaluator, scratch, language, scopes, good, order, banned, is_over }
+        let (language, scopes, good, order, quorum_tables, banned, banned_words) = Default::default();
+        Self {
+            grammar,
+            evaluator,
+            scratch,
+            language,
+            scopes,
+            good,
+            order,
+            quorum_tables,
+            banned,
+            banned_words,
+            is_over,
+        }
     }
 
     pub(crate) fn vocabulary(&self) -> &'m Vocabulary {
@@ -180,6 +197,20 @@ impl<'m> Separator<'m> {
         self.banned.push(clause);
     }
 
+    /// The words that occur in a clause.
+    pub(crate) fn words(&self, clause: &Clause) -> Vec<WordId> {
+        clause.literals.iter().flat_map(|(atom, _)| self.grammar.terms.words(*atom)).collect()
+    }
+
+    /// Prevents all clauses with this word from being returned.
+    pub(crate) fn ban_word(&mut self, word: WordId) {
+        self.banned_words.insert(word);
+        for scope in &mut self.scopes {
+            let (bound_variables, cost) = (std::mem::take(&mut scope.bound_variables), scope.cost);
+            *scope = Scope { bound_variables, cost, ..Scope::default() };
+        }
+    }
+
     /// Switches to another language, and forgets the previous one's bans and the states that it only presumed
     /// reachable.
     pub(crate) fn set_language(&mut self, language: Language) {
@@ -192,8 +223,10 @@ impl<'m> Separator<'m> {
             .collect();
         self.order = (0..self.good.len()).collect();
         self.banned.clear();
+        self.banned_words.clear();
         self.language = language;
         self.drop_equal_domains();
+        self.quorum_tables = (self.grammar.quorum_tables(), 0);
         self.scopes.clear();
         let mut open: BTreeSet<(u32, Vec<Term>)> = BTreeSet::from([(0, Vec::new())]);
         while let Some((cost, names)) = open.pop_first().filter(|_| self.scopes.len() < language.n_scopes) {
@@ -314,6 +347,32 @@ impl<'m> Separator<'m> {
         facts.into_iter().map(with_candidate).collect()
     }
 
+    /// The [quorum facts](quorums) that hold in all good states.
+    pub(crate) fn quorum_facts(&mut self) -> Vec<(Clause, Candidate)> {
+        let (tables, n_observed) = &mut self.quorum_tables;
+        for (state, _) in &self.good[std::mem::replace(n_observed, self.good.len())..] {
+            if (self.is_over)() {
+                tables.clear();
+            }
+            for table in &mut *tables {
+                table.observe(&self.grammar, &mut self.evaluator, state);
+            }
+        }
+        let mut facts: Vec<Clause> =
+            tables.iter().flat_map(|table| table.facts(&self.grammar.terms)).collect();
+        facts.retain(|clause| {
+            self.grammar.terms.uses_all_bound_variables(clause)
+                && !self.banned.contains(clause)
+                && !self.words(clause).iter().any(|word| self.banned_words.contains(word))
+        });
+        let with_candidate = |clause: Clause| {
+            let cost = u32::try_from(clause.literals.len()).unwrap_or(u32::MAX);
+            let candidate = self.grammar.terms.to_candidate(&clause, cost);
+            (clause, candidate)
+        };
+        facts.into_iter().map(with_candidate).collect()
+    }
+
     /// Records the distinct cases of the bad state `all[0]` for a scope, and returns their indices. The other
     /// states are its variations.
     fn record_cases(&mut self, scope: usize, all: &[InternedState], level: Generality) -> IndexSet<usize> {
@@ -331,7 +390,7 @@ impl<'m> Separator<'m> {
         };
         for other in &variations[..n_required] {
             let mut view = self.evaluator.view(terms, other);
-            assignments.retain(|values| view.assign(names, *values));
+            assignments.retain(|values| view.assign_similar(names, *values));
         }
         assignments.truncate(MAX_CASES);
         if assignments.is_empty() {
@@ -340,16 +399,23 @@ impl<'m> Separator<'m> {
         let literals = literals.get_or_insert_with(|| {
             let states = self.order.iter().map(|position| &self.good[*position].0);
             let equations = affine::find_equations(&mut self.grammar, &mut self.evaluator, names, states);
-            let all = self.grammar.literals(names, self.language.n_atoms, &equations);
+            let mut all = self.grammar.literals(names, self.language.n_atoms, &equations);
+            if !self.banned_words.is_empty() {
+                let is_banned = |word: &WordId| self.banned_words.contains(word);
+                all.retain(|((atom, _), _)| !self.grammar.terms.words(*atom).iter().any(is_banned));
+            }
             costs.extend(all.iter().map(|(_, cost)| LITERAL_COST + cost));
             all.into_iter().map(|(literal, _)| literal).collect()
         });
         let mut rows: Vec<Vec<u64>> = vec![vec![u64::MAX; literals.len().div_ceil(64)]; assignments.len()];
-        for state in if level == Generality::AllVariations { all } else { &all[..1] } {
+        for (position, state) in all[..=n_required].iter().enumerate() {
             let mut view = self.evaluator.view(&self.grammar.terms, state);
             for (row, values) in rows.iter_mut().zip(&assignments) {
-                view.assign(names, *values);
-                view.keep_false(literals, row);
+                // A record with other values in some fields is needed only if the clause fails for it too.
+                if position == 0 || level == Generality::AllVariations || !view.assign(names, *values) {
+                    view.assign_similar(names, *values);
+                    view.keep_false(literals, row);
+                }
             }
         }
         let position = |row: Vec<u64>| {

@@ -27,12 +27,18 @@ use crate::states::Explorer;
 use crate::typing::TypeInvariant;
 use crate::vocabulary::Vocabulary;
 
-/// The maximum number of sets of conjuncts that a stage submits to the prover.
+/// A stage ends after this many selections that are neither proved nor refuted.
 const N_ATTEMPTS: usize = 10;
+/// A stage other than the last ends after the prover has refuted this many selections. Its language probably lacks
+/// the clause that excludes their common cause.
+const N_REFUTED: usize = 10;
 /// A proof attempt that leaves more obligations open is not repeated with a larger budget.
 const MAX_OPEN_FOR_FULL_EFFORT: usize = 4;
+/// The number of counterexamples that the search for another selection may take, before an unproved one gets the
+/// larger budget. A selection whose proof needs a separate induction would use all of it in vain.
+const MAX_DETOUR: usize = 15;
 /// The number of mutated states to sample after an unsuccessful proof attempt.
-const MUTANTS_AFTER_FAILED_PROOF: usize = 40_000;
+const MUTANTS_AFTER_FAILED_PROOF: usize = 6_000;
 
 /// The state shared by all stages.
 pub(crate) struct StageContext<'a> {
@@ -51,6 +57,15 @@ pub(crate) struct StageContext<'a> {
     /// The prover's [waste](Prover::waste) before the first of them.
     pub(crate) first_waste: u64,
     pub(crate) has_tried_order_facts: bool,
+    pub(crate) deferred: Option<DeferredProof>,
+}
+
+/// A selection without a counterexample that was not proved with the small budget.
+pub(crate) struct DeferredProof {
+    conjuncts: Vec<Conjunct>,
+    form: InvariantForm,
+    /// The number of obligations that failed or were not attempted.
+    n_open: usize,
 }
 
 /// The outcome of a stage.
@@ -100,15 +115,17 @@ impl StageContext<'_> {
     }
 
     /// Searches for an invariant in the current clause language.
-    pub(crate) fn run_stage(&mut self) -> Result<StageOutcome> {
+    pub(crate) fn run_stage(&mut self, is_last: bool) -> Result<StageOutcome> {
         let mut claims = ClaimHandling::OmitIfImplied;
         self.chooser.set_must_imply_claims(false);
-        for _ in 0..N_ATTEMPTS {
-            if !self.may_prove() {
-                break;
-            }
+        let (mut n_undecided, mut n_refuted) = (0, 0);
+        while n_undecided < N_ATTEMPTS && (is_last || n_refuted < N_REFUTED) && self.may_prove() {
             let chosen = match self.chooser.choose() {
                 Ok(chosen) => chosen,
+                Err(_) if self.deferred.is_some() => match self.prove_deferred()? {
+                    StageOutcome::NotFound => continue,
+                    outcome @ (StageOutcome::Proved(_) | StageOutcome::Vacuous) => return Ok(outcome),
+                },
                 Err(_) if self.chooser.set_must_imply_claims(false) => continue,
                 Err(unsupported) => {
                     self.record_unfinished(unsupported);
@@ -126,8 +143,8 @@ impl StageContext<'_> {
             } else {
                 InvariantForm::WithClaims
             };
-            let mut gaps = match self.prove_conjuncts(texts, form, Effort::Brief)? {
-                Ok((change, run)) => return Ok(self.finish(printed, change, run)),
+            let gaps = match self.prove_conjuncts(texts, form, Effort::Brief)? {
+                Ok((change, run)) => return Ok(self.finish(&printed, change, run)),
                 Err(gaps) => gaps,
             };
             self.record_unproved(&printed, &gaps);
@@ -138,25 +155,38 @@ impl StageContext<'_> {
                 break;
             }
             if self.has_new_counterexample(&chosen, &gaps) {
+                n_refuted += 1;
+                continue;
+            }
+            n_undecided += 1;
+            let mut failed = printed.unproved_candidates(&gaps);
+            let goals = self.chooser.claims().into_iter().map(Goal::Claim);
+            let supports: Vec<CandidateId> = goals.flat_map(|claim| self.chooser.support_of(claim)).collect();
+            let is_close = gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT;
+            if let Some(word) = self.chooser.pool.inductive_word(&chosen) {
+                if is_close {
+                    self.defer(&printed, form, gaps.open.len() + gaps.n_skipped);
+                }
+                self.chooser.pool.ban_word(word);
                 continue;
             }
             let may_add_claims =
                 form == InvariantForm::WithoutClaims && claims == ClaimHandling::OmitIfImplied;
-            let may_rely_on_claims = may_add_claims && !gaps.unproved_conjuncts.is_empty();
-            if gaps.open.len() <= MAX_OPEN_FOR_FULL_EFFORT && !may_rely_on_claims {
+            if is_close && (!may_add_claims || failed.is_empty()) {
                 if let Some(outcome) = self.prove_with_order_facts(form)? {
                     return Ok(outcome);
                 }
-                gaps = match self.prove_conjuncts(texts, form, Effort::Full)? {
-                    Ok((change, run)) => return Ok(self.finish(printed, change, run)),
-                    Err(gaps) => gaps,
-                };
+                tracing::debug!("proving with the larger budget");
+                match self.prove_conjuncts(texts, form, Effort::Full)? {
+                    Ok((change, run)) => return Ok(self.finish(&printed, change, run)),
+                    Err(gaps) if self.has_new_counterexample(&chosen, &gaps) => continue,
+                    Err(gaps) => failed = printed.unproved_candidates(&gaps),
+                }
             }
             if may_add_claims {
                 claims = ClaimHandling::Include;
                 continue;
             }
-            let mut failed = printed.unproved_candidates(&gaps);
             if failed.is_empty()
                 && form == InvariantForm::WithClaims
                 && claims != ClaimHandling::MustBeImplied
@@ -166,9 +196,9 @@ impl StageContext<'_> {
                 continue;
             }
             if failed.is_empty() {
-                let goals = self.chooser.claims().into_iter().map(Goal::Claim);
-                let used = goals.flat_map(|claim| self.chooser.support_of(claim));
-                let Some(costliest) = used.max_by_key(|id| self.chooser.pool.candidate(*id).cost) else {
+                let Some(costliest) =
+                    supports.into_iter().max_by_key(|id| self.chooser.pool.candidate(*id).cost)
+                else {
                     break;
                 };
                 failed.push(costliest);
@@ -177,7 +207,32 @@ impl StageContext<'_> {
                 self.chooser.pool.ban(id);
             }
         }
-        Ok(StageOutcome::NotFound)
+        self.prove_deferred()
+    }
+
+    /// Keeps a selection for the larger budget, unless one with fewer open obligations is waiting.
+    fn defer(&mut self, printed: &PrintedConjuncts, form: InvariantForm, n_open: usize) {
+        if self.deferred.is_none() {
+            self.chooser.pool.pause_after(Some(MAX_DETOUR));
+        }
+        if self.deferred.as_ref().is_none_or(|waiting| n_open < waiting.n_open) {
+            self.deferred = Some(DeferredProof { conjuncts: self.justify(printed), form, n_open });
+        }
+    }
+
+    /// Gives the waiting selection the larger budget.
+    fn prove_deferred(&mut self) -> Result<StageOutcome> {
+        self.chooser.pool.pause_after(None);
+        let Some(DeferredProof { conjuncts, form, .. }) = self.deferred.take() else {
+            return Ok(StageOutcome::NotFound);
+        };
+        let texts: Vec<String> = conjuncts.iter().map(|conjunct| conjunct.text.clone()).collect();
+        tracing::debug!("proving {texts:#?} with the larger budget");
+        Ok(match self.prove_conjuncts(&texts, form, Effort::Full)? {
+            Ok((change, run)) => StageOutcome::Proved(Box::new(Invariant { conjuncts, change, run })),
+            Err(gaps) if gaps.is_vacuous() => StageOutcome::Vacuous,
+            Err(_) => StageOutcome::NotFound,
+        })
     }
 
     /// Tries the proof once more with [order facts](Chooser::add_order_facts), and keeps those that it uses.
@@ -196,10 +251,10 @@ impl StageContext<'_> {
                 let printed = self.print_conjuncts(&self.chooser.proof_graph().0);
                 let pruned = self.prove_conjuncts(&printed.texts, form, Effort::Full)?;
                 outcome = Some(if let Ok((change, run)) = pruned {
-                    self.finish(printed, change, run)
+                    self.finish(&printed, change, run)
                 } else {
                     let groups = chosen.into_iter().map(|id| vec![id]).collect();
-                    self.finish(PrintedConjuncts { texts, groups }, change, run)
+                    self.finish(&PrintedConjuncts { texts, groups }, change, run)
                 });
             }
         }
@@ -318,23 +373,22 @@ impl StageContext<'_> {
         PrintedConjuncts { texts, groups }
     }
 
-    /// Builds the successful outcome, with a justification for each conjunct.
-    fn finish(
-        &mut self,
-        PrintedConjuncts { texts, groups }: PrintedConjuncts,
-        change: ModuleEdit,
-        run: Run,
-    ) -> StageOutcome {
+    /// Builds the successful outcome.
+    fn finish(&mut self, printed: &PrintedConjuncts, change: ModuleEdit, run: Run) -> StageOutcome {
+        StageOutcome::Proved(Box::new(Invariant { conjuncts: self.justify(printed), change, run }))
+    }
+
+    /// The conjuncts of the current selection, each with a counterexample that only it excludes.
+    fn justify(&mut self, PrintedConjuncts { texts, groups }: &PrintedConjuncts) -> Vec<Conjunct> {
         let goals =
             self.chooser.proof_graph().1.into_iter().filter(|goal| !matches!(goal, Goal::Candidate(_)));
         let names: BTreeMap<Goal, Falsified> = goals.map(|goal| (goal, self.describe(goal))).collect();
         let describe = |goal| names[&goal].clone();
         let with_reason = |(position, text)| Conjunct {
             text,
-            justification: justify_conjunct(self.explorer, &mut self.chooser, &groups, position, &describe),
+            justification: justify_conjunct(self.explorer, &mut self.chooser, groups, position, &describe),
         };
-        let conjuncts = texts.into_iter().enumerate().map(with_reason).collect();
-        StageOutcome::Proved(Box::new(Invariant { conjuncts, change, run }))
+        texts.iter().cloned().enumerate().map(with_reason).collect()
     }
 
     /// Runs the prover on the module with these conjuncts, importing standard modules if they are needed.

@@ -12,12 +12,12 @@ use anyhow::{Result, bail};
 use engine::model::sizes::visit_reachable;
 use engine::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Constant, Instance, Sizes, instances_until};
+use eval::instance::{Choices, Constant, Instance, Sizes, instances_until, random_instance};
 use eval::search::instance_samples::contains_integers;
 use eval::search::{SearchTask, Swarm};
 use eval::successors::{SpecPlan, SuccessorError};
 use eval::value::Value;
-use lang::ids::{IdVec, define_id};
+use lang::ids::{Id, IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
 use lang::typed::{ConstantId, ExprKind, FactKind, Module};
@@ -40,11 +40,13 @@ const RELAXED_STATES: usize = 1_000;
 /// The maximum number of instances scanned while skipping those in which a constant set is empty.
 const MAX_SCANNED: usize = 200;
 /// The divisors of the sample size, relative to the first instance: for the preferred instance of each other
-/// size, and for all remaining instances.
+/// size, for that with two elements, and for all remaining instances.
 const PREFERRED_SAMPLE_DIVISOR: usize = 2;
+const SMALLEST_SAMPLE_DIVISOR: usize = 4;
 pub(crate) const SAMPLE_DIVISOR: usize = 16;
-/// The maximum number of instances that the prover contributes.
-const N_SPARE_INSTANCES: usize = 24;
+/// The number of instances with random constants, and the maximum number of instances that are added later.
+const N_RANDOM_INSTANCES: u64 = 3;
+const N_SPARE_INSTANCES: usize = 48;
 
 define_id! {
     /// The index of an instance in an [`InstanceSet`].
@@ -57,8 +59,15 @@ pub(crate) struct InstanceSet {
     pub(crate) instances: IdVec<InstanceId, Instance>,
     /// For each instance, the divisor of its sample size relative to the first instance.
     pub(crate) sample_divisors: IdVec<InstanceId, usize>,
-    /// Room for the instances of the prover's counterexamples.
-    pub(crate) spare: [OnceLock<Instance>; N_SPARE_INSTANCES],
+    /// A typical instance with two elements of each sort, unless that is the first.
+    pub(crate) smallest: Option<InstanceId>,
+    /// Room for unusual instances, and for those of the prover's counterexamples.
+    pub(crate) spare: Vec<OnceLock<Instance>>,
+}
+
+/// Whether no constant is an infinite set.
+fn is_finite(instance: &Instance) -> bool {
+    !instance.constants.iter().any(|it| matches!(it, Constant::Value(Value::Infinite(_))))
 }
 
 /// The number of constants that are sets with one member.
@@ -158,9 +167,13 @@ impl<'a> Explorer<'a> {
                 let is_like = |known: &Instance| {
                     (&known.constants, &known.sizes) == (&instance.constants, &instance.sizes)
                 };
+                let divisor = match (is_natural, natural == Some(position) && entry == 2) {
+                    (true, _) => PREFERRED_SAMPLE_DIVISOR,
+                    (false, true) => SMALLEST_SAMPLE_DIVISOR,
+                    (false, false) => SAMPLE_DIVISOR,
+                };
                 if !picked.iter().any(|(_, known)| *known == instance || !is_natural && is_like(known)) {
-                    picked
-                        .push((if is_natural { PREFERRED_SAMPLE_DIVISOR } else { SAMPLE_DIVISOR }, instance));
+                    picked.push((divisor, instance));
                 }
             }
         }
@@ -174,11 +187,8 @@ impl<'a> Explorer<'a> {
         }
         // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
         // enumerated.
-        let is_finite = |(_, entry): &(usize, Instance)| {
-            !entry.constants.iter().any(|it| matches!(it, Constant::Value(Value::Infinite(_))))
-        };
-        if picked.iter().any(is_finite) {
-            picked.retain(is_finite);
+        if picked.iter().any(|(_, it)| is_finite(it)) {
+            picked.retain(|(_, it)| is_finite(it));
         }
         picked.sort_by_key(|(fewer, _)| *fewer);
         match (picked.first_mut(), trouble) {
@@ -203,10 +213,36 @@ impl<'a> Explorer<'a> {
         }
         let fewer = picked.iter().map(|(fewer, _)| *fewer).collect();
         Ok(InstanceSet {
+            smallest: picked
+                .iter()
+                .position(|it| it.0 == SMALLEST_SAMPLE_DIVISOR)
+                .map(InstanceId::from_index),
             instances: picked.into_iter().map(|(_, instance)| instance).collect(),
             sample_divisors: fewer,
-            spare: Default::default(),
+            spare: vec![OnceLock::new(); N_SPARE_INSTANCES],
         })
+    }
+
+    /// Instances that refute clauses which the typical ones satisfy by accident: one for each sort in which that
+    /// has a single element, and some with random constants.
+    pub(crate) fn unusual_instances(&self) -> Vec<Instance> {
+        let until = Instant::now() + self.options.time / TIME_DIVISOR / 2;
+        let n_tries = Cell::new(0);
+        let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(until);
+        let singular = self.module.sorts.uninterpreted.ids().filter_map(|sort| {
+            let mut sizes = Sizes::all(self.module, self.options.size, -1..=2);
+            sizes.members[sort] = 1;
+            n_tries.set(0);
+            Some(instances_until(self.module, &sizes, &is_enough).next()?.instance)
+        });
+        let random = (0..N_RANDOM_INSTANCES).filter_map(|seed| {
+            n_tries.set(0);
+            let instance = random_instance(self.module, self.options.seed.wrapping_add(seed), &is_enough)?;
+            Some(Instance { choices: Choices::default(), ..instance })
+        });
+        let all =
+            singular.chain(random).filter(|it| it.has_distinct_model_values(self.module) && is_finite(it));
+        all.filter_map(|instance| Some(self.probe(instance, &mut None)?.0)).collect()
     }
 
     /// Returns the first instances of a size that have states, each with its score.

@@ -19,9 +19,11 @@ mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use engine::model::sizes::visit_reachable;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
-use lang::typed::{Expr, LocalId, Module, Symbol, VariableId};
+use lang::typed::{Expr, ExprKind, LocalId, Module, Symbol, VariableId};
+use vcgen::expr::any;
 
 use flow::FlowAnalysis;
 use roles::{Role, Roles};
@@ -53,6 +55,27 @@ impl Word {
     fn phrase(body: Expr, params: Vec<(LocalId, Role)>, role: Role, cost: u32) -> Self {
         Self { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost, guard: None }
     }
+
+    /// The size of its quantified formulas that compare their bound variable with another number, with
+    /// definitions unfolded.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "only comparisons and intervals order numbers")]
+    pub(crate) fn n_ordered_nodes(&self, module: &Module) -> u32 {
+        let mut size = 0;
+        visit_reachable(module, [&self.body], |e| {
+            let is_bound = |side: &Expr| {
+                e.binders().iter().any(|it| matches!(side.kind, ExprKind::Local(local) if local == it.local))
+            };
+            let mut is_order = |part: &Expr| match &part.kind {
+                ExprKind::Compare(_, low, high) => is_bound(low) || is_bound(high),
+                ExprKind::Range(low, high) => [low, high].into_iter().any(|end| any(end, &mut { is_bound })),
+                _ => false,
+            };
+            if !e.binders().is_empty() && any(e, &mut is_order) {
+                size += e.n_nodes();
+            }
+        });
+        size
+    }
 }
 
 /// The kind of a word.
@@ -64,6 +87,8 @@ pub(crate) enum WordKind {
     Domain,
     /// The interval between two counters, which bound variables can also range over.
     Window,
+    /// A [weakened](weaken) quorum condition, which says that a quorum can still form.
+    PossibleQuorum,
     /// Any other predicate or term.
     Phrase,
 }

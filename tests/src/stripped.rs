@@ -120,8 +120,9 @@ fn with_only_theorem(front: &Front, theorem: &str) -> String {
 }
 
 fn words(text: &str) -> BTreeSet<String> {
-    let is_part = |c: char| c.is_alphanumeric() || c == '_';
-    let words = text.split(|c| !is_part(c)).filter(|word| !word.is_empty());
+    let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '!';
+    // `M!Inv` does not use this module's `Inv`.
+    let words = text.split(|c| !is_part(c)).filter_map(|word| word.split('!').next());
     // `[Next]_vars`
     words.flat_map(|word| [word, word.trim_start_matches('_')]).map(str::to_owned).collect()
 }

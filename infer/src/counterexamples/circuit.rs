@@ -1,16 +1,17 @@
-//! Finds counterexamples to induction with a SAT solver, on the *circuit* that encodes one step of a small
+//! Finds counterexamples to induction with a SAT solver, on *circuits* that each encode one step of a small
 //! instance. `Claim` in names means a property to prove.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Instant;
 
 use eval::value::State;
 use lang::typed::Expr;
-use refute::{Gate, StepSolver};
+use refute::{Gate, StepProblem, StepSolver};
 
 use super::{Claims, Goal, Path, Query};
 use crate::pool::{CandidateId, Pool};
-use crate::states::InstanceId;
+use crate::states::{Explorer, InstanceId};
 
 /// The SAT conflict budget of a query. Beyond `SMALL_CIRCUIT` gates it shrinks with the square of their number,
 /// down to `MIN_CONFLICTS`: each conflict costs more, and sampling finds counterexamples sooner.
@@ -18,13 +19,126 @@ const CONFLICTS: u64 = 6_000;
 const MIN_CONFLICTS: u64 = 300;
 const SMALL_CIRCUIT: u64 = 25_000;
 
+/// The size beyond which sampling finds counterexamples faster than a circuit does.
+const MAX_GATES: usize = 300_000;
+/// The size beyond which the circuit of a smaller instance is asked first.
+const TINY_CIRCUIT: usize = 1_000;
+/// The maximum number of circuits.
+const MAX_CIRCUITS: usize = 6;
+/// A circuit is abandoned once it has left this many more queries undecided than it has found counterexamples.
+const MAX_UNDECIDED: usize = 4;
+
+/// The circuits of several instances, smallest first. Most counterexamples need only two elements of each sort,
+/// and are found and minimized much faster there.
+pub(crate) struct Circuits<'a> {
+    all: Vec<Circuit<'a>>,
+    /// The instance whose circuit stands for all that are sampled.
+    main: Option<InstanceId>,
+    explorer: Explorer<'a>,
+    typing: &'a [Expr],
+    claims: Claims<'a>,
+    deadline: Instant,
+    is_over: &'a dyn Fn() -> bool,
+}
+
+impl<'a> Circuits<'a> {
+    /// No circuits yet, for the states that satisfy the `typing` constraints.
+    pub(crate) fn new(
+        explorer: Explorer<'a>,
+        typing: &'a [Expr],
+        claims: Claims<'a>,
+        deadline: Instant,
+        is_over: &'a dyn Fn() -> bool,
+    ) -> Self {
+        Self { all: Vec::new(), main: None, explorer, typing, claims, deadline, is_over }
+    }
+
+    /// Adds the circuit of the main instance, and that of a smaller one unless the first is tiny.
+    pub(crate) fn add_first(&mut self, pool: &Pool<'a>, main: InstanceId, smaller: Option<InstanceId>) {
+        self.main = Some(main);
+        self.add(pool, main);
+        let is_tiny = self.all.first().is_some_and(|it| it.step.n_gates() <= TINY_CIRCUIT);
+        if let Some(smaller) = smaller.filter(|_| !is_tiny) {
+            self.add(pool, smaller);
+        }
+    }
+
+    /// Adds the circuit of an instance, unless it is too large. If there are too many, it replaces the one that
+    /// has found the fewest counterexamples.
+    pub(crate) fn add(&mut self, pool: &Pool<'a>, instance: InstanceId) {
+        if self.all.iter().any(|it| it.instance == instance) {
+            return;
+        }
+        let others = self.all.iter().filter(|it| self.main != Some(it.instance));
+        if let Some(idle) = others.min_by_key(|it| it.n_found).filter(|_| self.all.len() >= MAX_CIRCUITS) {
+            self.abandon(idle.instance);
+        }
+        let Explorer { module, protocol, stop, .. } = self.explorer;
+        let problem = StepProblem {
+            module,
+            instance: pool.instance(instance),
+            typing: self.typing,
+            next: &protocol.next,
+            is_exhaustive: true,
+            max_gates: MAX_GATES,
+        };
+        let step = StepSolver::new(&problem, stop.flag(), self.deadline.into(), self.is_over);
+        tracing::debug!(?instance, "{step:?}");
+        if !step.is_incomplete() {
+            let position = self.all.partition_point(|it| it.step.n_gates() <= step.n_gates());
+            self.all.insert(position, Circuit::new(instance, step, self.claims));
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
+    /// Drops the circuit of an instance, which is too hard or disagrees with the evaluator.
+    pub(crate) fn abandon(&mut self, instance: InstanceId) {
+        tracing::debug!(?instance, "a circuit is abandoned");
+        self.all.retain(|circuit| circuit.instance != instance);
+    }
+
+    /// The first counterexample of any circuit. Without one, the answer is that of the main circuit. Goals that
+    /// have exceeded the budget before are asked only if `retries` is set.
+    pub(crate) fn search(&mut self, pool: &Pool<'_>, query: Query<'_>, retries: bool) -> Answer {
+        let mut result = Answer::Unknown;
+        for circuit in &mut self.all {
+            let answer = circuit.search(pool, query, retries);
+            let is_found = matches!(answer, Answer::Counterexample(_));
+            if is_found || self.main == Some(circuit.instance) {
+                result = answer;
+            }
+            if is_found {
+                break;
+            }
+        }
+        while let Some(hard) = self.all.iter().find(|it| it.n_undecided >= it.n_found + MAX_UNDECIDED) {
+            self.abandon(hard.instance);
+        }
+        result
+    }
+
+    /// Searches for an initial state that falsifies a formula.
+    pub(crate) fn falsifying_initial_state(&mut self, formula: &Expr) -> Option<(InstanceId, State)> {
+        let init = &self.explorer.protocol.init;
+        self.all.iter_mut().find_map(|it| Some((it.instance, it.falsifying_initial_state(init, formula)?)))
+    }
+}
+
 /// The circuit of an instance, with the goals that it has verified.
-pub(crate) struct Circuit<'a> {
-    pub(crate) instance: InstanceId,
+struct Circuit<'a> {
+    instance: InstanceId,
     step: StepSolver<'a>,
     claims: Claims<'a>,
     /// For each goal without a counterexample, the properties and the candidates that suffice: an unsat core.
     cores: BTreeMap<(Goal, Rc<[usize]>), Vec<CandidateId>>,
+    /// The goals whose last query has exceeded the budget, with the candidates that it assumed.
+    undecided: BTreeMap<Goal, Vec<CandidateId>>,
+    /// The number of queries that have found a counterexample, and of those that have exceeded the budget.
+    n_found: usize,
+    n_undecided: usize,
     /// The goal of the last query.
     current: Option<Goal>,
     /// The conflict budget of a query.
@@ -40,19 +154,34 @@ pub(crate) enum Answer {
 }
 
 impl<'a> Circuit<'a> {
-    pub(crate) fn new(instance: InstanceId, step: StepSolver<'a>, claims: Claims<'a>) -> Self {
+    fn new(instance: InstanceId, step: StepSolver<'a>, claims: Claims<'a>) -> Self {
         let n_gates = SMALL_CIRCUIT.max(step.n_gates() as u64);
         let conflicts = MIN_CONFLICTS.max(CONFLICTS * SMALL_CIRCUIT.pow(2) / n_gates.pow(2));
-        Self { instance, step, claims, cores: BTreeMap::new(), current: None, conflicts }
+        Self {
+            instance,
+            step,
+            claims,
+            cores: BTreeMap::new(),
+            undecided: BTreeMap::new(),
+            n_found: 0,
+            n_undecided: 0,
+            current: None,
+            conflicts,
+        }
     }
 
     /// Searches for a counterexample to each goal in turn. The circuit has no ill-defined steps.
-    pub(crate) fn search(&mut self, pool: &Pool<'_>, query: Query<'_>) -> Answer {
+    fn search(&mut self, pool: &Pool<'_>, query: Query<'_>, retries: bool) -> Answer {
+        let are_held = |ids: &Vec<CandidateId>| ids.iter().all(|id| query.held.contains(id));
         for &goal in query.goals.iter().filter(|goal| **goal != Goal::Defined) {
             let key = (goal, Rc::clone(query.assumed));
-            if self.cores.get(&key).is_some_and(|core| core.iter().all(|id| query.held.contains(id))) {
+            // A hard query is usually unsatisfiable, and stays so as long as it loses no assumption.
+            if self.undecided.get(&goal).is_some_and(|held| !retries || are_held(held))
+                || self.cores.get(&key).is_some_and(are_held)
+            {
                 continue;
             }
+            self.undecided.remove(&goal);
             // Clauses that were learned for another goal slow the solver down.
             if self.current.replace(goal) != Some(goal) {
                 self.step.reset_solver();
@@ -69,8 +198,10 @@ impl<'a> Circuit<'a> {
                 }
                 Some(true) => {
                     let Some(example) = self.step.minimal_example(&gates, &gates[..n_reasons]) else {
-                        return Answer::Unknown;
+                        self.record_undecided(goal, query);
+                        continue;
                     };
+                    self.n_found += 1;
                     return Answer::Counterexample(Path {
                         instance: self.instance,
                         states: vec![example.before],
@@ -79,10 +210,20 @@ impl<'a> Circuit<'a> {
                         variations: Some(example.variations),
                     });
                 }
-                None => return Answer::Unknown,
+                None => self.record_undecided(goal, query),
             }
         }
-        Answer::Preserved
+        if query.goals.iter().any(|goal| self.undecided.contains_key(goal)) {
+            Answer::Unknown
+        } else {
+            Answer::Preserved
+        }
+    }
+
+    fn record_undecided(&mut self, goal: Goal, query: Query<'_>) {
+        tracing::debug!(?goal, instance = ?self.instance, "a circuit leaves a goal undecided");
+        self.n_undecided += 1;
+        self.undecided.insert(goal, query.held.to_vec());
     }
 
     /// The gates that make a goal fail: its negation, and the step if it needs one.
@@ -99,7 +240,7 @@ impl<'a> Circuit<'a> {
     }
 
     /// Searches for an initial state that falsifies a formula.
-    pub(crate) fn falsifying_initial_state(&mut self, init: &Expr, formula: &Expr) -> Option<State> {
+    fn falsifying_initial_state(&mut self, init: &Expr, formula: &Expr) -> Option<State> {
         self.current = None;
         self.step.reset_solver();
         let gates = [self.step.before(init), self.step.is_taken(), !self.step.before(formula)];

@@ -5,6 +5,7 @@
 //! about the cause. Budgets count visited states. `Claim` in names means a property to prove.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use eval::compiled::Generator;
 use eval::dice::Dice;
@@ -12,7 +13,8 @@ use eval::evaluate::{Bounds, Evaluator, Moment, StuckReason};
 use eval::search::SearchTask;
 use eval::search::symmetry::Symmetry;
 use eval::successors::{ActionId, Reads, SuccessorError};
-use eval::value::State;
+use eval::value::{State, Value};
+use indexmap::IndexMap;
 use lang::typed::{Time, VariableId};
 
 use super::mutation::{Mutator, smaller_states};
@@ -37,6 +39,9 @@ const MAX_MUTANTS: usize = 200;
 /// The number of variations of a counterexample, and the number of small mutations tried for each.
 const N_VARIATIONS: usize = 2;
 const MUTATIONS_PER_VARIATION: usize = 24;
+/// The number of reachable states whose records are added to a counterexample, and the most records that are tried.
+const N_DONORS: usize = 200;
+const MAX_DONATED: usize = 64;
 /// The number of attempts to remove an element from a counterexample.
 const MAX_REMOVALS: usize = 100;
 
@@ -150,6 +155,37 @@ impl<'a> Sampler<'a> {
             state
         };
         [least].into_iter().chain((0..N_VARIATIONS).map(vary)).collect()
+    }
+
+    /// Builds a copy of the last state of a path that fails for the same reason, and whose sets of records also
+    /// have the most frequent members of reachable states. `query` must have only the goal of the path.
+    ///
+    /// A counterexample lacks most of the messages that would have preceded it, and a clause that only demands
+    /// one of these misses the cause.
+    pub(crate) fn saturated(&mut self, pool: &mut Pool<'a>, query: Query<'_>, path: &Path) -> Option<State> {
+        let start = path.states.last()?;
+        let mut members: IndexMap<(VariableId, Value), usize> = IndexMap::new();
+        for sample in (0..N_DONORS).filter_map(|_| pool.sample(path.instance, &self.dice)) {
+            for (variable, value) in sample.iter_enumerated() {
+                let Value::Set(set) = value else { continue };
+                let records = set.iter().filter(|it| matches!(it, Value::Record(..) | Value::Tuple(_)));
+                records.for_each(|member| *members.entry((variable, member.clone())).or_default() += 1);
+            }
+        }
+        members.sort_by(|_, one, _, other| other.cmp(one));
+        members.truncate(MAX_DONATED);
+        members.first()?;
+        let mut trial = self.trial(pool, path.instance, query);
+        let (mut state, action) = trial.failure(path)?;
+        for (variable, member) in members.into_keys() {
+            let Value::Set(set) = &state[variable] else { continue };
+            let mut larger = state.clone();
+            Arc::make_mut(&mut larger)[variable] = Value::set(set.iter().cloned().chain([member]));
+            if larger != state && trial.fails(&larger, action) {
+                state = larger;
+            }
+        }
+        (state != *start).then_some(state)
     }
 
     /// The variables whose values matter to the failure at the end of a path, as far as tests show. `query`

@@ -11,7 +11,7 @@ use lang::sort::Sort;
 use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
 use super::terms::{Literal, Op, Term, TermInfo, set_bits};
-use crate::expr::is_scalar;
+use crate::expr::{is_scalar, part_sorts};
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
@@ -55,6 +55,7 @@ impl Grammar<'_> {
         let values = self.enumerate_terms(names);
         let mut later = self.comparisons(&values);
         later.extend(self.item_atoms(names, &values));
+        later.extend(self.bounded_member_atoms(names, &values));
         let mut all: IndexSet<Term> = IndexSet::new();
         for cost in 0..=MAX_COST {
             if all.len() >= most {
@@ -314,6 +315,45 @@ impl Grammar<'_> {
                             let none = self.atom(Op::Not, &[some], 0);
                             all.push(self.atom(Op::Exists, &[quorum, none], QUANTIFIER_COST + 1));
                         }
+                    }
+                }
+            }
+        }
+        all
+    }
+
+    /// Builds the atoms asserting that a process or a message has a record with a given key and at least a given
+    /// number, as when a later vote for the same slot has replaced an earlier one.
+    fn bounded_member_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+        let mut all = Vec::new();
+        let mut parts = values.to_vec();
+        parts.retain(|term| self.terms[*term].cost == 0 && self.terms[*term].slots != 0);
+        for &set in values {
+            let info = self.terms[set].clone();
+            let is_local = info.cost <= 1 && info.reads_state() && info.slots != 0;
+            let Some((sort, role)) = self.element(set).filter(|_| is_local) else { continue };
+            let (columns, sorts) = (self.columns(&parts, &sort, role), part_sorts(self.terms.module, &sort));
+            for member in self.bound_variables_in(set, names.len()) {
+                let (mut keys, mut bounds) = (Vec::new(), Vec::new());
+                for (at, column) in columns.iter().enumerate() {
+                    for &value in column {
+                        let field = self.terms.intern(
+                            Op::Part(at),
+                            &[member],
+                            sorts[at].clone(),
+                            self.terms[value].role,
+                            0,
+                        );
+                        keys.push((at, self.atom(Op::Equal, &[field, value], 0)));
+                        if sorts[at] == Sort::Int {
+                            let is_below = self.atom(Op::Less, &[field, value], 0);
+                            bounds.push((at, self.atom(Op::Not, &[is_below], 0)));
+                        }
+                    }
+                }
+                for &(at, bound) in &bounds {
+                    for &(_, key) in keys.iter().filter(|(other, _)| *other != at) {
+                        all.push(self.atom(Op::Exists, &[member, key, bound], info.cost + QUANTIFIER_COST));
                     }
                 }
             }

@@ -23,6 +23,7 @@ use lang::typed::{Module, VariableId};
 
 use super::intern::{Val, ValueTable};
 use super::terms::{Clause, Literal, Op, Term, Terms, set_bits};
+use crate::expr::part_sorts;
 use crate::states::InstanceId;
 use crate::vocabulary::{N_SLOTS, WordId};
 
@@ -184,6 +185,35 @@ impl StateView<'_, '_> {
             }
             is_member
         })
+    }
+
+    /// Like [`Self::assign`], but a record that is not in its domain is replaced by the member with the same tag
+    /// that has the most fields in common with it.
+    pub(crate) fn assign_similar(&mut self, names: &[Term], values: [Val; N_SLOTS]) -> bool {
+        names.iter().zip(values).enumerate().all(|(slot, (name, wanted))| {
+            let Some(members) = self.domain(*name) else { return false };
+            let found = if members.contains(&wanted) {
+                Some(wanted)
+            } else {
+                self.counterpart(*name, &members, wanted)
+            };
+            if let Some(value) = found.filter(|value| *value != self.evaluator.assignment[slot]) {
+                self.bind(slot, value);
+            }
+            found.is_some()
+        })
+    }
+
+    fn counterpart(&self, name: Term, members: &[Val], wanted: Val) -> Option<Val> {
+        let (Op::Bound { tag, .. }, _) = self.terms.node(name) else { return None };
+        let (values, n_fields) =
+            (&self.evaluator.values, part_sorts(self.terms.module, &self.terms[name].sort).len());
+        let is_same = |member: Val, at: usize| values.part(member, at) == values.part(wanted, at);
+        let similar = members
+            .iter()
+            .copied()
+            .filter(|member| n_fields > 0 && tag.is_none_or(|at| is_same(*member, at)));
+        similar.max_by_key(|member| (0..n_fields).filter(|at| is_same(*member, *at)).count())
     }
 
     fn bind(&mut self, slot: usize, value: Val) {

@@ -305,7 +305,7 @@ impl<'m> Grammar<'m> {
         self.argument_lists(&columns, left).iter().map(|args| self.apply_word(id, args)).collect()
     }
 
-    fn apply_word(&mut self, id: WordId, args: &[Term]) -> Term {
+    pub(crate) fn apply_word(&mut self, id: WordId, args: &[Term]) -> Term {
         let word = &self.terms.vocabulary.words[id];
         let cost = word.cost + args.iter().map(|arg| self.cost_as_argument(*arg)).sum::<u32>();
         self.terms.intern(Op::Word(id), args, word.body.sort.clone(), word.role, cost)

@@ -169,6 +169,13 @@ impl<'m> Terms<'m> {
         terms.fold(0, |variables, term| variables | self[*term].variables)
     }
 
+    /// The words that occur in a term.
+    pub(crate) fn words(&self, term: Term) -> Vec<WordId> {
+        let (op, args) = self.node(term);
+        let word = if let Op::Word(word) = op { Some(word) } else { None };
+        word.into_iter().chain(args.iter().flat_map(|arg| self.words(*arg))).collect()
+    }
+
     /// Whether every bound variable of a clause occurs in a literal or has a tag.
     pub(crate) fn uses_all_bound_variables(&self, clause: &Clause) -> bool {
         let tagged = clause

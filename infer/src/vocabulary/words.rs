@@ -10,6 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use engine::model::sizes::visit_reachable;
 use eval::successors::Reads;
 use indexmap::IndexMap;
 use lang::print_typed::{expr as print, expr_naming};
@@ -64,7 +65,7 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Voc
     let all = words.vocabulary.words.clone();
     for word in &all {
         for body in weaken_quorum_condition(words.module, &mut words.facts, word, &all) {
-            words.add(Word { body, cost: 1, ..word.clone() });
+            words.add(Word { body, cost: 1, kind: WordKind::PossibleQuorum, ..word.clone() });
         }
     }
     words.finish()
@@ -92,7 +93,7 @@ impl VocabularyBuilder<'_> {
                 self.add_generalized(if is_whole { e } else { &naturals }, occurrence);
             }
             (WordKind::Domain, _) if is_small_set(self.module, e) => self.add_generalized(e, occurrence),
-            (WordKind::Domain | WordKind::Window, _) => {}
+            (WordKind::Domain | WordKind::Window | WordKind::PossibleQuorum, _) => {}
             (WordKind::Phrase, _) => self.add_phrase(occurrence),
         }
     }
@@ -310,7 +311,7 @@ impl VocabularyBuilder<'_> {
             matches!(part.kind, K::Temporal(..) | K::Always(_) | K::FunctionSet(..) | K::RecordSet(..))
                 || sets.any(|set| matches!(&set.kind, K::Powerset(of) if !is_plain(of)))
         };
-        if params.len() > MAX_PARAMS || any(&body, &mut { is_costly }) {
+        if params.len() > MAX_PARAMS || any(&body, &mut { is_costly }) || chooses_set(self.module, &body) {
             return None;
         }
         let is_short = match &body.kind {
@@ -326,7 +327,7 @@ impl VocabularyBuilder<'_> {
                 + unfolded_size(self.module, &body, MAX_UNFOLDINGS) / UNFOLDED_PARTS_PER_COST)
                 .min(MAX_PREDICATE_COST),
             WordKind::Phrase => (1 + body.n_nodes() / PARTS_PER_COST).max(1 + u32::from(!is_short)),
-            WordKind::Literal | WordKind::Domain | WordKind::Window => 0,
+            WordKind::Literal | WordKind::Domain | WordKind::Window | WordKind::PossibleQuorum => 0,
         };
         let (params, role) = (params.into_values().collect(), self.facts.roles.root(occurrence.role));
         Some(Word { kind: occurrence.usage, ..Word::phrase(body, params, role, cost) })
@@ -445,6 +446,17 @@ fn is_plain(e: &Expr) -> bool {
         K::Apply(_, items, _) | K::SetEnum(items) | K::Sequence(items) => !items.is_empty(),
         _ => true,
     })
+}
+
+/// Whether an expression chooses a set that depends on a parameter. The evaluator's choice, often the empty set,
+/// satisfies many formulas that do not follow from the specification.
+fn chooses_set(module: &Module, e: &Expr) -> bool {
+    let mut is_found = false;
+    visit_reachable(module, [e], |part| {
+        is_found |= matches!((&part.kind, &part.sort), (K::Choose(..), Sort::Set(_)))
+            && !free_locals(part).is_empty();
+    });
+    is_found
 }
 
 /// The number of nodes of an expression and of the definitions that it uses, up to a depth.
