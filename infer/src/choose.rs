@@ -47,6 +47,8 @@ pub(crate) struct Chooser<'a> {
     sampler: Sampler<'a>,
     /// The goals that need a support for their own sake.
     roots: Vec<Goal>,
+    /// The number of stored steps when each candidate was last considered by [`Self::drop_early`].
+    checked_early: BTreeMap<CandidateId, usize>,
     supports: BTreeMap<Goal, Vec<CandidateId>>,
     /// Whether the candidates must imply the properties. If not, the properties are also assumed before each
     /// step.
@@ -75,6 +77,7 @@ impl<'a> Chooser<'a> {
             sampler: Sampler::new(explorer, claims),
             roots: (0..claims.len()).map(Goal::Claim).chain(defined).collect(),
             supports: BTreeMap::new(),
+            checked_early: BTreeMap::new(),
             are_implied: false,
             may_drop_roots: false,
             open: None,
@@ -139,7 +142,9 @@ impl<'a> Chooser<'a> {
             }
             let (chosen, goals) = self.proof_graph();
             if let Some(goal) = goals.into_iter().find(|goal| self.is_open(*goal)) {
-                self.find_support(goal, &chosen)?;
+                if !self.drop_early(goal) {
+                    self.find_support(goal, &chosen)?;
+                }
             } else if self.ask_circuits(false) != Some(true)
                 && !self.remove_redundant(&chosen)
                 && !self.has_counterexample()
@@ -241,13 +246,19 @@ impl<'a> Chooser<'a> {
         is_admitted
     }
 
-    /// Whether the circuit shows that the selection is inductive without the properties, and implies them.
+    /// Whether the selection seems to be inductive without the properties, and to imply them. The circuits must
+    /// show this, unless it has a computed fact: those are strong, and too large for a circuit.
     pub(crate) fn implies_claims(&mut self) -> bool {
         let were_implied = self.set_must_imply_claims(true);
         let ((held, goals), assumed) = (self.proof_graph(), self.assumed());
         let query = Query { goals: &goals, assumed: &assumed, held: &held };
         self.are_implied = were_implied;
-        were_implied || matches!(self.circuits.search(&self.pool, query, false), Answer::Preserved)
+        were_implied
+            || match self.circuits.search(&self.pool, query, false) {
+                Answer::Preserved => true,
+                Answer::Unknown => held.iter().any(|id| self.pool.is_computed_fact(*id)),
+                Answer::Counterexample(_) => false,
+            }
     }
 
     /// Finds a small support for a goal, preferring candidates in `chosen`, or gives the goal up.
@@ -291,7 +302,7 @@ impl<'a> Chooser<'a> {
             Goal::Candidate(*id) != goal && self.store.is_excluded(&mut self.pool, step, &[*id])
         });
         known.sort_by_key(|id| self.pool.candidate(*id).cost);
-        if self.pool.is_over() || known.first().is_some_and(|id| self.pool.is_quorum_fact(*id)) {
+        if self.pool.is_over() || known.first().is_some_and(|id| self.pool.is_computed_fact(*id)) {
             return known.first().copied();
         }
         let path = self.store.path(step, goal);
@@ -377,17 +388,32 @@ impl<'a> Chooser<'a> {
         let mut order = chosen.to_vec();
         order.retain(|id| !self.roots.contains(&Goal::Candidate(*id)));
         order.sort_by_key(|id| (Reverse(self.pool.candidate(*id).cost), *id));
-        for redundant in order {
-            let (mut rest, mut users) = self.proof_graph();
-            rest.retain(|id| *id != redundant);
-            users.retain(|goal| self.support_of(*goal).contains(&redundant));
-            if users.iter().all(|goal| self.known_counterexample(*goal, &rest).is_none()) {
-                for goal in users {
-                    // All counterexamples are excluded, so this only selects among the rest.
-                    let _ = self.find_support(goal, &rest);
-                }
-            }
+        for id in order {
+            self.remove_if_redundant(id);
         }
         self.proof_graph().0.len() < chosen.len()
+    }
+
+    /// Removes a redundant candidate before clauses are learned for its sake. Returns whether it did.
+    ///
+    /// Two candidates may replace each other, so each is dropped at most once for each new counterexample.
+    fn drop_early(&mut self, goal: Goal) -> bool {
+        let Goal::Candidate(id) = goal else { return false };
+        let n_steps = self.store.n_steps();
+        !self.roots.contains(&goal)
+            && self.checked_early.insert(id, n_steps) != Some(n_steps)
+            && self.remove_if_redundant(id)
+    }
+
+    fn remove_if_redundant(&mut self, redundant: CandidateId) -> bool {
+        let (mut rest, mut users) = self.proof_graph();
+        rest.retain(|id| *id != redundant);
+        users.retain(|goal| self.support_of(*goal).contains(&redundant));
+        let is_redundant = users.iter().all(|goal| self.known_counterexample(*goal, &rest).is_none());
+        for goal in users.into_iter().filter(|_| is_redundant) {
+            // All counterexamples are excluded, so this only selects among the rest.
+            let _ = self.find_support(goal, &rest);
+        }
+        is_redundant
     }
 }

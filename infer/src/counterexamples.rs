@@ -137,6 +137,10 @@ impl Store {
         })
     }
 
+    pub(crate) fn n_steps(&self) -> usize {
+        self.steps.len()
+    }
+
     /// A step as a one-step path.
     pub(crate) fn path(&self, id: StepId, falsified: Goal) -> Path {
         let step = &self.steps[id];

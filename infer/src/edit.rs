@@ -10,10 +10,11 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use engine::driver::Front;
+use engine::model::sizes::visit_reachable;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
 use lang::source::Span;
-use lang::typed::{Expr, ExprKind, Fact, Module};
+use lang::typed::{Comparison, Expr, ExprKind, Fact, Module};
 
 use crate::protocol::Protocol;
 
@@ -136,6 +137,14 @@ impl EditBuilder<'_> {
         let spec = &protocol.name;
         let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
         let mut theorems = vec![theorem];
+        if form == InvariantForm::WithoutClaims && !self.is_appended {
+            for set in protocol.claims.iter().filter_map(|claim| singleton_bound(module, &claim.formula)) {
+                let [name, x, y] = ["AtMostOne", "x", "y"].map(|name| fresh_name(&mut taken, name));
+                let set = print(module, set);
+                let _ = writeln!(text, "THEOREM {name} == {spec} => [](\\A {x}, {y} \\in {set} : {x} = {y})");
+                theorems.push(name);
+            }
+        }
         theorems.extend(declared.iter().filter(|_| proves_claims).map(|(fact, _)| fact.name.clone()));
         if !is_all && form == InvariantForm::WithoutClaims && self.is_typing.contains(&false) {
             let name = fresh_name(&mut taken, "Claimed");
@@ -223,6 +232,16 @@ impl EditBuilder<'_> {
         }
         at
     }
+}
+
+/// The set in `Cardinality(S) =< 1`, if its definition has a quantifier. The solver then fails to reason about its
+/// members and its size at once, but succeeds with the lemma that any two members are equal.
+fn singleton_bound<'e>(module: &Module, claim: &'e Expr) -> Option<&'e Expr> {
+    let ExprKind::Compare(Comparison::LessEqual, size, bound) = &claim.kind else { return None };
+    let (ExprKind::Cardinality(set), ExprKind::Int(1)) = (&size.kind, &bound.kind) else { return None };
+    let mut is_quantified = false;
+    visit_reachable(module, [set], |part| is_quantified |= matches!(part.kind, ExprKind::Quantifier(..)));
+    is_quantified.then_some(set)
 }
 
 /// The names that a new definition must avoid.

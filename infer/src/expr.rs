@@ -1,8 +1,12 @@
 //! Helpers that inspect and build typed expressions.
 
+use std::collections::BTreeSet;
+
+use engine::model::sizes::visit_reachable;
 use eval::substitute::substitute;
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::Binder;
 use lang::typed::{Expr, ExprKind as K, LocalId, Module, Time, VariableId};
 
 /// Builds a reference to a bound variable.
@@ -52,6 +56,23 @@ pub(crate) fn unfold_call(module: &Module, e: &Expr) -> Expr {
 pub(crate) fn is_literal(e: &Expr) -> bool {
     let is_name = matches!(&e.kind, K::Apply(_, args, _) if args.is_empty());
     is_scalar(&e.sort) && (is_name || matches!(e.kind, K::Str(_) | K::Int(_) | K::Constant(_)))
+}
+
+/// For `CHOOSE n \in Nat : P` or the like, the set variables that `P` reads: the number is usually fresh for them,
+/// and exists only if they are finite.
+pub(crate) fn fresh_for(module: &Module, e: &Expr) -> BTreeSet<VariableId> {
+    let mut sets = BTreeSet::new();
+    if let K::Choose(Binder { domain: Some(domain), .. }, condition) = &e.kind
+        && e.sort == Sort::Int
+        && matches!(unfold_call(module, domain).kind, K::Builtin(_))
+    {
+        visit_reachable(module, [condition], |part| {
+            if let (K::Variable(id, _), Sort::Set(_)) = (&part.kind, &part.sort) {
+                sets.insert(*id);
+            }
+        });
+    }
+    sets
 }
 
 /// Whether an operator name is a plain identifier: not a symbol, and not qualified by a `LET` or an instance.

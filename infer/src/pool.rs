@@ -54,7 +54,7 @@ pub(crate) struct Pool<'a> {
     separator: Separator<'a>,
     candidates: IndexMap<Clause, (Candidate, Expr)>,
     alive: BTreeSet<CandidateId>,
-    quorum_facts: BTreeSet<CandidateId>,
+    computed_facts: BTreeSet<CandidateId>,
     /// A violation of a property, if a walk has found one.
     pub(crate) violation: Option<Box<Violation>>,
 }
@@ -74,7 +74,7 @@ impl<'a> Pool<'a> {
             separator,
             candidates: made,
             alive,
-            quorum_facts: BTreeSet::new(),
+            computed_facts: BTreeSet::new(),
             violation,
         };
         for (instance, divisor) in instances.instances.iter().zip(instances.sample_divisors.iter().copied()) {
@@ -193,19 +193,19 @@ impl<'a> Pool<'a> {
     /// Switches to another clause language.
     pub(crate) fn set_language(&mut self, language: Language) {
         self.separator.set_language(language);
-        self.add_quorum_facts();
+        self.add_computed_facts();
     }
 
-    pub(crate) fn is_quorum_fact(&self, id: CandidateId) -> bool {
-        self.quorum_facts.contains(&id)
+    pub(crate) fn is_computed_fact(&self, id: CandidateId) -> bool {
+        self.computed_facts.contains(&id)
     }
 
-    /// Makes the quorum facts of the current samples available, which are then preferred to new clauses.
-    fn add_quorum_facts(&mut self) {
-        for (clause, candidate) in self.separator.quorum_facts() {
+    /// Makes the computed facts of the current samples available, which are then preferred to new clauses.
+    fn add_computed_facts(&mut self) {
+        for (clause, candidate) in self.separator.computed_facts() {
             let id = self.add(clause, candidate);
-            if self.quorum_facts.insert(id) {
-                tracing::debug!("quorum fact {id:?}: {}", self.text(id));
+            if self.computed_facts.insert(id) {
+                tracing::debug!("computed {id:?}: {}", self.text(id));
             }
         }
     }
@@ -329,7 +329,7 @@ impl<'a> Pool<'a> {
                 break;
             }
         }
-        self.add_quorum_facts();
+        self.add_computed_facts();
         let n_candidates = self.candidates.len();
         self.next_growth =
             CANDIDATES_PER_GROWTH + if self.alive.len() < n_before { n_candidates } else { 2 * n_candidates };

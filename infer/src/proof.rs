@@ -44,7 +44,7 @@ const STANDARD_OPERATORS: [(&str, &[&str]); 4] = [
     ("Naturals", &["Nat", "..", "+", "*", "<", "=<", ">", ">="]),
     ("Integers", &["Int", "-", "-."]),
     ("Sequences", &["Seq", "Len", "\\o"]),
-    ("FiniteSets", &["Cardinality"]),
+    ("FiniteSets", &["Cardinality", "IsFiniteSet"]),
 ];
 
 /// The prover, bound to the module to be edited.
@@ -63,6 +63,8 @@ pub(crate) struct Prover<'a> {
 pub(crate) enum Effort {
     Brief,
     Full,
+    /// The prover's own budget and retries, for conjuncts that are known to have long proofs.
+    Unreduced,
 }
 
 /// The unproved part of an edited module.
@@ -110,9 +112,11 @@ impl Prover<'_> {
         let (rlimit, timeout) = match effort {
             Effort::Brief => (BRIEF_RLIMIT, BRIEF_TIMEOUT),
             Effort::Full => (FULL_RLIMIT, FULL_TIMEOUT),
+            Effort::Unreduced => return *self,
         };
         let limits = Limits { timeout: self.solving.limits.timeout.min(timeout), ..self.solving.limits };
-        Self { solving: Solving { rlimit: Some(rlimit), limits, ..self.solving }, ..*self }
+        let solving = Solving { rlimit: Some(rlimit), limits, stops_at_failure: true, ..self.solving };
+        Self { solving, ..*self }
     }
 
     /// The resource units that the run has spent in vain, if it counts them.
@@ -269,7 +273,7 @@ impl Prover<'_> {
                 &Solving {
                     search: None,
                     may_redecompose: strengthens,
-                    stops_at_failure: !strengthens,
+                    stops_at_failure: self.solving.stops_at_failure && !strengthens,
                     ..self.solving
                 },
             )?;

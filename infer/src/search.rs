@@ -21,6 +21,7 @@ use engine::model::outcome::ModelOutcome;
 use engine::stop::{Reason, Stop};
 use eval::search::Predicate;
 use eval::successors::SpecPlan;
+use lang::ast::UnitKind;
 use lang::ids::Id;
 use lang::typed::{Expr, FactKind};
 use refute::process_time;
@@ -212,7 +213,8 @@ fn run_inference(
     let assumed =
         module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).map(|fact| &fact.statement);
     let other_sources: Vec<Expr> = assumed.chain([&protocol.init]).cloned().collect();
-    let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources);
+    let vocabulary =
+        extract_vocabulary(&mut module, &phrase_sources, &other_sources, &named_instances(prover.front));
     let claims = protocol.claim_texts(&module);
     // The edit cannot precede the theorems of an extended module.
     let restated = protocol.theorems.iter().map(|position| &module.facts[*position]);
@@ -258,6 +260,14 @@ fn run_inference(
         .filter(|_| options.budget.is_none())
         .map(|model| ModelOutcome::from_check(prover.front, model, model.check(&prover.solving)));
     Ok(InferenceResult { module, claims, outcome: found, model })
+}
+
+/// The names of the module's instances that have no parameters.
+fn named_instances(front: &Front) -> Vec<&str> {
+    let definitions = front.ast.units.iter().filter_map(|unit| {
+        if let UnitKind::InstanceDef(definition) = &unit.kind { Some(definition) } else { None }
+    });
+    definitions.filter(|it| it.params.is_empty()).map(|it| it.name.text.as_str()).collect()
 }
 
 /// One run of inference on a module.

@@ -14,7 +14,7 @@ mod cover;
 mod evaluate;
 mod grammar;
 mod intern;
-mod quorums;
+mod tables;
 mod terms;
 
 use std::collections::BTreeSet;
@@ -33,7 +33,7 @@ use cover::{CoverLimits, NoCover, cheapest_cover};
 pub(crate) use evaluate::InternedState;
 use evaluate::TermEvaluator;
 use grammar::Grammar;
-use quorums::QuorumTable;
+use tables::FactTable;
 pub(crate) use terms::Clause;
 use terms::{Literal, Op, Term, Terms};
 
@@ -98,8 +98,8 @@ pub(crate) struct Separator<'m> {
     good: Vec<(InternedState, bool)>,
     /// Indices into `good`, in move-to-front order: the state that last falsified a clause is first.
     order: Vec<usize>,
-    /// The tables of the quorum facts, and the number of good states that they have observed.
-    quorum_tables: (Vec<QuorumTable>, usize),
+    /// The tables of the computed facts, and the number of good states that they have observed.
+    fact_tables: (Vec<FactTable>, usize),
     banned: Vec<Clause>,
     banned_words: BTreeSet<WordId>,
     is_over: &'m dyn Fn() -> bool,
@@ -117,7 +117,7 @@ impl<'m> Separator<'m> {
         let grammar = Grammar::new(Terms::new(module, vocabulary));
         let (evaluator, scratch) =
             (TermEvaluator::new(module, is_stopped), TermEvaluator::new(module, is_stopped));
-        let (language, scopes, good, order, quorum_tables, banned, banned_words) = Default::default();
+        let (language, scopes, good, order, fact_tables, banned, banned_words) = Default::default();
         Self {
             grammar,
             evaluator,
@@ -126,7 +126,7 @@ impl<'m> Separator<'m> {
             scopes,
             good,
             order,
-            quorum_tables,
+            fact_tables,
             banned,
             banned_words,
             is_over,
@@ -226,7 +226,7 @@ impl<'m> Separator<'m> {
         self.banned_words.clear();
         self.language = language;
         self.drop_equal_domains();
-        self.quorum_tables = (self.grammar.quorum_tables(), 0);
+        self.fact_tables = (self.grammar.fact_tables(), 0);
         self.scopes.clear();
         let mut open: BTreeSet<(u32, Vec<Term>)> = BTreeSet::from([(0, Vec::new())]);
         while let Some((cost, names)) = open.pop_first().filter(|_| self.scopes.len() < language.n_scopes) {
@@ -347,9 +347,9 @@ impl<'m> Separator<'m> {
         facts.into_iter().map(with_candidate).collect()
     }
 
-    /// The [quorum facts](quorums) that hold in all good states.
-    pub(crate) fn quorum_facts(&mut self) -> Vec<(Clause, Candidate)> {
-        let (tables, n_observed) = &mut self.quorum_tables;
+    /// The [quorum and coverage facts](tables) that hold in all good states.
+    pub(crate) fn computed_facts(&mut self) -> Vec<(Clause, Candidate)> {
+        let (tables, n_observed) = &mut self.fact_tables;
         for (state, _) in &self.good[std::mem::replace(n_observed, self.good.len())..] {
             if (self.is_over)() {
                 tables.clear();

@@ -172,12 +172,15 @@ impl StageContext<'_> {
             }
             let may_add_claims =
                 form == InvariantForm::WithoutClaims && claims == ClaimHandling::OmitIfImplied;
-            if is_close && (!may_add_claims || failed.is_empty()) {
+            // The proof of a computed fact exceeds the smaller budgets, with or without the properties.
+            let has_rounds = chosen.iter().any(|id| self.chooser.pool.is_computed_fact(*id));
+            if is_close && (!may_add_claims || failed.is_empty() || has_rounds) {
                 if let Some(outcome) = self.prove_with_order_facts(form)? {
                     return Ok(outcome);
                 }
                 tracing::debug!("proving with the larger budget");
-                match self.prove_conjuncts(texts, form, Effort::Full)? {
+                let effort = if has_rounds { Effort::Unreduced } else { Effort::Full };
+                match self.prove_conjuncts(texts, form, effort)? {
                     Ok((change, run)) => return Ok(self.finish(&printed, change, run)),
                     Err(gaps) if self.has_new_counterexample(&chosen, &gaps) => continue,
                     Err(gaps) => failed = printed.unproved_candidates(&gaps),

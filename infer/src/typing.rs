@@ -16,8 +16,10 @@ use eval::value::State;
 use lang::ids::IdVec;
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
+use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
+use vcgen::expr::formula;
 
+use crate::expr::fresh_for;
 use crate::pretty::print_candidate;
 use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
@@ -64,7 +66,8 @@ fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<Var
     variables
 }
 
-/// Finds a type constraint for each variable.
+/// Finds a type constraint for each variable, and states that a set is finite if a step chooses a number that is
+/// fresh for it.
 pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
@@ -139,6 +142,15 @@ pub(crate) fn infer_type_invariant(
         let constraint = Expr::new(constraint, Sort::Bool, span);
         let text = print(module, &constraint);
         invariant.add(constraint, text);
+    }
+    // No finite instance has a counterexample that asks for these.
+    let mut finite = BTreeSet::new();
+    visit_reachable(module, [&protocol.next], |e| finite.extend(fresh_for(module, e)));
+    for id in finite {
+        let Symbol { sort, span, .. } = module.variables[id].clone();
+        let is_finite = formula(K::IsFinite(Expr::new(K::Variable(id, Time::Now), sort, span)), span);
+        invariant.texts.push(print(module, &is_finite));
+        invariant.added.push(is_finite);
     }
     tracing::debug!("inferred types: {:#?}", invariant.texts);
     invariant

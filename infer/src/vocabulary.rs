@@ -121,11 +121,13 @@ pub(crate) struct Vocabulary {
 }
 
 /// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also comes
-/// from `other_sources`. Adds the bound variables that it needs to the module.
+/// from `other_sources`. Adds the bound variables that it needs to the module. The definitions of the named
+/// `instances` keep their names, which gives the solver better triggers than their bodies.
 pub(crate) fn extract_vocabulary(
     module: &mut Module,
     phrase_sources: &[Expr],
     other_sources: &[Expr],
+    instances: &[&str],
 ) -> Vocabulary {
     let mut flow = FlowAnalysis::new(module);
     for (formulas, collects_phrases) in [(phrase_sources, true), (other_sources, false)] {
@@ -134,7 +136,7 @@ pub(crate) fn extract_vocabulary(
         }
     }
     let notes = flow.facts;
-    let mut extracted = words::build_vocabulary(module, notes);
+    let mut extracted = words::build_vocabulary(module, notes, instances);
     let symbols = module.variables.iter().map(|symbol| (&symbol.sort, symbol.span));
     let mut sorts = BTreeMap::new();
     for (sort, span) in symbols.chain(extracted.words.iter().map(|word| (&word.body.sort, word.body.span))) {

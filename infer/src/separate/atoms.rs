@@ -19,6 +19,8 @@ const MAX_COST_OF_CALLS: u32 = 5;
 /// The extra cost of comparing values of different roles, and of a quantifier inside an atom.
 const UNRELATED_ROLE_COST: u32 = 4;
 const QUANTIFIER_COST: u32 = 2;
+/// The extra cost of asserting a [chain](Grammar::is_chain).
+const CHAIN_COST: u32 = 4;
 /// The depth of the parts of a sequence that are searched for a value: its items, and their fields.
 const MAX_ITEM_DEPTH: usize = 2;
 /// The maximum number of terms considered as summands.
@@ -45,10 +47,18 @@ impl Grammar<'_> {
                 (Op::Exists, _) => 1,
                 _ => 0,
             };
-            all.extend([((atom, true), cost), ((atom, false), cost + more)]);
+            let chain_cost = if self.is_chain(atom) { CHAIN_COST } else { 0 };
+            all.extend([((atom, true), cost + chain_cost), ((atom, false), cost + more)]);
         }
         all.sort_by_key(|(_, cost)| *cost);
         all
+    }
+
+    /// Whether an atom is `\E q : f[p] < f[q]` or the like. A clause that asserts it for all `p` is a matching loop.
+    fn is_chain(&self, atom: Term) -> bool {
+        let (Op::Exists, &[_, body]) = self.terms.node(atom) else { return false };
+        let (Op::Less, &[low, high]) = self.terms.node(body) else { return false };
+        matches!((self.terms.node(low), self.terms.node(high)), ((Op::Index, [one, _]), (Op::Index, [other, _])) if one == other)
     }
 
     fn atoms(&mut self, names: &[Term], most: usize) -> Vec<Term> {
@@ -324,7 +334,7 @@ impl Grammar<'_> {
 
     /// Builds the atoms asserting that a process or a message has a record with a given key and at least a given
     /// number, as when a later vote for the same slot has replaced an earlier one.
-    fn bounded_member_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
+    pub(super) fn bounded_member_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         let mut parts = values.to_vec();
         parts.retain(|term| self.terms[*term].cost == 0 && self.terms[*term].slots != 0);

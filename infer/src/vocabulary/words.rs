@@ -25,7 +25,7 @@ use super::sequences::concatenation;
 use super::weaken::weaken_quorum_condition;
 use super::windows::{generalize_lookup, window_of_guard};
 use super::{RecordForm, Vocabulary, Word, WordId, WordKind};
-use crate::expr::{is_literal, is_plain_name, is_scalar, local_expr, unfold_call};
+use crate::expr::{fresh_for, is_literal, is_plain_name, is_scalar, local_expr, unfold_call};
 use crate::protocol::is_type_constraint;
 
 /// The maximum number of parameters of a word.
@@ -38,7 +38,7 @@ const MAX_UNFOLDINGS: usize = 3;
 const MAX_PREDICATE_COST: u32 = 5;
 
 /// Builds the vocabulary, except for the bound variables of conjuncts.
-pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Vocabulary {
+pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instances: &[&str]) -> Vocabulary {
     let occurrences = std::mem::take(&mut notes.occurrences);
     // All occurrences of a finite domain such as `1..N` share a role; those of `Nat` do not.
     let mut domains: BTreeMap<String, Role> = BTreeMap::new();
@@ -51,8 +51,14 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Voc
         );
     }
     let (found, known) = Default::default();
-    let mut words =
-        VocabularyBuilder { reads: Reads::new(module), module, facts: notes, vocabulary: found, known };
+    let mut words = VocabularyBuilder {
+        reads: Reads::new(module),
+        module,
+        instances,
+        facts: notes,
+        vocabulary: found,
+        known,
+    };
     for usage in [WordKind::Literal, WordKind::Domain, WordKind::Phrase] {
         occurrences
             .iter()
@@ -73,6 +79,8 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts) -> Voc
 
 struct VocabularyBuilder<'m> {
     module: &'m mut Module,
+    /// The named instances without parameters, whose definitions a conjunct can use.
+    instances: &'m [&'m str],
     reads: Reads,
     facts: FlowFacts,
     vocabulary: Vocabulary,
@@ -135,7 +143,10 @@ impl VocabularyBuilder<'_> {
                 for (counter, bound) in &loops {
                     for (partial, guard) in partial_results(&result.expr, counter, bound) {
                         if let Some(word) = self.generalize(&partial, result) {
-                            self.add(Word { guard: inline_local_operators(self.module, &guard), ..word });
+                            self.add(Word {
+                                guard: inline_local_operators(self.module, self.instances, &guard),
+                                ..word
+                            });
                         }
                     }
                 }
@@ -175,7 +186,9 @@ impl VocabularyBuilder<'_> {
         for set in [left, right] {
             let plain = set.as_conversion(&self.module.sorts).unwrap_or(set);
             let is_covered = matches!(plain.kind, K::Union(..) | K::SetEnum(_) | K::RecordSet(..));
-            if let Some(set) = inline_local_operators(self.module, set).filter(|_| !is_covered) {
+            if let Some(set) =
+                inline_local_operators(self.module, self.instances, set).filter(|_| !is_covered)
+            {
                 let param = self.module.locals.push(Symbol {
                     name: "x".to_owned(),
                     sort: (**of).clone(),
@@ -299,7 +312,7 @@ impl VocabularyBuilder<'_> {
 
     /// Makes a word of an expression, turning its free variables and their fields into parameters.
     fn generalize(&mut self, e: &Expr, occurrence: &Occurrence) -> Option<Word> {
-        let e = inline_local_operators(self.module, e)?;
+        let e = inline_local_operators(self.module, self.instances, e)?;
         let free: BTreeMap<LocalId, Role> = free_locals(&e)
             .into_iter()
             .filter_map(|local| Some((local, *occurrence.free.get(&local)?)))
@@ -311,7 +324,10 @@ impl VocabularyBuilder<'_> {
             matches!(part.kind, K::Temporal(..) | K::Always(_) | K::FunctionSet(..) | K::RecordSet(..))
                 || sets.any(|set| matches!(&set.kind, K::Powerset(of) if !is_plain(of)))
         };
-        if params.len() > MAX_PARAMS || any(&body, &mut { is_costly }) || chooses_set(self.module, &body) {
+        if params.len() > MAX_PARAMS
+            || any(&body, &mut { is_costly })
+            || has_arbitrary_choice(self.module, &body)
+        {
             return None;
         }
         let is_short = match &body.kind {
@@ -448,12 +464,13 @@ fn is_plain(e: &Expr) -> bool {
     })
 }
 
-/// Whether an expression chooses a set that depends on a parameter. The evaluator's choice, often the empty set,
-/// satisfies many formulas that do not follow from the specification.
-fn chooses_set(module: &Module, e: &Expr) -> bool {
+/// Whether an expression chooses a set or a fresh number that depends on a parameter. The evaluator's choice, often
+/// the empty set or the least number, satisfies many formulas that do not follow from the specification.
+fn has_arbitrary_choice(module: &Module, e: &Expr) -> bool {
     let mut is_found = false;
     visit_reachable(module, [e], |part| {
-        is_found |= matches!((&part.kind, &part.sort), (K::Choose(..), Sort::Set(_)))
+        is_found |= (matches!((&part.kind, &part.sort), (K::Choose(..), Sort::Set(_)))
+            || !fresh_for(module, part).is_empty())
             && !free_locals(part).is_empty();
     });
     is_found
@@ -508,22 +525,26 @@ fn is_small_set(module: &Module, set: &Expr) -> bool {
 
 /// Inlines the operators that cannot be called by name at the top level. Returns `None` if the result is too
 /// large.
-fn inline_local_operators(module: &Module, e: &Expr) -> Option<Expr> {
+fn inline_local_operators(module: &Module, instances: &[&str], e: &Expr) -> Option<Expr> {
+    let is_callable = |name: &str| match name.split_once('!') {
+        Some((instance, name)) => instances.contains(&instance) && is_plain_name(name),
+        None => is_plain_name(name),
+    };
     if let K::Apply(id, ..) = &e.kind
-        && !is_plain_name(&module.operators[*id].name)
+        && !is_callable(&module.operators[*id].name)
     {
         let body = unfold_call(module, e);
         return (!body.same_node(e) && body.n_nodes() <= MAX_PARTS)
-            .then(|| inline_local_operators(module, &body))?;
+            .then(|| inline_local_operators(module, instances, &body))?;
     }
     if let K::Component(tuple, at) = &e.kind
         && let K::Tuple(items) = &tuple.kind
     {
-        return inline_local_operators(module, &items[*at]);
+        return inline_local_operators(module, instances, &items[*at]);
     }
     let mut is_whole = true;
     let found = map_children(e, &mut |child| {
-        let inlined = is_whole.then(|| inline_local_operators(module, child)).flatten();
+        let inlined = is_whole.then(|| inline_local_operators(module, instances, child)).flatten();
         is_whole = inlined.is_some();
         inlined.unwrap_or_else(|| child.clone())
     });
