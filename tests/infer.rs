@@ -146,8 +146,14 @@ fn specs_get_invariants_again() {
         "classics/ring_buffer",
         "classics/two_phase_commit",
     ];
+    // These take about a minute each in a release build.
+    const FOUND_SLOWLY: [&str; 5] =
+        ["multipaxos", "multipaxos_preemption", "paxos_preemption", "lamport_paxos", "disel/disel_paxos"];
     println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
     let mut missing = FOUND.to_vec();
+    if requested_time_limit().is_some_and(|time| time >= 3 * MINUTE) {
+        missing.extend(FOUND_SLOWLY);
+    }
     for (name, path) in specs() {
         let Some(time) = requested_time_limit().or(FOUND.contains(&name.as_str()).then_some(TIME_LIMIT))
         else {
@@ -409,10 +415,13 @@ fn a_protocol_with_rounds_gets_its_quorum_fact() {
     let path = root().join("specs/voting.pax");
     let front = read("voting", &read_file(&path), &[root().join("specs")]);
     let text = strip_invariants(&front).expect("an invariant").text;
+    let text = text.replace(r"chosen = {} \/ (\E v \in Value : chosen = {v})", "Cardinality(chosen) =< 1");
+    let text = text.replace("EXTENDS Integers", "EXTENDS Integers, FiniteSets");
     let answer = run_inference(&text, &Stop::default(), TIME_LIMIT);
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert!(texts.iter().any(|text| text.contains(r"VotedFor(a2, b, v) \/ maxBal[a2] =< b")), "{texts:?}");
+    assert!(invariant.change.text.contains("THEOREM AtMostOne"), "{}", invariant.change.text);
     let broken = text.replace("/\\ maxBal[a] =< b\n", "/\\ TRUE\n");
     assert_eq!(summarize_inference("voting", &broken, &[], TIME_LIMIT).0, "violated");
 }
@@ -429,4 +438,23 @@ Read == full /\ copy' = table[1] /\ UNCHANGED <<table, full>>
 THEOREM Safe == Init /\ [][Load \/ Read]_<<table, copy, full>> => [](copy > 0)
 ====";
     assert_eq!(summarize_inference("Tables.tla", tables, &[], MINUTE).0, "found");
+}
+
+/// Only a finite set is sure to have a greater number. The false twin may start with an infinite one.
+#[test]
+fn a_set_is_shown_finite_if_a_step_chooses_a_fresh_number() {
+    let names = r"---- MODULE Names ----
+EXTENDS Naturals
+VARIABLES used, last, twice
+Fresh == CHOOSE n \in Nat : \A k \in used : k < n
+Init == used = {} /\ last = 0 /\ twice = FALSE
+Next == last' = Fresh /\ used' = used \cup {last'} /\ twice' = (last' \in used)
+THEOREM Safe == Init /\ [][Next]_<<used, last, twice>> => [](~twice)
+====";
+    let answer = run_inference(names, &Stop::default(), MINUTE);
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    assert!(invariant.change.text.contains("IsFiniteSet(used)"), "{}", invariant.change.text);
+    let infinite = invariant.change.apply(&names.replace("used = {}", "used \\in SUBSET Nat"));
+    let infinite = infinite.replace("THEOREM Safe", "\\*");
+    assert_eq!(exit(&prove(read("Example.tla", &infinite, &[]), &Setup::default())), ExitStatus::Undecided);
 }

@@ -19,6 +19,11 @@ struct Model<'a> {
 impl Model<'_> {
     /// Returns the exit code, the report and the log.
     fn prove(&self, body: &str) -> (i32, String, String) {
+        // The time limit is so long that only the deterministic budgets end a search.
+        self.prove_with(body, &["--search", "600"])
+    }
+
+    fn prove_with(&self, body: &str, options: &[&str]) -> (i32, String, String) {
         let file = folder(&format!("inferred-{}", self.name)).join("M.tla");
         let module = format!("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets\n{body}\n====\n");
         let config = format!(
@@ -27,9 +32,7 @@ impl Model<'_> {
         );
         fs::write(&file, module).expect("a module");
         fs::write(file.with_extension("cfg"), config).expect("a configuration");
-        // The time limit is so long that only the deterministic budgets end a search.
-        let output =
-            command(&[&file.display().to_string(), "--search", "600", "-vv"]).output().expect("a run");
+        let output = command(&[&file.display().to_string(), "-vv"]).args(options).output().expect("a run");
         let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
         (output.status.code().expect("an exit code"), text(output.stdout), text(output.stderr))
     }
@@ -161,4 +164,81 @@ Inv == last \in Key /\ op \in {"get", "move"} /\ args \in {<<k>> : k \in Key} \c
     fs::write(file.with_extension("cfg"), config).expect("a configuration");
     let (code, report) = program::run(&[&file.display().to_string(), "--search", "600"]);
     assert!(code == 0 && report.contains("Len(args)"), "{report}");
+}
+
+#[test]
+fn a_counter_may_start_anywhere_and_count_all_but_the_idle() {
+    let model = Model {
+        name: "offset",
+        body: r#"CONSTANT Node
+VARIABLES pc, last
+Goto(n, from, to) == pc[n] = from /\ pc' = [pc EXCEPT ![n] = to]
+Init == pc = [n \in Node |-> "idle"] /\ last = 100
+Join(n) == Goto(n, "idle", "joined") /\ last' = last + 1
+Work(n) == (Goto(n, "joined", "busy") \/ Goto(n, "busy", "tired") \/ Goto(n, "tired", "done")) /\ last' = last
+Next == \E n \in Node : Join(n) \/ Work(n)
+Inv == last <= 100 + Cardinality(Node)"#,
+        constants: "Node = {n1, n2, n3}",
+        bug: (r#""tired", "done""#, r#""tired", "idle""#),
+    };
+    model
+        .assert_proved_with(r#"last + Cardinality({n \in Node : pc[n] = "idle"}) = Cardinality(Node) + 100"#);
+}
+
+#[test]
+fn a_field_of_an_optional_record_is_read_under_a_guard() {
+    let model = Model {
+        name: "optional",
+        body: r#"CONSTANTS Node, None
+VARIABLES pc, job, result
+Init == pc = [n \in Node |-> "idle"] /\ job = [n \in Node |-> None] /\ result = "ok"
+Take(n) == /\ pc[n] = "idle" /\ pc' = [pc EXCEPT ![n] = "busy"]
+           /\ job' = [job EXCEPT ![n] = [status |-> "ok"]] /\ UNCHANGED result
+Finish(n) == /\ pc[n] = "busy" /\ pc' = [pc EXCEPT ![n] = "idle"]
+             /\ result' = job[n].status /\ job' \in {[job EXCEPT ![n] = x] : x \in {None, [status |-> "old"]}}
+Next == \E n \in Node : Take(n) \/ Finish(n)
+Inv == result = "ok""#,
+        constants: "Node = {n1, n2} None = None",
+        bug: (r#"= [status |-> "ok"]"#, r#"= [status |-> "old"]"#),
+    };
+    model.assert_proved_with(r"job[n] # None /\ job[n].status");
+}
+
+/// The type invariant is false for a large `Max`, which no small instance shows.
+#[test]
+fn inference_is_repeated_with_the_configured_numbers() {
+    let model = Model {
+        name: "numbers",
+        body: r"CONSTANT Max
+VARIABLES sent, queue, got
+Init == sent = 0 /\ queue = <<>> /\ got = 0
+Send == sent < Max /\ sent' = sent + 1 /\ queue' = Append(queue, sent') /\ UNCHANGED got
+Receive == queue # <<>> /\ got' = got + 1 /\ queue' = Tail(queue) /\ UNCHANGED sent
+Next == Send \/ Receive
+Inv == sent \in 0..1000 /\ got <= sent",
+        constants: "Max = 3",
+        bug: ("got + 1", "got + 2"),
+    };
+    model.assert_proved_with("with `Max = 3`");
+}
+
+#[test]
+fn an_initial_state_may_need_a_bound_on_a_constant() {
+    let body = CREDITS.body.replace("Inv ==", r"Inv == Window > 1 /\");
+    let model = Model { name: "initial", body: &body, constants: "Window = 40 Data = {d1}", ..CREDITS };
+    model.assert_proved_with("`Window >= 2`");
+}
+
+#[test]
+fn an_invariant_helps_a_property_that_is_listed_before_it() {
+    let conserved = r"
+Conserved == /\ wire \in Seq(Data) /\ buffer \in Seq(Data) /\ credit \in Nat
+             /\ Len(buffer) + Len(wire) + credit = Window";
+    let body = format!("{}{conserved}", CREDITS.body);
+    let model = Model { name: "later", constants: "Window = 3 Data = {d1}\nINVARIANT Conserved", ..CREDITS };
+    let (code, report, _) = model.prove_with(&body, &["--search", "0"]);
+    assert!(code == 0 && report.contains("the proof of `Inv` uses `Conserved`"), "{report}");
+    // This is true of the configured model only.
+    let (code, report, _) = model.prove_with(&body.replace("<= Window", "<= 3"), &["--search", "0"]);
+    assert!(code == 0 && report.contains("with `Window = 3`"), "{report}");
 }

@@ -41,7 +41,7 @@ pub struct ConfiguredModel {
     shared: Arc<SharedModel>,
     family: Arc<Family>,
     /// The strongest class of assumptions about the constants that a proof starts with.
-    pub(crate) strength: Strength,
+    pub strength: Strength,
     /// Whether the module still has the behaviors of the model; a mutant (a copy changed by mutation
     /// analysis) does not.
     is_original: bool,

@@ -17,6 +17,7 @@ mod candidate_filter;
 mod helpers;
 mod houdini;
 mod independent;
+mod later_invariants;
 mod learning;
 mod liveness;
 mod retry;
@@ -71,7 +72,7 @@ const QUICK_SWEEP: [Strategy; 3] = [
 ];
 
 /// The strategies of the full sweep, in order. Each returns at once if it has nothing to work on.
-const FULL_SWEEP: [Strategy; 13] = [
+const FULL_SWEEP: [Strategy; 15] = [
     Strategy { name: "postponed SMT", apply: retry::resume_postponed },
     WITHOUT_LEMMAS,
     Strategy { name: "written proofs", apply: written_proofs::follow },
@@ -85,9 +86,11 @@ const FULL_SWEEP: [Strategy; 13] = [
     Strategy { name: "helper lemmas", apply: retry::retry_helpers },
     BREADTH_FIRST,
     Strategy { name: "independent proofs", apply: independent::prove_with_new_budget },
+    Strategy { name: "later invariants", apply: later_invariants::reuse },
     Strategy { name: "Houdini", apply: houdini::strengthen },
     CLAUSE_LEARNING,
     Strategy { name: "narrower family", apply: assumptions::narrow_family },
+    Strategy { name: "clause learning with fixed numbers", apply: learning::strengthen_with_values },
 ];
 
 /// The strategies after the full sweep.
@@ -195,8 +198,8 @@ struct Prover<'a> {
     selection: &'a Selection,
     solving: &'a Solving<'a>,
     times: &'a mut StageTimes,
-    /// Whether clause learning has run to its end, which it would do again in the same way.
-    has_learned: bool,
+    /// The assumptions under which clause learning has run to its end, which it would do again in the same way.
+    learned_under: Option<Strength>,
 }
 
 /// Proves the selected theorems of a module, starting from its first decomposition. An error means that a
@@ -226,7 +229,7 @@ pub(crate) fn prove(
         ..*solving
     };
     let first = &Solving { postpones: is_plain_model, ..*full };
-    let mut prover = Prover { front, selection, solving: first, times, has_learned: false };
+    let mut prover = Prover { front, selection, solving: first, times, learned_under: None };
     let mut state = prover.first_pass(module, decomposition)?;
     if solving.stops_at_failure {
         prover.sweep(&[IMPLICIT_ASSUMPTIONS], &mut state)?;
@@ -285,10 +288,10 @@ impl Prover<'_> {
 
     /// Runs a function with other solver settings.
     fn with_solving<T>(&mut self, solving: &Solving<'_>, run: impl FnOnce(&mut Prover<'_>) -> T) -> T {
-        let Self { front, selection, has_learned, .. } = *self;
-        let mut inner = Prover { front, selection, solving, times: self.times, has_learned };
+        let Self { front, selection, learned_under, .. } = *self;
+        let mut inner = Prover { front, selection, solving, times: self.times, learned_under };
         let result = run(&mut inner);
-        self.has_learned = inner.has_learned;
+        self.learned_under = inner.learned_under;
         result
     }
 

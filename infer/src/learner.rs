@@ -69,6 +69,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, request: &Request) -> Learned
             )
         }
         Ok(InferenceOutcome::Partial(found)) if found.is_inductive => Learned::Inductive,
+        Ok(InferenceOutcome::Partial(found)) if found.needs_assumptions => Learned::Violation,
         Ok(InferenceOutcome::Partial(found)) => found
             .lemmas
             .map_or(Learned::Nothing, |it| proposal(it.change, it.texts, it.theorems, it.finite_sets)),

@@ -35,7 +35,8 @@ pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidat
     implication.narrow_domains(&is_only_set);
     let guards = implication.take_domain_guards();
     let binders = std::mem::take(&mut implication.binders);
-    let Some(body) = implication.body().or_else(|| Some(formula(K::Bool(false), &binders.last()?.1))) else {
+    let Some(body) = implication.body(&module).or_else(|| Some(formula(K::Bool(false), &binders.last()?.1)))
+    else {
         return "FALSE".to_owned();
     };
     let mut namer = Namer::new(&mut module, vocabulary);
@@ -132,11 +133,12 @@ impl Implication {
     }
 
     /// Builds the body, which is an implication if there are several literals.
-    fn body(mut self) -> Option<Expr> {
+    fn body(mut self, module: &Module) -> Option<Expr> {
         // Tests of tags and program counters come first, because they give the context for the rest.
         self.premises.sort_by_key(|premise_expr| match &premise_expr.kind {
             K::Equal(_, value) => !is_literal(value),
             K::In(_, set) => !matches!(set.kind, K::SetEnum(_)),
+            K::Not(test) => !matches!(&test.kind, K::Equal(value, _) if module.sorts.is_union(&value.sort)),
             _ => true,
         });
         if self.conclusions.is_empty() {

@@ -21,6 +21,7 @@ use lang::typed::{ExprKind, FactKind, Module, Proof};
 use lang::{ast, parse};
 use solver::backend::Limits;
 use solver::discharge::Waste;
+use vcgen::expr::any;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Conjunct, Obligation, ObligationIdx, ObligationKind, VacuitySubject};
 
@@ -101,6 +102,12 @@ impl ProofGaps {
             .collect()
     }
 
+    /// Whether a property is not proved of the initial states, although all inferred conjuncts are proved.
+    pub(crate) fn has_open_initiation(&self) -> bool {
+        let mut failed = self.run.iter().flat_map(|run| failed_obligations(run));
+        self.unproved_conjuncts.is_empty() && failed.any(|(_, it)| it.kind == ObligationKind::Initiation)
+    }
+
     /// Whether everything is proved, but vacuously. Different conjuncts would not help.
     pub(crate) fn is_vacuous(&self) -> bool {
         self.open.is_empty() && !self.dead_actions.is_empty()
@@ -145,6 +152,7 @@ impl Prover<'_> {
             model.add_theorems(&mut root);
         }
         let run = self.with_effort(effort).prove(&sources, &root, &change.theorems, false)?;
+        let of_conjunct = |span: Span| change.conjunct_at(span).filter(|_| span.file == file);
         // A single property of the TLC configuration may be rejected regardless of the edit.
         let is_refused = run.front.has_errors() && (run.proof.is_none() || !self.front.has_errors());
         let open: Vec<(String, Span)> = if is_refused {
@@ -154,10 +162,20 @@ impl Prover<'_> {
         } else if is_proved(&run, &change.theorems) {
             return Ok(Ok(run));
         } else {
-            let failed = failed_obligations(&run);
-            failed.map(|(idx, it)| (it.id.clone(), conjunct_span(&run, idx).unwrap_or(it.span))).collect()
+            let locate = |(idx, it): (ObligationIdx, &Obligation)| {
+                let mut span = conjunct_span(&run, idx).unwrap_or(it.span);
+                // A conjunct that ends in a call is split inside the definition, but the arguments are its own.
+                any(&it.goal, &mut |part| {
+                    let is_located = of_conjunct(span).is_some();
+                    if !is_located && of_conjunct(part.span).is_some() {
+                        span = part.span;
+                    }
+                    is_located
+                });
+                (it.id.clone(), span)
+            };
+            failed_obligations(&run).map(locate).collect()
         };
-        let of_conjunct = |span: Span| change.conjunct_at(span).filter(|_| span.file == file);
         let failed = open.iter().filter_map(|(_, span)| of_conjunct(*span)).collect();
         let dead = contradictory_premises(&run);
         Ok(Err(ProofGaps {

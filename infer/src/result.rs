@@ -99,6 +99,9 @@ pub struct Violation {
 pub struct PartialResult {
     /// Whether the search did not begin, because it [needs a counterexample](crate::Budget::needs_counterexample).
     pub is_inductive: bool,
+    /// Whether the search ended early, because a property seems to be false initially for some values of the
+    /// constants, which stronger assumptions may exclude.
+    pub needs_assumptions: bool,
     /// Conjuncts that the properties depend on in a small instance, but that are not proved.
     pub candidates: Vec<Conjunct>,
     /// The indices of the candidates that were not shown to be preserved even in that instance.

@@ -436,7 +436,7 @@ impl Inference<'_> {
             context.chooser.pool.set_language(limited(language));
             match context.run_stage(number + 1 == STAGES.len())? {
                 StageOutcome::Proved(invariant) => return Ok(InferenceOutcome::Invariant(invariant)),
-                StageOutcome::Vacuous => return Ok(self.partial_outcome(context.best)),
+                StageOutcome::Hopeless => return Ok(self.partial_outcome(context.best)),
                 StageOutcome::NotFound if context.chooser.pool.is_over() || !context.may_prove() => {
                     break;
                 }

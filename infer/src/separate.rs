@@ -327,12 +327,18 @@ impl<'m> Separator<'m> {
                     |(state, _): &(InternedState, bool)| !self.evaluator.view(terms, state).violates(&clause);
                 self.good.iter().all(is_true).then_some(clause)
             };
+            let is_index_of = |index: Term, length: Term| match (terms.node(index), terms.node(length)) {
+                ((Op::Bound { .. }, [set]), (Op::Size, of)) => terms.node(*set) == (Op::Domain, of),
+                _ => false,
+            };
             let sides = |atom: &Term| match terms.node(*atom) {
                 (Op::Less, &[low, high]) if terms[low].role == terms[high].role => Some([low, high]),
                 _ => None,
             };
             for atom in atoms.iter().filter(|atom| terms[**atom].depth() == names.len()) {
-                let Some([low, high]) = sides(atom) else { continue };
+                let Some([low, high]) = sides(atom).filter(|[low, high]| !is_index_of(*low, *high)) else {
+                    continue;
+                };
                 let converse = atoms.iter().find(|other| sides(other) == Some([high, low]));
                 let clause = true_clause((*atom, true)).or_else(|| true_clause((*converse?, false)));
                 let cost = scope.cost + LITERAL_COST + terms[*atom].cost;

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use anyhow::Result;
 use engine::driver::Run;
+use engine::model::assumptions::Strength;
 use engine::wording::counted;
 use eval::search::conjuncts;
 use lang::typed::Expr;
@@ -75,8 +76,8 @@ pub(crate) enum StageOutcome {
     Proved(Box<Invariant>),
     /// No invariant was found; a later stage may find one.
     NotFound,
-    /// Everything is proved, but vacuously: an action is never enabled, or a premise is contradictory.
-    Vacuous,
+    /// No other conjuncts would help: the proof is vacuous, or a property fails in the initial states.
+    Hopeless,
 }
 
 /// The text of each conjunct, and the candidates that were merged into it.
@@ -114,6 +115,12 @@ impl StageContext<'_> {
         self.n_proofs_left > 0 && self.explorer.options.budget.is_none_or(|budget| waste < budget.waste)
     }
 
+    /// Whether the prover has asked for the search, and can ask again with bounds on the constants.
+    fn may_narrow(&self) -> bool {
+        let model = self.prover.front.model.as_ref().filter(|_| !self.prover.solving.is_strict);
+        self.explorer.options.budget.is_some() && model.is_some_and(|it| it.strength < Strength::Bounds)
+    }
+
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self, is_last: bool) -> Result<StageOutcome> {
         let mut claims = ClaimHandling::OmitIfImplied;
@@ -124,7 +131,7 @@ impl StageContext<'_> {
                 Ok(chosen) => chosen,
                 Err(_) if self.deferred.is_some() => match self.prove_deferred()? {
                     StageOutcome::NotFound => continue,
-                    outcome @ (StageOutcome::Proved(_) | StageOutcome::Vacuous) => return Ok(outcome),
+                    outcome @ (StageOutcome::Proved(_) | StageOutcome::Hopeless) => return Ok(outcome),
                 },
                 Err(_) if self.chooser.set_must_imply_claims(false) => continue,
                 Err(unsupported) => {
@@ -149,7 +156,7 @@ impl StageContext<'_> {
             };
             self.record_unproved(&printed, &gaps);
             if gaps.is_vacuous() {
-                return Ok(StageOutcome::Vacuous);
+                return Ok(StageOutcome::Hopeless);
             }
             if self.explorer.stop.is_set() {
                 break;
@@ -157,6 +164,10 @@ impl StageContext<'_> {
             if self.has_new_counterexample(&chosen, &gaps) {
                 n_refuted += 1;
                 continue;
+            }
+            if gaps.has_open_initiation() && self.may_narrow() {
+                self.best.needs_assumptions = true;
+                return Ok(StageOutcome::Hopeless);
             }
             n_undecided += 1;
             let mut failed = printed.unproved_candidates(&gaps);
@@ -233,7 +244,7 @@ impl StageContext<'_> {
         tracing::debug!("proving {texts:#?} with the larger budget");
         Ok(match self.prove_conjuncts(&texts, form, Effort::Full)? {
             Ok((change, run)) => StageOutcome::Proved(Box::new(Invariant { conjuncts, change, run })),
-            Err(gaps) if gaps.is_vacuous() => StageOutcome::Vacuous,
+            Err(gaps) if gaps.is_vacuous() => StageOutcome::Hopeless,
             Err(_) => StageOutcome::NotFound,
         })
     }

@@ -110,9 +110,16 @@ fn write_notes(out: &mut String, run: &Run) {
     }
 }
 
+/// What inference has added, as in "2 more conjuncts".
+fn format_addition(found: &Invariant) -> String {
+    match found.conjuncts.len() {
+        0 => "a type invariant".to_owned(),
+        n => counted(n, "more conjunct"),
+    }
+}
+
 fn write_invariant(out: &mut String, answer: &InferenceResult, found: &Invariant, written: Option<&str>) {
-    let n = counted(found.conjuncts.len(), "more conjunct");
-    let _ = writeln!(out, "{} can be proved with {n}:\n", format_invariants(answer));
+    let _ = writeln!(out, "{} can be proved with {}:\n", format_invariants(answer), format_addition(found));
     for line in found.change.text.trim_matches('\n').lines() {
         let _ = writeln!(out, "{}", format!("    {line}").trim_end());
     }
@@ -327,7 +334,7 @@ fn verdict_line(answer: &InferenceResult) -> String {
                 .as_ref()
                 .map(|assumption| format!(" and `ASSUME {assumption}`"))
                 .unwrap_or_default();
-            proved(&format!("with {}{assumed}", counted(found.conjuncts.len(), "more conjunct")))
+            proved(&format!("with {}{assumed}", format_addition(found)))
         }
         InferenceOutcome::Violation(found) => match passed_check(answer) {
             Some(summary) => format!(

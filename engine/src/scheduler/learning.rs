@@ -27,6 +27,27 @@ const FAILURE_COST: u64 = 12_000_000;
 
 /// Learns conjuncts for the invariants and refinements that are not proved.
 pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    if prover.learned_under.is_some() {
+        return Ok(());
+    }
+    strengthen_under(prover, state, Strength::Relations)
+}
+
+/// Learns again with the numbers of the configured model, if there are any to fix. A type such as `20..29` makes
+/// a property false for other values, often beyond those of the sampled instances.
+pub(super) fn strengthen_with_values(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<()> {
+    if prover.solving.is_strict || prover.learned_under.is_none_or(|it| it == Strength::Values) {
+        return Ok(());
+    }
+    let mut front = prover.front.without_obligations();
+    assume_configured(&mut front, Strength::Bounds);
+    if assume_configured(&mut front, Strength::Values) {
+        strengthen_under(prover, state, Strength::Values)?;
+    }
+    Ok(())
+}
+
+fn strengthen_under(prover: &mut Prover<'_>, state: &mut ProofState, least: Strength) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
     let has_failed = !state
         .theorems(|status| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_)))
@@ -37,11 +58,10 @@ pub(super) fn strengthen(prover: &mut Prover<'_>, state: &mut ProofState) -> Res
     if solving.may_redecompose
         && selection.is_everything()
         && has_failed
-        && !prover.has_learned
         && let Some((front, proposal)) = learn(
             prover,
             Request::Properties { implied: implied_theorems(state), proved: names },
-            Strength::Relations,
+            least,
             is_violated,
         )
     {
@@ -82,7 +102,7 @@ pub(super) fn learn(
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
         let outcome = timed(&mut prover.times.search, || learner(&front, solving, &request));
-        prover.has_learned = !matches!(outcome, Learned::Inductive);
+        prover.learned_under = (!matches!(outcome, Learned::Inductive)).then_some(strength);
         match outcome {
             Learned::Inductive => break,
             Learned::Invariant(proposal) => return Some((front, proposal)),

@@ -3,6 +3,7 @@
 //! A *column* holds the values of one number in many states. A column that is a linear combination of earlier
 //! ones yields an equation. There are too many such sums to enumerate as atoms.
 
+use indexmap::IndexMap;
 use lang::sort::Sort;
 
 use super::evaluate::{InternedState, TermEvaluator};
@@ -25,6 +26,8 @@ struct Numbers {
     quantities: Vec<Term>,
     /// The sizes of sets, the numbers of processes in some state, and conditions as 0 or 1.
     counts: Vec<Term>,
+    /// The sizes of the constant sets.
+    sizes: Vec<Term>,
 }
 
 /// The equations over at most one bound variable that hold in the first of these states.
@@ -37,9 +40,9 @@ pub(super) fn find_equations<'m, 's>(
     if names.len() > 1 || grammar.terms.vocabulary.counters.is_empty() {
         return Vec::new();
     }
-    let Numbers { constants, quantities, counts } = collect_numbers(grammar, names);
+    let Numbers { constants, quantities, counts, sizes } = collect_numbers(grammar, names);
     let one = number(grammar, 1);
-    let terms: Vec<Term> = [&[one], &counts[..], &constants, &quantities].concat();
+    let terms: Vec<Term> = [&[one], &sizes[..], &counts, &constants, &quantities].concat();
     let mut columns = vec![Some(Vec::new()); terms.len()];
     let mut n_rows = 0;
     for state in states {
@@ -56,25 +59,30 @@ pub(super) fn find_equations<'m, 's>(
             break;
         }
     }
-    let mut columns: Vec<(Term, Vec<i64>)> =
+    let columns: Vec<(Term, Vec<i64>)> =
         terms.into_iter().zip(columns).filter_map(|(term, column)| Some((term, column?))).collect();
-    let mut equations = Vec::new();
-    // Counts are harder for the solver, so they explain only the quantities that nothing else does.
-    for uses_counts in [false, true] {
-        let used: Vec<_> = columns.iter().filter(|(term, _)| uses_counts || !counts.contains(term)).collect();
-        let mut explained = Vec::new();
-        for coefficients in dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>()) {
+    let explain = |is_used: &dyn Fn(&Term) -> bool| {
+        let used: Vec<_> = columns.iter().filter(|(term, _)| is_used(term)).collect();
+        let found = dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>());
+        let with_terms = |coefficients: Vec<i64>| {
             let mut summands: Vec<(i64, Term)> =
                 coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
             summands.retain(|(coefficient, _)| *coefficient != 0);
-            if let Some((_, last)) = summands.last().filter(|(_, last)| quantities.contains(last)) {
-                explained.push(*last);
-                equations.extend(equation(grammar, &summands, names.len()));
-            }
+            Some((summands.last().map(|(_, last)| *last).filter(|it| quantities.contains(it))?, summands))
+        };
+        found.into_iter().filter_map(with_terms).collect::<IndexMap<_, _>>()
+    };
+    // Counts are harder for the solver, so they explain only the quantities that nothing else does.
+    let plain = explain(&|term| !counts.contains(term) && !sizes.contains(term));
+    let mut counted = explain(&|term| !plain.contains_key(term) && !sizes.contains(term));
+    // "All processes but the idle ones" is shorter than a count for each other state.
+    for (quantity, summands) in explain(&|term| !plain.contains_key(term)) {
+        if counted.get(&quantity).is_none_or(|known| summands.len() < known.len()) {
+            counted.insert(quantity, summands);
         }
-        columns.retain(|(term, _)| !explained.contains(term));
     }
-    equations
+    let all = plain.values().chain(counted.values());
+    all.filter_map(|summands| equation(grammar, summands, names.len())).collect()
 }
 
 fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
@@ -102,7 +110,15 @@ fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
         }
     }
     counts.truncate(MAX_COLUMNS);
-    Numbers { constants, quantities, counts }
+    let mut sizes = Vec::new();
+    for set in grammar.domains.clone() {
+        let is_counted = |count: &Term| matches!(grammar.terms.node(*count), (Op::Count, [name, _]) if grammar.terms.node(*name).1[0] == set);
+        if counts.iter().any(is_counted) {
+            let role = grammar.roles.fresh();
+            sizes.push(grammar.terms.intern(Op::Size, &[set], Sort::Int, role, COST));
+        }
+    }
+    Numbers { constants, quantities, counts, sizes }
 }
 
 /// Whether an atom is a flag, or compares a value with a constant.
@@ -121,13 +137,18 @@ fn number(grammar: &mut Grammar<'_>, value: i64) -> Term {
 /// The atom that a sum is 0, written without subtraction. Returns `None` if it is implausible, has no need of
 /// the bound variable, or is so short that the grammar generates it.
 fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
-    let largest = summands.iter().map(|(coefficient, _)| coefficient.abs()).max()?;
+    // A counter may start anywhere.
+    let scaled = summands.iter().filter(|(_, term)| !matches!(grammar.terms.node(*term).0, Op::Number(_)));
+    let largest = scaled.map(|(coefficient, _)| coefficient.abs()).max()?;
     let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
     let is_indicator = |term: Term| grammar.terms.node(term).0 == Op::Indicator;
     let numbers =
         summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term));
     let has_indicator = summands.iter().any(|(_, term)| is_indicator(*term));
-    let is_short = summands.len() < 3 && largest == 1 || has_indicator && numbers.count() < 2;
+    let is_unit = summands.iter().all(|(coefficient, _)| coefficient.abs() == 1);
+    let is_short = summands.len() < 3 && is_unit
+        || numbers.clone().count() == 1 && summands.len() < 3 && largest == 1
+        || has_indicator && numbers.count() < 2;
     if largest > MAX_COEFFICIENT || summands.len() > MAX_SUMMANDS || depth != n_names || is_short {
         return None;
     }

@@ -199,15 +199,44 @@ impl<'m> Terms<'m> {
         });
         let tags =
             clause.bound_variables.iter().filter_map(|variable| Some((self.tag_equation(*variable)?, false)));
-        let literals = clause.literals.iter().map(|(atom, sign)| {
-            let (mut parts, formula) = (self.guards(*atom, clause), self.to_expr(*atom));
-            if parts.is_empty() {
-                return (formula, *sign);
-            }
-            parts.push(if *sign { formula.clone() } else { not(&formula) });
-            (and(parts, formula.span), true)
-        });
+        let tests: BTreeSet<Term> =
+            clause.literals.iter().flat_map(|(atom, _)| self.none_tests(*atom)).collect();
+        // `x # None` becomes a premise, since the other literals are undefined without it.
+        let tests =
+            tests.into_iter().filter(|test| clause.literals.contains(&(*test, true))).collect::<Vec<_>>();
+        let tags = tags.chain(tests.iter().map(|test| (not(&self.to_expr(*test)), false)));
+        let literals =
+            clause.literals.iter().filter(|(atom, _)| !tests.contains(atom)).map(|&(atom, sign)| {
+                self.guarded((atom, sign), clause).map_or_else(|| (self.to_expr(atom), sign), |it| (it, true))
+            });
         Candidate { bound_variables: names.collect(), literals: tags.chain(literals).collect(), cost }
+    }
+
+    /// The formula that a literal of a clause is defined and true, unless it needs no [guards](Self::guards).
+    fn guarded(&self, (atom, sign): Literal, clause: &Clause) -> Option<Expr> {
+        let plain = |term: Term| if sign { self.to_expr(term) } else { not(&self.to_expr(term)) };
+        match self.node(atom) {
+            (Op::Not, &[negated]) => self.guarded((negated, !sign), clause),
+            (Op::Exists, [name, parts @ ..]) => {
+                let guarded: Vec<_> = parts.iter().map(|part| self.guarded((*part, sign), clause)).collect();
+                let span = guarded.iter().flatten().next()?.span;
+                let tag = self.tag_equation(*name).map(|tag| if sign { tag } else { not(&tag) });
+                let parts =
+                    guarded.into_iter().zip(parts).map(|(it, part)| it.unwrap_or_else(|| plain(*part)));
+                let parts = tag.into_iter().chain(parts);
+                let (quantifier, body) = if sign {
+                    (Quantifier::Exists, and(parts, span))
+                } else {
+                    (Quantifier::Forall, or(parts, span))
+                };
+                Some(Expr::new(K::Quantifier(quantifier, vec![self.binder(*name)], body), Sort::Bool, span))
+            }
+            _ => {
+                let guards = self.guards(atom, clause);
+                let span = guards.first()?.span;
+                Some(and(guards.into_iter().chain([plain(atom)]), span))
+            }
+        }
     }
 
     /// The conditions under which an atom of a clause is defined, except those that the rest of the clause
@@ -234,7 +263,30 @@ impl<'m> Terms<'m> {
             (Op::Word(word), _) => self.vocabulary.words[word].guard.clone(),
             _ => None,
         };
-        self.subterms(atom).into_iter().filter_map(guard).collect()
+        let tests =
+            self.none_tests(atom).into_iter().filter(|test| !clause.literals.contains(&(*test, true)));
+        let tests = tests.map(|test| not(&self.to_expr(test)));
+        tests.chain(self.subterms(atom).into_iter().filter_map(guard)).collect()
+    }
+
+    /// The atoms such as `x = None` under which an atom is undefined, because it reads `x` as another variant of a
+    /// union. Inner terms come first.
+    fn none_tests(&self, atom: Term) -> Vec<Term> {
+        let mut tests = Vec::new();
+        for term in self.subterms(atom) {
+            let (Op::Part(variant), &[whole]) = self.node(term) else { continue };
+            if !self.module.sorts.is_union(&self[whole].sort) {
+                continue;
+            }
+            let is_other_constant = |value: Term| {
+                matches!(self.node(value).0, Op::Inject(_, other) if other != variant)
+                    && self[value].slots == 0
+                    && !self[value].reads_state()
+            };
+            let is_test = |test: &Term| matches!(self.node(*test), (Op::Equal, &[left, right]) if left == whole && is_other_constant(right));
+            tests.extend((whole.index()..self.len()).map(Term::from_index).filter(is_test));
+        }
+        tests
     }
 
     /// The condition on its tag under which a record has a field, unless all records of its role have that field,
