@@ -454,7 +454,6 @@ THEOREM Safe == Init /\ [][Next]_<<used, last, twice>> => [](~twice)
     let answer = run_inference(names, &Stop::default(), MINUTE);
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert!(invariant.change.text.contains("IsFiniteSet(used)"), "{}", invariant.change.text);
-    let infinite = invariant.change.apply(&names.replace("used = {}", "used \\in SUBSET Nat"));
-    let infinite = infinite.replace("THEOREM Safe", "\\*");
+    let infinite = invariant.change.apply(names).replace("used = {}", "used = Nat");
     assert_eq!(exit(&prove(read("Example.tla", &infinite, &[]), &Setup::default())), ExitStatus::Undecided);
 }

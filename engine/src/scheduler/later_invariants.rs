@@ -27,8 +27,8 @@ pub(super) fn reuse(prover: &mut Prover<'_>, state: &mut ProofState) -> Result<(
         let ExprKind::Apply(id, args, _) = &claim(*fact)?.invariants.pop()?.kind.clone() else { return None };
         args.is_empty().then(|| module.operators[*id].name.clone())
     };
-    let proved = state.theorems(|status| *status == TheoremStatus::Proved);
-    let Some(name) = proved.range(first..).rev().find_map(named) else { return Ok(()) };
+    let finished = state.theorems(|status| *status == TheoremStatus::Proved);
+    let Some(name) = finished.range(first..).rev().find_map(named) else { return Ok(()) };
     let note = format!("the proof of `{}` uses `{name}`, which is stated after it", module.facts[first].name);
     let mut guidance = Guidance { has_larger_budget: true, ..current.clone() };
     guidance.unproved.remove(&first);
