@@ -242,3 +242,23 @@ Conserved == /\ wire \in Seq(Data) /\ buffer \in Seq(Data) /\ credit \in Nat
     let (code, report, _) = model.prove_with(&body.replace("<= Window", "<= 3"), &["--search", "0"]);
     assert!(code == 0 && report.contains("with `Window = 3`"), "{report}");
 }
+
+/// The rank `N - at` is a natural number only because of a type that nobody states.
+#[test]
+fn an_inferred_type_alone_may_complete_a_liveness_proof() {
+    let body = r"CONSTANT N
+VARIABLES at, ready
+Init == at = 0 /\ ready = FALSE
+Prepare == ~ready /\ ready' = TRUE /\ at' = at
+Move == ready /\ ready' = FALSE /\ at' = IF at = N - 1 THEN 0 ELSE at + 1
+Next == Prepare \/ Move
+Inv == ready \in BOOLEAN
+ASSUME N \in Nat /\ N > 0
+THEOREM Visits == Init /\ [][Next]_<<at, ready>> /\ WF_<<at, ready>>(Prepare) /\ WF_<<at, ready>>(Move)
+                    => \A i \in 0..N - 1 : []<>(at = i /\ ready)";
+    let model = Model { name: "visits", body, constants: "N = 4", bug: ("THEN 0", "THEN 1") };
+    let (code, report, _) = model.prove(body);
+    assert!(code == 0 && report.contains("Visits: proved"), "{report}");
+    let (code, report, _) = model.prove(&body.replace(model.bug.0, model.bug.1));
+    assert!(code != 0 && !report.contains("Visits: proved"), "{report}");
+}

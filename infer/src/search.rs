@@ -97,7 +97,7 @@ pub struct Budget {
     pub waste: u64,
     /// The processor time of this process, without its solvers.
     pub processor_time: Duration,
-    /// Whether the search ends at once if the properties have no counterexample to induction.
+    /// Whether the search ends at once if the properties have no counterexample to induction, and lack no types.
     pub needs_counterexample: bool,
 }
 
@@ -359,7 +359,9 @@ impl Inference<'_> {
         circuits.add_first(&pool, first, instances.smallest);
         let mut chooser = Chooser::new(explorer, pool, claims, circuits);
         let is_inductive = !chooser.has_counterexample();
-        if is_inductive && explorer.options.budget.is_some_and(|it| it.needs_counterexample) {
+        // The inferred types alone may be what is missing. Only the quick sweep comes back for them later.
+        let may_skip = prover.solving.postpones || typing.added.is_empty();
+        if is_inductive && may_skip && explorer.options.budget.is_some_and(|it| it.needs_counterexample) {
             return Ok(self.partial_outcome(PartialResult { is_inductive, ..best }));
         }
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
