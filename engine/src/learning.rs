@@ -21,6 +21,8 @@ pub enum Request {
         implied: BTreeSet<String>,
         /// The names of the theorems that are proved already.
         proved: BTreeSet<String>,
+        /// The names of the theorems that are false, which it can neither imply nor use.
+        refuted: BTreeSet<String>,
     },
     /// It should imply the premises of liveness proofs.
     Premises(Box<Demand>),

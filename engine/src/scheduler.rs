@@ -65,7 +65,8 @@ const WITHOUT_LEMMAS: Strategy = Strategy { name: "SMT without lemmas", apply: w
 const CLAUSE_LEARNING: Strategy = Strategy { name: "clause learning", apply: learning::strengthen };
 
 /// The strategies of the quick sweep, in order.
-const QUICK_SWEEP: [Strategy; 3] = [
+const QUICK_SWEEP: [Strategy; 4] = [
+    Strategy { name: "large instances", apply: |prover, state| prover.search_large_instances(state) },
     Strategy { apply: assumptions::add_implicit_unless_refuted, ..IMPLICIT_ASSUMPTIONS },
     CLAUSE_LEARNING,
     Strategy { name: "independent proofs", apply: independent::prove_blocked },
@@ -370,13 +371,12 @@ impl Prover<'_> {
         // The proofs of imported modules do not depend on the variant.
         let known = Results { imports: current.results.imports.clone(), ..known };
         let results = self.solve(&module, &decomposition, known, None)?;
-        Ok(ProofState {
-            module,
-            strength: current.strength,
-            sources: current.sources.clone(),
-            decomposition,
-            results,
-        })
+        let (strength, sources) = (current.strength, current.sources.clone());
+        let mut candidate = ProofState { module, strength, sources, decomposition, results };
+        if current.results.searches.has_large_violation {
+            self.search_large_instances(&mut candidate)?;
+        }
+        Ok(candidate)
     }
 
     /// Decomposes and solves a variant of the current module, unless [`Self::decompose`] declines.
@@ -388,6 +388,19 @@ impl Prover<'_> {
     ) -> Result<Option<ProofState>> {
         let Some(decomposition) = self.decompose(&module, guidance) else { return Ok(None) };
         self.candidate(current, module, decomposition, Results::default()).map(Some)
+    }
+
+    /// Searches for violations that need a larger model than the configured one.
+    #[expect(clippy::unnecessary_wraps, reason = "has the signature of a strategy")]
+    fn search_large_instances(&mut self, state: &mut ProofState) -> Result<()> {
+        let ProofState { module, decomposition, results, .. } = state;
+        if let Some(refuter) = self.refuter(module, decomposition) {
+            timed(&mut self.times.search, || {
+                refuter.refute_on_large_instances(&mut results.searches, &results.verdicts);
+            });
+            results.judge(decomposition, &self.selection.for_tree(&decomposition.tree));
+        }
+        Ok(())
     }
 
     /// Searches for counterexamples to the obligations that are not proved, and for traces that reach them.

@@ -23,7 +23,7 @@ use vcgen::graph::{ProofGraph, ProofNode};
 use vcgen::lower::GOAL;
 use vcgen::obligation::{
     Alternative, ClosingMethod, Hypothesis, NodeId, ObligationIdx, ObligationKind, Part, ProofTree, Source,
-    TheoremPlan, VacuitySubject,
+    TheoremPlan, VacuityCheck, VacuitySubject,
 };
 
 use crate::attempt::{Attempt, Finding};
@@ -279,7 +279,7 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
         let theorems = tree.theorems.iter().enumerate().filter(is_taken);
         theorems.map(|(_, plan)| plan.name.as_str()).collect()
     });
-    let is_selected = |(_, check): &(usize, &vcgen::obligation::VacuityCheck)| {
+    let is_selected = |(_, check): &(usize, &VacuityCheck)| {
         selection.selects(&tree.obligations[check.obligation].id, None)
             || match &check.subject {
                 // Each check is assigned to a shard independently of its theorem.
@@ -506,6 +506,22 @@ impl VerdictBuilder<'_> {
         vacuous
     }
 
+    /// Whether a check is about a combination of cases that each occur in a live branch of the same theorem, as in
+    /// `(x' = 1 \/ x' = 2) /\ (x' = 1 /\ A \/ x' = 2 /\ B)`. Then no written action is dead.
+    fn is_excluded_combination(&self, check: &VacuityCheck) -> bool {
+        let VacuitySubject::Action { theorem, .. } = &check.subject else { return false };
+        let is_live = |other: &&VacuityCheck| {
+            matches!(&other.subject, VacuitySubject::Action { theorem: of, .. } if of == theorem)
+                && self
+                    .attempts
+                    .get(&other.obligation)
+                    .is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
+        };
+        let live = || self.decomposition.tree.vacuity.iter().filter(is_live).flat_map(|it| &it.branch);
+        let cases = check.branch.as_ref().map_or(&[][..], |branch| &branch.combined);
+        !cases.is_empty() && cases.iter().all(|case| live().any(|branch| branch.combined.contains(case)))
+    }
+
     fn vacuity(&self) -> Vec<VacuityVerdict> {
         let selected = selected_vacuity(self.decomposition, self.selection);
         let checks = self.decomposition.tree.vacuity.iter().enumerate();
@@ -518,6 +534,9 @@ impl VerdictBuilder<'_> {
                     return VacuityVerdict::NotChecked("it was not attempted".to_owned());
                 };
                 match &attempt.finding {
+                    Finding::Proved { .. } if self.is_excluded_combination(check) => {
+                        VacuityVerdict::NoneFound
+                    }
                     Finding::Proved { core, .. } => VacuityVerdict::Contradictory { core: core.clone() },
                     Finding::PossibleCounterexample { .. } => VacuityVerdict::NoneFound,
                     Finding::Unknown(reason) => match reason {

@@ -4,6 +4,7 @@
 //! instance that satisfies the assumptions is therefore a legitimate special case.
 
 mod candidates;
+mod enlarged;
 mod enumerate;
 mod random;
 

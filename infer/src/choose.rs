@@ -25,6 +25,8 @@ use crate::states::{Explorer, InstanceId};
 /// the other instances and well-definedness to be tested.
 const SAMPLING_BUDGET: usize = 20_000;
 const SAMPLING_BUDGET_WITH_CIRCUIT: usize = 3_000;
+/// The same for a protocol so small that a proof costs no more than sampling.
+const SAMPLING_BUDGET_IF_TINY: usize = 600;
 /// The maximum number of order facts that are offered to the prover.
 const MAX_ORDER_FACTS: usize = 8;
 
@@ -196,6 +198,7 @@ impl<'a> Chooser<'a> {
     /// Searches for new counterexamples to the selection: on the circuits, and then by sampling.
     pub(crate) fn has_counterexample(&mut self) -> bool {
         match self.ask_circuits(true) {
+            Some(is_found) if self.circuits.are_tiny() => is_found || self.sample(SAMPLING_BUDGET_IF_TINY),
             Some(is_found) => is_found || self.sample(SAMPLING_BUDGET_WITH_CIRCUIT),
             None => self.sample(if self.circuits.is_empty() { SAMPLING_BUDGET } else { SAMPLING_BUDGET / 4 }),
         }

@@ -6,8 +6,7 @@ use engine::model::sizes::visit_reachable;
 use eval::substitute::substitute;
 use lang::ids::Id;
 use lang::sort::Sort;
-use lang::typed::Binder;
-use lang::typed::{Expr, ExprKind as K, LocalId, Module, Time, VariableId};
+use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Module, Time, VariableId};
 
 /// Builds a reference to a bound variable.
 pub(crate) fn local_expr(module: &Module, local: LocalId) -> Expr {

@@ -26,7 +26,7 @@ pub fn learn(front: &Front, solving: &Solving<'_>, request: &Request) -> Learned
     let (Some(typed), Some(processor_time)) = (&front.typed, solving.search) else { return Learned::Nothing };
     let theorems = match request {
         // No invariant helps if only lemmas are left.
-        Request::Properties { implied, proved } => extract_protocol(typed, implied)
+        Request::Properties { implied, proved, refuted } => extract_protocol(typed, implied, refuted)
             .map(|protocol| protocol.theorems)
             .filter(|theorems| theorems.iter().any(|idx| !proved.contains(&typed.facts[*idx].name))),
         Request::Premises(demand) => Some(vec![demand.theorem]),

@@ -142,12 +142,10 @@ impl<'a> Pool<'a> {
         swarms.flat_map(|(id, (swarm, _))| swarm.states().map(move |state| (id, state))).collect()
     }
 
-    /// The name of a variable that holds a function with an infinite domain, which the SAT encoding cannot
-    /// represent.
-    pub(crate) fn infinite_function(&self) -> Option<String> {
-        let first = self.swarms.first()?.0.states().next()?;
-        let (id, _) = first.iter_enumerated().find(|(_, value)| has_infinite_function(value))?;
-        Some(self.explorer.module.variables[id].name.clone())
+    /// Whether a variable holds a function with an infinite domain, which the SAT encoding cannot represent.
+    pub(crate) fn has_infinite_function(&self) -> bool {
+        let first = self.swarms.first().and_then(|(swarm, _)| swarm.states().next());
+        first.is_some_and(|state| state.iter().any(has_infinite_function))
     }
 
     pub(crate) fn candidate(&self, id: CandidateId) -> &Candidate {

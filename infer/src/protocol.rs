@@ -30,6 +30,8 @@ pub(crate) struct Protocol {
     /// The indices, among the module's facts (assumptions and theorems), of the theorems that state the
     /// properties.
     pub(crate) theorems: Vec<usize>,
+    /// The indices of the theorems that are false or not proved, and that the proof must not rely on.
+    pub(crate) abandoned: BTreeSet<usize>,
     /// The top-level conjuncts of the invariants, as written.
     pub(crate) written: Vec<Expr>,
     /// The invariants, unfolded and split until none is a conjunction.
@@ -84,16 +86,23 @@ impl TheoremClaims {
 
 /// Collects the properties of the specification in the module's last theorem of the form `Spec => []P` or
 /// `Spec => M!Spec`. A theorem of an extended module counts if the module itself has none. The invariants of
-/// the `implied` theorems are left out.
-pub(crate) fn extract_protocol(module: &Module, implied: &BTreeSet<String>) -> Option<Protocol> {
+/// the `implied` and `refuted` theorems are left out.
+pub(crate) fn extract_protocol(
+    module: &Module,
+    implied: &BTreeSet<String>,
+    refuted: &BTreeSet<String>,
+) -> Option<Protocol> {
     let (own, extended): (Vec<&Fact>, Vec<&Fact>) = module.facts.iter().rev().partition(|fact| fact.root);
     let (last, claimed) = own
         .into_iter()
         .chain(extended)
         .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
     let is_implied = |position: &usize| implied.contains(&module.facts[*position].name);
-    let mut protocol =
-        protocol_of(module, claimed.safety_spec, premise(module, last)?, &|it| !is_implied(&it));
+    let refuted: BTreeSet<usize> =
+        (0..module.facts.len()).filter(|it| refuted.contains(&module.facts[*it].name)).collect();
+    let is_wanted = |position| !is_implied(&position) && !refuted.contains(&position);
+    let mut protocol = protocol_of(module, claimed.safety_spec, premise(module, last)?, &is_wanted);
+    protocol.abandon(module, refuted);
     let texts: Vec<String> = protocol.claims.iter().map(|it| print(module, &it.formula)).collect();
     for position in (0..module.facts.len()).filter(is_implied) {
         protocol.theorems.push(position);
@@ -121,7 +130,8 @@ pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Prot
         let is_invariant = specification::invariance_claim(module, &module.facts[position]).is_some();
         is_invariant && position < demand.theorem && !demand.unproved.contains(&position)
     };
-    let protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
+    let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
+    protocol.abandon(module, demand.unproved.range(..demand.theorem).copied().collect());
     let step_claims = demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
     Some(Protocol { next, step_claims, includes_stuttering: true, ..protocol })
 }
@@ -141,6 +151,7 @@ fn protocol_of(
         safety_spec,
         name,
         theorems: Vec::new(),
+        abandoned: BTreeSet::new(),
         written: Vec::new(),
         claims: Vec::new(),
         step_claims: Vec::new(),
@@ -177,6 +188,21 @@ fn protocol_of(
 }
 
 impl Protocol {
+    /// Gives up on these theorems, and on the predicates that include one of their invariants. A type invariant with
+    /// a bound such as `0..9` holds in all samples, and would otherwise be chosen as the type invariant again.
+    fn abandon(&mut self, module: &Module, theorems: BTreeSet<usize>) {
+        let parts = |formula: &Expr| -> BTreeSet<String> {
+            conjuncts(module, "abandoned", formula).iter().map(|it| print(module, &it.formula)).collect()
+        };
+        let claims =
+            theorems.iter().filter_map(|it| specification::invariance_claim(module, &module.facts[*it]));
+        for claim in claims {
+            let stated: BTreeSet<String> = claim.invariants.iter().flat_map(parts).collect();
+            self.predicates.retain(|predicate| !stated.is_subset(&parts(predicate)));
+        }
+        self.abandoned = theorems;
+    }
+
     /// The text of each property, for reports.
     pub(crate) fn claim_texts(&self, module: &Module) -> Vec<String> {
         let mut texts: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
@@ -186,11 +212,11 @@ impl Protocol {
     }
 
     /// Whether the module has state predicates or theorems, besides the specification and its properties,
-    /// that could help a proof.
-    pub(crate) fn has_unused_facts(&self, module: &Module) -> bool {
+    /// and the `types`, that could help a proof.
+    pub(crate) fn has_unused_facts(&self, module: &Module, types: &[Expr]) -> bool {
         let mut used = BTreeSet::new();
         let mut work: Vec<&Expr> =
-            self.theorems.iter().map(|position| &module.facts[*position].statement).collect();
+            self.theorems.iter().map(|position| &module.facts[*position].statement).chain(types).collect();
         while let Some(e) = work.pop() {
             if let K::Apply(id, ..) = e.kind
                 && used.insert(id)

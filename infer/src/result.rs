@@ -115,8 +115,6 @@ pub struct PartialResult {
     pub unsupported: Option<String>,
     /// The counterexample to induction at which the search ended, or else one for the properties alone.
     pub induction_failure: Option<InductionFailure>,
-    /// A variable that holds a function with an infinite domain, which rules out the search for conjuncts.
-    pub infinite_function: Option<String>,
     /// The part of the properties and candidates that the prover has proved.
     pub lemmas: Option<Lemmas>,
     /// Why the search ended early, if it did.

@@ -97,7 +97,7 @@ pub struct Budget {
     pub waste: u64,
     /// The processor time of this process, without its solvers.
     pub processor_time: Duration,
-    /// Whether the search ends at once if the properties have no counterexample to induction, and lack no types.
+    /// Whether only a type invariant is tried if the properties have no counterexample to induction.
     pub needs_counterexample: bool,
 }
 
@@ -117,7 +117,8 @@ pub fn infer(
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    let request = Request::Properties { implied: BTreeSet::new(), proved: BTreeSet::new() };
+    let request =
+        Request::Properties { implied: BTreeSet::new(), proved: BTreeSet::new(), refuted: BTreeSet::new() };
     infer_for(front, solving, options, &request, report_progress)
 }
 
@@ -178,9 +179,9 @@ fn run_inference(
 ) -> Result<InferenceResult> {
     let Some(typed) = &prover.front.typed else { bail!("the module has errors") };
     let (protocol, mut module, unused) = match request {
-        Request::Properties { implied, proved } => {
+        Request::Properties { implied, proved, refuted } => {
             let (module, unused) = with_synthetic_uses(prover.front, typed);
-            let mut protocol = extract_protocol(&module, implied);
+            let mut protocol = extract_protocol(&module, implied, refuted);
             if let Some(protocol) = &mut protocol {
                 protocol.claims_of_theorems.retain(|(fact, _)| !proved.contains(&module.facts[*fact].name));
             }
@@ -217,7 +218,8 @@ fn run_inference(
         extract_vocabulary(&mut module, &phrase_sources, &other_sources, &named_instances(prover.front));
     let claims = protocol.claim_texts(&module);
     // The edit cannot precede the theorems of an extended module.
-    let restated = protocol.theorems.iter().map(|position| &module.facts[*position]);
+    let restated =
+        protocol.theorems.iter().chain(&protocol.abandoned).map(|position| &module.facts[*position]);
     let restated = restated.filter(|fact| options.budget.is_some() || !fact.root);
     let restated: Vec<String> = restated.map(|fact| fact.name.clone()).collect();
     let prover = Prover { restated: &restated, ..prover };
@@ -311,7 +313,6 @@ impl Inference<'_> {
                 thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, deep_search)?;
             let outcome = search();
             let grace_period = match &outcome {
-                Ok(InferenceOutcome::Partial(partial)) if partial.infinite_function.is_some() => options.time,
                 Ok(InferenceOutcome::Partial(_)) | Err(_) => options.time / SHARE_FOR_VIOLATIONS,
                 Ok(
                     InferenceOutcome::AlreadyProved(_)
@@ -340,14 +341,7 @@ impl Inference<'_> {
         if let Some(violation) = pool.violation {
             return Ok(InferenceOutcome::Violation(violation));
         }
-        let best = PartialResult {
-            n_states: pool.reached_states().len(),
-            infinite_function: pool.infinite_function(),
-            ..PartialResult::default()
-        };
-        if best.infinite_function.is_some() {
-            return Ok(self.prove_unchanged(Effort::Full)?.unwrap_or_else(|| self.partial_outcome(best)));
-        }
+        let best = PartialResult { n_states: pool.reached_states().len(), ..PartialResult::default() };
         let typing = &infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
         let mut claims = protocol.claims.clone();
         let added = typing.added.iter().cloned().zip(typing.texts.iter().cloned());
@@ -359,11 +353,8 @@ impl Inference<'_> {
         circuits.add_first(&pool, first, instances.smallest);
         let mut chooser = Chooser::new(explorer, pool, claims, circuits);
         let is_inductive = !chooser.has_counterexample();
-        // The inferred types alone may be what is missing. Only the quick sweep comes back for them later.
-        let may_skip = prover.solving.postpones || typing.added.is_empty();
-        if is_inductive && may_skip && explorer.options.budget.is_some_and(|it| it.needs_counterexample) {
-            return Ok(self.partial_outcome(PartialResult { is_inductive, ..best }));
-        }
+        let wants_only_types =
+            is_inductive && explorer.options.budget.is_some_and(|it| it.needs_counterexample);
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.
         let is_asked = is_inductive && explorer.options.budget.is_none();
         if is_asked
@@ -374,7 +365,7 @@ impl Inference<'_> {
         }
         // An unsuccessful proof is slow, so skip it if the properties are not inductive and the module has no
         // other facts that could help.
-        if is_inductive || protocol.has_unused_facts(module) {
+        if is_inductive || protocol.has_unused_facts(module, &typing.added) {
             let effort = if is_inductive { Effort::Full } else { Effort::Brief };
             let until =
                 Instant::now() + explorer.options.time / SHARES_FOR_UNEDITED[usize::from(!is_inductive)];
@@ -386,23 +377,27 @@ impl Inference<'_> {
                 return Ok(outcome);
             }
         }
-        self.run_stages(
-            StageContext {
-                prover,
-                explorer,
-                report_progress: on_progress,
-                vocabulary,
-                typing,
-                claims,
-                chooser,
-                best,
-                first_waste: prover.waste(),
-                has_tried_order_facts: false,
-                deferred: None,
-                n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
-            },
-            first,
-        )
+        let context = StageContext {
+            prover,
+            explorer,
+            report_progress: on_progress,
+            vocabulary,
+            typing,
+            claims,
+            chooser,
+            best,
+            first_waste: prover.waste(),
+            has_tried_order_facts: false,
+            deferred: None,
+            n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
+        };
+        if wants_only_types {
+            return Ok(match context.prove_with_types()? {
+                Some(invariant) => InferenceOutcome::Invariant(invariant),
+                None => self.partial_outcome(PartialResult { is_inductive, ..context.best }),
+            });
+        }
+        self.run_stages(context, first)
     }
 
     /// Tries to prove the unedited module.

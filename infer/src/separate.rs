@@ -12,6 +12,7 @@ mod affine;
 mod atoms;
 mod cover;
 mod evaluate;
+mod generalize;
 mod grammar;
 mod intern;
 mod tables;
@@ -299,6 +300,7 @@ impl<'m> Separator<'m> {
                     &*cases[level as usize].get_or_insert_with(|| self.record_cases(scope, &bad, level))
                 {
                     if let Some(clause) = self.find_clause(scope, *case, cost) {
+                        let clause = self.generalized(clause);
                         let candidate = self.grammar.terms.to_candidate(&clause, cost);
                         return Some((clause, candidate));
                     }
@@ -309,6 +311,20 @@ impl<'m> Separator<'m> {
             }
         }
         None
+    }
+
+    /// The first [splitting](generalize) of a clause that holds in all good states, or else the clause.
+    fn generalized(&mut self, clause: Clause) -> Clause {
+        if std::env::var_os("XG").is_some() {
+            return clause;
+        }
+        let mut all = generalize::splittings(&mut self.grammar.terms, &clause);
+        all.retain(|it| !self.banned.contains(it));
+        let terms = &self.grammar.terms;
+        let is_true = |it: &Clause| {
+            self.order.iter().all(|state| !self.evaluator.view(terms, &self.good[*state].0).violates(it))
+        };
+        all.into_iter().find(is_true).unwrap_or(clause)
     }
 
     /// The clauses over at most one bound variable that compare two related numbers and hold in all good states,

@@ -224,6 +224,15 @@ impl StageContext<'_> {
         self.prove_deferred()
     }
 
+    /// Proves the properties with nothing but the inferred types, if there are any.
+    pub(crate) fn prove_with_types(&self) -> Result<Option<Box<Invariant>>> {
+        if self.typing.added.is_empty() {
+            return Ok(None);
+        }
+        let proof = self.prove_conjuncts(&[], InvariantForm::WithClaims, Effort::Full)?.ok();
+        Ok(proof.map(|(change, run)| Box::new(Invariant { conjuncts: Vec::new(), change, run })))
+    }
+
     /// Keeps a selection for the larger budget, unless one with fewer open obligations is waiting.
     fn defer(&mut self, printed: &PrintedConjuncts, form: InvariantForm, n_open: usize) {
         if self.deferred.is_none() {

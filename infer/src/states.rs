@@ -20,7 +20,7 @@ use eval::value::Value;
 use lang::ids::{Id, IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
-use lang::typed::{ConstantId, ExprKind, FactKind, Module};
+use lang::typed::{ConstantId, ExprKind, Module};
 
 use crate::bounded::BoundedClaims;
 use crate::protocol::Protocol;
@@ -35,6 +35,8 @@ pub(crate) const STACK_BYTES: usize = 256 << 20;
 const N_INSTANCES: usize = 5;
 const MAX_TRIES: u32 = 20_000;
 const PROBE_STATES: usize = 60;
+/// The number of walks without a new state after which a probe ends.
+const PROBE_FRUITLESS_WALKS: usize = 4;
 /// The number of states on which relaxed choices are tested.
 const RELAXED_STATES: usize = 1_000;
 /// The maximum number of instances scanned while skipping those in which a constant set is empty.
@@ -287,15 +289,14 @@ impl<'a> Explorer<'a> {
     fn satisfies_assumptions(&self, instance: &Instance) -> bool {
         let until = Instant::now() + self.options.time / TIME_DIVISOR;
         let is_over = || self.is_past(until);
-        let evaluator = Evaluator::new(self.module, instance, Bounds::Strict).until(&is_over);
-        let mut assumed = self.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-        assumed.all(|fact| evaluator.formula(&fact.statement, Moment::default()) != Ok(false))
+        instance.satisfies_assumptions(self.module, &is_over) != Some(false)
     }
 
     /// An instance with a score for its states and actions, if it has states.
     fn probe(&self, instance: Instance, trouble: &mut Option<SuccessorError>) -> Option<(Instance, usize)> {
         let until = Instant::now() + self.options.time / TIME_DIVISOR;
         let mut swarm = Swarm::new(SearchTask::unchecked(self.sampling_steps, &instance), self.options.seed);
+        swarm.max_fruitless = PROBE_FRUITLESS_WALKS;
         swarm.grow(PROBE_STATES, &|| self.is_past(until));
         let is_stuck = swarm.error.is_some() && swarm.n_actions() == 0;
         *trouble = trouble.take().or(swarm.error.take());

@@ -66,8 +66,22 @@ fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<Var
     variables
 }
 
+/// The variable from which a set of records or tuples is selected. Its type rarely shows that it is finite.
+fn counted_messages(module: &Module, set: &Expr) -> Option<VariableId> {
+    match (&set.kind, &set.sort) {
+        (K::Variable(id, _), Sort::Set(of)) if matches!(**of, Sort::Record(_) | Sort::Tuple(_)) => {
+            (!module.sorts.is_union(of)).then_some(*id)
+        }
+        (K::SetFilter(binder, _), _) => counted_messages(module, binder.domain.as_ref()?),
+        (K::Apply(id, ..), _) if !module.operators[*id].recursive => {
+            counted_messages(module, &module.operators[*id].body)
+        }
+        _ => None,
+    }
+}
+
 /// Finds a type constraint for each variable, and states that a set is finite if a step chooses a number that is
-/// fresh for it.
+/// fresh for it, or if it holds records that are counted.
 pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
@@ -145,7 +159,13 @@ pub(crate) fn infer_type_invariant(
     }
     // No finite instance has a counterexample that asks for these.
     let mut finite = BTreeSet::new();
-    visit_reachable(module, [&protocol.next], |e| finite.extend(fresh_for(module, e)));
+    let claims = protocol.claims.iter().map(|claim| &claim.formula);
+    visit_reachable(module, claims.chain([&protocol.next]), |e| {
+        finite.extend(fresh_for(module, e));
+        if let K::Cardinality(set) = &e.kind {
+            finite.extend(counted_messages(module, set));
+        }
+    });
     for id in finite {
         let Symbol { sort, span, .. } = module.variables[id].clone();
         let is_finite = formula(K::IsFinite(Expr::new(K::Variable(id, Time::Now), sort, span)), span);

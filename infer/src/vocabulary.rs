@@ -11,6 +11,7 @@
 mod flow;
 mod loops;
 pub(crate) mod roles;
+mod senders;
 mod sequences;
 pub(crate) mod unused;
 mod weaken;
@@ -109,7 +110,8 @@ pub(crate) struct Vocabulary {
     pub(crate) variables: IdVec<VariableId, Role>,
     /// The roles of numbers that are operands of `+` or `-`.
     pub(crate) counters: BTreeSet<Role>,
-    /// The roles of sequences. `partial` holds those of functions to which `DOMAIN` is applied.
+    /// The roles of sequences. `partial` holds those of functions to which `DOMAIN` is applied, unless
+    /// all are built with the same constant domain.
     pub(crate) sequences: BTreeSet<Role>,
     pub(crate) partial: BTreeSet<Role>,
     /// The names that the module gives to bound variables of each role.

@@ -218,13 +218,7 @@ fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResu
             "`paxprove prove` lists the obligations that are not proved and searches for counterexamples\n"
         );
     }
-    if let Some(name) = &found.infinite_function {
-        let _ = writeln!(
-            out,
-            "inference was skipped because `{name}` is a function with an infinite domain; use a constant \
-             set as its domain\n"
-        );
-    } else if let Some(claim) = &found.unsupported {
+    if let Some(claim) = &found.unsupported {
         let _ = writeln!(out, "found no conjuncts that make this inductive: {claim}\n");
     }
     if found.open.is_empty() && found.dead_actions.is_empty() {

@@ -36,6 +36,8 @@ pub struct Branch {
     pub equations: Vec<(VariableId, Expr)>,
     /// The span of the action.
     pub span: Span,
+    /// Its disjuncts and `IF` arms, if it combines those of several conjuncts; otherwise empty.
+    pub combined: Vec<Span>,
 }
 
 impl Branch {
@@ -101,6 +103,20 @@ struct PartialBranch {
     guards: Vec<Expr>,
     assigned: Vec<(VariableId, Expr)>,
     span: Span,
+    /// The disjuncts and `IF` arms that were entered.
+    cases: Vec<Span>,
+    /// The number of conjuncts that were waiting outside the last of these, and whether one of them was reached.
+    n_outside: usize,
+    has_left_case: bool,
+    is_combination: bool,
+}
+
+impl PartialBranch {
+    /// A copy that enters a case, with `n_outside` conjuncts left for later.
+    fn fork(&self, case: Span, n_outside: usize) -> Self {
+        let cases = [&self.cases[..], &[case]].concat();
+        Self { cases, n_outside, is_combination: self.has_left_case, ..self.clone() }
+    }
 }
 
 /// Splits an action into its branches. Names are unique.
@@ -112,6 +128,10 @@ pub fn branches(program: &Program, action: &Expr) -> Vec<Branch> {
         guards: Vec::new(),
         assigned: Vec::new(),
         span: action.span,
+        cases: Vec::new(),
+        n_outside: 0,
+        has_left_case: false,
+        is_combination: false,
     };
     let mut done = Vec::new();
     split(program, start, vec![action.clone()], true, &mut done);
@@ -137,6 +157,7 @@ fn split(
 ) {
     use ExprKind as K;
     while let Some(item) = work.pop() {
+        partial.has_left_case |= work.len() < partial.n_outside;
         if !expr::mentions_next(program, &item) {
             partial.guards.push(item);
             fresh = false;
@@ -150,7 +171,7 @@ fn split(
             }
             K::Or(items) => {
                 for (position, disjunct) in items.iter().enumerate() {
-                    let mut fork = partial.clone();
+                    let mut fork = partial.fork(disjunct.span, work.len());
                     fork.pending = Some((position + 1).to_string());
                     fork.span = disjunct.span;
                     let mut rest = work.clone();
@@ -176,7 +197,7 @@ fn split(
                 name_by_position(&mut partial, fresh, true);
                 let negated = expr::not(condition);
                 for (name, guard, part) in [("then", condition, then), ("else", &negated, otherwise)] {
-                    let mut fork = partial.clone();
+                    let mut fork = partial.fork(part.span, work.len());
                     fork.segments.push(name.to_owned());
                     fork.guards.push(guard.clone());
                     let mut rest = work.clone();
@@ -291,7 +312,16 @@ fn solve_assignments(program: &Program, mut partial: PartialBranch) -> Branch {
     }
     let name =
         if partial.segments.is_empty() { UNNAMED_BRANCH.to_owned() } else { partial.segments.join(".") };
-    Branch { name, params: partial.params, guards: partial.guards, next, equations, span: partial.span }
+    let combined = if partial.is_combination { partial.cases } else { Vec::new() };
+    Branch {
+        name,
+        params: partial.params,
+        guards: partial.guards,
+        next,
+        equations,
+        span: partial.span,
+        combined,
+    }
 }
 
 /// Replaces `x'` by its value, unfolding the operators that read it: `Op'`, or `d` in `LET d == x' IN ...`.

@@ -22,6 +22,7 @@ pub mod obligation;
 pub mod print;
 pub mod program;
 pub mod rewrite;
+mod size_test;
 pub mod spelling;
 mod stack;
 pub mod trail;

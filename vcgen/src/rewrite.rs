@@ -211,6 +211,9 @@ impl Rewriter<'_> {
 
     fn normal_form(&mut self, expr: &Expr) -> Expr {
         use ExprKind as K;
+        if let Some(test) = self.size_test(expr) {
+            return test;
+        }
         match &expr.kind {
             K::Bool(_)
             | K::Int(_)

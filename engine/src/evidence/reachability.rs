@@ -27,7 +27,7 @@ use lang::typed::{Expr, Module};
 use refute::Deadline;
 
 use super::search::{Refuter, SearchEffort, Searches, Target};
-use super::{Reachability, Refutation, SearchFinding};
+use super::{Reachability, Refutation, SearchFinding, ViolatingTrace};
 
 /// The number of states of each turn. Each level of `SearchEffort` adds one turn.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
@@ -115,6 +115,36 @@ fn default_instance(typed: &Module, spec: &SafetySpec, stop: &AtomicBool) -> Opt
     Some(instance)
 }
 
+/// Refutes the goals that the end of a violating trace falsifies. Other theorems may be false along that trace.
+pub(super) fn record_violation(
+    refuter: &Refuter<'_>,
+    searches: &mut Searches,
+    targets: &[&Target<'_>],
+    run: &ViolatingTrace,
+) {
+    let (module, program) = (refuter.decomposed_module(), &refuter.decomposition.program);
+    let evaluator = Evaluator::new(&module, &run.instance, Bounds::Strict);
+    for target in targets {
+        let (before, after) = match (target.subject, run.trace.states.as_slice()) {
+            (Subject::Initiation, [only]) => (only, None),
+            (Subject::Consecution, [.., before, after]) => (before, Some(after)),
+            _ => continue,
+        };
+        let value = |formula: &Expr| evaluator.formula(formula, Moment { now: Some(before), next: after });
+        let is_its_step =
+            target.claim.branch.as_ref().is_none_or(|it| value(&it.formula(program)) == Ok(true));
+        if is_its_step && value(&target.claim.formula(program)) == Ok(false) {
+            let counterexample = Counterexample {
+                instance: run.instance.clone(),
+                before: Some(before.clone()),
+                after: after.cloned(),
+            };
+            let reach = Some(Reachability::Violated(Box::new(run.clone())));
+            searches.record(target, Refutation { counterexample, reach, refutes_theorem: true });
+        }
+    }
+}
+
 /// The searches of one turn.
 struct Tracer<'a> {
     typed: &'a Module,
@@ -149,8 +179,7 @@ impl Tracer<'_> {
         refutation.refutes_theorem |= is_reachable;
     }
 
-    /// Model-checks a theorem on the default instance, and refutes the goals that the end of a violating
-    /// trace falsifies. Other theorems may be false along that trace.
+    /// Model-checks a theorem on the default instance, and records a violation.
     fn check_theorem(&self, refuter: &Refuter<'_>, searches: &mut Searches, targets: &[&Target<'_>]) {
         let Some(entry) = searches.entry(targets[0]).filter(|it| it.n_states_traced < self.n_states) else {
             return;
@@ -164,36 +193,7 @@ impl Tracer<'_> {
         else {
             return;
         };
-        let module = refuter.decomposed_module();
-        let program = &refuter.decomposition.program;
-        for target in targets {
-            let (before, after) = match (target.subject, run.trace.states.as_slice()) {
-                (Subject::Initiation, [only]) => (only, None),
-                (Subject::Consecution, [.., before, after]) => (before, Some(after)),
-                _ => continue,
-            };
-            let evaluator = Evaluator::new(&module, instance, Bounds::Strict);
-            let value =
-                |formula: &Expr| evaluator.formula(formula, Moment { now: Some(before), next: after });
-            let is_its_step =
-                target.claim.branch.as_ref().is_none_or(|it| value(&it.formula(program)) == Ok(true));
-            if is_its_step
-                && value(&target.claim.formula(program)) == Ok(false)
-                && let Some(entry) = searches.entry(target)
-            {
-                let counterexample = Counterexample {
-                    instance: instance.clone(),
-                    before: Some(before.clone()),
-                    after: after.cloned(),
-                };
-                let reach = Some(Reachability::Violated(run.clone()));
-                entry.search.finding = SearchFinding::Refuted(Box::new(Refutation {
-                    counterexample,
-                    reach,
-                    refutes_theorem: true,
-                }));
-            }
-        }
+        record_violation(refuter, searches, targets, &run);
     }
 
     /// Searches for a trace that falsifies one of the conjuncts that the counterexample falsifies: on its
@@ -213,7 +213,7 @@ impl Tracer<'_> {
             && let Some(default) = (self.default)()
             && let Reachability::Violated(run) = self.check(spec, default, &predicates)
         {
-            return Some(Reachability::Violated(Box::new(super::ViolatingTrace {
+            return Some(Reachability::Violated(Box::new(ViolatingTrace {
                 is_other_instance: true,
                 ..*run
             })));
@@ -248,7 +248,7 @@ impl Tracer<'_> {
         };
         let violation = |instance: &Instance, is_other: bool| {
             let trace = violating_step(self.typed, refinement, instance, &self.limit())?;
-            Some(Reachability::Violated(Box::new(super::ViolatingTrace {
+            Some(Reachability::Violated(Box::new(ViolatingTrace {
                 instance: instance.clone(),
                 is_other_instance: is_other,
                 trace,
@@ -285,7 +285,7 @@ impl Tracer<'_> {
             SearchEnd::Exhausted | SearchEnd::Limited(_) => not_met,
             SearchEnd::Violated { predicate, trace } => {
                 match confirm_trace(task, spec, &trace, &predicates[predicate]) {
-                    Confirmation::Confirmed => Reachability::Violated(Box::new(super::ViolatingTrace {
+                    Confirmation::Confirmed => Reachability::Violated(Box::new(ViolatingTrace {
                         instance: instance.clone(),
                         is_other_instance: false,
                         trace,

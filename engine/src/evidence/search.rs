@@ -108,6 +108,8 @@ pub struct Searches {
     /// The obligations that were dropped because of some counterexample, and that need no search of their
     /// own.
     pub skipped: BTreeSet<ObligationIdx>,
+    /// Whether a theorem is violated on a large instance, which no other search would find again.
+    pub(crate) has_large_violation: bool,
 }
 
 fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
@@ -129,6 +131,20 @@ impl Searches {
 
     pub(super) fn entry(&mut self, target: &Target<'_>) -> Option<&mut Entry> {
         self.by_goal.get_mut(&address(target.claim))
+    }
+
+    /// Records a counterexample that another search has found for a goal.
+    pub(super) fn record(&mut self, target: &Target<'_>, refutation: Refutation) {
+        let finding = SearchFinding::Refuted(Box::new(refutation));
+        let search = CounterexampleSearch { finding, largest_size: None, is_complete: true };
+        let entry = Entry {
+            effort: SearchEffort::Brief,
+            search,
+            falsified: Vec::new(),
+            n_states_traced: 0,
+            announced: None,
+        };
+        self.by_goal.insert(address(target.claim), entry);
     }
 
     /// Whether a search with this effort could reveal more about a goal.
@@ -302,7 +318,7 @@ pub fn has_failed(verdict: &ObligationVerdict) -> bool {
 }
 
 /// The goals of the unproved obligations that the theorems need.
-fn unproved_targets<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> Vec<Target<'a>> {
+pub(super) fn unproved_targets<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> Vec<Target<'a>> {
     targets(decomposition, |theorem_idx, idx| {
         verdicts.theorems[theorem_idx].needed.contains(&idx)
             && verdicts.obligations.get(&idx).is_some_and(has_failed)

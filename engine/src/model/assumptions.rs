@@ -184,7 +184,10 @@ impl CandidateGenerator<'_> {
                 strings.insert(Arc::clone(text));
             }
             if let ExprKind::Cardinality(set) = &expr.kind {
-                counted_sorts.insert(set.sort.clone());
+                // A set of messages is finite because the sets of their senders and receivers are.
+                self.module.sorts.visit(&set.sort, &mut |part| {
+                    counted_sorts.insert(Sort::Set(part.clone().into()));
+                });
             }
         });
         let has_cardinality = !counted_sorts.is_empty();

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
+use std::time::Duration;
 
 pub(super) use checker::Value;
 use checker::{
@@ -15,6 +16,7 @@ use lang::config::{self, Config};
 use lang::diag::Diagnostic;
 use lang::parse;
 use lang::source::{SourceMap, Span};
+use refute::Deadline;
 
 use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
@@ -28,6 +30,8 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 
 /// The budget of a model check before a proof: deterministic, and about a second.
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
+/// Its processor time, as a backstop for work that the budget does not count, such as a large symmetry group.
+const BACKSTOP: Duration = Duration::from_secs(5);
 
 /// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
 /// Returns why there is no model to check, if there is none.
@@ -130,8 +134,9 @@ fn search(
 ) -> Result<(Model, Report), Vec<Diagnostic>> {
     let model = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config)?;
     let stop = solving.stop;
+    let deadline = Deadline::after(BACKSTOP);
     let limit = || {
-        stop.reason().map(|reason| match reason {
+        stop.reason().or(deadline.is_past().then_some(Reason::Time)).map(|reason| match reason {
             Reason::Asked => Limit::Interrupted,
             Reason::Time | Reason::Deadline => Limit::Time,
             Reason::Memory => Limit::Memory,

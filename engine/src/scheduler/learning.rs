@@ -3,6 +3,7 @@
 //! The proposal is appended to the module as a definition, in a source of its own, and its conjuncts are proved
 //! as auxiliary invariants. The user's theorems and their locations do not change.
 
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
@@ -10,16 +11,18 @@ use anyhow::Result;
 use lang::parse;
 use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Guidance, assume_finite};
+use vcgen::obligation::ObligationIdx;
 
 use super::written_proofs::reanalyze;
 use super::{ProofState, Prover, Tie};
 use crate::driver::{Front, assume_configured};
 use crate::event::{Event, Phase};
+use crate::evidence::Reachability;
 use crate::learning::{Learned, Proposal, Request};
 use crate::load::add_standard;
 use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::resources::timed;
-use crate::verdict::TheoremStatus;
+use crate::verdict::{ObligationVerdict, TheoremStatus};
 use crate::wording::listed;
 
 /// The resource units that take about as long as a search that finds nothing.
@@ -49,25 +52,54 @@ pub(super) fn strengthen_with_values(prover: &mut Prover<'_>, state: &mut ProofS
 
 fn strengthen_under(prover: &mut Prover<'_>, state: &mut ProofState, least: Strength) -> Result<()> {
     let Prover { selection, solving, .. } = *prover;
-    let has_failed = !state
-        .theorems(|status| matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::Refuted(_)))
-        .is_empty();
-    let is_violated = !state.theorems(|status| matches!(status, TheoremStatus::Refuted(_))).is_empty();
-    let facts = state.theorems(|status| *status == TheoremStatus::Proved);
-    let names = facts.into_iter().map(|idx| state.module.facts[idx].name.clone()).collect();
-    if solving.may_redecompose
-        && selection.is_everything()
-        && has_failed
-        && let Some((front, proposal)) = learn(
-            prover,
-            Request::Properties { implied: implied_theorems(state), proved: names },
-            least,
-            is_violated,
-        )
-    {
-        prover.with_new_budget(|prover| propose(prover, state, front, &proposal))?;
+    if !solving.may_redecompose || !selection.is_everything() {
+        return Ok(());
+    }
+    let violated = state.theorems(|status| matches!(status, TheoremStatus::Refuted(_)));
+    let refuted = false_in_narrowest_family(prover, state);
+    let is_violated = !violated.is_subset(&refuted);
+    let has_failed = is_violated
+        || !state.theorems(|status| matches!(status, TheoremStatus::NotProved(_))).is_empty()
+        || !refuted.is_empty()
+            && !state.theorems(|status| matches!(status, TheoremStatus::Blocked { .. })).is_empty();
+    let names =
+        |facts: &BTreeSet<usize>| facts.iter().map(|idx| state.module.facts[*idx].name.clone()).collect();
+    let request = Request::Properties {
+        implied: if refuted.is_empty() { implied_theorems(state) } else { BTreeSet::new() },
+        proved: names(&state.theorems(|status| *status == TheoremStatus::Proved)),
+        refuted: names(&refuted),
+    };
+    if has_failed && let Some((front, proposal)) = learn(prover, request, least, is_violated) {
+        prover.with_new_budget(|prover| propose(prover, state, front, &proposal, &refuted))?;
     }
     Ok(())
+}
+
+/// The theorems of a TLC model with a violation that no assumption about the constants excludes.
+fn false_in_narrowest_family(prover: &Prover<'_>, state: &ProofState) -> BTreeSet<usize> {
+    let Some(model) = &prover.front.model else { return BTreeSet::new() };
+    let narrowest = LazyCell::new(|| {
+        let mut module = state.module.clone();
+        if !prover.solving.is_strict {
+            add_model_assumptions(&mut module, model, Strength::Values);
+        }
+        module
+    });
+    let is_in_family = |idx: &ObligationIdx| match state.results.verdicts.obligations.get(idx) {
+        Some(ObligationVerdict::Refuted(refutation)) if refutation.refutes_theorem => {
+            let instance = match &refutation.reach {
+                Some(Reachability::Violated(run)) => &run.instance,
+                _ => &refutation.counterexample.instance,
+            };
+            instance.satisfies_assumptions(&narrowest, &|| prover.solving.stop.is_set()) == Some(true)
+        }
+        _ => false,
+    };
+    let theorems = state.decomposition.tree.theorems.iter().zip(&state.results.verdicts.theorems);
+    theorems
+        .filter(|(_, verdict)| verdict.needed.iter().any(is_in_family))
+        .map(|(plan, _)| plan.fact)
+        .collect()
 }
 
 /// The invariants that are proved as soon as the earlier theorems are, without induction.
@@ -102,7 +134,9 @@ pub(super) fn learn(
         }
         (solving.on_event)(Event::Phase(Phase::Strengthen));
         let outcome = timed(&mut prover.times.search, || learner(&front, solving, &request));
-        prover.learned_under = (!matches!(outcome, Learned::Inductive)).then_some(strength);
+        // Once a search has refuted the violated property, the others get another chance.
+        prover.learned_under =
+            matches!(outcome, Learned::Invariant(_) | Learned::Nothing).then_some(strength);
         match outcome {
             Learned::Inductive => break,
             Learned::Invariant(proposal) => return Some((front, proposal)),
@@ -116,12 +150,13 @@ pub(super) fn learn(
     None
 }
 
-/// Proves the module with the proposed invariant, and says so in a note.
+/// Proves the module with the proposed invariant and without the `refuted` theorems, and says so in a note.
 fn propose(
     prover: &mut Prover<'_>,
     state: &mut ProofState,
     mut front: Front,
     proposal: &Proposal,
+    refuted: &BTreeSet<usize>,
 ) -> Result<()> {
     let before = state.theorems(|status| *status == TheoremStatus::Proved);
     let facts = state.module.facts.iter().enumerate();
@@ -133,6 +168,7 @@ fn propose(
         // An earlier theorem that the proposal does not cover would block those that it does.
         let mut unproved = state.theorems(|status| *status != TheoremStatus::Proved);
         unproved.retain(|idx| *idx < first_open && !state.awaits_liveness(*idx));
+        unproved.extend(refuted);
         let guidance = Guidance { unproved, ..guidance_for(proposal, first_open) };
         candidate = prover.prove_variant(state, module, &guidance)?;
     }

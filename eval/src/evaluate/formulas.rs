@@ -41,6 +41,7 @@ impl Evaluation<'_> {
                 }
             },
             ExprKind::Equal(a, b) => self.are_equal(a, b, e.span),
+            ExprKind::In(..) if self.has_other_variant(e) => Ok(false),
             ExprKind::In(a, set) => self.is_in(a, set, e.span),
             ExprKind::SubsetEq(a, b) => self.subset_formula(a, b, e.span),
             ExprKind::Quantifier(quantifier, binders, body) => {
@@ -101,6 +102,15 @@ impl Evaluation<'_> {
                 _ => stuck(StuckReason::Unspecified, e.span),
             },
         }
+    }
+
+    /// Whether a formula tests a value of the union sort for a variant that it does not have. The test mentions its
+    /// projection to that variant, which is unspecified but irrelevant.
+    fn has_other_variant(&mut self, test: &Expr) -> bool {
+        let module = self.evaluator.module;
+        let Some(([value, _], sort)) = test.as_variant_test(&module.sorts) else { return false };
+        matches!(self.value(value), Ok(Value::Record(union, variant, _))
+            if module.sorts.records[union].fields[variant].sort != *sort && !self.evaluator.is_confusable)
     }
 
     /// `a = b`

@@ -31,7 +31,7 @@ const REJECTION_WEIGHTS: [usize; 5] = [1, 1, 2, 8, 32];
 /// After this many rejected steps, the one with the lowest *penalty* is taken. That is a random number below
 /// the weight of its action; a step is accepted at once if it is 0.
 const MAX_OFFERS: usize = 24;
-/// The search ends after this many consecutive walks without a new state.
+/// The default of [`Swarm::max_fruitless`].
 const MAX_FRUITLESS_WALKS: usize = 30;
 
 /// The parent and depth of a state, on the shortest path seen.
@@ -54,6 +54,8 @@ pub struct Swarm<'m> {
     novelty: Option<Novelty>,
     dice: Dice,
     n_fruitless: usize,
+    /// The number of consecutive walks without a new state after which the search ends.
+    pub max_fruitless: usize,
     /// The evaluation error that last ended a walk, if any.
     pub error: Option<SuccessorError>,
 }
@@ -86,6 +88,7 @@ impl<'m> Swarm<'m> {
             novelty: None,
             dice: Dice::new(seed),
             n_fruitless: 0,
+            max_fruitless: MAX_FRUITLESS_WALKS,
             error: None,
         }
     }
@@ -112,7 +115,7 @@ impl<'m> Swarm<'m> {
 
     /// Whether the walks have stopped finding new states.
     pub fn is_saturated(&self) -> bool {
-        self.n_fruitless >= MAX_FRUITLESS_WALKS
+        self.n_fruitless >= self.max_fruitless
     }
 
     /// Runs walks until about `n` states are known, no new ones are found, or `is_over` returns true.
@@ -123,7 +126,7 @@ impl<'m> Swarm<'m> {
                 self.error = Some(trouble);
             }
             self.n_fruitless = match self.states.len() {
-                0 => MAX_FRUITLESS_WALKS,
+                0 => self.max_fruitless,
                 n if n == n_before => self.n_fruitless + 1,
                 _ => 0,
             };

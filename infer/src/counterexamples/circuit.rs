@@ -57,16 +57,15 @@ impl<'a> Circuits<'a> {
     pub(crate) fn add_first(&mut self, pool: &Pool<'a>, main: InstanceId, smaller: Option<InstanceId>) {
         self.main = Some(main);
         self.add(pool, main);
-        let is_tiny = self.all.first().is_some_and(|it| it.step.n_gates() <= TINY_CIRCUIT);
-        if let Some(smaller) = smaller.filter(|_| !is_tiny) {
+        if let Some(smaller) = smaller.filter(|_| !self.are_tiny()) {
             self.add(pool, smaller);
         }
     }
 
-    /// Adds the circuit of an instance, unless it is too large. If there are too many, it replaces the one that
+    /// Adds the circuit of an instance, unless it is too large or infinite. If there are too many, it replaces the one that
     /// has found the fewest counterexamples.
     pub(crate) fn add(&mut self, pool: &Pool<'a>, instance: InstanceId) {
-        if self.all.iter().any(|it| it.instance == instance) {
+        if self.all.iter().any(|it| it.instance == instance) || pool.has_infinite_function() {
             return;
         }
         let others = self.all.iter().filter(|it| self.main != Some(it.instance));
@@ -88,6 +87,11 @@ impl<'a> Circuits<'a> {
             let position = self.all.partition_point(|it| it.step.n_gates() <= step.n_gates());
             self.all.insert(position, Circuit::new(instance, step, self.claims));
         }
+    }
+
+    /// Whether there are circuits, and all are tiny.
+    pub(crate) fn are_tiny(&self) -> bool {
+        self.all.last().is_some_and(|it| it.step.n_gates() <= TINY_CIRCUIT)
     }
 
     pub(crate) fn is_empty(&self) -> bool {

@@ -16,6 +16,8 @@ use lang::typed::VariableId;
 
 /// The number of values that are kept for a position.
 const MAX_VALUES: usize = 64;
+/// A function on `Nat` or `Int` is changed at the numbers below this, and where it has been changed before.
+const N_SMALL_ARGUMENTS: usize = 4;
 
 /// A hash of a position, or of a kind of value.
 type Key = u64;
@@ -58,6 +60,7 @@ fn parts(value: &Value) -> Vec<&Value> {
     match value {
         Value::Set(items) | Value::Tuple(items) | Value::Record(_, _, items) => items.iter().collect(),
         Value::Function(entries) => entries.iter().map(|(_, result)| result).collect(),
+        Value::Sparse(function) => function.exceptions().values().collect(),
         _ => Vec::new(),
     }
 }
@@ -140,6 +143,13 @@ impl Mutator {
                 entries[at].1 = mutate_part(at, &entries[at].1)?;
                 Value::Function(entries.into())
             }
+            (Value::Sparse(function), 2..) => {
+                let keys: Vec<&Value> = function.exceptions().keys().collect();
+                let number = Value::Int(i64::try_from(dice.below(N_SMALL_ARGUMENTS)).ok()?);
+                let at = dice.pick(&keys).filter(|_| dice.below(2) == 0).map_or(number, |key| (*key).clone());
+                let result = mutate_part(0, function.at(&at)?)?;
+                (**function).clone().except(at, result).into()
+            }
             (Value::Tuple(items), 2..) => Value::Tuple(mutate_item(items)?.into()),
             (Value::Record(sort, shape, items), 3..) => {
                 Value::Record(*sort, *shape, mutate_item(items)?.into())
@@ -174,6 +184,10 @@ fn smaller_values(value: &Value) -> Vec<Value> {
             Value::Function(entries) => Value::Function(
                 [&entries[..at], &[(entries[at].0.clone(), part)], &entries[at + 1..]].concat().into(),
             ),
+            Value::Sparse(function) => {
+                let key = function.exceptions().keys().nth(at);
+                key.map_or_else(|| value.clone(), |key| (**function).clone().except(key.clone(), part).into())
+            }
             _ => value.clone(),
         }
     };

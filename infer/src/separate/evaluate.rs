@@ -311,9 +311,7 @@ impl StateView<'_, '_> {
             Op::Bound { slot, .. } => self.evaluator.assignment[slot],
             Op::Variable(id) => self.state.variables[id],
             Op::Word(word) => self.word_value(word, &args[..terms.len()]),
-            Op::Index => {
-                values.part(a, 1 + values.members(values.part(a, 0))?.iter().position(|key| *key == b)?)
-            }
+            Op::Index => values.apply(a, b)?,
             Op::Tuple => {
                 let items = args[..terms.len()]
                     .iter()

@@ -52,6 +52,12 @@ impl<'m> ValueTable<'m> {
                 let domain = self.intern(&Value::Set(entries.iter().map(|(key, _)| key.clone()).collect()));
                 [domain].into_iter().chain(entries.iter().map(|(_, result)| self.intern(result))).collect()
             }
+            Value::Sparse(function) => {
+                let domain = function.domain();
+                let parts =
+                    [&domain].into_iter().chain(function.values()).chain(function.exceptions().keys());
+                parts.map(|part| self.intern(part)).collect()
+            }
             Value::Record(id, shape, items) => {
                 let record = &self.sorts.records[*id];
                 let mut fields = vec![Val::NONE; record.fields.len()];
@@ -65,8 +71,7 @@ impl<'m> ValueTable<'m> {
             | Value::Str(_)
             | Value::Element(..)
             | Value::Infinite(_)
-            | Value::Families(_)
-            | Value::Sparse(_) => Vec::new(),
+            | Value::Families(_) => Vec::new(),
         };
         Val::from_index(self.all.insert_full(value.clone(), parts.into()).0)
     }
@@ -89,6 +94,15 @@ impl<'m> ValueTable<'m> {
     /// its values.
     pub(crate) fn part(&self, id: Val, at: usize) -> Val {
         self.all.get_index(id.index()).and_then(|(_, parts)| parts.get(at).copied()).unwrap_or(Val::NONE)
+    }
+
+    /// The value of a function at an argument in its domain.
+    pub(crate) fn apply(&self, function: Val, argument: Val) -> Option<Val> {
+        if let Value::Sparse(function) = self.value(function)? {
+            return self.all.get_index_of(function.at(self.value(argument)?)?).map(Val::from_index);
+        }
+        let position = self.members(self.part(function, 0))?.iter().position(|key| *key == argument)?;
+        Some(self.part(function, 1 + position))
     }
 
     pub(crate) fn number(&self, id: Val) -> Option<i64> {

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use eval::evaluate::{Evaluator, Moment};
-use eval::value::Value;
+use eval::value::{InfiniteSet, Value};
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::IdVec;
 use lang::print_typed::expr as print;
@@ -74,6 +74,7 @@ impl TypeGuesser<'_> {
                 (Value::Set(items), _) => items.iter().collect(),
                 (Value::Function(entries), Part::Argument) => entries.iter().map(|(key, _)| key).collect(),
                 (Value::Function(entries), _) => entries.iter().map(|(_, result)| result).collect(),
+                (Value::Sparse(function), Part::Result) => function.values().collect(),
                 (Value::Tuple(items), Part::Field(at)) => Vec::from_iter(items.get(at)),
                 (Value::Record(id, shape, items), Part::Field(at)) => {
                     let fields = self.module.sorts.records[*id].shapes[*shape].iter().zip(items.iter());
@@ -202,6 +203,14 @@ impl TypeGuesser<'_> {
         role: Role,
         observed: &Observed<'_>,
     ) -> Option<Expr> {
+        if let Some((_, Value::Sparse(function))) = observed.first() {
+            let builtin = match function.domain() {
+                Value::Infinite(InfiniteSet::Nat) => BuiltinSet::Nat,
+                Value::Infinite(InfiniteSet::Int) => BuiltinSet::Int,
+                _ => return None,
+            };
+            return Some(self.set(K::Builtin(builtin), from));
+        }
         let key = self.roles.part(role, Part::Argument);
         let mut known = self.constant_sets(from, key);
         known.extend(

@@ -51,6 +51,8 @@ pub(super) struct FlowFacts {
     pub(super) counters: Vec<Role>,
     pub(super) sequences: Vec<Role>,
     pub(super) partial: Vec<Role>,
+    /// The role of each function that is built or chosen, with its domain if that is a constant set.
+    pub(super) function_domains: Vec<(Role, Option<Expr>)>,
     pub(super) uses_cardinality: bool,
 }
 
@@ -107,7 +109,12 @@ impl<'m> FlowAnalysis<'m> {
             _ => self.combine_roles(e, &parts),
         };
         match &e.kind {
-            K::FunctionSet(from, _) => self.record_domain(from, parts[0]),
+            K::Function(binder, _) => self.record_function(role, binder.domain.as_ref()),
+            K::FunctionSet(from, _) => {
+                self.record_domain(from, parts[0]);
+                let member = self.facts.roles.part(role, Part::Element);
+                self.record_function(member, Some(from));
+            }
             K::Constant(_) => self.record_domain(e, role),
             _ => {}
         }
@@ -150,6 +157,11 @@ impl<'m> FlowAnalysis<'m> {
         self.locals.insert(binder.local, role);
         self.facts.binders.push((binder.clone(), role));
         role
+    }
+
+    fn record_function(&mut self, role: Role, domain: Option<&Expr>) {
+        let domain = domain.filter(|set| self.is_rigid(set) && free_locals(set).is_empty());
+        self.facts.function_domains.push((role, domain.cloned()));
     }
 
     fn record_domain(&mut self, set: &Expr, role: Role) {

@@ -21,6 +21,7 @@ use vcgen::expr::{any, conjuncts, free_locals, is_in, map_children, quantifier};
 use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
 use super::loops::{loop_of_guard, partial_results};
 use super::roles::{Part, Role};
+use super::senders::counts_of_senders;
 use super::sequences::concatenation;
 use super::weaken::weaken_quorum_condition;
 use super::windows::{generalize_lookup, window_of_guard};
@@ -68,6 +69,7 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instan
     words.add_windows(&occurrences);
     words.add_partial_results(&occurrences);
     words.add_concatenations(&occurrences);
+    words.add_counts_of_senders();
     let all = words.vocabulary.words.clone();
     for word in &all {
         for body in weaken_quorum_condition(words.module, &mut words.facts, word, &all) {
@@ -154,6 +156,27 @@ impl VocabularyBuilder<'_> {
         }
     }
 
+    /// Adds a cheaper variant of each word that counts messages, which counts their senders.
+    fn add_counts_of_senders(&mut self) {
+        let mut processes = Vec::new();
+        for (_, word) in self.vocabulary.words_of_kind(WordKind::Domain) {
+            if let Sort::Set(of) = &word.body.sort {
+                processes.push((**of).clone());
+            }
+        }
+        for (id, word) in self.vocabulary.words.clone().iter_enumerated() {
+            let variants = counts_of_senders(self.module, &word.body, &processes);
+            let variants: Vec<Expr> = variants
+                .iter()
+                .filter_map(|it| inline_local_operators(self.module, self.instances, it))
+                .collect();
+            if word.kind == WordKind::Phrase && word.body.sort == Sort::Bool && !variants.is_empty() {
+                self.vocabulary.words[id].cost += 1;
+                variants.into_iter().for_each(|body| self.add(Word { body, ..word.clone() }));
+            }
+        }
+    }
+
     /// Adds concatenation for each kind of item that occurs in sequences of several roles.
     fn add_concatenations(&mut self, occurrences: &[Occurrence]) {
         let sequences: BTreeSet<Role> =
@@ -235,7 +258,9 @@ impl VocabularyBuilder<'_> {
                 are_plain &=
                     is_plain(arg) && !is_literal(arg) && !matches!(arg.kind, K::Tuple(_) | K::Record(..));
             });
-            if are_plain {
+            // A total such as `Sum(f, S)` costs too much when it is assembled from its arguments.
+            let is_total = e.sort == Sort::Int && free_locals(e).is_empty();
+            if are_plain && !is_total {
                 return;
             }
         }
@@ -419,6 +444,7 @@ impl VocabularyBuilder<'_> {
             counters,
             sequences,
             partial,
+            function_domains,
             uses_cardinality: has_sizes,
             ..
         } = self.facts;
@@ -427,7 +453,13 @@ impl VocabularyBuilder<'_> {
             written.entry(roles.root(role)).or_default().push(self.module.locals[binder.local].name.clone());
         }
         let roots = |all: Vec<Role>| all.into_iter().map(|role| roles.root(role)).collect::<BTreeSet<_>>();
-        let [counters, sequences, partial] = [counters, sequences, partial].map(roots);
+        let [counters, sequences, mut partial] = [counters, sequences, partial].map(roots);
+        partial.retain(|role| {
+            let built = function_domains.iter().filter(|(of, _)| roles.root(*of) == *role);
+            let domains: BTreeSet<Option<String>> =
+                built.map(|(_, domain)| domain.as_ref().map(|set| print(self.module, set))).collect();
+            sequences.contains(role) || domains.len() != 1 || domains.contains(&None)
+        });
         let variables = variables.iter().map(|role| roles.root(*role)).collect();
         Vocabulary {
             forms,

@@ -423,7 +423,7 @@ fn eliminate_cardinality(program: &Program, formula: Expr) -> Option<Expr> {
     if let K::Compare(Comparison::LessEqual, size, one) = &formula.kind
         && let (K::Cardinality(set), K::Int(1)) = (&size.kind, &one.kind)
     {
-        return singletons::at_most_one(program, set);
+        return crate::size_test::at_most_one(program, set);
     }
     let counts = expr::any(&formula, &mut |part| matches!(part.kind, K::IsFinite(_) | K::Cardinality(_)));
     (!counts).then_some(formula)

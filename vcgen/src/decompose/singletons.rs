@@ -6,21 +6,13 @@
 //! The conjecture is not trusted: a proof that uses it depends on its obligations.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, Quantifier};
+use lang::typed::{Expr, ExprKind, Quantifier};
 
 use super::action_lemma::unprime;
 use super::property::AbstractAction;
 use crate::expr;
 use crate::program::Program;
-
-/// `\A x, y \in S : x = y`.
-pub(super) fn at_most_one(program: &Program, set: &Expr) -> Option<Expr> {
-    let Sort::Set(element) = &set.sort else { return None };
-    let names = ["x", "y"].map(|name| program.fresh(name, (**element).clone(), set.span));
-    let binders = names.map(|local| Binder { local, domain: Some(set.clone()) });
-    let [one, other] = names.map(|local| program.local_expr(local));
-    Some(expr::quantifier(Quantifier::Forall, binders.to_vec(), expr::equal(&one, &other)))
-}
+use crate::size_test::at_most_one;
 
 /// The conjecture for the first set comprehension that some abstract action sets to a singleton, unless one of the
 /// `known` invariants has the same form.

@@ -277,6 +277,9 @@ impl<'p> Lowering<'p> {
 
     pub(super) fn formula(&mut self, e: &Expr, polarity: Polarity) -> Term {
         use ExprKind as K;
+        if let Some(test) = self.size_test(e, polarity) {
+            return test;
+        }
         match &e.kind {
             K::Bool(value) => Term::Bool(*value),
             K::Not(inner) => not(self.formula(inner, polarity.flip())),

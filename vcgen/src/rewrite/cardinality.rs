@@ -12,6 +12,7 @@ use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId};
 use super::Rewriter;
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
+use crate::size_test::{SizeTest, comprehension_base};
 
 /// Maximum length of an enumeration that is counted by cases when its elements may be equal.
 const MAX_UNDECIDED: usize = 3;
@@ -90,6 +91,18 @@ impl Rewriter<'_> {
         let finite = expr::formula(ExprKind::IsFinite(set.clone()), set.span);
         let finite = self.finite(set, &finite);
         expr::is_bool(&finite, true)
+    }
+
+    /// Rewrites a [`SizeTest`] of a comprehension, but leaves the comprehension whole for lowering.
+    pub(super) fn size_test(&mut self, formula: &Expr) -> Option<Expr> {
+        let set = SizeTest::of(formula).filter(|test| comprehension_base(test.set).is_some())?.set;
+        let set = self.rewrite(set);
+        let is_whole = comprehension_base(&set).is_some();
+        let test = expr::map_children(formula, &mut |side| {
+            let size = expr::map_children(side, &mut |_| set.clone());
+            if is_whole { size } else { self.head(&size) }
+        });
+        Some(self.head(&test))
     }
 
     /// `Cardinality(set)`.

@@ -9,7 +9,7 @@ use lang::typed::{Arithmetic, Binder, Expr, ExprKind, LocalId, OperatorId, Quant
 
 use crate::expr;
 use crate::program::Program;
-use crate::rewrite::rewrite_closed;
+use crate::rewrite::{Known, rewrite, rewrite_closed};
 
 /// A recursive definition that is recognized as a sum.
 #[derive(Clone, Debug)]
@@ -277,14 +277,18 @@ impl SumDefinition {
             _ => return None,
         };
         let map: BTreeMap<LocalId, Expr> = self.params.iter().copied().zip(args.iter().cloned()).collect();
-        let here = |part: &Expr| {
+        let here_under = |known: &Known, part: &Expr| {
             let part = if self.is_unprimed && *time == Time::Next {
                 expr::prime(program, part)
             } else {
                 part.clone()
             };
-            rewrite_closed(program, &expr::substitute(program, &part, &map))
+            rewrite(program, known, &expr::substitute(program, &part, &map))
         };
+        let here = |part: &Expr| here_under(&Known::default(), part);
+        // Only the summands of members count, and membership reduces `[x \in S |-> e][y]`.
+        let mut of_member = Known::default();
+        of_member.assume(&rewrite_closed(program, &expr::is_in(&program.local_expr(self.element), set)));
         Some(Sum {
             value: value.clone(),
             set: set.clone(),
@@ -293,7 +297,7 @@ impl SumDefinition {
                 .as_ref()
                 .map(|within| SubsetDomain { base_set: here(&within.base_set), ..*within }),
             element: self.element,
-            summand: here(&self.summand),
+            summand: here_under(&of_member, &self.summand),
             base: here(&self.base),
         })
     }

@@ -25,6 +25,7 @@ use super::{Lowering, Polarity, equal, implies, not};
 use crate::alpha::{Key, key};
 use crate::expr;
 use crate::rewrite::rewrite_closed;
+use crate::size_test::{SizeTest, comprehension_base};
 use crate::vc::{ArithOp, Term, VarId, VcSort};
 
 /// The operands of measured sets are measured too, until there are this many sets.
@@ -119,8 +120,8 @@ impl Lowering<'_> {
     }
 
     /// Records the sets that a universal formula describes implicitly, because rewriting expanded them: the
-    /// enumeration in `\A x \in S : x = a \/ x = b`, the range in `\A x \in S : a =< x /\ x =< b`, and the
-    /// image in `\A x \in S : f[x] \in T` and in `\A y \in T : \E x \in S : y = f[x]`.
+    /// enumeration in `\A x \in S : x = a \/ x = b`, the range in `\A x \in S : a =< x /\ x =< b`, the
+    /// power set in `\A x \in S : \A y \in x : y \in T`, and the image in `\A x \in S : f[x] \in T` and in `\A y \in T : \E x \in S : y = f[x]`.
     pub(super) fn notice(&mut self, binder: &Binder, body: &Expr) {
         use ExprKind as K;
         let Some(domain) = &binder.domain else { return };
@@ -140,6 +141,15 @@ impl Lowering<'_> {
                     high = Some(bound.clone());
                 }
                 K::In(image, _) if !is_variable(image) => self.notice_image(image, binder),
+                K::Quantifier(Quantifier::Forall, binders, inner) => {
+                    if let ([Binder { local, domain: Some(of) }], K::In(member, set)) =
+                        (&binders[..], &inner.kind)
+                        && is_variable(of)
+                        && matches!(member.kind, K::Local(id) if id == *local)
+                    {
+                        self.notice_set(Expr::new(K::Powerset(set.clone()), domain.sort.clone(), body.span));
+                    }
+                }
                 K::Quantifier(Quantifier::Exists, binders, inner) => {
                     if let ([inner_binder], K::Equal(left, right)) = (binders.as_slice(), &inner.kind) {
                         let pairs = [(left, right), (right, left)];
@@ -214,6 +224,40 @@ impl Lowering<'_> {
         self.cardinality_of(&set.sort, element)
     }
 
+    /// Lowers a [`SizeTest`] of a comprehension to an equivalent formula that does not measure it: the test about
+    /// its members decides, unless the set is infinite.
+    pub(super) fn size_test(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
+        let test = SizeTest::of(formula)?;
+        let base = comprehension_base(test.set)?;
+        let members = rewrite_closed(self.program, &test.about_members(self.program)?);
+        let members = self.formula(&members, polarity);
+        if matches!(base.kind, ExprKind::Range(..) | ExprKind::SetEnum(_)) {
+            return Some(members);
+        }
+        let set = self.one(test.set);
+        let is_finite = Term::Or(vec![self.finite(base), self.is_finite_set(&test.set.sort, set.clone())]);
+        let size = self.cardinality_of(&test.set.sort, set);
+        let mut sides = Vec::new();
+        formula.for_each_child(&mut |side| {
+            sides.push(Box::new(if let ExprKind::Int(bound) = side.kind {
+                Term::Int(bound)
+            } else {
+                size.clone()
+            }));
+        });
+        let [left, right] = sides.try_into().ok()?;
+        let original = match formula.kind {
+            ExprKind::Compare(Comparison::Less, ..) => Term::Lt(left, right),
+            ExprKind::Compare(Comparison::LessEqual, ..) => Term::Le(left, right),
+            _ => Term::Eq(left, right),
+        };
+        Some(if test.admits_many() {
+            Term::And(vec![members, Term::Or(vec![is_finite, original])])
+        } else {
+            Term::Or(vec![members, Term::And(vec![not(is_finite), original])])
+        })
+    }
+
     fn is_finite_set(&mut self, sort: &Sort, element: Term) -> Term {
         let name = format!("finite:{}", self.sort_name(sort));
         self.predicate(&name, std::slice::from_ref(sort), vec![element])
@@ -247,6 +291,7 @@ impl Lowering<'_> {
         for set in &sets {
             stated.extend(self.constructor_axioms(set));
             stated.extend(self.last_index_axiom(set, &sets));
+            stated.extend(self.one_element_axiom(set));
         }
         let mut by_sort: IndexMap<String, Vec<Expr>> = IndexMap::new();
         for set in sets {
@@ -376,6 +421,22 @@ impl Lowering<'_> {
         out
     }
 
+    /// The size of `S \cup {e}` or `S \ {e}` for a finite `S`. A diagram implies it, but has room for few sets.
+    fn one_element_axiom(&mut self, set: &Expr) -> Option<Term> {
+        let (ExprKind::Union(rest, one) | ExprKind::Minus(rest, one)) = &set.kind else { return None };
+        let ExprKind::SetEnum(items) = &one.kind else { return None };
+        let [element] = &items[..] else { return None };
+        let is_member =
+            self.formula(&rewrite_closed(self.program, &expr::is_in(element, rest)), Polarity::Both);
+        let [if_member, otherwise] = if matches!(set.kind, ExprKind::Union(..)) { [0, 1] } else { [-1, 0] };
+        let change = Term::Ite(is_member.into(), Term::Int(if_member).into(), Term::Int(otherwise).into());
+        let [(was_finite, old), (is_finite, new)] = [rest, set].map(|it| {
+            let term = self.one(it);
+            (self.is_finite_set(&set.sort, term.clone()), self.cardinality_of(&set.sort, term))
+        });
+        Some(implies(was_finite, Term::And(vec![is_finite, equal(new, arith(ArithOp::Add, old, change))])))
+    }
+
     /// The size of `{k \in a..b : P(k)}` is that of `{k \in a..b - 1 : P(k)}`, plus 1 if `a =< b` and `P(b)`: both
     /// sets are finite, and differ at most in `b`. It is stated if a filter of the shorter range is measured too.
     fn last_index_axiom(&mut self, set: &Expr, measured: &[Expr]) -> Option<Term> {
@@ -480,6 +541,18 @@ impl Lowering<'_> {
             let premise = Term::And(vec![whole_finite.clone(), included]);
             let less = Term::And(vec![finite, at_least(&size, 0), at_most(&size, &whole_size)]);
             out.push(Self::quant(true, vars, implies(premise, less)));
+            // A smaller one lacks an element.
+            let (vars, set_term) = self.set_variable(sort);
+            let is_smaller =
+                Term::Lt(self.cardinality_of(sort, set_term.clone()).into(), whole_size.clone().into());
+            let premise =
+                Term::And(vec![whole_finite.clone(), self.included_in(inner, &set_term, bound), is_smaller]);
+            let (element_vars, element) = self.element_variable(inner);
+            let is_missing = Term::And(vec![
+                self.in_atom(inner, &element, bound),
+                not(self.member(inner, &element, set_term)),
+            ]);
+            out.push(Self::quant(true, vars, implies(premise, Self::quant(false, element_vars, is_missing))));
             // Two subsets whose sizes add up to more than that of the whole set intersect.
             let (mut vars, left) = self.set_variable(sort);
             let (more, right) = self.set_variable(sort);

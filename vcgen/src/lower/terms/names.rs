@@ -11,6 +11,7 @@ use super::sequences::is_of_numbers;
 use super::{Lowering, NAME, Polarity, equal, implies};
 use crate::alpha::key_with;
 use crate::expr;
+use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 use crate::vc::Term;
 use crate::well_definedness::is_choose_outside;
@@ -236,7 +237,17 @@ impl Lowering<'_> {
         let vars = self.fresh_vars(&sort);
         let element: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
         let exists = property(self, &element, Polarity::Refuted);
-        let exists = Self::quant(false, vars, exists);
+        let mut exists = Self::quant(false, vars, exists);
+        // The solver would not think of trying a literal that occurs nowhere else.
+        let listed =
+            binder.domain.as_ref().map(|set| listed_candidates(self.program, set)).unwrap_or_default();
+        if (1..=MAX_CANDIDATES).contains(&listed.len()) {
+            let is_witness = |item: &Expr| {
+                let item = self.term(item);
+                property(self, &item, Polarity::Refuted)
+            };
+            exists = Term::Or(listed.iter().map(is_witness).chain([exists]).collect());
+        }
         let boundedness = name_terms.first().and_then(|name| self.boundedness(name, binder, body));
         let (has_bound, axiom) = boundedness.map(|[has_bound, axiom]| (has_bound, axiom)).unzip();
         let stated = match self.has_extreme(binder, body, has_bound) {
@@ -247,6 +258,24 @@ impl Lowering<'_> {
             Some(axiom) => Term::And(vec![stated, axiom]),
             None => stated,
         }
+    }
+}
+
+/// The maximum number of listed values that are tried as witnesses of a `CHOOSE`.
+const MAX_CANDIDATES: usize = 8;
+
+/// The values of the enumeration from which a set is selected, if there is one.
+fn listed_candidates(program: &Program, set: &Expr) -> Vec<Expr> {
+    match &set.kind {
+        ExprKind::SetEnum(items) => items.clone(),
+        ExprKind::Minus(whole, _) | ExprKind::SetFilter(Binder { domain: Some(whole), .. }, _) => {
+            listed_candidates(program, whole)
+        }
+        ExprKind::RecordSet(union, variant, _) => {
+            let members = set.as_conversion(&program.module.sorts).map(|it| listed_candidates(program, it));
+            members.iter().flatten().map(|item| item.injected(*union, *variant)).collect()
+        }
+        _ => Vec::new(),
     }
 }
 
