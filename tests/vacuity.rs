@@ -159,6 +159,18 @@ fn a_dead_branch_of_a_conditional() {
 }
 
 #[test]
+fn an_impossible_combination_of_live_cases_is_no_dead_action() {
+    let module = |value: &str| {
+        system(&format!(
+            "Init == x = 0 /\\ y = 0\nNext == (x' = 1 \\/ x' = 2) /\\ ((x' = 1 /\\ y' = 3) \\/ (x' = {value} /\\ y' = 4))\n\
+             THEOREM T == Init /\\ [][Next]_<<x, y>> => [](x >= 0)\n"
+        ))
+    };
+    check(&module("2"), 0, &[]);
+    assert_eq!(check_vacuity(&module("5")).exit().code(), 7);
+}
+
+#[test]
 fn an_action_that_assigns_twice_is_dead() {
     let module = |value: &str| {
         system(&format!(

@@ -243,7 +243,7 @@ Conserved == /\ wire \in Seq(Data) /\ buffer \in Seq(Data) /\ credit \in Nat
     assert!(code == 0 && report.contains("with `Window = 3`"), "{report}");
 }
 
-/// The rank `N - at` is a natural number only because of a type that nobody states.
+/// The rank `N - at` is a natural number only because of a type that the module does not state.
 #[test]
 fn an_inferred_type_alone_may_complete_a_liveness_proof() {
     let body = r"CONSTANT N
@@ -261,4 +261,91 @@ THEOREM Visits == Init /\ [][Next]_<<at, ready>> /\ WF_<<at, ready>>(Prepare) /\
     assert!(code == 0 && report.contains("Visits: proved"), "{report}");
     let (code, report, _) = model.prove(&body.replace(model.bug.0, model.bug.1));
     assert!(code != 0 && !report.contains("Visits: proved"), "{report}");
+}
+
+#[test]
+fn messages_that_are_counted_as_votes_are_counted_by_their_senders() {
+    let model = Model {
+        name: "votes",
+        body: r"CONSTANT Node
+VARIABLES voted, leaders, msgs
+Init == voted = {} /\ leaders = {} /\ msgs = {}
+Vote(n, c) == /\ n \notin voted /\ voted' = voted \cup {n}
+              /\ msgs' = msgs \cup {[from |-> n, to |-> c]} /\ UNCHANGED leaders
+HasWon(n) == 2 * Cardinality({m \in msgs : m.to = n}) > Cardinality(Node)
+Win(n) == HasWon(n) /\ leaders' = leaders \cup {n} /\ UNCHANGED <<voted, msgs>>
+Next == \E n \in Node : Win(n) \/ \E c \in Node : Vote(n, c)
+Inv == Cardinality({n \in Node : n \in leaders}) <= 1",
+        constants: "Node = {n1, n2, n3}",
+        bug: (r"n \notin voted", "TRUE"),
+    };
+    model.assert_proved_with("Cardinality({m.from : m");
+}
+
+#[test]
+fn a_total_that_the_property_computes_is_part_of_an_equation() {
+    let model = Model {
+        name: "total",
+        body: r#"CONSTANTS Node, Limit
+VARIABLES stats, rounds
+RECURSIVE Sum(_, _)
+Sum(f, S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN f[x] + Sum(f, S \ {x})
+Init == stats = [n \in Node |-> [games |-> 0]] /\ rounds = 0
+Play(a, b) == /\ a # b /\ rounds < Limit /\ rounds' = rounds + 1
+              /\ stats' = [stats EXCEPT ![a].games = @ + 1, ![b].games = @ + 1]
+Next == \E a, b \in Node : Play(a, b)
+Inv == rounds = Limit => LET games == [n \in Node |-> stats[n].games] IN Sum(games, Node) = 2 * Limit"#,
+        constants: "Node = {n1, n2, n3} Limit = 3",
+        bug: ("![b].games = @ + 1", "![b].games = @"),
+    };
+    model.assert_proved_with("= 2 * rounds");
+}
+
+const GENEROUS_BOUND: &str = r#"---- MODULE M ----
+EXTENDS Integers
+CONSTANTS Node, nil
+VARIABLES pc, last, owner
+Init == pc = [n \in Node |-> "idle"] /\ last = nil /\ owner = {}
+Enter(n) == /\ pc[n] = "idle" /\ owner = {} /\ owner' = {n}
+            /\ pc' = [pc EXCEPT ![n] = "busy"] /\ last' = IF last = nil THEN 1 ELSE last + 1
+Leave(n) == pc[n] = "busy" /\ pc' = [pc EXCEPT ![n] = "done"] /\ owner' = {} /\ UNCHANGED last
+Next == \E n \in Node : Enter(n) \/ Leave(n)
+TypeOK == pc \in [Node -> {"idle", "busy", "done"}] /\ last \in 1..6 \cup {nil} /\ owner \subseteq Node
+Mutex == \A a, b \in Node : pc[a] = "busy" /\ pc[b] = "busy" => a = b
+====
+"#;
+
+#[test]
+fn a_bound_that_many_processes_exceed_is_refuted_and_blocks_nothing() {
+    let file = folder("inferred-generous").join("M.tla");
+    let config = "INIT Init\nNEXT Next\nINVARIANTS TypeOK Mutex\nCHECK_DEADLOCK FALSE\nCONSTANTS Node = {a, b} nil = nil\n";
+    fs::write(file.with_extension("cfg"), config).expect("a configuration");
+    let prove = |module: &str| {
+        fs::write(&file, module).expect("a module");
+        let output = command(&[&file.display().to_string(), "--search", "600"]).output().expect("a run");
+        (output.status.code(), String::from_utf8(output.stdout).expect("UTF-8"))
+    };
+    let (code, report) = prove(GENEROUS_BOUND);
+    assert_eq!(code, Some(3), "{report}");
+    for expected in ["Mutex: proved", "TypeOK: not proved", "warning[outside-model]", "last = 7"] {
+        assert!(report.contains(expected), "{expected}: {report}");
+    }
+    let (code, report) = prove(&GENEROUS_BOUND.replace("1..6", "Nat"));
+    assert_eq!(code, Some(0), "{report}");
+}
+
+#[test]
+fn missing_types_are_inferred_before_the_postponed_queries() {
+    let model = Model {
+        name: "types-first",
+        body: r"CONSTANT Node
+VARIABLE peers
+Init == peers = [n \in Node |-> {}]
+Next == \E a, b \in Node : a # b /\ peers' = [peers EXCEPT ![a] = @ \cup {b}, ![b] = @ \cup {a}]
+Inv == \A a, b \in Node : a \in peers[b] <=> b \in peers[a]",
+        constants: "Node = {n1, n2, n3}",
+        bug: (r", ![b] = @ \cup {a}", ""),
+    };
+    model.assert_proved_with(r"peers \in [Node -> SUBSET Node]");
+    assert!(!model.prove(model.body).2.contains("strategy: postponed SMT"));
 }

@@ -315,9 +315,6 @@ impl<'m> Separator<'m> {
 
     /// The first [splitting](generalize) of a clause that holds in all good states, or else the clause.
     fn generalized(&mut self, clause: Clause) -> Clause {
-        if std::env::var_os("XG").is_some() {
-            return clause;
-        }
         let mut all = generalize::splittings(&mut self.grammar.terms, &clause);
         all.retain(|it| !self.banned.contains(it));
         let terms = &self.grammar.terms;
@@ -369,7 +366,7 @@ impl<'m> Separator<'m> {
         facts.into_iter().map(with_candidate).collect()
     }
 
-    /// The [quorum and coverage facts](tables) that hold in all good states.
+    /// The [facts about protocols with rounds](tables) that hold in all good states.
     pub(crate) fn computed_facts(&mut self) -> Vec<(Clause, Candidate)> {
         let (tables, n_observed) = &mut self.fact_tables;
         for (state, _) in &self.good[std::mem::replace(n_observed, self.good.len())..] {

@@ -49,6 +49,7 @@ use lang::diag::{Checked, Diagnostic};
 use lang::sort::Sort;
 use lang::typed::{ExprKind, Fact, FactKind, Module, Proof, RANK_HINT};
 
+pub(crate) use self::step_context::tier;
 use crate::budget::Budget;
 use crate::expr;
 use crate::obligation::{Alternative, Effort, NodeId, ProofTree, Source, TheoremPlan};

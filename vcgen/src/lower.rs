@@ -37,6 +37,7 @@ mod witnesses;
 
 use lang::typed::{Expr, Form};
 
+use crate::decompose::tier::REMOTE;
 use crate::expr;
 use crate::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
 use crate::program::Program;
@@ -159,7 +160,13 @@ fn lower_formulas<'p>(
         lowering.flush(tier, &mut labelled);
     }
     lowering.state_bounds(obligation, &mut labelled);
+    lowering.state_indices(obligation, &mut labelled);
     lowering.state_sizes(last_tier, &mut labelled);
+    let n_stated = labelled.len();
+    lowering.state_majorities(last_tier.max(REMOTE), true, &mut labelled);
+    if labelled.len() > n_stated {
+        lowering.state_sizes(last_tier.max(REMOTE), &mut labelled);
+    }
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);
     if let Some(distinct) = lowering.strings_differ() {

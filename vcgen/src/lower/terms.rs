@@ -9,6 +9,7 @@ mod cardinality;
 mod contents;
 pub(super) mod declared;
 mod equality;
+mod indices;
 mod instances;
 mod membership;
 mod miniscoping;
@@ -277,7 +278,7 @@ impl<'p> Lowering<'p> {
 
     pub(super) fn formula(&mut self, e: &Expr, polarity: Polarity) -> Term {
         use ExprKind as K;
-        if let Some(test) = self.size_test(e, polarity) {
+        if let Some(test) = self.size_test(e, polarity).or_else(|| self.majority(e)) {
             return test;
         }
         match &e.kind {

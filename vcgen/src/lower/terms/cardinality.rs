@@ -13,12 +13,14 @@
 //! added, so the choice of sets affects only completeness.
 
 mod diagram;
+mod majorities;
 mod sums;
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
 
+use self::majorities::Majorities;
 use self::sums::Sums;
 use super::super::clauses::Lowered;
 use super::{Lowering, Polarity, equal, implies, not};
@@ -53,6 +55,8 @@ pub(super) struct MeasuredSets {
     stated: (usize, usize),
     /// The number of regions created, used for fresh names.
     n_regions: usize,
+    /// The constant sets whose majorities are a predicate.
+    majorities: IndexMap<Key, Majorities>,
     /// Sums over sets.
     sums: Sums,
 }
@@ -277,6 +281,7 @@ impl Lowering<'_> {
     /// Adds the axioms for the sets that were measured since the last call. `tier` is their relevance rank: the
     /// solver's first attempts get only the lowest tiers.
     pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
+        self.state_majorities(tier, false, into);
         // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
         let seen = (self.measured.closed.len(), self.measured.open.len());
