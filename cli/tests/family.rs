@@ -140,6 +140,21 @@ fn properties_are_checked_in_addition_to_theorems() {
 }
 
 #[test]
+fn the_last_line_tells_a_failed_theorem_from_a_failed_property() {
+    let prove = |invariant: &str| {
+        let body = format!(
+            "CONSTANT N\nVARIABLE x\nInit == x = N\nNext == x' = x\nInv == {invariant}\n\
+             THEOREM Init /\\ [][Next]_x => [](x = N + 1)"
+        );
+        run(&[&write_model("failed-theorem", &body, "CONSTANT N = 2")])
+    };
+    let (code, text) = prove("x >= N");
+    assert!(code == 1 && text.contains("the configured properties are proved for any `N`"), "{text}");
+    let (code, text) = prove("x # 77");
+    assert!(code == 1 && !text.contains("the configured properties are proved"), "{text}");
+}
+
+#[test]
 fn no_configuration_line_is_ignored() {
     let body = "VARIABLE x\nInit == x = 0\nNext == x' = x + 1\nInv == x >= 0\nLive == <>(x < 0)\n\
                 Stays == <>[](x >= 0)";

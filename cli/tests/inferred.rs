@@ -268,14 +268,16 @@ fn messages_that_are_counted_as_votes_are_counted_by_their_senders() {
     let model = Model {
         name: "votes",
         body: r"CONSTANT Node
-VARIABLES voted, leaders, msgs
-Init == voted = {} /\ leaders = {} /\ msgs = {}
+VARIABLES term, voted, leaders, msgs
+Init == term = [n \in Node |-> 0] /\ voted = {} /\ leaders = {} /\ msgs = {}
+Timeout(n) == /\ term[n] < 1 /\ term' = [term EXCEPT ![n] = @ + 1]
+              /\ voted' = voted \ {n} /\ leaders' = leaders \ {n} /\ UNCHANGED msgs
 Vote(n, c) == /\ n \notin voted /\ voted' = voted \cup {n}
-              /\ msgs' = msgs \cup {[from |-> n, to |-> c]} /\ UNCHANGED leaders
-HasWon(n) == 2 * Cardinality({m \in msgs : m.to = n}) > Cardinality(Node)
-Win(n) == HasWon(n) /\ leaders' = leaders \cup {n} /\ UNCHANGED <<voted, msgs>>
-Next == \E n \in Node : Win(n) \/ \E c \in Node : Vote(n, c)
-Inv == Cardinality({n \in Node : n \in leaders}) <= 1",
+              /\ msgs' = msgs \cup {[from |-> n, to |-> c, term |-> term[n]]} /\ UNCHANGED <<term, leaders>>
+Win(n) == /\ 2 * Cardinality({m \in msgs : m.to = n /\ m.term = term[n]}) > Cardinality(Node)
+          /\ leaders' = leaders \cup {n} /\ UNCHANGED <<term, voted, msgs>>
+Next == \E n \in Node : Timeout(n) \/ Win(n) \/ \E c \in Node : Vote(n, c)
+Inv == \A a, b \in leaders : term[a] = term[b] => a = b",
         constants: "Node = {n1, n2, n3}",
         bug: (r"n \notin voted", "TRUE"),
     };

@@ -126,6 +126,8 @@ fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
     let of_proof = proof_verdict(run, status);
     let Some(outcome) = &run.model else { return of_proof };
     let summary = outcome.check.summary();
+    let unhonored = outcome.diagnostics.iter().find(|it| it.code.0 == "not-honored");
+    let is_unhonored = unhonored.is_some() || matches!(outcome.check.end, CheckEnd::EvaluationError(_));
     match status {
         ExitStatus::Refuted if matches!(outcome.check.end, CheckEnd::Violated(_)) => {
             format!("VIOLATED: {summary}")
@@ -135,6 +137,10 @@ fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Proved => of_proof + &proved_suffix(outcome),
         ExitStatus::NothingSelected => format!("{of_proof} by a proof; {summary}"),
+        // Only a theorem of the module itself has failed, which TLC would ignore.
+        ExitStatus::Refuted | ExitStatus::Undecided if outcome.are_properties_proved && !is_unhonored => {
+            format!("{of_proof}; the configured properties are proved{}", proved_suffix(outcome))
+        }
         ExitStatus::Undecided if run.proof.is_none() => {
             let mut errors = run.front.diagnostics.iter().chain(&outcome.diagnostics);
             let first = errors.find(|it| it.severity == Severity::Error);
@@ -145,7 +151,6 @@ fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Undecided => {
             let family = family_note(run).map(|note| format!("; {}", note.message)).unwrap_or_default();
-            let unhonored = outcome.diagnostics.iter().find(|it| it.code.0 == "not-honored");
             format!("{of_proof}; {}{family}", unhonored.map_or(&summary, |it| &it.message))
         }
         ExitStatus::Regressed

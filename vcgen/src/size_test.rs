@@ -3,6 +3,7 @@
 //! For a finite set each is equivalent to a first-order formula about its members. A solver proves that formula
 //! far sooner than one about the sizes of Venn regions, whose axioms repeat the comprehension many times.
 
+use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, Quantifier};
 
 use crate::expr;
@@ -68,14 +69,15 @@ fn for_members<const N: usize>(
     set: &Expr,
     body: impl FnOnce([Expr; N]) -> Expr,
 ) -> Option<Expr> {
-    let lang::sort::Sort::Set(element) = &set.sort else { return None };
+    let Sort::Set(element) = &set.sort else { return None };
     let names: [_; N] =
         std::array::from_fn(|at| program.fresh(["x", "y"][at], (**element).clone(), set.span));
     let binders = names.map(|local| Binder { local, domain: Some(set.clone()) });
     Some(expr::quantifier(Quantifier::Forall, binders.to_vec(), body(names.map(|it| program.local_expr(it)))))
 }
 
-/// The set that a comprehension ranges over, whose finiteness implies its own. `None` for other sets.
+/// The set that a comprehension ranges over, whose finiteness implies its own. `None` for other sets, and
+/// for those with a few listed elements.
 pub(crate) fn comprehension_base(set: &Expr) -> Option<&Expr> {
     let domain = match &set.kind {
         K::SetFilter(binder, _) => binder.domain.as_ref()?,
@@ -83,5 +85,14 @@ pub(crate) fn comprehension_base(set: &Expr) -> Option<&Expr> {
         K::Minus(left, _) => return comprehension_base(left),
         _ => return None,
     };
-    comprehension_base(domain).or(Some(domain))
+    comprehension_base(domain).or(Some(domain)).filter(|base| !is_listed(base))
+}
+
+/// Whether rewriting can count a set element by element.
+fn is_listed(set: &Expr) -> bool {
+    match &set.kind {
+        K::If(_, then, otherwise) => is_listed(then) && is_listed(otherwise),
+        K::SetFilter(Binder { domain: Some(domain), .. }, _) => is_listed(domain),
+        kind => matches!(kind, K::SetEnum(_)),
+    }
 }

@@ -5,7 +5,6 @@
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
-use std::time::Duration;
 
 use eval::instance::Instance;
 use eval::search::{Confirmation, Predicate, SearchTask, Swarm, confirm_trace, conjuncts};
@@ -16,16 +15,16 @@ use refute::Deadline;
 
 use super::ViolatingTrace;
 use super::reachability::record_violation;
-use super::search::{Refuter, Searches, Target, unproved_targets};
+use super::search::{Refuter, SearchLimits, Searches, Target, unproved_targets};
 use crate::verdict::Verdicts;
 
 /// The size of the largest sets, and the largest increase of a number.
 const LARGEST: u8 = 12;
-/// The number of states that the walks visit in one instance, and their processor time as a backstop.
+/// The number of states that the walks visit in one instance.
 const N_STATES: usize = 600;
-const TIME_PER_INSTANCE: Duration = Duration::from_millis(200);
-/// The processor time after which no further theorem is examined.
-const TOTAL_TIME: Duration = Duration::from_secs(1);
+/// As a backstop, the processor time of `--search` is divided by these: for one instance, and for all theorems.
+const INSTANCE_DIVISOR: u32 = 50;
+const TOTAL_DIVISOR: u32 = 10;
 
 /// The ways to enlarge an instance. Numbers come last, because a proof can fix them but not the sets.
 const ENLARGEMENTS: [fn(&Instance, u8) -> Instance; 2] = [
@@ -42,7 +41,7 @@ impl Refuter<'_> {
             return;
         };
         let targets = unproved_targets(self.decomposition, verdicts);
-        let deadline = Deadline::after(TOTAL_TIME);
+        let deadline = Deadline::after(self.limits.time / TOTAL_DIVISOR);
         for fact in targets.iter().map(|it| it.fact).collect::<BTreeSet<_>>() {
             let own: Vec<&Target<'_>> = targets.iter().filter(|it| it.fact == fact).collect();
             let is_refuted =
@@ -55,11 +54,10 @@ impl Refuter<'_> {
             };
             let parts = claim.invariants.iter().flat_map(|formula| conjuncts(module, &theorem.name, formula));
             let predicates: Vec<Predicate> = parts.collect();
-            let is_stopped = || self.limits.stop.load(Ordering::Relaxed);
             let violation = ENLARGEMENTS.iter().find_map(|enlarge| {
                 let search = |size| {
                     let instance = Some(enlarge(&configured, size)).filter(|it| *it != configured)?;
-                    walk(module, &claim.spec, instance, &predicates, &is_stopped)
+                    walk(module, &claim.spec, instance, &predicates, self.limits)
                 };
                 let large = search(LARGEST)?;
                 (1..LARGEST).find_map(search).or(Some(large))
@@ -80,10 +78,10 @@ fn walk(
     spec: &SafetySpec,
     instance: Instance,
     predicates: &[Predicate],
-    is_stopped: &dyn Fn() -> bool,
+    limits: SearchLimits<'_>,
 ) -> Option<ViolatingTrace> {
-    let deadline = Deadline::after(TIME_PER_INSTANCE);
-    let is_over = || deadline.is_past() || is_stopped();
+    let deadline = Deadline::after(limits.time / INSTANCE_DIVISOR);
+    let is_over = || deadline.is_past() || limits.stop.load(Ordering::Relaxed);
     instance.satisfies_assumptions(module, &is_over).filter(|holds| *holds)?;
     let steps = SpecPlan::new(module, spec);
     let task = SearchTask { steps: &steps, instance: &instance, predicates };

@@ -45,6 +45,8 @@ pub struct ModelOutcome {
     pub assumptions: Vec<String>,
     /// The checks that only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
     pub model_only: Vec<String>,
+    /// Whether the configuration names invariants or properties, and all are proved.
+    pub are_properties_proved: bool,
     /// Whether the proof is about more than the configured model: other constants, or states beyond a
     /// constraint.
     is_wider: bool,
@@ -71,6 +73,7 @@ impl ModelOutcome {
             dropped: family.dropped.clone(),
             assumptions: Vec::new(),
             model_only: Vec::new(),
+            are_properties_proved: false,
             is_wider: family.has_values()
                 || !family.dropped.is_empty()
                 || !config.constraints.is_empty()
@@ -217,6 +220,15 @@ impl ModelOutcome {
         }
         let module = &decomposition.program.module;
         let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        let config = &model.configuration().config;
+        let mut configured = config.invariants.iter().chain(&config.properties).peekable();
+        let is_proved = |name: &str| {
+            verdicts
+                .clone()
+                .any(|(plan, verdict)| plan.name == name && verdict.status == TheoremStatus::Proved)
+        };
+        self.are_properties_proved =
+            configured.peek().is_some() && configured.all(|name| is_proved(&name.text));
         let proved = verdicts
             .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Partial));
         let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();

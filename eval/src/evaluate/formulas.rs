@@ -108,8 +108,9 @@ impl Evaluation<'_> {
     /// projection to that variant, which is unspecified but irrelevant.
     fn has_other_variant(&mut self, test: &Expr) -> bool {
         let module = self.evaluator.module;
-        let Some(([value, _], sort)) = test.as_variant_test(&module.sorts) else { return false };
-        matches!(self.value(value), Ok(Value::Record(union, variant, _))
+        let Some(([value, whole], sort)) = test.as_variant_test(&module.sorts) else { return false };
+        value.same_node(whole)
+            && matches!(self.value(value), Ok(Value::Record(union, variant, _))
             if module.sorts.records[union].fields[variant].sort != *sort && !self.evaluator.is_confusable)
     }
 

@@ -172,7 +172,9 @@ impl VocabularyBuilder<'_> {
                 .collect();
             if word.kind == WordKind::Phrase && word.body.sort == Sort::Bool && !variants.is_empty() {
                 self.vocabulary.words[id].cost += 1;
-                variants.into_iter().for_each(|body| self.add(Word { body, ..word.clone() }));
+                for body in variants {
+                    self.add(Word { body, ..word.clone() });
+                }
             }
         }
     }

@@ -235,7 +235,7 @@ impl Lowering<'_> {
         let base = comprehension_base(test.set)?;
         let members = rewrite_closed(self.program, &test.about_members(self.program)?);
         let members = self.formula(&members, polarity);
-        if matches!(base.kind, ExprKind::Range(..) | ExprKind::SetEnum(_)) {
+        if matches!(base.kind, ExprKind::Range(..)) {
             return Some(members);
         }
         let set = self.one(test.set);
@@ -433,8 +433,8 @@ impl Lowering<'_> {
         let [element] = &items[..] else { return None };
         let is_member =
             self.formula(&rewrite_closed(self.program, &expr::is_in(element, rest)), Polarity::Both);
-        let [if_member, otherwise] = if matches!(set.kind, ExprKind::Union(..)) { [0, 1] } else { [-1, 0] };
-        let change = Term::Ite(is_member.into(), Term::Int(if_member).into(), Term::Int(otherwise).into());
+        let [inside, outside] = if matches!(set.kind, ExprKind::Union(..)) { [0, 1] } else { [-1, 0] };
+        let change = Term::Ite(is_member.into(), Term::Int(inside).into(), Term::Int(outside).into());
         let [(was_finite, old), (is_finite, new)] = [rest, set].map(|it| {
             let term = self.one(it);
             (self.is_finite_set(&set.sort, term.clone()), self.cardinality_of(&set.sort, term))
