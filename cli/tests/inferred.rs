@@ -288,7 +288,7 @@ Inv == \A a, b \in leaders : term[a] = term[b] => a = b",
 fn a_total_that_the_property_computes_is_part_of_an_equation() {
     let model = Model {
         name: "total",
-        body: r#"CONSTANTS Node, Limit
+        body: r"CONSTANTS Node, Limit
 VARIABLES stats, rounds
 RECURSIVE Sum(_, _)
 Sum(f, S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN f[x] + Sum(f, S \ {x})
@@ -296,7 +296,7 @@ Init == stats = [n \in Node |-> [games |-> 0]] /\ rounds = 0
 Play(a, b) == /\ a # b /\ rounds < Limit /\ rounds' = rounds + 1
               /\ stats' = [stats EXCEPT ![a].games = @ + 1, ![b].games = @ + 1]
 Next == \E a, b \in Node : Play(a, b)
-Inv == rounds = Limit => LET games == [n \in Node |-> stats[n].games] IN Sum(games, Node) = 2 * Limit"#,
+Inv == rounds = Limit => LET games == [n \in Node |-> stats[n].games] IN Sum(games, Node) = 2 * Limit",
         constants: "Node = {n1, n2, n3} Limit = 3",
         bug: ("![b].games = @ + 1", "![b].games = @"),
     };
