@@ -150,7 +150,7 @@ fn the_last_line_tells_a_failed_theorem_from_a_failed_property() {
     };
     let (code, text) = prove("x >= N");
     assert!(code == 1 && text.contains("the configured properties are proved for any `N`"), "{text}");
-    let (code, text) = prove("x # 77");
+    let (code, text) = prove("x # 2");
     assert!(code == 1 && !text.contains("the configured properties are proved"), "{text}");
 }
 
