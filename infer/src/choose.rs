@@ -149,7 +149,7 @@ impl<'a> Chooser<'a> {
                 }
             } else if self.ask_circuits(false) != Some(true)
                 && !self.remove_redundant(&chosen)
-                && !self.has_counterexample()
+                && !self.has_counterexample(self.circuits.are_tiny())
             {
                 return if self.explorer.stop.is_set() { Err(Unsupported::Budget) } else { Ok(chosen) };
             }
@@ -196,9 +196,10 @@ impl<'a> Chooser<'a> {
     }
 
     /// Searches for new counterexamples to the selection: on the circuits, and then by sampling.
-    pub(crate) fn has_counterexample(&mut self) -> bool {
+    /// The search `is_brief` if a failed proof would cost little.
+    pub(crate) fn has_counterexample(&mut self, is_brief: bool) -> bool {
         match self.ask_circuits(true) {
-            Some(is_found) if self.circuits.are_tiny() => is_found || self.sample(SAMPLING_BUDGET_IF_TINY),
+            Some(is_found) if is_brief => is_found || self.sample(SAMPLING_BUDGET_IF_TINY),
             Some(is_found) => is_found || self.sample(SAMPLING_BUDGET_WITH_CIRCUIT),
             None => self.sample(if self.circuits.is_empty() { SAMPLING_BUDGET } else { SAMPLING_BUDGET / 4 }),
         }

@@ -352,7 +352,7 @@ impl Inference<'_> {
         let mut circuits = Circuits::new(explorer, &typing.constraints, claims, deadline, &is_over);
         circuits.add_first(&pool, first, instances.smallest);
         let mut chooser = Chooser::new(explorer, pool, claims, circuits);
-        let is_inductive = !chooser.has_counterexample();
+        let is_inductive = !chooser.has_counterexample(false);
         let wants_only_types =
             is_inductive && explorer.options.budget.is_some_and(|it| it.needs_counterexample);
         // If the properties are already inductive, no conjunct is missing, but an assumption may be.

@@ -331,7 +331,7 @@ impl<'m> Separator<'m> {
         for scope in self.scopes.iter().filter(|scope| scope.bound_variables.len() <= 1) {
             let names = &scope.bound_variables;
             let mut numbers = self.grammar.enumerate_terms(names);
-            numbers.retain(|term| self.grammar.terms[*term].cost <= 1 && !self.grammar.is_constant(*term));
+            numbers.retain(|term| self.grammar.terms[*term].cost <= 1 && !self.grammar.is_fixed_value(*term));
             let atoms = self.grammar.comparisons(&numbers);
             let terms = &self.grammar.terms;
             let mut true_clause = |literal: Literal| {

@@ -186,7 +186,8 @@ impl StageContext<'_> {
             // The proof of a computed fact exceeds the smaller budgets, with or without the properties.
             let has_rounds = chosen.iter().any(|id| self.chooser.pool.is_computed_fact(*id));
             if is_close && (!may_add_claims || failed.is_empty() || has_rounds) {
-                if let Some(outcome) = self.prove_with_order_facts(form)? {
+                let effort = if has_rounds { Effort::Brief } else { Effort::Full };
+                if let Some(outcome) = self.prove_with_order_facts(form, effort)? {
                     return Ok(outcome);
                 }
                 tracing::debug!("proving with the larger budget");
@@ -259,7 +260,11 @@ impl StageContext<'_> {
     }
 
     /// Tries the proof once more with [order facts](Chooser::add_order_facts), and keeps those that it uses.
-    fn prove_with_order_facts(&mut self, form: InvariantForm) -> Result<Option<StageOutcome>> {
+    fn prove_with_order_facts(
+        &mut self,
+        form: InvariantForm,
+        effort: Effort,
+    ) -> Result<Option<StageOutcome>> {
         if std::mem::replace(&mut self.has_tried_order_facts, true) {
             return Ok(None);
         }
@@ -267,7 +272,7 @@ impl StageContext<'_> {
         if let Some(Ok(chosen)) = self.chooser.add_order_facts().then(|| self.chooser.choose()) {
             let texts: Vec<String> = chosen.iter().map(|id| self.chooser.pool.text(*id)).collect();
             tracing::debug!("proving {texts:#?}");
-            if let Ok((change, run)) = self.prove_conjuncts(&texts, form, Effort::Brief)? {
+            if let Ok((change, run)) = self.prove_conjuncts(&texts, form, effort)? {
                 let used: Vec<CandidateId> =
                     used_conjuncts(&run, &change).into_iter().map(|at| chosen[at]).collect();
                 self.chooser.retain_order_facts(&used);

@@ -7,6 +7,7 @@
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
+use lang::typed::ExprKind;
 
 use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
@@ -92,6 +93,13 @@ impl Grammar<'_> {
 
     pub(crate) fn is_constant(&self, term: Term) -> bool {
         self.terms[term].slots == 0 && !self.terms[term].reads_state()
+    }
+
+    /// Whether a term is a constant other than a declared one, such as `0` or `N - 1`.
+    pub(crate) fn is_fixed_value(&self, term: Term) -> bool {
+        let words = &self.terms.vocabulary.words;
+        let is_declared = matches!(self.terms.node(term).0, Op::Word(id) if matches!(words[id].body.kind, ExprKind::Constant(_)));
+        self.is_constant(term) && !is_declared
     }
 
     /// Builds the emptiness tests, membership tests and comparisons over these terms.
