@@ -51,14 +51,22 @@ pub(super) struct MeasuredSets {
     noticed: IndexMap<Key, Expr>,
     /// The sorts of the sets that depend on bound variables.
     open: IndexMap<String, Sort>,
-    /// The numbers of `closed` and `open` entries that have been axiomatized.
-    stated: (usize, usize),
+    /// Whether a size is mentioned, and not only finiteness.
+    is_counting: bool,
+    /// The numbers of `closed` and `open` entries that have been axiomatized, and whether for counting.
+    stated: (usize, usize, bool),
     /// The number of regions created, used for fresh names.
     n_regions: usize,
     /// The constant sets whose majorities are a predicate.
     majorities: IndexMap<Key, Majorities>,
     /// Sums over sets.
     sums: Sums,
+}
+
+impl MeasuredSets {
+    fn progress(&self) -> (usize, usize, bool) {
+        (self.closed.len(), self.open.len(), self.is_counting)
+    }
 }
 
 fn at_least(term: &Term, number: i128) -> Term {
@@ -224,6 +232,7 @@ impl Lowering<'_> {
     /// `Cardinality(set)`.
     pub(super) fn cardinality(&mut self, set: &Expr) -> Term {
         self.measure(set);
+        self.measured.is_counting = true;
         let element = self.one(set);
         self.cardinality_of(&set.sort, element)
     }
@@ -284,7 +293,7 @@ impl Lowering<'_> {
         self.state_majorities(tier, false, into);
         // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
-        let seen = (self.measured.closed.len(), self.measured.open.len());
+        let seen = self.measured.progress();
         into.extend(self.add_sum_axioms(tier));
         if seen == self.measured.stated {
             self.flush(tier, into);
@@ -310,7 +319,7 @@ impl Lowering<'_> {
         }
         let pairs: Vec<Term> = by_sort
             .values()
-            .flat_map(|sets| sets.iter().take(MAX_COMPARED))
+            .flat_map(|sets| sets.iter().take(if seen.2 { MAX_COMPARED } else { 0 }))
             .map(|set| self.two_element_axiom(set))
             .collect();
         if !pairs.is_empty() {
@@ -328,7 +337,7 @@ impl Lowering<'_> {
                 Lowered::Plain(all),
             ));
         }
-        self.measured.stated = (self.measured.closed.len(), self.measured.open.len());
+        self.measured.stated = self.measured.progress();
         self.flush(tier, into);
     }
 
@@ -546,6 +555,9 @@ impl Lowering<'_> {
             let premise = Term::And(vec![whole_finite.clone(), included]);
             let less = Term::And(vec![finite, at_least(&size, 0), at_most(&size, &whole_size)]);
             out.push(Self::quant(true, vars, implies(premise, less)));
+            if !self.measured.is_counting {
+                continue;
+            }
             // A smaller one lacks an element.
             let (vars, set_term) = self.set_variable(sort);
             let is_smaller =
