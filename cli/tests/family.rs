@@ -430,3 +430,11 @@ fn a_choice_among_constants_is_assumed_to_have_a_witness_if_it_has_one_in_the_mo
     let (code, text) = prove(5);
     assert!(code != 0 && !text.contains("`\\E s \\in Slot : "), "{text}");
 }
+
+#[test]
+fn random_walks_find_a_violation_beyond_the_breadth_first_search() {
+    let body = "VARIABLE trail\nInit == trail = {}\n\
+                Next == \\E n \\in 1..60 : trail' = trail \\cup {n}\nInv == Cardinality(trail) < 30";
+    let (code, text) = run(&[&write_model("deep", body, ""), "--search", "0", "-q"]);
+    assert!(code == 1 && text.contains("VIOLATED"), "{text}");
+}

@@ -10,6 +10,7 @@ use std::time::Duration;
 pub(super) use checker::Value;
 use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Options, Outcome, Report, Task, Violation, ViolationKind,
+    Walks,
 };
 use lang::ast;
 use lang::config::{self, Config};
@@ -30,7 +31,9 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 
 /// The budget of a model check before a proof: deterministic, and about a second.
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
-/// Its processor time, as a backstop for work that the budget does not count, such as a large symmetry group.
+/// That of the random walks that follow an incomplete check, since a breadth-first search sees only short traces.
+const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
+/// The processor time of both, as a backstop for work that the budget does not count, such as a large symmetry group.
 const BACKSTOP: Duration = Duration::from_secs(5);
 
 /// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
@@ -142,7 +145,15 @@ fn search(
             Reason::Memory => Limit::Memory,
         })
     };
-    let report = checker::check(&model, &Options { limits: BRIEF, stop: &limit, ..Options::default() });
+    let options = Options { limits: BRIEF, stop: &limit, ..Options::default() };
+    let mut report = checker::check(&model, &options);
+    if matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory)) {
+        let walks = Some(Walks { count: u64::MAX, seed: 0 });
+        let deep = checker::check(&model, &Options { limits: WALKS, walks, ..options });
+        if matches!(deep.outcome, Outcome::Violation(_)) {
+            report = Report { n_states: report.n_states, ..deep };
+        }
+    }
     Ok((model, report))
 }
 
