@@ -116,7 +116,9 @@ impl Grammar<'_> {
                 all.push(self.atom(Op::IsEmpty, &[one], 0));
             }
             if let Some((sort, role)) = self.element(one) {
-                for member in self.matching_terms(values, &sort, role) {
+                let members =
+                    [self.matching_terms(values, &sort, role), self.injections(values, &sort, role)];
+                for member in members.concat() {
                     let is_its_domain =
                         matches!(self.terms.node(member), (Op::Bound { .. }, [set, ..]) if *set == one);
                     if !(is_its_domain || self.is_constant(member) && self.is_constant(one)) {

@@ -244,7 +244,10 @@ impl VocabularyBuilder<'_> {
                 return;
             }
         }
-        if !self.is_phrase(e) || self.is_neighbor_lookup(occurrence) {
+        // A `LET` definition often only abbreviates a term that the grammar generates anyway.
+        let is_abbreviation = inline_local_operators(self.module, self.instances, e)
+            .is_some_and(|inlined| is_plain_atom(&inlined) && !self.is_phrase(&inlined));
+        if !self.is_phrase(e) || is_abbreviation || self.is_neighbor_lookup(occurrence) {
             return;
         }
         if let K::Apply(..) | K::ConstantApply(..) = e.kind {
@@ -496,6 +499,14 @@ fn is_plain(e: &Expr) -> bool {
         K::Apply(_, items, _) | K::SetEnum(items) | K::Sequence(items) => !items.is_empty(),
         _ => true,
     })
+}
+
+/// Whether an expression is plain, or compares plain ones.
+fn is_plain_atom(e: &Expr) -> bool {
+    match &e.kind {
+        K::Equal(a, b) | K::Compare(_, a, b) | K::In(a, b) | K::SubsetEq(a, b) => is_plain(a) && is_plain(b),
+        _ => is_plain(e),
+    }
 }
 
 /// Whether an expression chooses a set or a fresh number that depends on a parameter. The evaluator's choice, often
