@@ -26,6 +26,7 @@
 
 mod clauses;
 mod cone;
+mod counts;
 mod extensionality;
 mod focus;
 mod levels;
@@ -80,7 +81,9 @@ pub const GOAL: &str = "goal";
 /// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`].
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
     with_large_stack(|| {
-        program.with_temporary_locals(|| condition(program, &cone::restrict(program, obligation)))
+        program.with_temporary_locals(|| {
+            condition(program, &counts::postpone(cone::restrict(program, obligation)))
+        })
     })
 }
 

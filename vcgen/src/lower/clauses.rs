@@ -74,8 +74,7 @@ pub(super) fn clausify(
         .into_iter()
         .map(|(label, tier, stated)| clausifier.clausify_formula(label, tier, stated))
         .collect();
-    let ground =
-        triggers::ground_integers(vc, all.iter().flat_map(|found| &found.parts).map(TemplatePart::term));
+    let ground = triggers::known_terms(vc, all.iter().flat_map(|found| &found.parts).map(TemplatePart::term));
     let mut counter = 0;
     let mut by_label: BTreeSet<String> = BTreeSet::new();
     let mut out = Vec::new();

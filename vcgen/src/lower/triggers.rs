@@ -11,6 +11,7 @@
 //! verification condition.
 
 mod candidates;
+mod wide;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,6 +25,8 @@ use candidates::{Candidate, VarSet, covers};
 
 /// Maximum number of alternative triggers for a clause.
 const MAX_ALTERNATIVES: usize = 4;
+/// Maximum number of terms in an ordinary trigger.
+const MAX_TERMS: usize = 3;
 /// Maximum number of ground integer terms used for instances.
 const MAX_INTEGERS: usize = 16;
 /// Maximum number of shifted copies for one variable of a clause.
@@ -58,7 +61,7 @@ pub(super) fn choose_triggers(
             let premises = [lead, premises].concat();
             let all = [premises.clone(), values].concat();
             for usable in [premises, all] {
-                for size in 1..=3 {
+                for size in 1..=MAX_TERMS {
                     let mut found = covers(&usable, wanted, size);
                     found.retain(|trigger| trigger.iter().any(|term| mentions(term, symbol)));
                     if !found.is_empty() {
@@ -89,7 +92,7 @@ pub(super) fn choose_triggers(
     let levels: [&dyn Fn(&Candidate<'_>) -> bool; 4] = [&premises, &flat, &predicates, &all];
     for level in levels {
         let usable: Vec<&Candidate<'_>> = candidates.iter().filter(|candidate| level(candidate)).collect();
-        for size in 1..=3 {
+        for size in 1..=MAX_TERMS {
             let mut found = covers(&usable, wanted, size);
             if !found.is_empty() {
                 let is_premise = |term: &Term| {
@@ -106,7 +109,7 @@ pub(super) fn choose_triggers(
             }
         }
     }
-    Vec::new()
+    wide::guard_triggers(&candidates, wanted)
 }
 
 /// Whether a term mentions a Skolem function of its own clause, as the premise of
@@ -128,7 +131,7 @@ fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Ve
         candidates.iter().filter(|entry| is_operator(entry) || is_guard(entry)).collect();
     let has_operator =
         |trigger: &Vec<Term>| usable.iter().any(|entry| is_operator(entry) && trigger.contains(entry.term));
-    (1..=3)
+    (1..=MAX_TERMS)
         .flat_map(|size| covers(&usable, wanted, size))
         .filter(has_operator)
         .take(MAX_ALTERNATIVES)
@@ -290,24 +293,28 @@ pub fn makes_witnesses(vc: &Vc, quant: &Quant) -> bool {
     })
 }
 
-/// The ground integer terms of a VC.
+/// The ground terms of a VC at which clauses are instantiated.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Integers {
-    /// Constants that occur.
+pub(super) struct KnownTerms {
+    /// Integer constants that occur.
     constants: Vec<Term>,
     /// Applications of functions and fields to ground terms, whether or not they occur; those that occur come
     /// first.
     reachable: Vec<Term>,
+    /// The terms of any sort that are asserted to be in a set.
+    members: wide::Members,
 }
 
 /// A non-Boolean ground term of the VC, preceded by its size for ordering.
 type GroundTerm<'t> = (usize, &'t Term, VcSort);
 
-/// Collects the ground integer terms of a VC.
-pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>) -> Integers {
+/// Collects the ground integer terms of a VC, and the members of its sets.
+pub(super) fn known_terms<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>) -> KnownTerms {
     let mut ground = GroundTerms { vc, constants: vec![false; vc.symbols.len()], found: BTreeSet::new() };
+    let mut members = wide::Members::new();
     for formula in formulas {
         ground.collect_ground(formula);
+        wide::add_members(formula, &mut members);
     }
     let found = ground.found;
     let closed = |term: &Term, sort| (sort, term.clone());
@@ -347,7 +354,7 @@ pub(super) fn ground_integers<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Te
         level = next;
     }
     let reachable = found.iter().map(|(_, term, sort)| closed(term, *sort)).chain(all);
-    Integers { reachable: integers(&mut { reachable }), constants }
+    KnownTerms { reachable: integers(&mut { reachable }), constants, members }
 }
 
 /// Whether a symbol is a state function or a record field, and not one introduced by lowering.
@@ -401,10 +408,13 @@ pub(super) struct Instantiated {
 /// An integer variable that no candidate trigger mentions is replaced by each ground integer term and by its
 /// successor; the clause itself is useless without a trigger and is dropped. A variable that only conclusions
 /// mention (`SafeAt(v, b) => \A c \in 0..b-1 : N(v, c)`) is replaced by the integer constants, and the clause
-/// is retained.
-pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &Integers) -> Instantiated {
+/// is retained. A [wide] clause is instantiated at the members of its sets.
+pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &KnownTerms) -> Instantiated {
     let is_integer = |(_, sort): &(VarId, VcSort)| *sort == VcSort::Int;
-    let as_it_is = |clause| Instantiated { clauses: vec![clause], extra: Vec::new(), depends: false };
+    let as_it_is = |clause| match wide::instances_at_members(vc, &clause, &integers.members) {
+        Some(clauses) => Instantiated { clauses, extra: vec![clause], depends: true },
+        None => Instantiated { clauses: vec![clause], extra: Vec::new(), depends: false },
+    };
     if !clause.vars.iter().any(is_integer) {
         return as_it_is(clause);
     }
@@ -686,10 +696,10 @@ mod tests {
         Clause { vars: vec![(VarId::from_index(1), sort), (i, VcSort::Int)], body: Term::Or(disjuncts) }
     }
 
-    fn integers(vc: &Vc) -> Integers {
+    fn integers(vc: &Vc) -> KnownTerms {
         let named = app(vc, "n", [app(vc, "c", [])]);
         let body = at_most(app(vc, "k", []), named);
-        ground_integers(vc, std::iter::once(&body))
+        known_terms(vc, std::iter::once(&body))
     }
 
     #[test]

@@ -205,16 +205,10 @@ impl Lowering<'_> {
     fn measure_noticed(&mut self) {
         let mut n_measured = 0;
         for set in self.measured.noticed.values().cloned().collect::<Vec<_>>() {
-            let concerns = match &set.kind {
-                ExprKind::SetMap(_, binders) => binders
-                    .iter()
-                    .filter_map(|binder| binder.domain.as_ref())
-                    .all(|domain| self.measured.closed.contains_key(&key(domain))),
-                _ => {
-                    self.measured.open.contains_key(&self.sort_name(&set.sort))
-                        || self.measured.closed.values().any(|measured| measured.sort == set.sort)
-                }
-            };
+            let has_peer = self.measured.open.contains_key(&self.sort_name(&set.sort))
+                || self.measured.closed.values().any(|measured| measured.sort == set.sort);
+            let mut domains = set.binders().iter().filter_map(|binder| binder.domain.as_ref());
+            let concerns = has_peer && domains.all(|domain| self.measured.closed.contains_key(&key(domain)));
             if concerns && n_measured < MAX_BOUNDS {
                 n_measured += 1;
                 self.measure(&set);
