@@ -304,8 +304,11 @@ fn literal(atom: Term, positive: bool) -> Vec<Clause> {
 }
 
 /// Lifts a conditional out of an atom, to expose quantifiers in its condition. Returns the condition and the
-/// atom for each branch.
+/// atom for each branch. A conditional without a quantifier stays, since each lifted one doubles the atom.
 fn lift_condition(atom: &Term) -> Option<(Term, Term, Term)> {
+    if !has_quantifier(atom) {
+        return None;
+    }
     if let Term::Ite(condition, then, otherwise) = atom {
         return Some((condition.as_ref().clone(), then.as_ref().clone(), otherwise.as_ref().clone()));
     }
@@ -472,14 +475,13 @@ impl Clausifier<'_> {
                 }
             }
             Term::Bool(value) => vec![Clause { vars: Vec::new(), body: Term::Bool(value == positive) }],
-            _ if has_quantifier(&term) => match lift_condition(&term) {
+            _ => match lift_condition(&term) {
                 Some((condition, then, otherwise)) => {
                     let lifted = Term::Ite(Box::new(condition), Box::new(then), Box::new(otherwise));
                     self.clauses(lifted, positive, scope)
                 }
                 None => literal(term, positive),
             },
-            _ => literal(term, positive),
         }
     }
 
