@@ -438,3 +438,16 @@ fn random_walks_find_a_violation_beyond_the_breadth_first_search() {
     let (code, text) = run(&[&write_model("deep", body, ""), "--search", "0", "-q"]);
     assert!(code == 1 && text.contains("VIOLATED"), "{text}");
 }
+
+#[test]
+fn a_model_without_a_specification_has_its_assumptions_evaluated() {
+    let stem = write_model("assumptions-only", "CONSTANT N\nASSUME N * N < 10", "");
+    let check = |value: u32| {
+        fs::write(format!("{stem}.cfg"), format!("CONSTANT N = {value}\n")).expect("a configuration");
+        run(&[&stem, "-q"])
+    };
+    let (code, text) = check(3);
+    assert!(code == 4 && text.contains("every assumption is true of the model"), "{text}");
+    let (code, text) = check(4);
+    assert!(code == 1 && text.contains("an assumption is false"), "{text}");
+}

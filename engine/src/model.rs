@@ -91,6 +91,8 @@ pub enum CheckEnd {
     Violated(String),
     /// An expression is undefined in a reachable state.
     EvaluationError(String),
+    /// The configuration names no specification, and no assumption is false.
+    AssumptionsHold,
     /// There is no finite model to check, for this reason.
     NotChecked(String),
     /// The model checker and the reference interpreter disagree, which is a bug in one of them.
@@ -115,7 +117,7 @@ impl ModelCheck {
 
     /// Whether there was no finite model to check.
     fn is_unchecked(&self) -> bool {
-        matches!(self.end, CheckEnd::NotChecked(_))
+        matches!(self.end, CheckEnd::AssumptionsHold | CheckEnd::NotChecked(_))
     }
 
     /// The number of states, with its noun.
@@ -134,6 +136,9 @@ impl ModelCheck {
             CheckEnd::Stopped => format!("the model check stopped after {states}, without a violation"),
             CheckEnd::Violated(message) => message.clone(),
             CheckEnd::EvaluationError(message) => format!("the model cannot be evaluated: {message}"),
+            CheckEnd::AssumptionsHold => {
+                "every assumption is true of the model, which has no specification".to_owned()
+            }
             CheckEnd::NotChecked(reason) => format!("the model was not checked: {reason}"),
             CheckEnd::InternalError(message) => format!("internal error: {message}"),
         }

@@ -47,7 +47,7 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
                 CheckEnd::Stopped => "stopped",
                 CheckEnd::Violated(_) => "violated",
                 CheckEnd::EvaluationError(_) => "evaluation-error",
-                CheckEnd::NotChecked(_) => "not-checked",
+                CheckEnd::AssumptionsHold | CheckEnd::NotChecked(_) => "not-checked",
                 CheckEnd::InternalError(_) => "internal-error",
             },
             summary: outcome.check.summary(),

@@ -92,8 +92,9 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
                 return ModelCheck::not_checked(error.message.clone());
             }
         },
-        Outcome::Complete | Outcome::Stopped(_) if model.task().behavior.is_none() => {
-            return ModelCheck::not_checked("the configuration names no specification".to_owned());
+        Outcome::Complete if model.task().behavior.is_none() => CheckEnd::AssumptionsHold,
+        Outcome::Stopped(_) if model.task().behavior.is_none() => {
+            return ModelCheck::not_checked("the assumptions take too long to evaluate".to_owned());
         }
         Outcome::Complete => CheckEnd::Complete,
         Outcome::Stopped(_) => CheckEnd::Stopped,

@@ -83,7 +83,10 @@ impl ModelOutcome {
                 CheckEnd::Violated(_) => ExitStatus::Refuted,
                 CheckEnd::EvaluationError(_) => ExitStatus::Undecided,
                 CheckEnd::InternalError(_) => ExitStatus::Internal,
-                CheckEnd::Complete | CheckEnd::Stopped | CheckEnd::NotChecked(_) => ExitStatus::Proved,
+                CheckEnd::Complete
+                | CheckEnd::Stopped
+                | CheckEnd::AssumptionsHold
+                | CheckEnd::NotChecked(_) => ExitStatus::Proved,
             },
             check,
         };
@@ -120,6 +123,7 @@ impl ModelOutcome {
             CheckEnd::Stopped => format!("{names} checked on a part of the model only"),
             CheckEnd::Violated(_)
             | CheckEnd::EvaluationError(_)
+            | CheckEnd::AssumptionsHold
             | CheckEnd::NotChecked(_)
             | CheckEnd::InternalError(_) => {
                 format!("{names} not checked")
