@@ -62,8 +62,8 @@ impl<'a> Circuits<'a> {
         }
     }
 
-    /// Adds the circuit of an instance, unless it is too large or infinite. If there are too many, it replaces the one that
-    /// has found the fewest counterexamples.
+    /// Adds the circuit of an instance, unless it is too large or infinite. If there are too many, it replaces
+    /// the one that has found the fewest counterexamples.
     pub(crate) fn add(&mut self, pool: &Pool<'a>, instance: InstanceId) {
         if self.all.iter().any(|it| it.instance == instance) || pool.has_infinite_function() {
             return;

@@ -133,7 +133,8 @@ impl Lowering<'_> {
 
     /// Records the sets that a universal formula describes implicitly, because rewriting expanded them: the
     /// enumeration in `\A x \in S : x = a \/ x = b`, the range in `\A x \in S : a =< x /\ x =< b`, the
-    /// power set in `\A x \in S : \A y \in x : y \in T`, and the image in `\A x \in S : f[x] \in T` and in `\A y \in T : \E x \in S : y = f[x]`.
+    /// power set in `\A x \in S : \A y \in x : y \in T`, and the image in `\A x \in S : f[x] \in T` and in
+    /// `\A y \in T : \E x \in S : y = f[x]`.
     pub(super) fn notice(&mut self, binder: &Binder, body: &Expr) {
         use ExprKind as K;
         let Some(domain) = &binder.domain else { return };
