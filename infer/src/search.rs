@@ -53,6 +53,9 @@ const FIRST_STATES: usize = 1_000;
 const SHARE_FOR_VIOLATIONS: u32 = 20;
 /// The delay after which a second thread searches for violations far from the initial states.
 const DEEP_SEARCH_DELAY: Duration = Duration::from_secs(2);
+/// That search takes up to three cores, so in a long run it gets only this share of the time, or the minimum.
+const SHARE_FOR_DEEP_SEARCH: u32 = 10;
+const MIN_DEEP_SEARCH: Duration = Duration::from_secs(60);
 
 /// The share of the time, in percent, after which no more clauses are learned; the rest is for proving the
 /// inductive part. It is smaller for a [`Budget`], which is too short for a proof otherwise.
@@ -303,8 +306,12 @@ impl Inference<'_> {
         let (deep_search_running, deep_search_ends) = mpsc::channel::<()>();
         let deep_search = move || {
             let _ = search_ends.recv_timeout(DEEP_SEARCH_DELAY);
-            let violation = explorer.deep_violation(natural.as_ref());
-            stop.set(Reason::Time);
+            let until = Instant::now() + MIN_DEEP_SEARCH.max(options.time / SHARE_FOR_DEEP_SEARCH);
+            let search = |stop: &Stop| Explorer { stop, ..explorer }.deep_violation(natural.as_ref());
+            let violation = stop.with_limit(|| Instant::now() >= until, search);
+            if violation.is_some() {
+                stop.set(Reason::Time);
+            }
             drop(deep_search_running);
             violation
         };
