@@ -5,7 +5,6 @@
 //! `Claim` in names means a property to prove.
 #![allow(clippy::wildcard_enum_match_arm, reason = "only theorems and applications matter")]
 
-use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::ops::Range;
 
@@ -16,7 +15,9 @@ use lang::print_typed::expr as print;
 use lang::source::Span;
 use lang::typed::{Comparison, Expr, ExprKind, Fact, Module};
 
+use crate::expr::{fresh_name, used_names};
 use crate::protocol::Protocol;
+use crate::vocabulary::sums::sum_definition;
 
 /// The line width at which conjuncts are wrapped.
 const WIDTH: usize = 78;
@@ -79,6 +80,8 @@ pub(crate) struct EditBuilder<'a> {
     pub(crate) protocol: &'a Protocol,
     /// The conjuncts of the type invariant that are not among the properties.
     pub(crate) typing: &'a [String],
+    /// The name of the operator for sums, which the edit defines if a conjunct uses it.
+    pub(crate) sum_name: &'a str,
     /// For each entry of `protocol.written`, whether it consists of type constraints only.
     pub(crate) is_typing: &'a [bool],
     /// Whether the edit goes to the end of the module and restates the properties, because only the prover
@@ -123,6 +126,9 @@ impl EditBuilder<'_> {
         text.push_str(&instances);
         text.extend(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n")));
         let definition_start = text.len();
+        if conjuncts.iter().any(|it| it.contains(&format!("{}(", self.sum_name))) {
+            text.push_str(&sum_definition(module, self.sum_name));
+        }
         let _ = writeln!(text, "{invariant} ==");
         let mut offsets = Vec::new();
         for part in self.typing.iter().chain(&claims).chain(conjuncts) {
@@ -242,22 +248,6 @@ fn singleton_bound<'e>(module: &Module, claim: &'e Expr) -> Option<&'e Expr> {
     let mut is_quantified = false;
     visit_reachable(module, [set], |part| is_quantified |= matches!(part.kind, ExprKind::Quantifier(..)));
     is_quantified.then_some(set)
-}
-
-/// The names that a new definition must avoid.
-fn used_names(module: &Module) -> BTreeSet<String> {
-    let symbols = module.constants.iter().chain(&module.variables).chain(&module.locals);
-    let operators = module.operators.iter().map(|operator| &operator.name);
-    let facts = module.facts.iter().map(|fact| &fact.name);
-    symbols.map(|symbol| &symbol.name).chain(operators).chain(facts).cloned().collect()
-}
-
-fn fresh_name(taken: &mut BTreeSet<String>, name: &str) -> String {
-    let numbered = (2..).map(|number| format!("{name}{number}"));
-    let unused = std::iter::once(name.to_owned()).chain(numbered).find(|name| !taken.contains(name));
-    let unused = unused.unwrap_or_else(|| name.to_owned());
-    taken.insert(unused.clone());
-    unused
 }
 
 /// Wraps a long conjunct, breaking after the quantifier, then after `=>`, `/\` or `\cup`.

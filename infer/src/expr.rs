@@ -83,3 +83,29 @@ pub(crate) fn is_plain_name(name: &str) -> bool {
 pub(crate) fn variable_mask(variables: impl IntoIterator<Item = VariableId>) -> u64 {
     variables.into_iter().fold(0, |mask, variable| mask | 1 << (variable.index() % 64))
 }
+
+/// The names of a module's constants, variables, operators and facts.
+pub(crate) fn global_names(module: &Module) -> BTreeSet<String> {
+    let symbols = module.constants.iter().chain(&module.variables).map(|symbol| &symbol.name);
+    let operators = module.operators.iter().map(|operator| &operator.name);
+    symbols.chain(operators).chain(module.facts.iter().map(|fact| &fact.name)).cloned().collect()
+}
+
+/// A name that is not taken yet, with a number appended if necessary. It is then taken.
+pub(crate) fn fresh_name(taken: &mut BTreeSet<String>, name: &str) -> String {
+    let numbered = (2..).map(|number| format!("{name}{number}"));
+    let unused = std::iter::once(name.to_owned()).chain(numbered).find(|name| !taken.contains(name));
+    let unused = unused.unwrap_or_else(|| name.to_owned());
+    taken.insert(unused.clone());
+    unused
+}
+
+/// The names that a new definition must avoid.
+pub(crate) fn used_names(module: &Module) -> BTreeSet<String> {
+    global_names(module).into_iter().chain(module.locals.iter().map(|local| local.name.clone())).collect()
+}
+
+/// Whether the type of a set does not show that it is finite, even if the constant sets are.
+pub(crate) fn may_be_infinite(module: &Module, set: &Sort) -> bool {
+    matches!(set, Sort::Set(of) if matches!(**of, Sort::Int | Sort::Record(_) | Sort::Tuple(_)) && !module.sorts.is_union(of))
+}

@@ -9,6 +9,7 @@
 //! Invariant: every returned clause is true in every good state.
 
 mod affine;
+mod aggregates;
 mod atoms;
 mod cover;
 mod evaluate;

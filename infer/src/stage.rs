@@ -437,6 +437,7 @@ impl StageContext<'_> {
             module,
             protocol,
             typing: added,
+            sum_name: &self.vocabulary.sum_name,
             is_typing: &is_typing,
             is_appended: self.explorer.options.budget.is_some(),
         };

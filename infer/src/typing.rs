@@ -19,11 +19,13 @@ use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
 use vcgen::expr::formula;
 
-use crate::expr::fresh_for;
+use crate::candidate::{BoundVariable, Candidate};
+use crate::expr::{fresh_for, local_expr, may_be_infinite};
 use crate::pretty::print_candidate;
 use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
+use crate::vocabulary::roles::Part;
 use guess::{Observed, TypeGuesser};
 
 /// A type invariant.
@@ -66,22 +68,37 @@ fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<Var
     variables
 }
 
-/// The variable from which a set of records or tuples is selected. Its type rarely shows that it is finite.
-fn counted_messages(module: &Module, set: &Expr) -> Option<VariableId> {
-    match (&set.kind, &set.sort) {
-        (K::Variable(id, _), Sort::Set(of)) if matches!(**of, Sort::Record(_) | Sort::Tuple(_)) => {
-            (!module.sorts.is_union(of)).then_some(*id)
-        }
-        (K::SetFilter(binder, _), _) => counted_messages(module, binder.domain.as_ref()?),
-        (K::Apply(id, ..), _) if !module.operators[*id].recursive => {
-            counted_messages(module, &module.operators[*id].body)
+/// The variable that holds a counted set, or the set from which that is selected.
+fn counted_variable(module: &Module, set: &Expr) -> Option<VariableId> {
+    match &set.kind {
+        K::Variable(id, _) => Some(*id),
+        K::Index(function, _) => counted_variable(module, function),
+        K::SetFilter(binder, _) => counted_variable(module, binder.domain.as_ref()?),
+        K::Apply(id, ..) if !module.operators[*id].recursive => {
+            counted_variable(module, &module.operators[*id].body)
         }
         _ => None,
     }
 }
 
+/// The statement that a variable is a finite set, or that all values of a function are.
+fn finiteness(module: &Module, vocabulary: &Vocabulary, id: VariableId) -> Option<Candidate> {
+    let Symbol { sort, span, .. } = module.variables[id].clone();
+    let (mut set, mut bound_variables) = (Expr::new(K::Variable(id, Time::Now), sort, span), Vec::new());
+    let (mut roles, mut role) = (vocabulary.roles.clone(), vocabulary.variables[id]);
+    while let Sort::Function(from, to) = set.sort.clone() {
+        let local = *vocabulary.bound_variables[&from].get(bound_variables.len())?;
+        let domain = Expr::new(K::Domain(set.clone()), Sort::Set(from), span);
+        bound_variables.push(BoundVariable { local, set: domain, role: roles.part(role, Part::Argument) });
+        role = roles.part(role, Part::Result);
+        set = Expr::new(K::Index(set, local_expr(module, local)), (*to).clone(), span);
+    }
+    let literals = vec![(formula(K::IsFinite(set.clone()), span), true)];
+    matches!(set.sort, Sort::Set(_)).then_some(Candidate { bound_variables, literals, cost: 0 })
+}
+
 /// Finds a type constraint for each variable, and states that a set is finite if a step chooses a number that is
-/// fresh for it, or if it holds records that are counted.
+/// fresh for it, or if it is counted and its type may be infinite.
 pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
@@ -162,15 +179,15 @@ pub(crate) fn infer_type_invariant(
     let claims = protocol.claims.iter().map(|claim| &claim.formula);
     visit_reachable(module, claims.chain([&protocol.next]), |e| {
         finite.extend(fresh_for(module, e));
-        if let K::Cardinality(set) = &e.kind {
-            finite.extend(counted_messages(module, set));
+        if let K::Cardinality(set) = &e.kind
+            && may_be_infinite(module, &set.sort)
+        {
+            finite.extend(counted_variable(module, set));
         }
     });
-    for id in finite {
-        let Symbol { sort, span, .. } = module.variables[id].clone();
-        let is_finite = formula(K::IsFinite(Expr::new(K::Variable(id, Time::Now), sort, span)), span);
-        invariant.texts.push(print(module, &is_finite));
-        invariant.added.push(is_finite);
+    for clause in finite.into_iter().filter_map(|id| finiteness(module, vocabulary, id)) {
+        invariant.texts.push(print_candidate(module, vocabulary, &clause));
+        invariant.added.push(clause.formula(protocol.next.span));
     }
     tracing::debug!("inferred types: {:#?}", invariant.texts);
     invariant

@@ -13,6 +13,7 @@ mod loops;
 pub(crate) mod roles;
 mod senders;
 mod sequences;
+pub(crate) mod sums;
 pub(crate) mod unused;
 mod weaken;
 mod windows;
@@ -23,9 +24,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use engine::model::sizes::visit_reachable;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind, LocalId, Module, Symbol, VariableId};
+use lang::typed::{Expr, ExprKind, LocalId, Module, OperatorId, Symbol, VariableId};
 use vcgen::expr::any;
 
+use crate::expr::{fresh_name, used_names};
 use flow::FlowAnalysis;
 use roles::{Role, Roles};
 
@@ -120,6 +122,9 @@ pub(crate) struct Vocabulary {
     pub(crate) uses_cardinality: bool,
     /// The bound variables reserved for conjuncts, by sort and slot.
     pub(crate) bound_variables: BTreeMap<Sort, [LocalId; N_SLOTS]>,
+    /// The name of the [operator for sums](sums), and its instance for each sort of element.
+    pub(crate) sum_name: String,
+    pub(crate) sums: BTreeMap<Sort, OperatorId>,
 }
 
 /// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also comes
@@ -144,7 +149,12 @@ pub(crate) fn extract_vocabulary(
     for (sort, span) in symbols.chain(extracted.words.iter().map(|word| (&word.body.sort, word.body.span))) {
         module.sorts.visit(sort, &mut |part| sorts.extend([(part.clone(), span)]));
     }
+    extracted.sum_name = fresh_name(&mut used_names(module), "SumOver");
     for (sort, span) in sorts {
+        if !extracted.counters.is_empty() {
+            let operator = sums::add_sum_operator(module, &extracted.sum_name, &sort, span);
+            extracted.sums.insert(sort.clone(), operator);
+        }
         // These placeholder names cannot clash with the module's. Readable names are chosen when a conjunct
         // is printed.
         let name = |slot| module.locals.push(Symbol { name: format!("#{slot}"), sort: sort.clone(), span });

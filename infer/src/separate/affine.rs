@@ -6,6 +6,7 @@
 use indexmap::IndexMap;
 use lang::sort::Sort;
 
+use super::aggregates::Aggregates;
 use super::evaluate::{InternedState, TermEvaluator};
 use super::grammar::Grammar;
 use super::terms::{Op, Term};
@@ -40,49 +41,81 @@ pub(super) fn find_equations<'m, 's>(
     if names.len() > 1 || grammar.terms.vocabulary.counters.is_empty() {
         return Vec::new();
     }
-    let Numbers { constants, quantities, counts, sizes } = collect_numbers(grammar, names);
-    let one = number(grammar, 1);
-    let terms: Vec<Term> = [&[one], &sizes[..], &counts, &constants, &quantities].concat();
-    let mut columns = vec![Some(Vec::new()); terms.len()];
-    let mut n_rows = 0;
-    for state in states {
-        evaluator.view(&grammar.terms, state).for_each_case(names, 0, &mut |view| {
-            n_rows += 1;
-            for (column, term) in columns.iter_mut().zip(&terms) {
-                *column = column.take().zip(view.number(*term)).map(|(mut column, value)| {
-                    column.push(value);
-                    column
-                });
+    let states: Vec<&InternedState> = states.take(MAX_ROWS).collect();
+    let Numbers { constants, quantities, counts, mut sizes } = collect_numbers(grammar, names);
+    let mut aggregates = Aggregates::default();
+    for member in grammar.next_bound_variables(names) {
+        let (set, role) = (grammar.terms.node(member).1[0], grammar.roles.fresh());
+        let size = grammar.terms.intern(Op::Size, &[set], Sort::Int, role, COST);
+        // The evaluator has a finite substitute for `Nat`, but no size.
+        if states.first().is_some_and(|state| evaluator.view(&grammar.terms, state).number(size).is_some()) {
+            let found = grammar.aggregates(names, member);
+            if grammar.is_constant(set) && !found.counts.is_empty() && !sizes.contains(&size) {
+                sizes.push(size);
             }
-        });
-        if n_rows >= MAX_ROWS {
-            break;
+            aggregates.counts.extend(found.counts.into_iter().filter(|it| !counts.contains(it)));
+            aggregates.sums.extend(found.sums);
         }
     }
-    let columns: Vec<(Term, Vec<i64>)> =
-        terms.into_iter().zip(columns).filter_map(|(term, column)| Some((term, column?))).collect();
-    let explain = |is_used: &dyn Fn(&Term) -> bool| {
-        let used: Vec<_> = columns.iter().filter(|(term, _)| is_used(term)).collect();
+    let Aggregates { counts: mut more_counts, mut sums } = aggregates;
+    more_counts.truncate(MAX_COLUMNS);
+    sums.truncate(MAX_COLUMNS);
+    let one = number(grammar, 1);
+    let terms = [&[one], &sizes[..], &counts, &constants, &quantities, &more_counts, &sums].concat();
+    let columns = evaluate_columns(grammar, evaluator, names, &states, terms);
+    // The equations that give the value of one of `explained` in terms of earlier columns.
+    let explain = |explained: &[Term], is_used: &dyn Fn(&Term) -> bool| {
+        let end = columns.iter().rposition(|(term, _)| explained.contains(term)).map_or(0, |last| last + 1);
+        let used: Vec<_> = columns[..end].iter().filter(|(term, _)| is_used(term)).collect();
         let found = dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>());
         let with_terms = |coefficients: Vec<i64>| {
             let mut summands: Vec<(i64, Term)> =
                 coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
             summands.retain(|(coefficient, _)| *coefficient != 0);
-            Some((summands.last().map(|(_, last)| *last).filter(|it| quantities.contains(it))?, summands))
+            Some((summands.last().map(|(_, last)| *last).filter(|it| explained.contains(it))?, summands))
         };
         found.into_iter().filter_map(with_terms).collect::<IndexMap<_, _>>()
     };
     // Counts are harder for the solver, so they explain only the quantities that nothing else does.
-    let plain = explain(&|term| !counts.contains(term) && !sizes.contains(term));
-    let mut counted = explain(&|term| !plain.contains_key(term) && !sizes.contains(term));
+    let plain = explain(&quantities, &|term| !counts.contains(term) && !sizes.contains(term));
+    let mut counted = explain(&quantities, &|term| !plain.contains_key(term) && !sizes.contains(term));
     // "All processes but the idle ones" is shorter than a count for each other state.
-    for (quantity, summands) in explain(&|term| !plain.contains_key(term)) {
+    for (quantity, summands) in explain(&quantities, &|term| !plain.contains_key(term)) {
         if counted.get(&quantity).is_none_or(|known| summands.len() < known.len()) {
             counted.insert(quantity, summands);
         }
     }
-    let all = plain.values().chain(counted.values());
-    all.filter_map(|summands| equation(grammar, summands, names.len())).collect()
+    let mut all: Vec<_> = plain.into_values().chain(counted.into_values()).collect();
+    all.retain(|summands| !is_short(grammar, summands));
+    // A sum of few distinct amounts is a combination of the counts of each.
+    let tracked = explain(&more_counts, &|_| true).into_values();
+    let tracked = tracked.chain(explain(&sums, &|term| !grammar.is_about_number(*term)).into_values());
+    // An equation between counts alone follows from simpler clauses.
+    let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || sums.contains(term);
+    all.extend(tracked.filter(|it| it.len() > 1 && it.iter().any(is_counter)));
+    all.iter().filter_map(|summands| equation(grammar, summands, names.len())).collect()
+}
+
+/// The terms that are numbers in all cases of these states, with their values.
+fn evaluate_columns<'m>(
+    grammar: &Grammar<'m>,
+    evaluator: &mut TermEvaluator<'m>,
+    names: &[Term],
+    states: &[&InternedState],
+    terms: Vec<Term>,
+) -> Vec<(Term, Vec<i64>)> {
+    let mut columns: Vec<(Term, Vec<i64>)> = terms.into_iter().map(|term| (term, Vec::new())).collect();
+    let mut n_rows = 0;
+    for state in states {
+        evaluator.view(&grammar.terms, state).for_each_case(names, 0, &mut |view| {
+            n_rows += 1;
+            columns.retain_mut(|(term, column)| view.number(*term).map(|value| column.push(value)).is_some());
+        });
+        if n_rows >= MAX_ROWS {
+            break;
+        }
+    }
+    columns
 }
 
 fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
@@ -134,22 +167,32 @@ fn number(grammar: &mut Grammar<'_>, value: i64) -> Term {
     grammar.terms.intern(Op::Number(value), &[], Sort::Int, role, 0)
 }
 
-/// The atom that a sum is 0, written without subtraction. Returns `None` if it is implausible, has no need of
-/// the bound variable, or is so short that the grammar generates it.
-fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
-    // A counter may start anywhere.
+/// The largest coefficient other than that of a number, since a counter may start anywhere.
+fn largest_coefficient(grammar: &Grammar<'_>, summands: &[(i64, Term)]) -> i64 {
     let scaled = summands.iter().filter(|(_, term)| !matches!(grammar.terms.node(*term).0, Op::Number(_)));
-    let largest = scaled.map(|(coefficient, _)| coefficient.abs()).max()?;
-    let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
+    scaled.map(|(coefficient, _)| coefficient.abs()).max().unwrap_or(1)
+}
+
+/// Whether an equation is so short that the grammar generates it.
+fn is_short(grammar: &Grammar<'_>, summands: &[(i64, Term)]) -> bool {
     let is_indicator = |term: Term| grammar.terms.node(term).0 == Op::Indicator;
-    let numbers =
-        summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term));
-    let has_indicator = summands.iter().any(|(_, term)| is_indicator(*term));
+    let n_numbers = summands
+        .iter()
+        .filter(|(_, term)| grammar.terms[*term].reads_state() && !is_indicator(*term))
+        .count();
     let is_unit = summands.iter().all(|(coefficient, _)| coefficient.abs() == 1);
-    let is_short = summands.len() < 3 && is_unit
-        || numbers.clone().count() == 1 && summands.len() < 3 && largest == 1
-        || has_indicator && numbers.count() < 2;
-    if largest > MAX_COEFFICIENT || summands.len() > MAX_SUMMANDS || depth != n_names || is_short {
+    summands.len() < 3 && (is_unit || n_numbers == 1 && largest_coefficient(grammar, summands) == 1)
+        || summands.iter().any(|(_, term)| is_indicator(*term)) && n_numbers < 2
+}
+
+/// The atom that a sum is 0, written without subtraction. Returns `None` if it is implausible, or has no need of
+/// the bound variable.
+fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
+    let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
+    if largest_coefficient(grammar, summands) > MAX_COEFFICIENT
+        || summands.len() > MAX_SUMMANDS
+        || depth != n_names
+    {
         return None;
     }
     let (sign, role) = (summands.last()?.0.signum(), grammar.roles.fresh());

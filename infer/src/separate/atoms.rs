@@ -13,6 +13,7 @@ use super::evaluate::MAX_ARGS;
 use super::grammar::{Grammar, Variant};
 use super::terms::{Literal, Op, Term, TermInfo, set_bits};
 use crate::expr::{is_scalar, part_sorts};
+use crate::vocabulary::WordKind;
 
 /// The maximum cost of an atom, and of an atom that applies a predicate of the vocabulary.
 const MAX_COST: u32 = 8;
@@ -22,6 +23,8 @@ const UNRELATED_ROLE_COST: u32 = 4;
 const QUANTIFIER_COST: u32 = 2;
 /// The extra cost of asserting a [chain](Grammar::is_chain).
 const CHAIN_COST: u32 = 4;
+/// The extra cost of [comparing an item with an end](Grammar::compares_with_end) of its sequence.
+const END_COST: u32 = 3;
 /// The depth of the parts of a sequence that are searched for a value: its items, and their fields.
 const MAX_ITEM_DEPTH: usize = 2;
 /// The maximum number of terms considered as summands.
@@ -49,6 +52,7 @@ impl Grammar<'_> {
                 _ => 0,
             };
             let chain_cost = if self.is_chain(atom) { CHAIN_COST } else { 0 };
+            let cost = cost + if self.compares_with_end(atom) { END_COST } else { 0 };
             all.extend([((atom, true), cost + chain_cost), ((atom, false), cost + more)]);
         }
         all.sort_by_key(|(_, cost)| *cost);
@@ -60,6 +64,26 @@ impl Grammar<'_> {
         let (Op::Exists, &[_, body]) = self.terms.node(atom) else { return false };
         let (Op::Less, &[low, high]) = self.terms.node(body) else { return false };
         matches!((self.terms.node(low), self.terms.node(high)), ((Op::Index, [one, _]), (Op::Index, [other, _])) if one == other)
+    }
+
+    /// Whether an atom compares any item of a sequence with a particular one, such as its head. That is a special case
+    /// of comparing any two, and rarely inductive.
+    fn compares_with_end(&self, atom: Term) -> bool {
+        let (Op::Equal | Op::Less, &[one, other]) = self.terms.node(atom) else { return false };
+        let whole = |mut term: Term| {
+            while let (Op::Part(_), &[record]) = self.terms.node(term) {
+                term = record;
+            }
+            term
+        };
+        [[one, other], [other, one]].into_iter().any(|sides| {
+            let [item, end] = sides.map(whole);
+            let (Op::Index, &[sequence, _]) = self.terms.node(item) else { return false };
+            matches!(self.terms.node(end).0, Op::Word(_))
+                && self.terms.vocabulary.sequences.contains(&self.terms[sequence].role)
+                && self.terms[end].variables == self.terms[sequence].variables
+                && self.terms[end].role == self.terms[item].role
+        })
     }
 
     fn atoms(&mut self, names: &[Term], most: usize) -> Vec<Term> {
@@ -287,7 +311,10 @@ impl Grammar<'_> {
         // Counting needs the assumption that a set is finite.
         let more = u32::from(!self.terms.vocabulary.uses_cardinality);
         for &set in values {
-            if self.terms[set].reads_state() && self.element(set).is_some() {
+            let words = &self.terms.vocabulary.words;
+            let is_window =
+                matches!(self.terms.node(set).0, Op::Word(id) if words[id].kind == WordKind::Window);
+            if self.terms[set].reads_state() && !is_window && self.element(set).is_some() {
                 all.push(self.terms.intern(Op::Size, &[set], Sort::Int, role, 1 + more));
             }
         }
@@ -382,7 +409,7 @@ impl Grammar<'_> {
     }
 
     /// Builds the atoms asserting that a sequence has an item that equals a value, or has it as a part; also
-    /// below an index that a variable holds.
+    /// on one side of an index that a variable holds, or after another item.
     fn item_atoms(&mut self, names: &[Term], values: &[Term]) -> Vec<Term> {
         let mut all = Vec::new();
         for &sequence in values {
@@ -397,8 +424,10 @@ impl Grammar<'_> {
                     self.terms[*cursor].cost == 1
                         && matches!(self.terms.node(*cursor).0, Op::Variable(_) | Op::Index)
                 });
-                let bounds: Vec<Term> =
+                let mut bounds: Vec<Term> =
                     cursors.iter().map(|cursor| self.atom(Op::Less, &[index, *cursor], 0)).collect();
+                cursors.extend(names.iter().filter(|name| self.terms.node(**name).1[0] == indices));
+                bounds.extend(cursors.iter().map(|cursor| self.atom(Op::Less, &[*cursor, index], 0)));
                 let mut parts = IndexSet::new();
                 self.add_parts(sequence, &[index], MAX_ITEM_DEPTH, &mut parts);
                 parts.retain(|part| self.terms[*part].depth() > names.len());

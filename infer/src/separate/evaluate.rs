@@ -297,7 +297,7 @@ impl StateView<'_, '_> {
     fn compute_value(&mut self, term: Term) -> Option<Val> {
         let (op, terms) = self.terms.node(term);
         let mut args = [Val::NONE; MAX_ARGS];
-        if !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count) {
+        if !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count | Op::Total) {
             for (arg, term) in args.iter_mut().zip(terms) {
                 *arg = Some(self.value(*term)).filter(|value| *value != Val::NONE)?;
             }
@@ -353,25 +353,40 @@ impl StateView<'_, '_> {
                 };
                 values.members(a)?.iter().any(fits).into()
             }
-            Op::Exists => (self.count(terms, 1)? > 0).into(),
-            Op::Count => {
-                let count = self.count(terms, i64::MAX)?;
-                self.evaluator.values.intern(&Value::Int(count))
-            }
+            Op::Exists => self.exists(terms[0], &terms[1..])?.into(),
+            Op::Count => self.total(terms[0], None, &terms[1..])?,
+            Op::Total => self.total(terms[0], Some(terms[1]), &terms[2..])?,
         })
     }
 
-    /// Counts, up to `enough`, the values of the bound variable `terms[0]` that satisfy the remaining terms.
-    fn count(&mut self, terms: &[Term], enough: i64) -> Option<i64> {
-        let (mut count, mut is_undefined) = (0, false);
-        let ended = self.for_each_value(terms[0], |view| {
-            match terms[1..].iter().map(|part| view.value(*part)).find(|value| *value != Val::TRUE) {
-                Some(value) => is_undefined |= value == Val::NONE,
-                None => count += 1,
-            }
-            if count == enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    /// The conjunction of some terms, evaluated from left to right.
+    fn all(&mut self, conditions: &[Term]) -> Val {
+        conditions.iter().map(|part| self.value(*part)).find(|value| *value != Val::TRUE).unwrap_or(Val::TRUE)
+    }
+
+    /// Whether a value of a bound variable satisfies the conditions.
+    fn exists(&mut self, name: Term, conditions: &[Term]) -> Option<bool> {
+        let mut is_undefined = false;
+        let ended = self.for_each_value(name, |view| {
+            let value = view.all(conditions);
+            is_undefined |= value == Val::NONE;
+            if value == Val::TRUE { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
-        (ended.is_break() || !is_undefined).then_some(count)
+        (ended.is_break() || !is_undefined).then_some(ended.is_break())
+    }
+
+    /// The sum of `amount`, or else of 1, over the values of a bound variable that satisfy the conditions.
+    fn total(&mut self, name: Term, amount: Option<Term>, conditions: &[Term]) -> Option<Val> {
+        let mut total = Some(0_i64);
+        let _ = self.for_each_value(name, |view| {
+            let summand = match view.all(conditions) {
+                Val::TRUE => amount.map_or(Some(1), |amount| view.number(amount)),
+                value => (value == Val::FALSE).then_some(0),
+            };
+            total = total.zip(summand).and_then(|(total, summand)| total.checked_add(summand));
+            ControlFlow::Continue(())
+        })?;
+        Some(self.evaluator.values.intern(&Value::Int(total?)))
     }
 
     fn word_value(&mut self, id: WordId, args: &[Val]) -> Val {

@@ -19,10 +19,11 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
-use vcgen::expr::{and, equal, for_all, is_in, not, or};
+use vcgen::alpha::is_alpha_equivalent;
+use vcgen::expr::{and, equal, for_all, formula, is_bool, is_in, not, or};
 
 use crate::candidate::{BoundVariable, Candidate};
-use crate::expr::{is_literal, local_expr, project, variable_mask};
+use crate::expr::{is_literal, local_expr, may_be_infinite, project, variable_mask};
 use crate::vocabulary::roles::Role;
 use crate::vocabulary::{N_SLOTS, RecordForm, Vocabulary, WordId};
 
@@ -70,8 +71,10 @@ pub(crate) enum Op {
     HasMember(u64),
     /// The remaining arguments are all true for some value of the first, which is a bound variable.
     Exists,
-    /// The number of values of the first argument, a bound variable, for which the second is true.
+    /// The number of values of the first argument, a bound variable, for which the others are true.
     Count,
+    /// The sum of the second argument over the values of the first for which the others are true.
+    Total,
 }
 
 /// The attributes of a term.
@@ -150,7 +153,7 @@ impl<'m> Terms<'m> {
         let mut variables = args.iter().fold(0, |variables, arg| variables | self[*arg].variables);
         if let Op::Bound { slot, .. } = op {
             slots |= 1 << slot;
-        } else if let Op::Exists | Op::Count = op {
+        } else if let Op::Exists | Op::Count | Op::Total = op {
             slots &= !(1 << (self[args[0]].depth() - 1));
         } else if let Op::Word(word) = op {
             variables |= variable_mask(self.vocabulary.words[word].variables.iter().copied());
@@ -261,12 +264,27 @@ impl<'m> Terms<'m> {
             }
             (Op::Part(field), &[record]) => self.shape_guard(record, field, &others),
             (Op::Word(word), _) => self.vocabulary.words[word].guard.clone(),
+            (Op::Size, &[set]) => self.finiteness_guard(set),
+            (Op::Count | Op::Total, &[member, ..]) => self.finiteness_guard(self.node(member).1[0]),
             _ => None,
         };
         let tests =
             self.none_tests(atom).into_iter().filter(|test| !clause.literals.contains(&(*test, true)));
         let tests = tests.map(|test| not(&self.to_expr(test)));
-        tests.chain(self.subterms(atom).into_iter().filter_map(guard)).collect()
+        let mut all: Vec<Expr> = Vec::new();
+        for guard in tests.chain(self.subterms(atom).into_iter().filter_map(guard)) {
+            if !all.iter().any(|known| is_alpha_equivalent(known, &guard)) {
+                all.push(guard);
+            }
+        }
+        all
+    }
+
+    /// The condition that a counted set of the state is finite, unless that is evident.
+    fn finiteness_guard(&self, set: Term) -> Option<Expr> {
+        let is_open = self[set].reads_state() && may_be_infinite(self.module, &self[set].sort);
+        let set = Some(self.to_expr(set)).filter(|it| is_open && !matches!(it.kind, K::Range(..)))?;
+        Some(formula(K::IsFinite(set.clone()), set.span))
     }
 
     /// The atoms such as `x = None` under which an atom is undefined, because it reads `x` as another variant of a
@@ -316,7 +334,7 @@ impl<'m> Terms<'m> {
     fn subterms(&self, term: Term) -> Vec<Term> {
         let mut all = vec![term];
         if let (op, args) = self.node(term)
-            && !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count)
+            && !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count | Op::Total)
         {
             all.extend(args.iter().flat_map(|arg| self.subterms(*arg)));
         }
@@ -386,16 +404,50 @@ impl<'m> Terms<'m> {
             Op::IsEmpty if is_set => K::Equal(arg(0), make_expr(K::SetEnum(Vec::new()), &args[0].sort)),
             Op::IsEmpty => K::Equal(make_expr(K::Len(arg(0)), &Sort::Int), make_expr(K::Int(0), &Sort::Int)),
             Op::HasMember(fields) => self.has_member_expr(&args[0], fields, &args[1..]),
-            Op::Exists => {
-                let parts = self.tag_equation(terms[0]).into_iter().chain(args[1..].iter().cloned());
-                K::Quantifier(Quantifier::Exists, vec![self.binder(terms[0])], and(parts, args[0].span))
-            }
+            Op::Exists => K::Quantifier(
+                Quantifier::Exists,
+                vec![self.binder(terms[0])],
+                self.selection(terms[0], &args[1..]),
+            ),
             Op::Count => {
-                let sort = Sort::Set(args[0].sort.clone().into());
-                K::Cardinality(make_expr(K::SetFilter(self.binder(terms[0]), arg(1)), &sort))
+                let members = K::SetFilter(self.binder(terms[0]), self.selection(terms[0], &args[1..]));
+                K::Cardinality(make_expr(members, &Sort::Set(args[0].sort.clone().into())))
             }
+            Op::Total => self.total_expr(terms, &args),
         };
         make_expr(kind, &self[term].sort)
+    }
+
+    /// The condition that a bound variable has its tag and satisfies some formulas.
+    fn selection(&self, variable: Term, conditions: &[Expr]) -> Expr {
+        let span = self.to_expr(variable).span;
+        and(self.tag_equation(variable).into_iter().chain(conditions.iter().cloned()), span)
+    }
+
+    /// Builds `SumOver([x \in S |-> IF p(x) THEN e(x) ELSE 0], S)`, or `SumOver(f, S)`.
+    fn total_expr(&self, terms: &[Term], args: &[Expr]) -> K {
+        let (member, amount, selection) = (&args[0], &args[1], self.selection(terms[0], &args[2..]));
+        let int = |kind| Expr::new(kind, Sort::Int, amount.span);
+        let function = match self.node(terms[1]) {
+            (Op::Index, &[function, key])
+                if key == terms[0]
+                    && self[function].depth() < self[key].depth()
+                    && is_bool(&selection, true) =>
+            {
+                self.to_expr(function)
+            }
+            _ => {
+                let summand = if is_bool(&selection, true) {
+                    amount.clone()
+                } else {
+                    int(K::If(selection, amount.clone(), int(K::Int(0))))
+                };
+                let sort = Sort::Function(member.sort.clone().into(), Sort::Int.into());
+                Expr::new(K::Function(self.binder(terms[0]), summand), sort, amount.span)
+            }
+        };
+        let set = self.to_expr(self.node(terms[0]).1[0]);
+        K::Apply(self.vocabulary.sums[&member.sort], vec![function, set], Time::Now)
     }
 
     /// Builds `Len(s) =< Len(t) /\ \A i \in 1..Len(s) : s[i] = t[i]`.

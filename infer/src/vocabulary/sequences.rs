@@ -10,12 +10,18 @@ use vcgen::expr::equal;
 
 use crate::expr::local_expr;
 
-/// Builds `whole = front \o back` for sequences of a sort, and returns it with these three parameters.
-pub(super) fn concatenation(module: &mut Module, sort: &Sort, span: Span) -> Option<(Expr, [LocalId; 3])> {
+/// Builds `whole = first \o second \o ...` for sequences of a sort, and returns it with these parameters.
+pub(super) fn concatenation(
+    module: &mut Module,
+    sort: &Sort,
+    n_parts: usize,
+    span: Span,
+) -> Option<(Expr, Vec<LocalId>)> {
     let Sort::Function(_, item) = sort else { return None };
     let mut local =
         |sort: &Sort| module.locals.push(Symbol { name: "x".to_owned(), sort: sort.clone(), span });
-    let (index, operands, params) = (local(&Sort::Int), [sort; 2].map(&mut local), [sort; 3].map(local));
+    let (index, operands) = (local(&Sort::Int), [sort; 2].map(&mut local));
+    let params: Vec<LocalId> = (0..=n_parts).map(|_| local(sort)).collect();
     let make = |kind, sort: &Sort| Expr::new(kind, sort.clone(), span);
     let int = |kind| make(kind, &Sort::Int);
     let (position, [front, back]) = (local_expr(module, index), operands.map(|it| local_expr(module, it)));
@@ -35,6 +41,7 @@ pub(super) fn concatenation(module: &mut Module, sort: &Sort, span: Span) -> Opt
         recursive: false,
         span,
     });
-    let [whole, front, back] = params.map(|it| local_expr(module, it));
-    Some((equal(&whole, &make(K::Apply(operator, vec![front, back], Time::Now), sort)), params))
+    let parts = params[1..].iter().map(|it| local_expr(module, *it));
+    let joined = parts.reduce(|front, back| make(K::Apply(operator, vec![front, back], Time::Now), sort))?;
+    Some((equal(&local_expr(module, params[0]), &joined), params))
 }

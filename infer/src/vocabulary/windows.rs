@@ -26,7 +26,10 @@ pub(super) fn generalize_lookup(
         found = is_counter(part, counter).then(|| part.clone());
         found.is_some()
     });
-    let name = name(&found.filter(|_| !is_counter(key, counter))?);
+    // A clause about neighbors passes for inductive on a short array, but its proof needs an induction.
+    let is_neighbor = matches!(&key.kind, K::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, of, by)
+        if is_counter(of, counter) && matches!(by.kind, K::Int(_)));
+    let name = name(&found.filter(|_| !is_counter(key, counter) && !is_neighbor)?);
     Some(replace_counter(lookup, counter, &name))
 }
 

@@ -190,11 +190,18 @@ impl VocabularyBuilder<'_> {
                 by_item.entry(self.facts.roles.part(role, Part::Result)).or_default().insert(role, expr);
             }
         }
-        for (role, like) in by_item.values().filter_map(|by_role| by_role.iter().nth(1)) {
-            if let Some((body, params)) = concatenation(self.module, &like.sort, like.span) {
-                self.reads = Reads::new(self.module);
-                let (params, role) = (params.map(|param| (param, *role)).to_vec(), *role);
-                self.add(Word::phrase(body, params, role, 0));
+        for by_role in by_item.values() {
+            let Some((role, like)) = by_role.iter().nth(1) else { continue };
+            for n_parts in 2..by_role.len().clamp(3, MAX_PARAMS) {
+                if let Some((body, params)) = concatenation(self.module, &like.sort, n_parts, like.span) {
+                    self.reads = Reads::new(self.module);
+                    self.add(Word::phrase(
+                        body,
+                        params.iter().map(|param| (*param, *role)).collect(),
+                        *role,
+                        0,
+                    ));
+                }
             }
         }
     }
