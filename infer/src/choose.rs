@@ -27,8 +27,8 @@ const SAMPLING_BUDGET: usize = 20_000;
 const SAMPLING_BUDGET_WITH_CIRCUIT: usize = 3_000;
 /// The same for a protocol so small that a proof costs no more than sampling.
 const SAMPLING_BUDGET_IF_TINY: usize = 600;
-/// The maximum number of order facts that are offered to the prover.
-const MAX_ORDER_FACTS: usize = 8;
+/// The maximum number of shortcuts that are offered to the prover.
+const MAX_SHORTCUTS: usize = 8;
 
 /// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,20 +98,24 @@ impl<'a> Chooser<'a> {
         self.roots.extend(kept.iter().copied().map(Goal::Candidate));
     }
 
-    /// Adds the *order facts* as goals: comparisons such as `m.mbal < m.bal` that hold in all sampled states.
+    /// Adds the *shortcuts* as goals: simple facts such as `m.mbal < m.bal` that hold in all sampled states.
     /// Returns whether any is not selected yet.
     ///
     /// An invariant may be inductive for a reason that the solver cannot find, such as an induction over ballots.
-    /// No counterexample then leads to the comparison that would make the proof short.
-    pub(crate) fn add_order_facts(&mut self) -> bool {
-        let (chosen, mut facts) = (self.proof_graph().0, self.pool.order_facts());
+    /// No counterexample then leads to the fact that would make the proof short.
+    pub(crate) fn add_shortcuts(&mut self) -> bool {
+        let (chosen, mut facts) = (self.proof_graph().0, self.pool.shortcuts());
         facts.retain(|id| !chosen.contains(id));
-        self.roots.extend(facts.iter().copied().take(MAX_ORDER_FACTS).map(Goal::Candidate));
+        facts.truncate(MAX_SHORTCUTS);
+        if !facts.is_empty() {
+            // The selection stays, since a shortcut may make a part of it redundant by as long an argument.
+            self.roots.extend(facts.iter().copied().chain(chosen).map(Goal::Candidate));
+        }
         !facts.is_empty()
     }
 
-    /// Keeps only these of the order facts as goals.
-    pub(crate) fn retain_order_facts(&mut self, kept: &[CandidateId]) {
+    /// Keeps only these of the shortcuts as goals.
+    pub(crate) fn retain_shortcuts(&mut self, kept: &[CandidateId]) {
         self.roots.retain(|root| !matches!(root, Goal::Candidate(id) if !kept.contains(id)));
     }
 

@@ -268,9 +268,9 @@ impl<'a> Pool<'a> {
         Some(self.add(clause, candidate))
     }
 
-    /// The comparisons between two numbers that hold in all sample states.
-    pub(crate) fn order_facts(&mut self) -> Vec<CandidateId> {
-        let facts = self.separator.order_facts().into_iter();
+    /// The simple facts that hold in all sample states.
+    pub(crate) fn shortcuts(&mut self) -> Vec<CandidateId> {
+        let facts = self.separator.shortcuts().into_iter();
         facts.map(|(clause, candidate)| self.add(clause, candidate)).collect()
     }
 

@@ -101,9 +101,15 @@ impl Implication {
             let K::In(element, set) = &premise.kind else { return true };
             let K::Local(name) = element.kind else { return true };
             let is_constant = |domain: &Expr| matches!(domain.kind, K::Constant(_)) && is_only_set(domain);
+            let is_variable = |set: &Expr| {
+                matches!(
+                    if let K::Domain(function) = &set.kind { &function.kind } else { &set.kind },
+                    K::Variable(..)
+                )
+            };
             match self.binders.iter_mut().find(|(it, domain)| *it == name && is_constant(domain)) {
                 // At least one literal must remain.
-                Some((_, domain)) if matches!(set.kind, K::Variable(..)) && n_parts > 1 => {
+                Some((_, domain)) if is_variable(set) && n_parts > 1 => {
                     *domain = set.clone();
                     n_parts -= 1;
                     false

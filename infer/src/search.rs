@@ -66,9 +66,33 @@ const RUN_PERCENT: u32 = 80;
 
 /// The clause language of each stage, from least to most expressive.
 const STAGES: [Language; 3] = [
-    Language { cost: 13, n_names: 3, n_literals: 4, n_state_domains: 2, n_scopes: 200, n_atoms: 400 },
-    Language { cost: 17, n_names: 4, n_literals: 4, n_state_domains: 3, n_scopes: 700, n_atoms: 1_200 },
-    Language { cost: 24, n_names: 5, n_literals: 6, n_state_domains: 4, n_scopes: 1_500, n_atoms: 3_000 },
+    Language {
+        cost: 13,
+        n_names: 3,
+        n_literals: 4,
+        n_state_domains: 2,
+        n_scopes: 200,
+        n_atoms: 400,
+        aggregate_cost: 7,
+    },
+    Language {
+        cost: 17,
+        n_names: 4,
+        n_literals: 4,
+        n_state_domains: 3,
+        n_scopes: 700,
+        n_atoms: 1_200,
+        aggregate_cost: 0,
+    },
+    Language {
+        cost: 24,
+        n_names: 5,
+        n_literals: 6,
+        n_state_domains: 4,
+        n_scopes: 1_500,
+        n_atoms: 3_000,
+        aggregate_cost: 0,
+    },
 ];
 
 /// The options of invariant inference.
@@ -394,7 +418,7 @@ impl Inference<'_> {
             chooser,
             best,
             first_waste: prover.waste(),
-            has_tried_order_facts: false,
+            has_tried_shortcuts: false,
             deferred: None,
             n_proofs_left: explorer.options.budget.map_or(usize::MAX, |budget| budget.n_proofs),
         };

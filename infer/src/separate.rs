@@ -16,6 +16,7 @@ mod evaluate;
 mod generalize;
 mod grammar;
 mod intern;
+mod shortcuts;
 mod tables;
 mod terms;
 
@@ -37,7 +38,7 @@ use evaluate::TermEvaluator;
 use grammar::Grammar;
 use tables::FactTable;
 pub(crate) use terms::Clause;
-use terms::{Literal, Op, Term, Terms};
+use terms::{Literal, Term, Terms};
 
 /// The cost penalty of each [`Generality`], in its order.
 const PENALTIES: [u32; 3] = [0, 3, 7];
@@ -70,6 +71,8 @@ pub(crate) struct Language {
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
     pub(crate) n_scopes: usize,
     pub(crate) n_atoms: usize,
+    /// The extra cost of an equation with [aggregates] or products, which is hard to prove.
+    pub(crate) aggregate_cost: u32,
 }
 
 /// A list of bound variables, with the search state for clauses over them.
@@ -325,48 +328,6 @@ impl<'m> Separator<'m> {
         all.into_iter().find(is_true).unwrap_or(clause)
     }
 
-    /// The clauses over at most one bound variable that compare two related numbers and hold in all good states,
-    /// cheapest first. A strict comparison replaces the weak one.
-    pub(crate) fn order_facts(&mut self) -> Vec<(Clause, Candidate)> {
-        let mut facts: Vec<(Clause, u32)> = Vec::new();
-        for scope in self.scopes.iter().filter(|scope| scope.bound_variables.len() <= 1) {
-            let names = &scope.bound_variables;
-            let mut numbers = self.grammar.enumerate_terms(names);
-            numbers.retain(|term| self.grammar.terms[*term].cost <= 1 && !self.grammar.is_fixed_value(*term));
-            let atoms = self.grammar.comparisons(&numbers);
-            let terms = &self.grammar.terms;
-            let mut true_clause = |literal: Literal| {
-                let clause = Clause { bound_variables: names.clone(), literals: vec![literal] };
-                let is_true =
-                    |(state, _): &(InternedState, bool)| !self.evaluator.view(terms, state).violates(&clause);
-                self.good.iter().all(is_true).then_some(clause)
-            };
-            let is_index_of = |index: Term, length: Term| match (terms.node(index), terms.node(length)) {
-                ((Op::Bound { .. }, [set]), (Op::Size, of)) => terms.node(*set) == (Op::Domain, of),
-                _ => false,
-            };
-            let sides = |atom: &Term| match terms.node(*atom) {
-                (Op::Less, &[low, high]) if terms[low].role == terms[high].role => Some([low, high]),
-                _ => None,
-            };
-            for atom in atoms.iter().filter(|atom| terms[**atom].depth() == names.len()) {
-                let Some([low, high]) = sides(atom).filter(|[low, high]| !is_index_of(*low, *high)) else {
-                    continue;
-                };
-                let converse = atoms.iter().find(|other| sides(other) == Some([high, low]));
-                let clause = true_clause((*atom, true)).or_else(|| true_clause((*converse?, false)));
-                let cost = scope.cost + LITERAL_COST + terms[*atom].cost;
-                facts.extend(clause.filter(|it| !self.banned.contains(it)).map(|it| (it, cost)));
-            }
-        }
-        facts.sort_by_key(|(_, cost)| *cost);
-        let with_candidate = |(clause, cost)| {
-            let candidate = self.grammar.terms.to_candidate(&clause, cost);
-            (clause, candidate)
-        };
-        facts.into_iter().map(with_candidate).collect()
-    }
-
     /// The [facts about protocols with rounds](tables) that hold in all good states.
     pub(crate) fn computed_facts(&mut self) -> Vec<(Clause, Candidate)> {
         let (tables, n_observed) = &mut self.fact_tables;
@@ -419,6 +380,7 @@ impl<'m> Separator<'m> {
         let literals = literals.get_or_insert_with(|| {
             let states = self.order.iter().map(|position| &self.good[*position].0);
             let equations = affine::find_equations(&mut self.grammar, &mut self.evaluator, names, states);
+            let equations = equations.with_costs(&self.grammar, self.language.aggregate_cost);
             let mut all = self.grammar.literals(names, self.language.n_atoms, &equations);
             if !self.banned_words.is_empty() {
                 let is_banned = |word: &WordId| self.banned_words.contains(word);

@@ -57,7 +57,7 @@ pub(crate) struct StageContext<'a> {
     pub(crate) n_proofs_left: usize,
     /// The prover's [waste](Prover::waste) before the first of them.
     pub(crate) first_waste: u64,
-    pub(crate) has_tried_order_facts: bool,
+    pub(crate) has_tried_shortcuts: bool,
     pub(crate) deferred: Option<DeferredProof>,
 }
 
@@ -187,7 +187,7 @@ impl StageContext<'_> {
             let has_rounds = chosen.iter().any(|id| self.chooser.pool.is_computed_fact(*id));
             if is_close && (!may_add_claims || failed.is_empty() || has_rounds) {
                 let effort = if has_rounds { Effort::Brief } else { Effort::Full };
-                if let Some(outcome) = self.prove_with_order_facts(form, effort)? {
+                if let Some(outcome) = self.prove_with_shortcuts(form, effort)? {
                     return Ok(outcome);
                 }
                 tracing::debug!("proving with the larger budget");
@@ -259,23 +259,19 @@ impl StageContext<'_> {
         })
     }
 
-    /// Tries the proof once more with [order facts](Chooser::add_order_facts), and keeps those that it uses.
-    fn prove_with_order_facts(
-        &mut self,
-        form: InvariantForm,
-        effort: Effort,
-    ) -> Result<Option<StageOutcome>> {
-        if std::mem::replace(&mut self.has_tried_order_facts, true) {
+    /// Tries the proof once more with [shortcuts](Chooser::add_shortcuts), and keeps those that it uses.
+    fn prove_with_shortcuts(&mut self, form: InvariantForm, effort: Effort) -> Result<Option<StageOutcome>> {
+        if std::mem::replace(&mut self.has_tried_shortcuts, true) {
             return Ok(None);
         }
         let mut outcome = None;
-        if let Some(Ok(chosen)) = self.chooser.add_order_facts().then(|| self.chooser.choose()) {
+        if let Some(Ok(chosen)) = self.chooser.add_shortcuts().then(|| self.chooser.choose()) {
             let texts: Vec<String> = chosen.iter().map(|id| self.chooser.pool.text(*id)).collect();
             tracing::debug!("proving {texts:#?}");
             if let Ok((change, run)) = self.prove_conjuncts(&texts, form, effort)? {
                 let used: Vec<CandidateId> =
                     used_conjuncts(&run, &change).into_iter().map(|at| chosen[at]).collect();
-                self.chooser.retain_order_facts(&used);
+                self.chooser.retain_shortcuts(&used);
                 let printed = self.print_conjuncts(&self.chooser.proof_graph().0);
                 let pruned = self.prove_conjuncts(&printed.texts, form, Effort::Full)?;
                 outcome = Some(if let Ok((change, run)) = pruned {
@@ -286,7 +282,7 @@ impl StageContext<'_> {
                 });
             }
         }
-        self.chooser.retain_order_facts(&[]);
+        self.chooser.retain_shortcuts(&[]);
         Ok(outcome)
     }
 

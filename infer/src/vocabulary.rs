@@ -24,7 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use engine::model::sizes::visit_reachable;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind, LocalId, Module, OperatorId, Symbol, VariableId};
+use lang::typed::{Arithmetic, Expr, ExprKind, LocalId, Module, OperatorId, Symbol, VariableId};
 use vcgen::expr::any;
 
 use crate::expr::{fresh_name, used_names};
@@ -120,6 +120,8 @@ pub(crate) struct Vocabulary {
     pub(crate) binder_names: BTreeMap<Role, Vec<String>>,
     /// Whether the module uses `Cardinality` or `IsFiniteSet`.
     pub(crate) uses_cardinality: bool,
+    /// Whether the module multiplies two numbers that are not literals, or divides by one.
+    pub(crate) is_nonlinear: bool,
     /// The bound variables reserved for conjuncts, by sort and slot.
     pub(crate) bound_variables: BTreeMap<Sort, [LocalId; N_SLOTS]>,
     /// The name of the [operator for sums](sums), and its instance for each sort of element.
@@ -144,6 +146,11 @@ pub(crate) fn extract_vocabulary(
     }
     let notes = flow.facts;
     let mut extracted = words::build_vocabulary(module, notes, instances);
+    visit_reachable(module, phrase_sources, |e| {
+        let is_unknown = |side: &Expr| !matches!(side.kind, ExprKind::Int(_));
+        extracted.is_nonlinear |= matches!(&e.kind, ExprKind::Arithmetic(Arithmetic::Multiply | Arithmetic::Divide, a, b)
+            if is_unknown(a) && is_unknown(b));
+    });
     let symbols = module.variables.iter().map(|symbol| (&symbol.sort, symbol.span));
     let mut sorts = BTreeMap::new();
     for (sort, span) in symbols.chain(extracted.words.iter().map(|word| (&word.body.sort, word.body.span))) {

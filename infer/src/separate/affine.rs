@@ -3,8 +3,9 @@
 //! A *column* holds the values of one number in many states. A column that is a linear combination of earlier
 //! ones yields an equation. There are too many such sums to enumerate as atoms.
 
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
+use vcgen::alpha::key;
 
 use super::aggregates::Aggregates;
 use super::evaluate::{InternedState, TermEvaluator};
@@ -19,6 +20,13 @@ const MAX_COEFFICIENT: i64 = 4;
 const MAX_SUMMANDS: usize = 7;
 /// The cost of an equation. It is low, because each implies many short clauses that are not inductive.
 const COST: u32 = 1;
+/// The cost of an equation with a sum over a set, which often only adds up a law that holds for each process.
+const SUM_COST: u32 = 3;
+/// The maximum number of numbers that are multiplied with each other.
+const MAX_FACTORS: usize = 6;
+
+/// A linear combination of terms.
+type Sum = Vec<(i64, Term)>;
 
 /// The numbers that an equation may mention.
 struct Numbers {
@@ -31,20 +39,39 @@ struct Numbers {
     sizes: Vec<Term>,
 }
 
+/// Equations that hold in some states.
+#[derive(Default)]
+pub(super) struct Equations {
+    pub(super) simple: Vec<Term>,
+    /// Those with [`Aggregates`] or products.
+    aggregated: Vec<Term>,
+}
+
+impl Equations {
+    pub(super) fn with_costs(&self, grammar: &Grammar<'_>, aggregate_cost: u32) -> Vec<(Term, u32)> {
+        let all = self
+            .simple
+            .iter()
+            .map(|it| (*it, 0))
+            .chain(self.aggregated.iter().map(|it| (*it, aggregate_cost)));
+        all.map(|(atom, more)| (atom, grammar.terms[atom].cost + more)).collect()
+    }
+}
+
 /// The equations over at most one bound variable that hold in the first of these states.
 pub(super) fn find_equations<'m, 's>(
     grammar: &mut Grammar<'m>,
     evaluator: &mut TermEvaluator<'m>,
     names: &[Term],
     states: impl Iterator<Item = &'s InternedState>,
-) -> Vec<Term> {
+) -> Equations {
     if names.len() > 1 || grammar.terms.vocabulary.counters.is_empty() {
-        return Vec::new();
+        return Equations::default();
     }
     let states: Vec<&InternedState> = states.take(MAX_ROWS).collect();
     let Numbers { constants, quantities, counts, mut sizes } = collect_numbers(grammar, names);
     let mut aggregates = Aggregates::default();
-    for member in grammar.next_bound_variables(names) {
+    for member in grammar.aggregated_members(names) {
         let (set, role) = (grammar.terms.node(member).1[0], grammar.roles.fresh());
         let size = grammar.terms.intern(Op::Size, &[set], Sort::Int, role, COST);
         // The evaluator has a finite substitute for `Nat`, but no size.
@@ -61,7 +88,9 @@ pub(super) fn find_equations<'m, 's>(
     more_counts.truncate(MAX_COLUMNS);
     sums.truncate(MAX_COLUMNS);
     let one = number(grammar, 1);
-    let terms = [&[one], &sizes[..], &counts, &constants, &quantities, &more_counts, &sums].concat();
+    let products = products(grammar, &constants, &quantities);
+    let terms =
+        [&[one], &sizes[..], &counts, &constants, &quantities, &more_counts, &sums, &products].concat();
     let columns = evaluate_columns(grammar, evaluator, names, &states, terms);
     // The equations that give the value of one of `explained` in terms of earlier columns.
     let explain = |explained: &[Term], is_used: &dyn Fn(&Term) -> bool| {
@@ -69,7 +98,7 @@ pub(super) fn find_equations<'m, 's>(
         let used: Vec<_> = columns[..end].iter().filter(|(term, _)| is_used(term)).collect();
         let found = dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>());
         let with_terms = |coefficients: Vec<i64>| {
-            let mut summands: Vec<(i64, Term)> =
+            let mut summands: Sum =
                 coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
             summands.retain(|(coefficient, _)| *coefficient != 0);
             Some((summands.last().map(|(_, last)| *last).filter(|it| explained.contains(it))?, summands))
@@ -85,15 +114,61 @@ pub(super) fn find_equations<'m, 's>(
             counted.insert(quantity, summands);
         }
     }
-    let mut all: Vec<_> = plain.into_values().chain(counted.into_values()).collect();
-    all.retain(|summands| !is_short(grammar, summands));
+    let (mut simple, mut aggregated): (Vec<Sum>, Vec<Sum>) =
+        (plain.into_values().chain(counted.into_values()).collect(), Vec::new());
+    simple.retain(|summands| !is_short(grammar, summands));
     // A sum of few distinct amounts is a combination of the counts of each.
-    let tracked = explain(&more_counts, &|_| true).into_values();
-    let tracked = tracked.chain(explain(&sums, &|term| !grammar.is_about_number(*term)).into_values());
-    // An equation between counts alone follows from simpler clauses.
-    let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || sums.contains(term);
-    all.extend(tracked.filter(|it| it.len() > 1 && it.iter().any(is_counter)));
-    all.iter().filter_map(|summands| equation(grammar, summands, names.len())).collect()
+    let is_simple = |term: &Term| [one].iter().chain(&constants).chain(&quantities).any(|it| it == term);
+    for found in [
+        explain(&more_counts, &|_| true),
+        explain(&sums, &|term| !grammar.is_about_number(*term)),
+        explain(&products, &|term| is_simple(term) || products.contains(term)),
+    ] {
+        // An equation between counts alone follows from simpler clauses.
+        let has_counter = |summands: &Sum| {
+            summands.iter().any(|(_, term)| quantities.contains(term) || sums.contains(term))
+        };
+        aggregated.extend(
+            shortened(found.into_values().collect()).into_iter().filter(|it| it.len() > 1 && has_counter(it)),
+        );
+    }
+    let [simple, aggregated] = [simple, aggregated]
+        .map(|all| all.iter().filter_map(|summands| equation(grammar, summands, names.len())).collect());
+    Equations { simple, aggregated }
+}
+
+/// The products of two numbers, if the module multiplies or divides unknowns.
+fn products(grammar: &mut Grammar<'_>, constants: &[Term], quantities: &[Term]) -> Vec<Term> {
+    let mut factors = [constants, quantities].concat();
+    factors.retain(|term| grammar.terms.vocabulary.is_nonlinear && grammar.is_unknown(*term));
+    factors.truncate(MAX_FACTORS);
+    let role = grammar.roles.fresh();
+    let pairs =
+        factors.iter().enumerate().flat_map(|(at, last)| factors[..=at].iter().map(|first| [*first, *last]));
+    pairs.map(|pair| grammar.terms.intern(Op::Product, &pair, Sort::Int, role, COST)).collect()
+}
+
+/// Combines the equations with each other where that cancels summands.
+fn shortened(mut all: Vec<Sum>) -> Vec<Sum> {
+    for at in 0..all.len() {
+        for other in (0..all.len()).filter(|other| *other != at) {
+            let terms: IndexSet<Term> = all[at].iter().chain(&all[other]).map(|(_, term)| *term).collect();
+            let [vector, by] = [at, other].map(|it| -> Vec<i64> {
+                let coefficient =
+                    |term: &Term| all[it].iter().find(|(_, it)| it == term).map_or(0, |it| it.0);
+                terms.iter().map(coefficient).collect()
+            });
+            let pivots = (0..terms.len()).filter(|pivot| vector[*pivot] != 0 && by[*pivot] != 0);
+            for combined in pivots.filter_map(|pivot| eliminate(&vector, &by, pivot)) {
+                let sum: Sum =
+                    combined.into_iter().zip(terms.iter().copied()).filter(|it| it.0 != 0).collect();
+                if (1..all[at].len()).contains(&sum.len()) {
+                    all[at] = sum;
+                }
+            }
+        }
+    }
+    all
 }
 
 /// The terms that are numbers in all cases of these states, with their values.
@@ -125,7 +200,10 @@ fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
         grammar.terms[*term].cost <= 1 || is_total
     });
     let integers = || values.iter().copied().filter(|term| grammar.terms[*term].sort == Sort::Int);
-    let constants = integers().filter(|term| grammar.is_constant(*term)).take(MAX_COLUMNS).collect();
+    // A constant has a term for each of its roles.
+    let mut seen = IndexSet::new();
+    let is_new = |term: &Term| grammar.is_constant(*term) && seen.insert(key(&grammar.terms.to_expr(*term)));
+    let constants = integers().filter(is_new).take(MAX_COLUMNS).collect();
     let quantities: Vec<Term> =
         integers().filter(|term| grammar.terms[*term].reads_state()).take(MAX_COLUMNS).collect();
     values.retain(|term| grammar.terms[*term].cost <= 1);
@@ -209,7 +287,8 @@ fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize)
         }
         sum.unwrap_or_else(|| number(grammar, 0))
     });
-    Some(grammar.terms.intern(Op::Equal, &sides, Sort::Bool, role, COST))
+    let has_sum = summands.iter().any(|(_, term)| grammar.terms.node(*term).0 == Op::Total);
+    Some(grammar.terms.intern(Op::Equal, &sides, Sort::Bool, role, if has_sum { SUM_COST } else { COST }))
 }
 
 /// For each column that depends on the earlier ones, coprime coefficients with which the columns add up to zero.

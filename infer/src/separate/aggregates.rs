@@ -4,10 +4,12 @@
 //! They are too many for atoms, so they occur only in the equations that [`affine`](super::affine) computes.
 //! `names` are bound variables.
 
+use indexmap::IndexSet;
 use lang::sort::Sort;
 
 use super::grammar::Grammar;
-use super::terms::{Op, Term};
+use super::terms::{Op, Term, TermInfo};
+use crate::expr::is_scalar;
 
 /// The counts and sums over one set.
 #[derive(Default)]
@@ -17,6 +19,25 @@ pub(super) struct Aggregates {
 }
 
 impl Grammar<'_> {
+    /// The variables that can be bound after `names`, and for a set of tagged records also one for all of them.
+    pub(super) fn aggregated_members(&mut self, names: &[Term]) -> IndexSet<Term> {
+        let mut all = IndexSet::new();
+        for member in self.next_bound_variables(names) {
+            let (TermInfo { sort, role, .. }, set) =
+                (self.terms[member].clone(), self.terms.node(member).1[0]);
+            let untagged =
+                self.terms.intern(Op::Bound { slot: names.len(), tag: None }, &[set], sort, role, 0);
+            all.extend([untagged, member]);
+        }
+        all
+    }
+
+    /// Whether a number is a variable, a part of one, or a declared constant.
+    pub(super) fn is_unknown(&self, term: Term) -> bool {
+        let is_computed = matches!(self.terms.node(term).0, Op::Word(_)) && !self.is_constant(term);
+        !is_computed && !self.is_fixed_value(term)
+    }
+
     /// The counts and sums over the values of a bound variable that follows `names`. Each mentions all of `names`.
     pub(super) fn aggregates(&mut self, names: &[Term], member: Term) -> Aggregates {
         let mut values = self.enumerate_terms(&[names, &[member]].concat());
@@ -41,9 +62,8 @@ impl Grammar<'_> {
                 let args: Vec<Term> = [member].into_iter().chain(case).collect();
                 all.counts.push(self.terms.intern(Op::Count, &args, Sort::Int, role, 2));
             }
-            for &amount in
-                amounts.iter().filter(|_| case.is_none_or(|it| !self.is_about_number(it))).collect::<Vec<_>>()
-            {
+            let is_phase = case.is_none_or(|it| self.is_phase(it));
+            for &amount in amounts.iter().filter(|_| is_phase) {
                 let args: Vec<Term> = [member, amount].into_iter().chain(case).collect();
                 all.sums.push(self.terms.intern(Op::Total, &args, Sort::Int, role, 2));
             }
@@ -72,6 +92,18 @@ impl Grammar<'_> {
             }
             (Op::In, [element, set]) => !is_attribute(element) && is_attribute(set),
             (op, _) => matches!(op, Op::Index | Op::Part(_)),
+        }
+    }
+
+    /// Whether a selector is a flag, or compares with a constant other than an amount.
+    fn is_phase(&self, atom: Term) -> bool {
+        match self.terms.node(atom) {
+            (Op::Equal, &[attribute, value]) => {
+                self.is_constant(value)
+                    && is_scalar(&self.terms[attribute].sort)
+                    && !self.is_amount(attribute)
+            }
+            (op, _) => op != Op::In,
         }
     }
 

@@ -37,9 +37,9 @@ impl Grammar<'_> {
         &mut self,
         names: &[Term],
         most: usize,
-        equations: &[Term],
+        equations: &[(Term, u32)],
     ) -> Vec<(Literal, u32)> {
-        let mut all: Vec<_> = equations.iter().map(|atom| ((*atom, true), self.terms[*atom].cost)).collect();
+        let mut all: Vec<_> = equations.iter().map(|(atom, cost)| ((*atom, true), *cost)).collect();
         for atom in self.atoms(names, most) {
             let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
             // "No such message exists" reads better as a clause over all messages, so the negation costs
@@ -110,7 +110,7 @@ impl Grammar<'_> {
     }
 
     /// Builds an atom whose cost is that of its arguments plus `more`.
-    fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
+    pub(super) fn atom(&mut self, op: Op, args: &[Term], more: u32) -> Term {
         let cost = more + args.iter().map(|arg| self.terms[*arg].cost).sum::<u32>();
         self.terms.intern(op, args, Sort::Bool, self.terms[args[0]].role, cost)
     }

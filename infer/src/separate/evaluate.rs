@@ -328,6 +328,7 @@ impl StateView<'_, '_> {
             Op::Size => values.intern(&Value::Int(size(values)?.try_into().ok()?)),
             Op::Successor => values.intern(&Value::Int(values.number(a)?.checked_add(1)?)),
             Op::Sum => values.intern(&Value::Int(values.number(a)?.checked_add(values.number(b)?)?)),
+            Op::Product => values.intern(&Value::Int(values.number(a)?.checked_mul(values.number(b)?)?)),
             Op::Number(number) => values.intern(&Value::Int(number)),
             Op::Scale(factor) => values.intern(&Value::Int(values.number(a)?.checked_mul(factor)?)),
             Op::Indicator => values.intern(&Value::Int((a == Val::TRUE).into())),

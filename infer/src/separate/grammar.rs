@@ -17,7 +17,7 @@ use super::evaluate::MAX_ARGS;
 use super::terms::{Op, Term, Terms};
 use crate::expr::{is_scalar, part_sorts};
 use crate::vocabulary::roles::{Part, Role, Roles};
-use crate::vocabulary::{WordId, WordKind};
+use crate::vocabulary::{RecordForm, WordId, WordKind};
 
 /// The maximum cost of a term, the maximum depth of indexing and field access, and the maximum number of
 /// terms over one list of bound variables.
@@ -277,8 +277,10 @@ impl<'m> Grammar<'m> {
             return vec![Variant { tag: None, fields: fields.collect() }];
         };
         let variant = |value: &WordId| {
-            let with = |tag: Option<WordId>| forms().filter(move |form| form.fields.get(at) == Some(&tag));
-            let entry = with(Some(*value).filter(|entry| with(Some(*entry)).next().is_some()));
+            // A tag without a constructor of its own is computed, or set by `EXCEPT`.
+            let has = |form: &RecordForm, tag: Option<WordId>| form.fields.get(at) == Some(&tag);
+            let tag = [Some(*value), None].into_iter().find(|tag| forms().any(|form| has(form, *tag)));
+            let entry = forms().filter(move |form| tag.is_none_or(|tag| has(form, tag)));
             let is_in_all =
                 |field: &usize| field != at && entry.clone().all(|form| form.fields.contains_key(field));
             let fields = entry

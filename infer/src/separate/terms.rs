@@ -54,6 +54,7 @@ pub(crate) enum Op {
     Size,
     Successor,
     Sum,
+    Product,
     Number(i64),
     /// The argument times this factor.
     Scale(i64),
@@ -354,7 +355,7 @@ impl<'m> Terms<'m> {
         Some(equal(&project(self.module, &self.to_expr(variable), at), &self.to_expr(value)))
     }
 
-    fn to_expr(&self, term: Term) -> Expr {
+    pub(super) fn to_expr(&self, term: Term) -> Expr {
         let (op, terms) = self.node(term);
         let args: Vec<Expr> = terms.iter().map(|arg| self.to_expr(*arg)).collect();
         let arg = |at: usize| args[at].clone();
@@ -391,6 +392,7 @@ impl<'m> Terms<'m> {
             Op::Size => K::Len(arg(0)),
             Op::Successor => K::Arithmetic(Arithmetic::Add, arg(0), make_expr(K::Int(1), &Sort::Int)),
             Op::Sum => K::Arithmetic(Arithmetic::Add, arg(0), arg(1)),
+            Op::Product => K::Arithmetic(Arithmetic::Multiply, arg(0), arg(1)),
             Op::Scale(factor) => {
                 K::Arithmetic(Arithmetic::Multiply, make_expr(K::Int(factor.into()), &Sort::Int), arg(0))
             }

@@ -2,7 +2,7 @@
 //! the place of that bound (Gries's "replacing a constant by a variable").
 
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K};
+use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K, VariableId};
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{free_locals, map_children};
 
@@ -31,7 +31,19 @@ pub(super) fn partial_results(term: &Expr, counter: &Expr, bound: &Expr) -> Vec<
     results.into_iter().filter(|(result, _)| !is_alpha_equivalent(result, term)).collect()
 }
 
-fn replace_bound(term: &Expr, bound: &Expr, value: &Expr) -> Expr {
+/// For `a..v \subseteq S` or `\A i \in a..v : P`, returns the variable `v`.
+pub(super) fn prefix_bound(condition: &Expr) -> Option<(VariableId, &Expr)> {
+    let range = if let K::SubsetEq(range, _) = &condition.kind {
+        range
+    } else {
+        condition.binders().first()?.domain.as_ref().filter(|_| condition.sort == Sort::Bool)?
+    };
+    let K::Range(_, bound) = &range.kind else { return None };
+    if let K::Variable(id, _) = bound.kind { Some((id, bound)) } else { None }
+}
+
+/// Replaces an expression where it ends a range or is passed to an operator.
+pub(super) fn replace_bound(term: &Expr, bound: &Expr, value: &Expr) -> Expr {
     let takes_bound = matches!(term.kind, K::Range(..) | K::Apply(..));
     map_children(term, &mut |part| {
         if takes_bound && is_alpha_equivalent(part, bound) {

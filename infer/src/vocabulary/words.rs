@@ -19,7 +19,7 @@ use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind as K, LocalId, Module, 
 use vcgen::expr::{any, conjuncts, free_locals, is_in, map_children, quantifier};
 
 use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
-use super::loops::{loop_of_guard, partial_results};
+use super::loops::{loop_of_guard, partial_results, prefix_bound, replace_bound};
 use super::roles::{Part, Role};
 use super::senders::counts_of_senders;
 use super::sequences::concatenation;
@@ -68,6 +68,7 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instan
     }
     words.add_windows(&occurrences);
     words.add_partial_results(&occurrences);
+    words.add_prefix_conditions(&occurrences);
     words.add_concatenations(&occurrences);
     words.add_counts_of_senders();
     let all = words.vocabulary.words.clone();
@@ -153,6 +154,18 @@ impl VocabularyBuilder<'_> {
                     }
                 }
             }
+        }
+    }
+
+    /// For a condition on the numbers up to a variable, adds the same for any other bound. It must usually hold
+    /// of each value that the variable may take next.
+    fn add_prefix_conditions(&mut self, occurrences: &[Occurrence]) {
+        for condition in occurrences.iter().filter(|it| it.usage == WordKind::Phrase) {
+            let Some((id, bound)) = prefix_bound(&condition.expr) else { continue };
+            let (param, mut free) = (self.param(bound), condition.free.clone());
+            free.insert(param, self.facts.variables[id]);
+            let general = replace_bound(&condition.expr, bound, &local_expr(self.module, param));
+            self.add_generalized(&general, &Occurrence { free, ..condition.clone() });
         }
     }
 

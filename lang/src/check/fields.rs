@@ -38,6 +38,7 @@ impl Infer<'_> {
         // A field that is only given `{}` and never read has no constraint, but gets the sort that it has
         // elsewhere.
         while !self.is_partial && self.adopt_agreed_versions(&self.rigid_sorts()) {}
+        while !self.is_partial && self.join_placeholder() {}
         self.store.default_literals();
         self.store.join_same_records();
         self.reject_infinite_records();
@@ -277,6 +278,30 @@ impl Infer<'_> {
             }
         }
         moved
+    }
+
+    /// Unifies the two versions of a field that holds a constant such as `Nil` in some shapes, and an element of a
+    /// constant set in others, so that `r.owner = p` has a value in all. Both sorts stay uninterpreted.
+    fn join_placeholder(&mut self) -> bool {
+        let is_free = |sort: SortVar| *self.store.node(sort) == Node::Free;
+        let sorts = || self.constants.iter().map(|(_, sort)| *sort);
+        let element = |set: SortVar| {
+            if let Node::Set(of) = self.store.node(set) { Some(self.store.root(*of)) } else { None }
+        };
+        let elements: IndexSet<SortVar> = sorts().filter_map(element).filter(|it| is_free(*it)).collect();
+        let is_placeholder = |version: SortVar| {
+            is_free(version)
+                && !elements.contains(&version)
+                && sorts().any(|sort| self.store.root(sort) == version)
+        };
+        let found = self.ambiguous_fields().into_iter().find_map(|(class, name)| {
+            let versions = self.store.versions(class, &name, &[]).into_iter();
+            let versions: IndexSet<SortVar> = versions.map(|(version, _)| self.store.root(version)).collect();
+            let placeholder = versions.iter().copied().find(|it| is_placeholder(*it))?;
+            let other = versions.iter().copied().find(|it| elements.contains(it))?;
+            (versions.len() == 2).then_some((other, placeholder))
+        });
+        found.is_some_and(|(other, placeholder)| self.store.unify(other, placeholder).is_ok())
     }
 
     /// Unifies the compatible versions of a field, if nothing else selects one.

@@ -133,8 +133,24 @@ impl Rewriter<'_> {
                 }
                 _ => of(&set),
             },
+            K::SetFilter(binder, body) => self.shifted_size(binder, body).unwrap_or_else(|| of(&set)),
             _ => of(&set),
         }
+    }
+
+    /// The size of `{k \in a..b - 1 : P(k + 1)}`, which counts items in a `Tail`. Adding 1 maps it bijectively to
+    /// `{k \in a..b : P(k)} \ {a}`, which is finite.
+    fn shifted_size(&mut self, binder: &Binder, body: &Expr) -> Option<Expr> {
+        use ExprKind as K;
+        let domain = binder.domain.as_ref()?;
+        let K::Range(low, high) = &domain.kind else { return None };
+        let shifted =
+            without_increments(body, binder.local).filter(|_| expr::mentions_free(body, binder.local))?;
+        let longer = K::Range(low.clone(), offset(high, Arithmetic::Add));
+        let same = |kind| Expr::new(kind, domain.sort.clone(), domain.span);
+        let whole = same(K::SetFilter(Binder { local: binder.local, domain: Some(same(longer)) }, shifted));
+        let whole = self.rewrite(&whole);
+        Some(self.with_elements(&whole, std::slice::from_ref(low), Arithmetic::Subtract, domain.span))
     }
 
     /// The size of a finite set with `items` added or removed, by cases on the last item: an added item
@@ -297,7 +313,7 @@ impl Rewriter<'_> {
     }
 
     /// Splits `{x \in S : P(x)}`, where `P` tests `x = e`, into the filter under the assumption `x # e`, with
-    /// `e` added or removed.
+    /// `e` added or removed. A range that ends in `e` is shortened, so that an `Append` leaves the old filter.
     fn at_one_element(&mut self, binder: &Binder, domain: &Expr, body: &Expr, set: &Expr) -> Option<Expr> {
         use ExprKind as K;
         let same = |kind| Expr::new(kind, set.sort.clone(), set.span);
@@ -308,7 +324,14 @@ impl Rewriter<'_> {
         if compared_value(&elsewhere, binder.local).is_some_and(|again| is_alpha_equivalent(&again, &value)) {
             return None;
         }
-        let others = same(K::SetFilter(binder.clone(), elsewhere));
+        let rest = match &domain.kind {
+            K::Range(low, high) if is_alpha_equivalent(high, &value) => {
+                let before = self.rewrite(&offset(high, Arithmetic::Subtract));
+                Expr::new(K::Range(low.clone(), before), domain.sort.clone(), domain.span)
+            }
+            _ => domain.clone(),
+        };
+        let others = same(K::SetFilter(Binder { local: binder.local, domain: Some(rest) }, elsewhere));
         let here = expr::substitute_one(self.program, body, binder.local, &value);
         let holds = expr::and([expr::is_in(&value, domain), here], set.span);
         let one = same(K::SetEnum(vec![value]));
@@ -384,4 +407,33 @@ fn compared_value(formula: &Expr, local: LocalId) -> Option<Expr> {
         found
     }
     search(formula, local, &mut Vec::new())
+}
+
+/// `e + 1` or `e - 1`.
+fn offset(e: &Expr, op: Arithmetic) -> Expr {
+    let int = |kind| Expr::new(kind, Sort::Int, e.span);
+    int(ExprKind::Arithmetic(op, e.clone(), int(ExprKind::Int(1))))
+}
+
+/// Replaces `local + 1` by `local`, if that variable occurs only in this form.
+fn without_increments(e: &Expr, local: LocalId) -> Option<Expr> {
+    let is_local = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == local);
+    match &e.kind {
+        ExprKind::Arithmetic(Arithmetic::Add, left, right)
+            if is_local(left) && matches!(right.kind, ExprKind::Int(1)) =>
+        {
+            Some(left.clone())
+        }
+        _ if is_local(e) || e.binders().iter().any(|binder| binder.local == local) => None,
+        _ => {
+            let mut is_possible = true;
+            let replaced = expr::map_children(e, &mut |child| {
+                without_increments(child, local).unwrap_or_else(|| {
+                    is_possible = false;
+                    child.clone()
+                })
+            });
+            is_possible.then_some(replaced)
+        }
+    }
 }

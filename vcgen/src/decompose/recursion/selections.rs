@@ -84,11 +84,21 @@ pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Opt
     let k = target(&j);
     let kept =
         expr::and([expr::is_in(&k, &up_to(&length)), pairs(&k, &j), expr::equal(&source(&k), &j)], span);
-    let all_selected = expr::for_all(&[number], expr::implies(&of(test, &j), &kept));
+    let is_shorter = compare(Comparison::Less, &length, &i);
+    let cases = [expr::implies(&of(test, &j), &kept), expr::or([of(test, &j), is_shorter.clone()], span)];
+    let all_selected = expr::for_all(&[number], expr::and(cases, span));
+    // The result is shorter by the number of rejected items, of which the first two are named.
+    let [(first, j), (second, k)] = [(); 2].map(|()| number_in(up_to(&i)));
+    let lacks_two =
+        compare(Comparison::Less, &int(K::Arithmetic(Arithmetic::Add, length.clone(), one.clone())), &i);
+    let is_second = expr::and([expr::not(&of(test, &k)), compare(Comparison::Less, &j, &k)], span);
+    let rejected = expr::and([expr::not(&of(test, &j)), expr::implies(&lacks_two, &is_second)], span);
+    let rejected = expr::quantifier(Quantifier::Exists, vec![first, second], rejected);
     let items = expr::and([only_selected, is_ordered, all_selected], span);
     let parts = [
         expr::formula(K::IsSequence(result.clone()), span),
         compare(Comparison::LessEqual, &length, &i),
+        expr::implies(&is_shorter, &rejected),
         expr::quantifier(Quantifier::Exists, mappings.to_vec(), items),
     ];
     Some(expr::for_all(std::slice::from_ref(index), expr::and(parts, span)))

@@ -51,6 +51,8 @@ pub(super) struct MeasuredSets {
     noticed: IndexMap<Key, Expr>,
     /// The sorts of the sets that depend on bound variables.
     open: IndexMap<String, Sort>,
+    /// Whether one of them is a filter, such as the holders of each lock.
+    has_open_filter: bool,
     /// Whether a size is mentioned, and not only finiteness.
     is_counting: bool,
     /// The numbers of `closed` and `open` entries that have been axiomatized, and whether for counting.
@@ -98,6 +100,22 @@ fn parts(set: &Expr) -> Vec<Expr> {
     }
 }
 
+/// The singletons that are added to or removed from a member of a `UNION`, and so perhaps to or from the union.
+fn updated_elements(set: &Expr) -> Vec<Expr> {
+    let mut found = Vec::new();
+    if let ExprKind::BigUnion(members) = &set.kind {
+        let outer = expr::free_locals(set);
+        expr::any(members, &mut |part| {
+            let is_singleton = matches!(&part.kind, ExprKind::SetEnum(items) if items.len() == 1);
+            if is_singleton && part.sort == set.sort && expr::free_locals(part).is_subset(&outer) {
+                found.push(part.clone());
+            }
+            false
+        });
+    }
+    found
+}
+
 /// The possible values of a variable: `a` and `b` in `x = a \/ x = b`.
 fn one_of(formula: &Expr, is_variable: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> {
     match &formula.kind {
@@ -125,9 +143,20 @@ impl Lowering<'_> {
         self.symbols.cancel_recording();
         if self.parameters(set).is_empty() {
             self.measured.closed.entry(key(set)).or_insert_with(|| set.clone());
+            for point in updated_elements(set) {
+                self.measured.closed.entry(key(&point)).or_insert(point);
+            }
         } else {
             let name = self.sort_name(&set.sort);
             self.measured.open.entry(name).or_insert_with(|| set.sort.clone());
+            self.measured.has_open_filter |= matches!(set.kind, ExprKind::SetFilter(..));
+            // The axioms about all sets know the subsets of a measured range to be finite.
+            if let ExprKind::SetFilter(Binder { domain: Some(range), .. }, _) = &set.kind
+                && matches!(range.kind, ExprKind::Range(..))
+                && self.parameters(range).is_empty()
+            {
+                self.measure(range);
+            }
         }
     }
 
@@ -538,6 +567,17 @@ impl Lowering<'_> {
         let is_member = self.member(inner, &element, set_term);
         vars.extend(element_vars);
         out.push(Self::quant(true, vars, implies(Term::And(vec![finite, is_member]), at_least(&size, 1))));
+        if self.measured.has_open_filter && self.measured.is_counting {
+            // One with two members has at least that size.
+            let (mut vars, set_term) = self.set_variable(sort);
+            let [(left_vars, left), (right_vars, right)] = [(); 2].map(|()| self.element_variable(inner));
+            vars.extend(left_vars.into_iter().chain(right_vars));
+            let mut premises = vec![self.is_finite_set(sort, set_term.clone())];
+            premises.extend([&left, &right].map(|element| self.member(inner, element, set_term.clone())));
+            let same = self.components_equal(inner, &left, &right, Polarity::Asserted);
+            let has_two = at_least(&self.cardinality_of(sort, set_term), 2);
+            out.push(Self::quant(true, vars, implies(Term::And(premises), Term::Or(vec![same, has_two]))));
+        }
         for bound in bounds {
             let whole = self.one(bound);
             let whole_finite = self.is_finite_set(sort, whole.clone());

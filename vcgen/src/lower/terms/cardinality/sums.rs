@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind, Form, LocalId, OperatorId, Time};
+use lang::typed::{Arithmetic, Expr, ExprKind, Form, LocalId, OperatorId, Time};
 
 use super::diagram::{Region, region_in_area};
 use super::{arith, at_most};
@@ -145,11 +145,50 @@ impl Lowering<'_> {
             let of_sort: Vec<&Sum> = sums.iter().filter(|sum| sum.set.sort == sort).collect();
             self.sums_of(&sort, &of_sort, &mut out);
         }
+        for (whole, tail) in sums.iter().flat_map(|whole| sums.iter().map(move |tail| (whole, tail))) {
+            out.extend(self.shift_axiom(whole, tail));
+        }
         self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
         [(tier, out), (tier.max(LATE), later)]
             .map(|(tier, known)| (LABEL.to_owned(), tier, Lowered::Plain(Term::And(known))))
             .into()
+    }
+
+    /// Relates a sum over `a..b` to one over `a..b - 1`, as over a sequence and its `Tail`: if each summand of the
+    /// second is the next one of the first, they differ by the summand at `a`.
+    fn shift_axiom(&mut self, whole: &Sum, tail: &Sum) -> Option<Term> {
+        let (ExprKind::Range(low, high), ExprKind::Range(tail_low, tail_high), None, None) =
+            (&whole.set.kind, &tail.set.kind, &whole.within, &tail.within)
+        else {
+            return None;
+        };
+        let int = |kind| Expr::new(kind, Sort::Int, high.span);
+        let before = int(ExprKind::Arithmetic(Arithmetic::Subtract, high.clone(), int(ExprKind::Int(1))));
+        if !is_alpha_equivalent(low, tail_low)
+            || !is_alpha_equivalent(&rewrite_closed(self.program, &before), tail_high)
+        {
+            return None;
+        }
+        let number = self.next_number();
+        let index = Term::App(
+            self.symbol(format!("{AUXILIARY}summand:{number}"), Vec::new(), VcSort::Int),
+            Vec::new(),
+        );
+        let (low, high) = (self.one(low), self.one(high));
+        let next = arith(ArithOp::Add, index.clone(), Term::Int(1));
+        let [first, shifted, own] = [(whole, &low), (whole, &next), (tail, &index)].map(|(sum, at)| {
+            self.with_local(sum.element, std::slice::from_ref(at), |this| this.one(&sum.summand))
+        });
+        let exception =
+            Term::And(vec![at_most(&low, &index), at_most(&next, &high), not(equal(own, shifted))]);
+        let [whole, tail] =
+            [whole, tail].map(|sum| arith(ArithOp::Sub, self.one(&sum.value), self.one(&sum.base)));
+        Some(Term::Or(vec![
+            not(at_most(&low, &high)),
+            exception,
+            equal(whole, arith(ArithOp::Add, first, tail)),
+        ]))
     }
 
     fn sums_of(&mut self, sort: &Sort, sums: &[&Sum], out: &mut Vec<Term>) {
