@@ -102,7 +102,7 @@ const LAST_SWEEP: [Strategy; 4] = [
     Strategy { name: "double-budget SMT", apply: |prover, state| retry::retry(prover, state, retry::DOUBLE) },
 ];
 
-/// The share of the backstop, in percent, that the earlier strategies leave to liveness theorems.
+/// The share of the backstop, in percent, that the full sweep leaves to liveness theorems.
 const LIVENESS_PERCENT: u32 = 40;
 /// The processor time for proving the result of a search, however late that has ended.
 const MIN_PROOF: Duration = Duration::from_secs(10);
@@ -248,7 +248,7 @@ pub(crate) fn prove(
             .stop
             .with_limit(|| waste.is_overdue() || reserved.is_some() && waste.time_left() < reserved, run)
     };
-    sweep(if is_plain_model { &QUICK_SWEEP } else { &[] }, first, reserved)?;
+    sweep(if is_plain_model { &QUICK_SWEEP } else { &[] }, first, None)?;
     sweep(&FULL_SWEEP, full, reserved)?;
     sweep(&LAST_SWEEP, full, None)?;
     if full.waste.is_some_and(Waste::is_out_of_time) && !state.is_complete() {

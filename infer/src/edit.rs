@@ -53,6 +53,13 @@ impl ModuleEdit {
         self.conjunct_ranges.iter().position(|range| range.contains(&(span.start as usize)))
     }
 
+    /// The position of the conjunct that consists of a name in the id of an obligation. Such an obligation has the
+    /// span of the definition.
+    pub(crate) fn conjunct_named_in(&self, obligation: &str) -> Option<usize> {
+        let text = |range: &Range<usize>| &self.text[range.start - self.at..range.end - self.at];
+        self.conjunct_ranges.iter().position(|range| obligation.split('.').any(|name| name == text(range)))
+    }
+
     /// Applies the insertion to the module's text.
     pub fn apply(&self, text: &str) -> String {
         let (before, after) = text.split_at(self.at);

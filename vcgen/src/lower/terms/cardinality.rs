@@ -100,22 +100,6 @@ fn parts(set: &Expr) -> Vec<Expr> {
     }
 }
 
-/// The singletons that are added to or removed from a member of a `UNION`, and so perhaps to or from the union.
-fn updated_elements(set: &Expr) -> Vec<Expr> {
-    let mut found = Vec::new();
-    if let ExprKind::BigUnion(members) = &set.kind {
-        let outer = expr::free_locals(set);
-        expr::any(members, &mut |part| {
-            let is_singleton = matches!(&part.kind, ExprKind::SetEnum(items) if items.len() == 1);
-            if is_singleton && part.sort == set.sort && expr::free_locals(part).is_subset(&outer) {
-                found.push(part.clone());
-            }
-            false
-        });
-    }
-    found
-}
-
 /// The possible values of a variable: `a` and `b` in `x = a \/ x = b`.
 fn one_of(formula: &Expr, is_variable: &impl Fn(&Expr) -> bool) -> Option<Vec<Expr>> {
     match &formula.kind {
@@ -143,9 +127,6 @@ impl Lowering<'_> {
         self.symbols.cancel_recording();
         if self.parameters(set).is_empty() {
             self.measured.closed.entry(key(set)).or_insert_with(|| set.clone());
-            for point in updated_elements(set) {
-                self.measured.closed.entry(key(&point)).or_insert(point);
-            }
         } else {
             let name = self.sort_name(&set.sort);
             self.measured.open.entry(name).or_insert_with(|| set.sort.clone());
@@ -593,6 +574,9 @@ impl Lowering<'_> {
             if !self.measured.is_counting {
                 continue;
             }
+            if self.measured.has_open_filter {
+                out.push(self.superset_axiom(sort, inner, bound, &whole_size));
+            }
             // A smaller one lacks an element.
             let (vars, set_term) = self.set_variable(sort);
             let is_smaller =
@@ -625,6 +609,20 @@ impl Lowering<'_> {
             out.push(Self::quant(true, vars, implies(premise, common)));
         }
         Term::And(out)
+    }
+
+    /// A finite superset of `part` is at least as large, and larger if it has another element.
+    fn superset_axiom(&mut self, sort: &Sort, inner: &Sort, part: &Expr, part_size: &Term) -> Term {
+        let (vars, set_term) = self.set_variable(sort);
+        let size = self.cardinality_of(sort, set_term.clone());
+        let [includes, is_included] = [true, false].map(|is_forward| {
+            let (vars, element) = self.element_variable(inner);
+            let sides = (self.in_atom(inner, &element, part), self.member(inner, &element, set_term.clone()));
+            Self::quant(true, vars, if is_forward { implies(sides.0, sides.1) } else { implies(sides.1, sides.0) })
+        });
+        let is_larger = Term::Lt(part_size.clone().into(), size.clone().into());
+        let conclusion = Term::And(vec![at_most(part_size, &size), Term::Or(vec![is_larger, is_included])]);
+        Self::quant(true, vars, implies(Term::And(vec![self.is_finite_set(sort, set_term), includes]), conclusion))
     }
 
     fn set_variable(&mut self, sort: &Sort) -> (Vec<(VarId, VcSort)>, Term) {
