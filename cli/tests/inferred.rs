@@ -1,53 +1,11 @@
 //! Tests of the invariants that `prove` infers for TLC models. Each model has a twin with a bug.
 
+#[path = "support/inferred_model.rs"]
+mod inferred_model;
 #[path = "support/program.rs"]
 mod program;
 
-use std::fs;
-
-use program::{command, folder};
-
-/// A model with the definitions `Init`, `Next` and `Inv`.
-struct Model<'a> {
-    name: &'a str,
-    body: &'a str,
-    constants: &'a str,
-    /// A part of the body, and a replacement for it that violates the invariant.
-    bug: (&'a str, &'a str),
-}
-
-impl Model<'_> {
-    /// Returns the exit code, the report and the log.
-    fn prove(&self, body: &str) -> (i32, String, String) {
-        // The time limit is so long that only the deterministic budgets end a search.
-        self.prove_with(body, &["--search", "600"])
-    }
-
-    fn prove_with(&self, body: &str, options: &[&str]) -> (i32, String, String) {
-        let file = folder(&format!("inferred-{}", self.name)).join("M.tla");
-        let module = format!("---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets\n{body}\n====\n");
-        let config = format!(
-            "INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\nCONSTANTS {}\n",
-            self.constants
-        );
-        fs::write(&file, module).expect("a module");
-        fs::write(file.with_extension("cfg"), config).expect("a configuration");
-        let output = command(&[&file.display().to_string(), "-vv"]).args(options).output().expect("a run");
-        let text = |bytes| String::from_utf8(bytes).expect("UTF-8");
-        (output.status.code().expect("an exit code"), text(output.stdout), text(output.stderr))
-    }
-
-    /// Asserts that the model is proved, with `expected` in the report, and that its twin is violated.
-    fn assert_proved_with(&self, expected: &str) {
-        let (code, report, _) = self.prove(self.body);
-        assert!(
-            code == 0 && report.contains("an inferred invariant") && report.contains(expected),
-            "{report}"
-        );
-        let (code, report, _) = self.prove(&self.body.replace(self.bug.0, self.bug.1));
-        assert!(code == 1 && report.contains("error[violated]"), "{report}");
-    }
-}
+use inferred_model::Model;
 
 const CREDITS: Model<'_> = Model {
     name: "credits",
@@ -128,7 +86,7 @@ Inv == done => hits = Cardinality({k \in 1..Len(a) : a[k] > 0})",
 }
 
 #[test]
-fn an_order_fact_replaces_an_induction_that_the_solver_cannot_do() {
+fn a_shortcut_replaces_an_induction_that_the_solver_cannot_do() {
     // The second conjunct is inductive, and implies `s.low <= s.high` only by infinite descent.
     let spans = Model {
         name: "spans",

@@ -176,7 +176,10 @@ impl Prover<'_> {
             };
             failed_obligations(&run).map(locate).collect()
         };
-        let failed = open.iter().filter_map(|(id, span)| of_conjunct(*span).or_else(|| change.conjunct_named_in(id))).collect();
+        let failed = open
+            .iter()
+            .filter_map(|(id, span)| of_conjunct(*span).or_else(|| change.conjunct_named_in(id)))
+            .collect();
         let dead = contradictory_premises(&run);
         Ok(Err(ProofGaps {
             unproved_conjuncts: failed,

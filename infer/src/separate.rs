@@ -9,7 +9,6 @@
 //! Invariant: every returned clause is true in every good state.
 
 mod affine;
-mod aggregates;
 mod atoms;
 mod cover;
 mod evaluate;
@@ -71,7 +70,7 @@ pub(crate) struct Language {
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
     pub(crate) n_scopes: usize,
     pub(crate) n_atoms: usize,
-    /// The extra cost of an equation with [aggregates] or products, which is hard to prove.
+    /// The extra cost of an equation with a count over the state, a sum or a product, which is hard to prove.
     pub(crate) aggregate_cost: u32,
 }
 

@@ -1,13 +1,17 @@
-//! Finds the linear equations that hold in sampled states, such as conservation laws, by Gaussian elimination.
+//! Finds the equations that hold in sampled states, such as conservation laws, by Gaussian elimination.
 //!
 //! A *column* holds the values of one number in many states. A column that is a linear combination of earlier
 //! ones yields an equation. There are too many such sums to enumerate as atoms.
+
+mod aggregates;
+mod elimination;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
 use vcgen::alpha::key;
 
-use super::aggregates::Aggregates;
+use self::aggregates::Aggregates;
+use self::elimination::{dependencies, shortened};
 use super::evaluate::{InternedState, TermEvaluator};
 use super::grammar::Grammar;
 use super::terms::{Op, Term};
@@ -69,69 +73,40 @@ pub(super) fn find_equations<'m, 's>(
         return Equations::default();
     }
     let states: Vec<&InternedState> = states.take(MAX_ROWS).collect();
-    let Numbers { constants, quantities, counts, mut sizes } = collect_numbers(grammar, names);
-    let mut aggregates = Aggregates::default();
+    let numbers = collect_numbers(grammar, names);
+    let Numbers { constants, quantities, counts, sizes } = &numbers;
+    let mut more = Aggregates::default();
     for member in grammar.aggregated_members(names) {
         let (set, role) = (grammar.terms.node(member).1[0], grammar.roles.fresh());
         let size = grammar.terms.intern(Op::Size, &[set], Sort::Int, role, COST);
         // The evaluator has a finite substitute for `Nat`, but no size.
         if states.first().is_some_and(|state| evaluator.view(&grammar.terms, state).number(size).is_some()) {
             let found = grammar.aggregates(names, member);
-            if grammar.is_constant(set) && !found.counts.is_empty() && !sizes.contains(&size) {
-                sizes.push(size);
-            }
-            aggregates.counts.extend(found.counts.into_iter().filter(|it| !counts.contains(it)));
-            aggregates.sums.extend(found.sums);
+            more.counts.extend(found.counts.into_iter().filter(|it| !counts.contains(it)));
+            more.sums.extend(found.sums);
         }
     }
-    let Aggregates { counts: mut more_counts, mut sums } = aggregates;
-    more_counts.truncate(MAX_COLUMNS);
-    sums.truncate(MAX_COLUMNS);
-    let one = number(grammar, 1);
-    let products = products(grammar, &constants, &quantities);
+    more.counts.truncate(MAX_COLUMNS);
+    more.sums.truncate(MAX_COLUMNS);
+    let (one, products) = (number(grammar, 1), products(grammar, constants, quantities));
     let terms =
-        [&[one], &sizes[..], &counts, &constants, &quantities, &more_counts, &sums, &products].concat();
-    let columns = evaluate_columns(grammar, evaluator, names, &states, terms);
-    // The equations that give the value of one of `explained` in terms of earlier columns.
-    let explain = |explained: &[Term], is_used: &dyn Fn(&Term) -> bool| {
-        let end = columns.iter().rposition(|(term, _)| explained.contains(term)).map_or(0, |last| last + 1);
-        let used: Vec<_> = columns[..end].iter().filter(|(term, _)| is_used(term)).collect();
-        let found = dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>());
-        let with_terms = |coefficients: Vec<i64>| {
-            let mut summands: Sum =
-                coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
-            summands.retain(|(coefficient, _)| *coefficient != 0);
-            Some((summands.last().map(|(_, last)| *last).filter(|it| explained.contains(it))?, summands))
-        };
-        found.into_iter().filter_map(with_terms).collect::<IndexMap<_, _>>()
-    };
-    // Counts are harder for the solver, so they explain only the quantities that nothing else does.
-    let plain = explain(&quantities, &|term| !counts.contains(term) && !sizes.contains(term));
-    let mut counted = explain(&quantities, &|term| !plain.contains_key(term) && !sizes.contains(term));
-    // "All processes but the idle ones" is shorter than a count for each other state.
-    for (quantity, summands) in explain(&quantities, &|term| !plain.contains_key(term)) {
-        if counted.get(&quantity).is_none_or(|known| summands.len() < known.len()) {
-            counted.insert(quantity, summands);
-        }
-    }
-    let (mut simple, mut aggregated): (Vec<Sum>, Vec<Sum>) =
-        (plain.into_values().chain(counted.into_values()).collect(), Vec::new());
+        [&[one], &sizes[..], counts, constants, quantities, &more.counts, &more.sums, &products].concat();
+    let columns = Columns::evaluate(grammar, evaluator, names, &states, terms);
+    let mut simple = columns.simple_equations(&numbers);
     simple.retain(|summands| !is_short(grammar, summands));
-    // A sum of few distinct amounts is a combination of the counts of each.
-    let is_simple = |term: &Term| [one].iter().chain(&constants).chain(&quantities).any(|it| it == term);
-    for found in [
-        explain(&more_counts, &|_| true),
-        explain(&sums, &|term| !grammar.is_about_number(*term)),
-        explain(&products, &|term| is_simple(term) || products.contains(term)),
-    ] {
-        // An equation between counts alone follows from simpler clauses.
-        let has_counter = |summands: &Sum| {
-            summands.iter().any(|(_, term)| quantities.contains(term) || sums.contains(term))
-        };
-        aggregated.extend(
-            shortened(found.into_values().collect()).into_iter().filter(|it| it.len() > 1 && has_counter(it)),
-        );
-    }
+    let found = [
+        columns.explain(&more.counts, &|_| true),
+        // A sum of few distinct amounts is a combination of the counts of each.
+        columns.explain(&more.sums, &|term| !grammar.is_about_number(*term)),
+        columns.explain(&products, &|term| {
+            ![sizes, counts, &more.counts, &more.sums].iter().any(|others| others.contains(term))
+        }),
+    ];
+    let mut aggregated: Vec<Sum> =
+        found.into_iter().flat_map(|it| shortened(it.into_values().collect())).collect();
+    // An equation between counts alone follows from simpler clauses.
+    let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || more.sums.contains(term);
+    aggregated.retain(|summands| summands.len() > 1 && summands.iter().any(is_counter));
     let [simple, aggregated] = [simple, aggregated]
         .map(|all| all.iter().filter_map(|summands| equation(grammar, summands, names.len())).collect());
     Equations { simple, aggregated }
@@ -148,49 +123,62 @@ fn products(grammar: &mut Grammar<'_>, constants: &[Term], quantities: &[Term]) 
     pairs.map(|pair| grammar.terms.intern(Op::Product, &pair, Sort::Int, role, COST)).collect()
 }
 
-/// Combines the equations with each other where that cancels summands.
-fn shortened(mut all: Vec<Sum>) -> Vec<Sum> {
-    for at in 0..all.len() {
-        for other in (0..all.len()).filter(|other| *other != at) {
-            let terms: IndexSet<Term> = all[at].iter().chain(&all[other]).map(|(_, term)| *term).collect();
-            let [vector, by] = [at, other].map(|it| -> Vec<i64> {
-                let coefficient =
-                    |term: &Term| all[it].iter().find(|(_, it)| it == term).map_or(0, |it| it.0);
-                terms.iter().map(coefficient).collect()
+/// Terms with their values in the same cases.
+struct Columns(Vec<(Term, Vec<i64>)>);
+
+impl Columns {
+    /// Keeps the terms that are numbers in all cases of these states.
+    fn evaluate<'m>(
+        grammar: &Grammar<'m>,
+        evaluator: &mut TermEvaluator<'m>,
+        names: &[Term],
+        states: &[&InternedState],
+        terms: Vec<Term>,
+    ) -> Self {
+        let mut columns: Vec<(Term, Vec<i64>)> = terms.into_iter().map(|term| (term, Vec::new())).collect();
+        let mut n_rows = 0;
+        for state in states {
+            evaluator.view(&grammar.terms, state).for_each_case(names, 0, &mut |view| {
+                n_rows += 1;
+                columns.retain_mut(|(term, column)| {
+                    view.number(*term).map(|value| column.push(value)).is_some()
+                });
             });
-            let pivots = (0..terms.len()).filter(|pivot| vector[*pivot] != 0 && by[*pivot] != 0);
-            for combined in pivots.filter_map(|pivot| eliminate(&vector, &by, pivot)) {
-                let sum: Sum =
-                    combined.into_iter().zip(terms.iter().copied()).filter(|it| it.0 != 0).collect();
-                if (1..all[at].len()).contains(&sum.len()) {
-                    all[at] = sum;
-                }
+            if n_rows >= MAX_ROWS {
+                break;
             }
         }
+        Self(columns)
     }
-    all
-}
 
-/// The terms that are numbers in all cases of these states, with their values.
-fn evaluate_columns<'m>(
-    grammar: &Grammar<'m>,
-    evaluator: &mut TermEvaluator<'m>,
-    names: &[Term],
-    states: &[&InternedState],
-    terms: Vec<Term>,
-) -> Vec<(Term, Vec<i64>)> {
-    let mut columns: Vec<(Term, Vec<i64>)> = terms.into_iter().map(|term| (term, Vec::new())).collect();
-    let mut n_rows = 0;
-    for state in states {
-        evaluator.view(&grammar.terms, state).for_each_case(names, 0, &mut |view| {
-            n_rows += 1;
-            columns.retain_mut(|(term, column)| view.number(*term).map(|value| column.push(value)).is_some());
-        });
-        if n_rows >= MAX_ROWS {
-            break;
-        }
+    /// The equations that give the value of one of `explained` in terms of earlier columns.
+    fn explain(&self, explained: &[Term], is_used: &dyn Fn(&Term) -> bool) -> IndexMap<Term, Sum> {
+        let end = self.0.iter().rposition(|(term, _)| explained.contains(term)).map_or(0, |last| last + 1);
+        let used: Vec<_> = self.0[..end].iter().filter(|(term, _)| is_used(term)).collect();
+        let found = dependencies(&used.iter().map(|(_, column)| &column[..]).collect::<Vec<_>>());
+        let with_terms = |coefficients: Vec<i64>| {
+            let mut summands: Sum =
+                coefficients.into_iter().zip(used.iter().map(|(term, _)| *term)).collect();
+            summands.retain(|(coefficient, _)| *coefficient != 0);
+            Some((summands.last().map(|(_, last)| *last).filter(|it| explained.contains(it))?, summands))
+        };
+        found.into_iter().filter_map(with_terms).collect()
     }
-    columns
+
+    /// An equation for each quantity that depends on the other numbers.
+    fn simple_equations(&self, Numbers { quantities, counts, sizes, .. }: &Numbers) -> Vec<Sum> {
+        // Counts are harder for the solver, so they explain only the quantities that nothing else does.
+        let plain = self.explain(quantities, &|term| !counts.contains(term) && !sizes.contains(term));
+        let mut counted =
+            self.explain(quantities, &|term| !plain.contains_key(term) && !sizes.contains(term));
+        // "All processes but the idle ones" is shorter than a count for each other state.
+        for (quantity, summands) in self.explain(quantities, &|term| !plain.contains_key(term)) {
+            if counted.get(&quantity).is_none_or(|known| summands.len() < known.len()) {
+                counted.insert(quantity, summands);
+            }
+        }
+        plain.into_values().chain(counted.into_values()).collect()
+    }
 }
 
 fn collect_numbers(grammar: &mut Grammar<'_>, names: &[Term]) -> Numbers {
@@ -289,49 +277,4 @@ fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize)
     });
     let has_sum = summands.iter().any(|(_, term)| grammar.terms.node(*term).0 == Op::Total);
     Some(grammar.terms.intern(Op::Equal, &sides, Sort::Bool, role, if has_sum { SUM_COST } else { COST }))
-}
-
-/// For each column that depends on the earlier ones, coprime coefficients with which the columns add up to zero.
-fn dependencies(columns: &[&[i64]]) -> Vec<Vec<i64>> {
-    let (mut basis, mut found) = (Vec::<(usize, Vec<i64>)>::new(), Vec::new());
-    for (position, column) in columns.iter().enumerate() {
-        // The entries after the values record which combination of the columns this is.
-        let unit = (0..columns.len()).map(|other| i64::from(other == position));
-        let extended: Vec<i64> = column.iter().copied().chain(unit).collect();
-        let reduced = basis.iter().try_fold(extended, |it, (pivot, by)| eliminate(&it, by, *pivot));
-        let Some(mut reduced) = reduced else { continue };
-        match reduced[..column.len()].iter().position(|value| *value != 0) {
-            Some(pivot) => basis.push((pivot, reduced)),
-            None => found.push(reduced.split_off(column.len())),
-        }
-    }
-    found
-}
-
-/// The primitive combination of two vectors that is zero at `pivot`, unless it overflows.
-fn eliminate(vector: &[i64], by: &[i64], pivot: usize) -> Option<Vec<i64>> {
-    let entry = |(one, other): (&i64, &i64)| {
-        one.checked_mul(by[pivot])?.checked_sub(other.checked_mul(vector[pivot])?)
-    };
-    let combined: Vec<i64> = vector.iter().zip(by).map(entry).collect::<Option<_>>()?;
-    let divisor = combined.iter().try_fold(0, |divisor, value| Some(gcd(divisor, value.checked_abs()?)))?;
-    Some(combined.into_iter().map(|value| value / divisor.max(1)).collect())
-}
-
-fn gcd(one: i64, other: i64) -> i64 {
-    if other == 0 { one } else { gcd(other, one % other) }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::dependencies;
-
-    #[test]
-    fn only_dependent_columns_give_equations() {
-        let (one, x, y) = ([1, 1, 1, 1], [0, 1, 2, 5], [3, 0, 0, 1]);
-        assert_eq!(dependencies(&[&one, &x, &y]), Vec::<Vec<i64>>::new());
-        // 2x + y + 1
-        let found = dependencies(&[&one, &x, &y, &[4, 3, 5, 12]]);
-        assert!(found == [[1, 2, 1, -1]] || found == [[-1, -2, -1, 1]], "{found:?}");
-    }
 }

@@ -618,11 +618,19 @@ impl Lowering<'_> {
         let [includes, is_included] = [true, false].map(|is_forward| {
             let (vars, element) = self.element_variable(inner);
             let sides = (self.in_atom(inner, &element, part), self.member(inner, &element, set_term.clone()));
-            Self::quant(true, vars, if is_forward { implies(sides.0, sides.1) } else { implies(sides.1, sides.0) })
+            Self::quant(
+                true,
+                vars,
+                if is_forward { implies(sides.0, sides.1) } else { implies(sides.1, sides.0) },
+            )
         });
         let is_larger = Term::Lt(part_size.clone().into(), size.clone().into());
         let conclusion = Term::And(vec![at_most(part_size, &size), Term::Or(vec![is_larger, is_included])]);
-        Self::quant(true, vars, implies(Term::And(vec![self.is_finite_set(sort, set_term), includes]), conclusion))
+        Self::quant(
+            true,
+            vars,
+            implies(Term::And(vec![self.is_finite_set(sort, set_term), includes]), conclusion),
+        )
     }
 
     fn set_variable(&mut self, sort: &Sort) -> (Vec<(VarId, VcSort)>, Term) {

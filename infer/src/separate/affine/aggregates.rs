@@ -1,15 +1,15 @@
 //! Enumerates the counts and sums that a counter may track: the holders of an object, the messages of a kind, the
 //! running tasks in a sequence, or the amounts in transit.
 //!
-//! They are too many for atoms, so they occur only in the equations that [`affine`](super::affine) computes.
+//! They are too many for atoms, so they occur only in the equations that [`affine`](super) computes.
 //! `names` are bound variables.
 
 use indexmap::IndexSet;
 use lang::sort::Sort;
 
-use super::grammar::Grammar;
-use super::terms::{Op, Term, TermInfo};
 use crate::expr::is_scalar;
+use crate::separate::grammar::Grammar;
+use crate::separate::terms::{Op, Term, TermInfo};
 
 /// The counts and sums over one set.
 #[derive(Default)]
