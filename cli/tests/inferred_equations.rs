@@ -204,3 +204,23 @@ Inv == applied = Len(log) => db = acked",
     }
     .assert_proved_with(r"i < j /\ log[j].k = log[i].k");
 }
+
+#[test]
+fn a_sum_is_bounded_if_messages_are_lost() {
+    Model {
+        name: "lossy",
+        body: r#"CONSTANTS W
+VARIABLES credit, data, buf, back
+Init == credit = W /\ data = <<>> /\ buf = <<>> /\ back = 0
+Send == credit > 0 /\ credit' = credit - 1 /\ data' = Append(data, "m") /\ UNCHANGED <<buf, back>>
+Arrive == data # <<>> /\ data' = Tail(data) /\ buf' = Append(buf, Head(data)) /\ UNCHANGED <<credit, back>>
+Lose == data # <<>> /\ data' = Tail(data) /\ UNCHANGED <<credit, back, buf>>
+Consume == buf # <<>> /\ buf' = Tail(buf) /\ back' = back + 1 /\ UNCHANGED <<credit, data>>
+Refund == back > 0 /\ credit' = credit + back /\ back' = 0 /\ UNCHANGED <<data, buf>>
+Next == Send \/ Arrive \/ Lose \/ Consume \/ Refund
+Inv == Len(buf) <= W"#,
+        constants: "W = 3",
+        bug: ("credit > 0", "credit >= 0"),
+    }
+    .assert_proved_with("+ credit =< W");
+}

@@ -28,6 +28,8 @@ use crate::vocabulary::WordId;
 /// The initial and the maximum number of sample states of the first instance.
 const FIRST_STATES: usize = 400;
 const MAX_STATES: usize = 25_600;
+/// The number of states of all instances at which the samples stop growing, to save memory.
+const MAX_STATES_TO_DOUBLE: usize = 32_000;
 /// The number of new candidates after which more states are sampled, as long as these falsify some.
 const CANDIDATES_PER_GROWTH: usize = 8;
 /// The number of states explored from a state that is presumed reachable.
@@ -322,7 +324,9 @@ impl<'a> Pool<'a> {
         let n_before = self.alive.len();
         loop {
             let n_alive = self.alive.len();
-            self.grow_to(MAX_STATES.min(2 * self.n_states));
+            if self.separator.n_good() < MAX_STATES_TO_DOUBLE {
+                self.grow_to(MAX_STATES.min(2 * self.n_states));
+            }
             if self.alive.len() + 1 >= n_alive {
                 break;
             }

@@ -4,6 +4,7 @@
 //! ones yields an equation. There are too many such sums to enumerate as atoms.
 
 mod aggregates;
+mod bounds;
 mod elimination;
 
 use indexmap::{IndexMap, IndexSet};
@@ -26,6 +27,8 @@ const MAX_SUMMANDS: usize = 7;
 const COST: u32 = 1;
 /// The cost of an equation with a sum over a set, which often only adds up a law that holds for each process.
 const SUM_COST: u32 = 3;
+/// The extra cost of an inequality, which is weaker than an equation of the same terms.
+const BOUND_COST: u32 = 1;
 /// The maximum number of numbers that are multiplied with each other.
 const MAX_FACTORS: usize = 6;
 
@@ -47,7 +50,7 @@ struct Numbers {
 #[derive(Default)]
 pub(super) struct Equations {
     pub(super) simple: Vec<Term>,
-    /// Those with [`Aggregates`] or products.
+    /// Those with [`Aggregates`] or products, and inequalities.
     aggregated: Vec<Term>,
 }
 
@@ -107,8 +110,16 @@ pub(super) fn find_equations<'m, 's>(
     // An equation between counts alone follows from simpler clauses.
     let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || more.sums.contains(term);
     aggregated.retain(|summands| summands.len() > 1 && summands.iter().any(is_counter));
-    let [simple, aggregated] = [simple, aggregated]
-        .map(|all| all.iter().filter_map(|summands| equation(grammar, summands, names.len())).collect());
+    let [simple, mut aggregated]: [Vec<Term>; 2] = [simple, aggregated].map(|all| {
+        all.iter().filter_map(|summands| relation(grammar, Op::Equal, summands, names.len())).collect()
+    });
+    let amounts: Vec<Term> =
+        quantities.iter().chain(&more.sums).copied().filter(|it| grammar.is_stock(*it)).collect();
+    let limits = [&[one], &constants[..], sizes].concat();
+    for excess in columns.bounded_sums(&amounts, &[&counts[..], &more.counts].concat(), &limits) {
+        let is_exceeded = relation(grammar, Op::Less, &excess, names.len());
+        aggregated.extend(is_exceeded.map(|it| grammar.atom(Op::Not, &[it], BOUND_COST)));
+    }
     Equations { simple, aggregated }
 }
 
@@ -251,9 +262,9 @@ fn is_short(grammar: &Grammar<'_>, summands: &[(i64, Term)]) -> bool {
         || summands.iter().any(|(_, term)| is_indicator(*term)) && n_numbers < 2
 }
 
-/// The atom that a sum is 0, written without subtraction. Returns `None` if it is implausible, or has no need of
+/// The atom that a sum is 0, or for `Op::Less` that its sign is not that of its last coefficient, written without subtraction. Returns `None` if it is implausible, or has no need of
 /// the bound variable.
-fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
+fn relation(grammar: &mut Grammar<'_>, op: Op, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
     let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
     if largest_coefficient(grammar, summands) > MAX_COEFFICIENT
         || summands.len() > MAX_SUMMANDS
@@ -276,5 +287,5 @@ fn equation(grammar: &mut Grammar<'_>, summands: &[(i64, Term)], n_names: usize)
         sum.unwrap_or_else(|| number(grammar, 0))
     });
     let has_sum = summands.iter().any(|(_, term)| grammar.terms.node(*term).0 == Op::Total);
-    Some(grammar.terms.intern(Op::Equal, &sides, Sort::Bool, role, if has_sum { SUM_COST } else { COST }))
+    Some(grammar.terms.intern(op, &sides, Sort::Bool, role, if has_sum { SUM_COST } else { COST }))
 }

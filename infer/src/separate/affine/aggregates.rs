@@ -81,6 +81,14 @@ impl Grammar<'_> {
             && (self.terms.vocabulary.counters.contains(&info.role) || self.terms.node(term).0 == Op::Size)
     }
 
+    /// Whether a term is an amount that the state holds, or a sum of them, rather than one that the module computes.
+    pub(super) fn is_stock(&self, term: Term) -> bool {
+        match self.terms.node(term).0 {
+            Op::Word(_) => false,
+            op => op == Op::Total || self.is_amount(term),
+        }
+    }
+
     /// Whether an atom is a flag of a member, or says that one of its attributes has a given value or a given member.
     fn is_selector(&self, atom: Term, member: Term) -> bool {
         let is_attribute = |side: &Term| self.terms[*side].depth() == self.terms[member].depth();

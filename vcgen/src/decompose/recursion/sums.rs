@@ -59,33 +59,13 @@ pub(crate) struct Sum {
 /// Recognizes the definition of a recursive operator as a sum.
 pub(crate) fn recognize_sum(program: &Program, operator: OperatorId) -> Option<SumDefinition> {
     let definition = &program.module.operators[operator];
-    if let ExprKind::Function(Binder { local, domain: Some(domain) }, body) = &definition.body.kind {
-        if body.sort != Sort::Int || !is_set(program, *local) {
-            return None;
+    let sum = match &definition.body.kind {
+        ExprKind::Function(binder, body) => {
+            sum_over_argument(program, operator, Time::Now, &definition.params, binder, body)?
         }
-        let within = subset_domain(&unfold_all(program, domain))?;
-        let call_argument = |e: &Expr| match &e.kind {
-            ExprKind::Index(function, argument) => {
-                (is_self_call(function, operator, Time::Now, &definition.params, None))
-                    .then(|| argument.clone())
-            }
-            _ => None,
-        };
-        let (element, summand, base) =
-            match_sum_body(program, &unfold_all(program, body), *local, &call_argument)?;
-        let params = definition.params.clone();
-        return Some(SumDefinition {
-            params,
-            is_unprimed: true,
-            position: None,
-            within: Some(within),
-            element,
-            summand,
-            base,
-        });
-    }
-    let adds = sum_over_parameter(program, operator, Time::Now, &definition.params, &definition.body)?;
-    Some(SumDefinition { is_unprimed: true, ..adds })
+        _ => sum_over_parameter(program, operator, Time::Now, &definition.params, &definition.body)?,
+    };
+    Some(SumDefinition { is_unprimed: true, ..sum })
 }
 
 /// Recognizes a sum in the post-state equation of an operator, in which next values are substituted.
@@ -94,21 +74,68 @@ pub(crate) fn recognize_primed_sum(
     operator: OperatorId,
     equation: &Expr,
 ) -> Option<SumDefinition> {
-    let mut stated = equation.clone();
+    // The equation of a function follows that of its domain, and binds the argument last.
+    let (mut stated, mut last_binder) = (equation, None);
     loop {
         stated = match &stated.kind {
-            ExprKind::Quantifier(Quantifier::Forall, _, inner) | ExprKind::Implies(_, inner) => inner.clone(),
+            ExprKind::Quantifier(Quantifier::Forall, binders, inner) => {
+                last_binder = binders.last();
+                inner
+            }
+            ExprKind::Implies(_, inner) => inner,
+            ExprKind::And(parts) => parts.last()?,
             _ => break,
         };
     }
     let ExprKind::Equal(left, right) = &stated.kind else { return None };
-    let ExprKind::Apply(applied, args, Time::Next) = &left.kind else { return None };
     let name = |arg: &Expr| match arg.kind {
         ExprKind::Local(id) => Some(id),
         _ => None,
     };
-    let params: Vec<LocalId> = args.iter().map(name).collect::<Option<_>>()?;
-    (*applied == operator).then(|| sum_over_parameter(program, operator, Time::Next, &params, right))?
+    let (applied, binder) = match &left.kind {
+        ExprKind::Index(function, argument) => {
+            (function, Some(last_binder.filter(|binder| name(argument) == Some(binder.local))?))
+        }
+        _ => (left, None),
+    };
+    let ExprKind::Apply(id, args, Time::Next) = &applied.kind else { return None };
+    let params: Vec<LocalId> = args.iter().map(name).collect::<Option<_>>().filter(|_| *id == operator)?;
+    match binder {
+        Some(binder) => sum_over_argument(program, operator, Time::Next, &params, binder, right),
+        None => sum_over_parameter(program, operator, Time::Next, &params, right),
+    }
+}
+
+/// Recognizes a sum over the argument of a function.
+fn sum_over_argument(
+    program: &Program,
+    operator: OperatorId,
+    time: Time,
+    params: &[LocalId],
+    Binder { local, domain }: &Binder,
+    body: &Expr,
+) -> Option<SumDefinition> {
+    if body.sort != Sort::Int || !is_set(program, *local) {
+        return None;
+    }
+    let within = Some(subset_domain(&unfold_all(program, domain.as_ref()?))?);
+    let call_argument = |e: &Expr| match &e.kind {
+        ExprKind::Index(function, argument) => {
+            is_self_call(function, operator, time, params, None).then(|| argument.clone())
+        }
+        _ => None,
+    };
+    let (element, summand, base) =
+        match_sum_body(program, &unfold_all(program, body), *local, &call_argument)?;
+    Some(SumDefinition {
+        params: params.to_vec(),
+        is_unprimed: false,
+        position: None,
+        within,
+        element,
+        summand,
+        base,
+    })
 }
 
 fn is_set(program: &Program, local: LocalId) -> bool {

@@ -16,7 +16,7 @@ mod diagram;
 mod majorities;
 mod sums;
 
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
 
@@ -24,7 +24,7 @@ use self::majorities::Majorities;
 use self::sums::Sums;
 use super::super::clauses::Lowered;
 use super::{Lowering, Polarity, equal, implies, not};
-use crate::alpha::{Key, key};
+use crate::alpha::{Key, key, key_with};
 use crate::expr;
 use crate::rewrite::rewrite_closed;
 use crate::size_test::{SizeTest, comprehension_base};
@@ -51,6 +51,8 @@ pub(super) struct MeasuredSets {
     noticed: IndexMap<Key, Expr>,
     /// The sorts of the sets that depend on bound variables.
     open: IndexMap<String, Sort>,
+    /// Those of them that are stated to be finite.
+    bounded: IndexSet<Key>,
     /// Whether one of them is a filter, such as the holders of each lock.
     has_open_filter: bool,
     /// Whether a size is mentioned, and not only finiteness.
@@ -131,13 +133,32 @@ impl Lowering<'_> {
             let name = self.sort_name(&set.sort);
             self.measured.open.entry(name).or_insert_with(|| set.sort.clone());
             self.measured.has_open_filter |= matches!(set.kind, ExprKind::SetFilter(..));
-            // The axioms about all sets know the subsets of a measured range to be finite.
-            if let ExprKind::SetFilter(Binder { domain: Some(range), .. }, _) = &set.kind
-                && matches!(range.kind, ExprKind::Range(..))
-                && self.parameters(range).is_empty()
-            {
-                self.measure(range);
+            self.state_finite_if_bounded(set);
+        }
+    }
+
+    /// States that a filter of a range, or of the domain of a sequence, is finite for all values of the bound
+    /// variables in it.
+    fn state_finite_if_bounded(&mut self, set: &Expr) {
+        let ExprKind::SetFilter(Binder { domain: Some(base), .. }, _) = &set.kind else { return };
+        let is_bounded = match &base.kind {
+            ExprKind::Range(..) => expr::bool(true, set.span),
+            ExprKind::Domain(function) if base.sort == Sort::Set(Sort::Int.into()) => {
+                expr::formula(ExprKind::IsSequence(function.clone()), set.span)
             }
+            _ => return,
+        };
+        let parameters = self.parameters(set);
+        if self.measured.bounded.insert(key_with(set, &parameters)) {
+            // The axiom quantifies over the parameters itself, so the outer bindings do not apply.
+            let saved = std::mem::take(&mut self.bound);
+            let (vars, is_finite) = self.binding(&parameters, |this| {
+                let element = this.one(set);
+                implies(this.formula(&is_bounded, Polarity::Refuted), this.is_finite_set(&set.sort, element))
+            });
+            self.bound = saved;
+            let label = format!("definition:{}", self.cardinality_symbol(&set.sort));
+            self.axioms.push((label, Self::quant(true, vars, is_finite)));
         }
     }
 
