@@ -309,3 +309,23 @@ Inv == \A a, b \in Node : a \in peers[b] <=> b \in peers[a]",
     model.assert_proved_with(r"peers \in [Node -> SUBSET Node]");
     assert!(!model.prove(model.body).2.contains("strategy: postponed SMT"));
 }
+
+#[test]
+fn a_property_that_is_inferred_is_proved_although_another_is_not() {
+    let model = Model {
+        name: "partial",
+        body: r#"CONSTANTS Proc, N
+VARIABLES pc, lock, x
+Init == pc = [p \in Proc |-> "idle"] /\ lock = FALSE /\ x = N
+Acquire(p) == pc[p] = "idle" /\ ~lock /\ lock' = TRUE /\ pc' = [pc EXCEPT ![p] = "in"] /\ UNCHANGED x
+Release(p) == pc[p] = "in" /\ lock' = FALSE /\ pc' = [pc EXCEPT ![p] = "idle"] /\ UNCHANGED x
+Collatz == x' = (IF x % 2 = 0 THEN x \div 2 ELSE 3 * x + 1) /\ UNCHANGED <<pc, lock>>
+Next == Collatz \/ \E p \in Proc : Acquire(p) \/ Release(p)
+Inv == x # 3 * N
+Mutex == [](\A p, q \in Proc : pc[p] = "in" /\ pc[q] = "in" => p = q)"#,
+        constants: "Proc = {a, b} N = 27\nPROPERTY Mutex",
+        bug: ("", ""),
+    };
+    let (_, report, _) = model.prove_with(model.body, &[]);
+    assert!(report.contains("Inv: not proved") && report.contains("Mutex: proved"), "{report}");
+}

@@ -3,6 +3,9 @@
 //! `claim` in names means a property to prove.
 
 use anyhow::Result;
+use eval::search::Predicate;
+use lang::print_typed::expr as print;
+use lang::typed::Operator;
 
 use crate::counterexamples::Goal;
 use crate::edit::InvariantForm;
@@ -29,7 +32,7 @@ impl StageContext<'_> {
             let mut complete = protocol.claims_of_theorems.clone();
             complete.retain(|(_, own)| own.iter().all(|claim| claims.contains(claim)));
             let texts: Vec<String> =
-                claims.iter().map(|claim| self.claim_text(*claim)).chain(printed.texts).collect();
+                claims.iter().map(|claim| self.claim_formula(*claim)).chain(printed.texts).collect();
             match self.prove_conjuncts(&texts, InvariantForm::Lemmas, Effort::Brief)? {
                 Ok((change, run)) => {
                     let theorems =
@@ -53,6 +56,13 @@ impl StageContext<'_> {
             }
         }
         Ok(None)
+    }
+
+    /// A property as a conjunct. Its name will not do if that is the name of `[]P`.
+    fn claim_formula(&self, claim: usize) -> String {
+        let (module, Predicate { name, formula, .. }) = (self.explorer.module, &self.claims.of_states[claim]);
+        let is_other = |it: &Operator| it.name == *name && !it.body.same_node(formula);
+        if module.operators.iter().any(is_other) { print(module, formula) } else { self.claim_text(claim) }
     }
 
     /// Selects the candidates for the properties that are still goals, unless that is of no use. With

@@ -50,6 +50,8 @@ struct Numbers {
 #[derive(Default)]
 pub(super) struct Equations {
     pub(super) simple: Vec<Term>,
+    /// Those that the grammar generates too.
+    pub(super) short: Vec<Term>,
     /// Those with [`Aggregates`] or products, and inequalities.
     aggregated: Vec<Term>,
 }
@@ -95,8 +97,11 @@ pub(super) fn find_equations<'m, 's>(
     let terms =
         [&[one], &sizes[..], counts, constants, quantities, &more.counts, &more.sums, &products].concat();
     let columns = Columns::evaluate(grammar, evaluator, names, &states, terms);
-    let mut simple = columns.simple_equations(&numbers);
-    simple.retain(|summands| !is_short(grammar, summands));
+    let (mut short, simple): (Vec<Sum>, Vec<Sum>) =
+        columns.simple_equations(&numbers).into_iter().partition(|summands| is_short(grammar, summands));
+    short.retain(|summands| {
+        summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state()).count() > 1
+    });
     let found = [
         columns.explain(&more.counts, &|_| true),
         // A sum of few distinct amounts is a combination of the counts of each.
@@ -110,7 +115,7 @@ pub(super) fn find_equations<'m, 's>(
     // An equation between counts alone follows from simpler clauses.
     let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || more.sums.contains(term);
     aggregated.retain(|summands| summands.len() > 1 && summands.iter().any(is_counter));
-    let [simple, mut aggregated]: [Vec<Term>; 2] = [simple, aggregated].map(|all| {
+    let [short, simple, mut aggregated]: [Vec<Term>; 3] = [short, simple, aggregated].map(|all| {
         all.iter().filter_map(|summands| relation(grammar, Op::Equal, summands, names.len())).collect()
     });
     let amounts: Vec<Term> =
@@ -120,7 +125,7 @@ pub(super) fn find_equations<'m, 's>(
         let is_exceeded = relation(grammar, Op::Less, &excess, names.len());
         aggregated.extend(is_exceeded.map(|it| grammar.atom(Op::Not, &[it], BOUND_COST)));
     }
-    Equations { simple, aggregated }
+    Equations { simple, short, aggregated }
 }
 
 /// The products of two numbers, if the module multiplies or divides unknowns.

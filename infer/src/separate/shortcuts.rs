@@ -38,7 +38,7 @@ impl Separator<'_> {
     fn equations(&mut self, names: &[Term]) -> Vec<Alternatives> {
         let states = self.order.iter().map(|position| &self.good[*position].0);
         let equations = affine::find_equations(&mut self.grammar, &mut self.evaluator, names, states);
-        equations.simple.into_iter().map(|atom| vec![vec![(atom, true)]]).collect()
+        equations.simple.into_iter().chain(equations.short).map(|atom| vec![vec![(atom, true)]]).collect()
     }
 
     /// For two numbers of one role, the strict comparison, or else the weak one.
