@@ -83,10 +83,8 @@ impl Grammar<'_> {
 
     /// Whether a term is an amount that the state holds, or a sum of them, rather than one that the module computes.
     pub(super) fn is_stock(&self, term: Term) -> bool {
-        match self.terms.node(term).0 {
-            Op::Word(_) => false,
-            op => op == Op::Total || self.is_amount(term),
-        }
+        let op = self.terms.node(term).0;
+        op == Op::Total || !matches!(op, Op::Word(_)) && self.is_amount(term)
     }
 
     /// Whether an atom is a flag of a member, or says that one of its attributes has a given value or a given member.
