@@ -5,7 +5,10 @@ mod inferred_model;
 #[path = "support/program.rs"]
 mod program;
 
+use std::fs;
+
 use inferred_model::Model;
+use program::{command, folder};
 
 const CREDITS: Model<'_> = Model {
     name: "credits",

@@ -56,8 +56,7 @@ Init == q = <<>> /\ used = 0
 Enq(n) == used + n <= L /\ q' = Append(q, n) /\ used' = used + n
 Deq == q # <<>> /\ q' = Tail(q) /\ used' = used - Head(q)
 Next == Deq \/ \E n \in 1..L : Enq(n)
-Inv == used \in 0..L
-",
+Inv == used \in 0..L",
         constants: "L = 4",
         bug: ("used - Head(q)", "used - Head(q) - 1"),
     }

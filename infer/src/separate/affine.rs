@@ -119,7 +119,7 @@ pub(super) fn find_equations<'m, 's>(
         all.iter().filter_map(|summands| relation(grammar, Op::Equal, summands, names.len())).collect()
     });
     let amounts: Vec<Term> =
-        quantities.iter().chain(&more.sums).copied().filter(|it| grammar.is_stock(*it)).collect();
+        quantities.iter().chain(&more.sums).copied().filter(|it| grammar.is_stored_amount(*it)).collect();
     let limits = [&[one], &constants[..], sizes].concat();
     for excess in columns.bounded_sums(&amounts, &[&counts[..], &more.counts].concat(), &limits) {
         let is_exceeded = relation(grammar, Op::Less, &excess, names.len());
@@ -267,8 +267,8 @@ fn is_short(grammar: &Grammar<'_>, summands: &[(i64, Term)]) -> bool {
         || summands.iter().any(|(_, term)| is_indicator(*term)) && n_numbers < 2
 }
 
-/// The atom that a sum is 0, or for `Op::Less` that its sign is not that of its last coefficient, written without subtraction. Returns `None` if it is implausible, or has no need of
-/// the bound variable.
+/// The atom that compares the summands with the sign of the last, on the left, with the others. Returns `None` if it
+/// is implausible, or has no need of the bound variable.
 fn relation(grammar: &mut Grammar<'_>, op: Op, summands: &[(i64, Term)], n_names: usize) -> Option<Term> {
     let depth = summands.iter().map(|(_, term)| grammar.terms[*term].depth()).max()?;
     if largest_coefficient(grammar, summands) > MAX_COEFFICIENT

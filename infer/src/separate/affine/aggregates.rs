@@ -82,7 +82,7 @@ impl Grammar<'_> {
     }
 
     /// Whether a term is an amount that the state holds, or a sum of them, rather than one that the module computes.
-    pub(super) fn is_stock(&self, term: Term) -> bool {
+    pub(super) fn is_stored_amount(&self, term: Term) -> bool {
         let op = self.terms.node(term).0;
         op == Op::Total || !matches!(op, Op::Word(_)) && self.is_amount(term)
     }
