@@ -108,7 +108,7 @@ impl<'a> Chooser<'a> {
         facts.retain(|id| !chosen.contains(id));
         facts.truncate(MAX_SHORTCUTS);
         if !facts.is_empty() {
-            // The selection stays, since a shortcut may make a part of it redundant by as long an argument.
+            // Keep the selection: a conjunct that a shortcut makes redundant may follow only by a long argument.
             self.roots.extend(facts.iter().copied().chain(chosen).map(Goal::Candidate));
         }
         !facts.is_empty()

@@ -70,7 +70,8 @@ pub(crate) struct Language {
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
     pub(crate) n_scopes: usize,
     pub(crate) n_atoms: usize,
-    /// The extra cost of an inequality, or of an equation with a count over the state, a sum or a product, which is hard to prove.
+    /// The extra cost of an inequality, or of an equation with a count over the state, a sum or a product.
+    /// These are hard to prove.
     pub(crate) aggregate_cost: u32,
 }
 

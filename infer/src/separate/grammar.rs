@@ -277,7 +277,7 @@ impl<'m> Grammar<'m> {
             return vec![Variant { tag: None, fields: fields.collect() }];
         };
         let variant = |value: &WordId| {
-            // A tag without a constructor of its own is computed, or set by `EXCEPT`.
+            // A tag that occurs in no record constructor is computed, or set by `EXCEPT`.
             let has = |form: &RecordForm, tag: Option<WordId>| form.fields.get(at) == Some(&tag);
             let tag = [Some(*value), None].into_iter().find(|tag| forms().any(|form| has(form, *tag)));
             let entry = forms().filter(move |form| tag.is_none_or(|tag| has(form, tag)));
