@@ -47,7 +47,7 @@ jobs:
       - name: Install both packages, and prove a specification without the build's copy of Z3
         run: |
           rm -r "${XDG_DATA_HOME:-$HOME/.local/share}/paxprove"
-          python3 packaging/trial.py dist specs/multipaxos.pax
+          python3 dev/packaging/trial.py dist specs/multipaxos.pax
       - uses: actions/upload-artifact@v4
         with:
           name: paxprove-linux-x86_64

@@ -26,7 +26,7 @@ const PLANTED_BUG: [&str; 2] =
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let program = env::var("PAXPROVE").unwrap_or_else(|_| "paxprove".to_owned());
     println!("cargo::rerun-if-env-changed=PAXPROVE");
-    println!("cargo::rerun-if-changed=../../extract");
+    println!("cargo::rerun-if-changed=../../tools/extract");
     println!("cargo::rerun-if-changed=../../specs/adob/large/genjolteon_votes.pax");
     println!("cargo::rustc-env=PAXPROVE={program}");
     let out = env::var("OUT_DIR")?;

@@ -1,0 +1,147 @@
+#!/usr/bin/env python3
+"""Packs a program that was built into what people install: `package.py PROGRAM LIBRARY FOLDER`.
+
+PROGRAM is the `paxprove` that Cargo built, LIBRARY the Z3 that it is linked to.  Into FOLDER come a tarball, which
+runs wherever it is unpacked, and a wheel for pip.  Both hold `bin/paxprove` and `lib/libz3...`, where the program
+looks for the library (its run path begins with `$ORIGIN/../lib`), so neither needs anything of the builder's.
+
+The wheel holds no Python, and the program is built already: so it is written here, by the standard library alone,
+rather than by a tool that would build everything again.
+"""
+
+import base64
+import hashlib
+import io
+import pathlib
+import platform
+import shutil
+import stat
+import subprocess
+import sys
+import tarfile
+import tempfile
+import zipfile
+
+NAME = "paxprove"
+SUMMARY = "Proves invariants of distributed protocols that are written in TLA+"
+# The license of the program, and that of Z3, as an SPDX expression.
+LICENSE = "(MIT OR Apache-2.0) AND MIT"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+LICENSE_FILES = [ROOT / "LICENSE-APACHE", ROOT / "LICENSE-MIT", ROOT / "dev/packaging/LICENSE-Z3"]
+
+
+class Failure(Exception):
+    """What the user is told, without a traceback."""
+
+
+def main() -> None:
+    """Writes both packages, and prints where they are."""
+    if len(sys.argv) != 4:
+        raise Failure("usage: package.py PROGRAM LIBRARY FOLDER")
+    program, library, folder = (pathlib.Path(argument) for argument in sys.argv[1:])
+    folder.mkdir(parents=True, exist_ok=True)
+    version = version_of(program)
+    with tempfile.TemporaryDirectory() as scratch:
+        files = {
+            f"bin/{NAME}": stripped(program, pathlib.Path(scratch)),
+            f"lib/{loaded_name(program)}": library.read_bytes(),
+        }
+    licenses = {path.name: path.read_bytes() for path in LICENSE_FILES}
+    for path in (tarball(folder, version, files | licenses), wheel(folder, version, files, licenses)):
+        print(path)
+
+
+def version_of(program: pathlib.Path) -> str:
+    """The version that the program says it has."""
+    words = run([str(program), "--version"]).split()
+    if len(words) < 2 or words[0] != NAME:
+        raise Failure(f"{program} does not say its version")
+    return words[1]
+
+
+def loaded_name(program: pathlib.Path) -> str:
+    """The name by which the program asks for Z3."""
+    if sys.platform == "darwin":
+        lines = run(["otool", "-L", str(program)]).splitlines()
+        names = [pathlib.PurePath(line.split()[0]).name for line in lines if "libz3" in line]
+    else:
+        lines = run(["readelf", "-d", str(program)]).splitlines()
+        names = [line.split("[")[1].rstrip("]") for line in lines if "(NEEDED)" in line and "libz3" in line]
+    if len(names) != 1:
+        raise Failure(f"{program} is not linked to a shared Z3; it can be copied as it is")
+    return names[0]
+
+
+def stripped(program: pathlib.Path, scratch: pathlib.Path) -> bytes:
+    """The program without what only a debugger reads."""
+    copy = scratch / program.name
+    shutil.copy(program, copy)
+    run(["strip", "-S", str(copy)])
+    if sys.platform == "darwin":
+        # Stripping may invalidate the signature, without which macOS on arm64 does not start a program.
+        run(["codesign", "--force", "--sign", "-", str(copy)])
+    return copy.read_bytes()
+
+
+def run(command: list[str]) -> str:
+    """What a command prints."""
+    try:
+        return subprocess.run(command, check=True, capture_output=True, text=True).stdout
+    except (OSError, subprocess.CalledProcessError) as error:
+        raise Failure(f"`{' '.join(command)}` failed: {getattr(error, 'stderr', None) or error}") from error
+
+
+def system() -> str:
+    """System and machine, as in the name of a wheel."""
+    machine = platform.machine().replace("-", "_")
+    if sys.platform == "darwin":
+        release = ".".join(platform.mac_ver()[0].split(".")[:1])
+        return f"macosx_{release}_0_{machine}"
+    return f"linux_{machine}"
+
+
+def tarball(folder: pathlib.Path, version: str, files: dict[str, bytes]) -> pathlib.Path:
+    """Writes `paxprove-VERSION-SYSTEM.tar.gz`."""
+    stem = f"{NAME}-{version}-{system()}"
+    path = folder / f"{stem}.tar.gz"
+    with tarfile.open(path, "w:gz", compresslevel=6) as archive:
+        for name, content in files.items():
+            entry = tarfile.TarInfo(f"{stem}/{name}")
+            entry.size, entry.mode = len(content), 0o755 if name.startswith(("bin/", "lib/")) else 0o644
+            archive.addfile(entry, io.BytesIO(content))
+    return path
+
+
+def wheel(folder: pathlib.Path, version: str, files: dict[str, bytes], licenses: dict[str, bytes]) -> pathlib.Path:
+    """Writes a wheel: `bin/` is where pip puts scripts, `lib/` lies beside it."""
+    stem, tag = f"{NAME}-{version}", f"py3-none-{system()}"
+    places = {"bin/": f"{stem}.data/scripts/", "lib/": f"{stem}.data/data/lib/"}
+    content = {places[name[:4]] + name[4:]: data for name, data in files.items()}
+    metadata = f"Metadata-Version: 2.4\nName: {NAME}\nVersion: {version}\nSummary: {SUMMARY}\n"
+    metadata += f"License-Expression: {LICENSE}\n" + "".join(f"License-File: {name}\n" for name in licenses)
+    content |= {f"{stem}.dist-info/licenses/{name}": text for name, text in licenses.items()}
+    kind = f"Wheel-Version: 1.0\nGenerator: {NAME}\nRoot-Is-Purelib: false\nTag: {tag}\n"
+    content[f"{stem}.dist-info/METADATA"] = metadata.encode()
+    content[f"{stem}.dist-info/WHEEL"] = kind.encode()
+    record = "".join(f"{name},sha256={digest(data)},{len(data)}\n" for name, data in content.items())
+    content[f"{stem}.dist-info/RECORD"] = f"{record}{stem}.dist-info/RECORD,,\n".encode()
+    path = folder / f"{stem}-{tag}.whl"
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, data in content.items():
+            entry = zipfile.ZipInfo(name)
+            entry.external_attr = (stat.S_IFREG | (0o755 if ".data/" in name else 0o644)) << 16
+            entry.compress_type = zipfile.ZIP_DEFLATED
+            archive.writestr(entry, data)
+    return path
+
+
+def digest(data: bytes) -> str:
+    """A hash as wheels write it."""
+    return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).rstrip(b"=").decode()
+
+
+if __name__ == "__main__":
+    try:
+        main()
+    except (Failure, OSError) as failure:
+        sys.exit(f"{failure}")

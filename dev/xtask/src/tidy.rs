@@ -1,0 +1,374 @@
+//! Checks of the repository's conventions. Each rule returns its violations, and [`tidy`] reports them all.
+//!
+//! The rules also run as a test of this crate, so `cargo test` covers `cargo xtask tidy`.
+
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use crate::Problem;
+
+/// The protocol-independent crates, whose code must not mention names from a particular spec.
+const GENERIC_CRATES: [&str; 16] = [
+    "lang",
+    "kernel",
+    "tools/confirm",
+    "checker",
+    "vcgen",
+    "solver",
+    "search/eval",
+    "search/refute",
+    "engine",
+    "tools/studies",
+    "search/infer",
+    "tools/report",
+    "tools/server",
+    "search/liveness",
+    "tools/conform",
+    "tools/extract",
+];
+/// Names from particular specs.
+const SPEC_NAMES: [&str; 10] = [
+    "SafeAt", "VotedFor", "WontVote", "accVoted", "aVoted", "maxVBal", "MsgInv", "Phase1", "Phase2",
+    "Acceptor",
+];
+/// The directories whose code creates diagnostics.
+const DIAGNOSTIC_DIRS: [&str; 8] = [
+    "tools/extract/src/",
+    "lang/src/",
+    "checker/src/",
+    "vcgen/src/",
+    "engine/src/",
+    "tools/studies/src/",
+    "tools/report/src/",
+    "cli/src/",
+];
+/// The folder of each crate, and the workspace crates that it may depend on.
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 19] = [
+    ("lang", &[]),
+    ("vcgen", &["lang"]),
+    ("solver", &["lang", "vcgen"]),
+    ("kernel", &["lang"]),
+    ("tools/confirm", &["lang", "kernel", "vcgen", "solver", "engine"]),
+    ("checker", &["lang"]),
+    ("tools/conform", &["lang", "checker"]),
+    ("search/eval", &["lang", "checker"]),
+    ("search/refute", &["lang", "eval"]),
+    ("search/liveness", &["lang", "vcgen", "eval"]),
+    ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute", "liveness"]),
+    ("tools/studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
+    ("search/infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
+    ("tools/report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("tools/extract", &["lang", "vcgen", "engine"]),
+    ("tools/server", &["lang", "vcgen", "solver", "engine", "report"]),
+    (
+        "cli",
+        &[
+            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
+            "server", "kernel", "confirm", "conform", "extract",
+        ],
+    ),
+    (
+        "tests",
+        &[
+            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
+            "cli", "kernel", "confirm", "extract",
+        ],
+    ),
+    ("dev/xtask", &[]),
+];
+
+/// The limit on the kernel's size in lines, including comments and axioms.
+const MAX_KERNEL_LINES: usize = 4_000;
+/// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
+/// tree shares with the typed tree.
+const KERNEL_MAY_USE: [&str; 14] = [
+    "ast",
+    "config",
+    "diag",
+    "ids",
+    "parse",
+    "resolve",
+    "resolved",
+    "source",
+    "typed::Arithmetic",
+    "typed::BuiltinSet",
+    "typed::Comparison",
+    "typed::FactKind",
+    "typed::Quantifier",
+    "typed::Time",
+];
+
+/// Checks all rules.
+pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
+    let rules: [fn(&Path) -> Vec<Problem>; 10] = [
+        headers,
+        error_pages,
+        dependencies,
+        small_kernel,
+        spec_names,
+        forbidden,
+        markdown,
+        readme_commands,
+        named_files,
+        no_pending_snapshots,
+    ];
+    let problems: Vec<Problem> = rules.iter().flat_map(|rule| rule(root)).collect();
+    if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }
+}
+
+/// Each Rust file begins with `//!`.
+fn headers(root: &Path) -> Vec<Problem> {
+    let files = rust_files(root);
+    files
+        .iter()
+        .filter(|(_, text)| !text.starts_with("//!"))
+        .map(|(path, _)| format!("{path}: missing `//!` header"))
+        .collect()
+}
+
+/// The kernel stays small enough to audit, and uses nothing of sort inference.
+fn small_kernel(root: &Path) -> Vec<Problem> {
+    let sources: Vec<PathBuf> =
+        ["rs", "smt2", "tla"].iter().flat_map(|kind| files(&root.join("kernel/src"), kind)).collect();
+    let mut problems = Vec::new();
+    for path in &sources {
+        let forbidden = foreign_paths(&read(path)).into_iter();
+        problems
+            .extend(forbidden.map(|used| {
+                format!("{}: the kernel must not use `lang::{used}`", relative_path(root, path))
+            }));
+    }
+    let n_lines: usize = sources.iter().map(|path| read(path).lines().count()).sum();
+    if n_lines >= MAX_KERNEL_LINES {
+        problems.push(format!("kernel/src: {n_lines} lines, and the limit is {MAX_KERNEL_LINES}"));
+    }
+    problems
+}
+
+/// The paths into `lang` in a source file that [`KERNEL_MAY_USE`] does not allow.
+fn foreign_paths(text: &str) -> Vec<String> {
+    let mut paths = Vec::new();
+    for rest in text.split("lang::").skip(1) {
+        let path = rest.split(';').next().unwrap_or_default();
+        match path.strip_prefix("typed::") {
+            Some(names) => paths.extend(
+                names.trim_matches(['{', '}']).split(',').map(|name| format!("typed::{}", name.trim())),
+            ),
+            None => paths.push(path.split("::").next().unwrap_or_default().to_owned()),
+        }
+    }
+    paths.retain(|path| !KERNEL_MAY_USE.contains(&path.as_str()));
+    paths
+}
+
+/// Each diagnostic code has a page in `docs/errors/`, and each page has a code.
+fn error_pages(root: &Path) -> Vec<Problem> {
+    let mut used = BTreeSet::new();
+    for (path, text) in rust_files(root) {
+        if DIAGNOSTIC_DIRS.iter().any(|folder| path.starts_with(folder)) {
+            used.extend(codes(without_tests(&text)));
+        }
+    }
+    let pages: BTreeSet<String> = files(&root.join("docs/errors"), "md")
+        .iter()
+        .filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned()))
+        .collect();
+    let missing = used.difference(&pages).map(|code| format!("docs/errors/{code}.md: missing"));
+    let unused =
+        pages.difference(&used).map(|code| format!("docs/errors/{code}.md: no diagnostic has this code"));
+    missing.chain(unused).collect()
+}
+
+/// Extracts the codes from each `Code("...")` in a text.
+fn codes(text: &str) -> BTreeSet<String> {
+    text.split("Code(\"").skip(1).filter_map(|rest| rest.split('"').next()).map(str::to_owned).collect()
+}
+
+/// Dependencies between crates follow [`ALLOWED_DEPENDENCIES`].
+fn dependencies(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (folder, may_use) in ALLOWED_DEPENDENCIES {
+        let name = crate_name(folder);
+        let manifest = read(&root.join(folder).join("Cargo.toml"));
+        for other in ALLOWED_DEPENDENCIES.map(|(folder, _)| crate_name(folder)) {
+            let uses = manifest.lines().any(|line| {
+                line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" ="))
+            });
+            if uses && other != name && !may_use.contains(&other) {
+                problems.push(format!("{folder}/Cargo.toml: `{name}` must not depend on `{other}`"));
+            }
+        }
+    }
+    problems
+}
+
+/// A crate is named after its folder.
+fn crate_name(folder: &str) -> &str {
+    folder.rsplit_once('/').map_or(folder, |(_, name)| name)
+}
+
+/// The protocol-independent crates mention no names from particular specs.
+fn spec_names(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (path, text) in rust_files(root) {
+        let is_general = GENERIC_CRATES.iter().any(|name| path.starts_with(&format!("{name}/src/")));
+        if !is_general || path.contains("tests") {
+            continue;
+        }
+        for (line_idx, line) in without_tests(&text).lines().enumerate() {
+            let is_comment = line.trim_start().starts_with("//");
+            if let (false, Some(name)) = (is_comment, SPEC_NAMES.iter().find(|name| line.contains(**name))) {
+                problems.push(format!("{path}:{}: `{name}` is the name of a particular spec", line_idx + 1));
+            }
+        }
+    }
+    problems
+}
+
+/// No unfinished code, no ignored tests, and no module files inside their own directories.
+fn forbidden(root: &Path) -> Vec<Problem> {
+    // Split into pieces, so that this file does not violate the rule.
+    let words =
+        [["to", "do!("], ["unimpl", "emented!("], ["#[ig", "nore"], ["mod", ".rs"]].map(|it| it.concat());
+    let mut problems = Vec::new();
+    for (path, text) in rust_files(root) {
+        for (line_idx, line) in text.lines().enumerate() {
+            if let Some(word) = words[..3].iter().find(|word| line.contains(word.as_str())) {
+                problems.push(format!("{path}:{}: `{word}` is not allowed", line_idx + 1));
+            }
+        }
+        if path.ends_with(&format!("/{}", words[3])) {
+            problems.push(format!("{path}: use `NAME.rs` next to the directory `NAME/` instead"));
+        }
+    }
+    problems
+}
+
+/// Markdown has no trailing whitespace.
+fn markdown(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for path in files(root, "md") {
+        for (line_idx, line) in read(&path).lines().enumerate() {
+            if line.ends_with([' ', '\t']) {
+                problems.push(format!(
+                    "{}:{}: trailing whitespace",
+                    relative_path(root, &path),
+                    line_idx + 1
+                ));
+            }
+        }
+    }
+    problems
+}
+
+/// The `paxprove` subcommands, `xtask` tasks and spec files in the README's commands exist.
+fn readme_commands(root: &Path) -> Vec<Problem> {
+    let readme = read(&root.join("README.md"));
+    let args = read(&root.join("cli/src/args.rs")).to_lowercase();
+    let tasks = read(&root.join("dev/xtask/src/main.rs"));
+    let mut problems = Vec::new();
+    for line in readme.lines().filter_map(|line| line.strip_prefix("    ")) {
+        let words: Vec<&str> = line.split_whitespace().take_while(|word| *word != "#").collect();
+        let is_known = match words.as_slice() {
+            ["cargo", "xtask", task, ..] => tasks.contains(&format!("[\"{task}\"")),
+            ["paxprove", command, ..] if command.chars().all(|c| c.is_ascii_lowercase()) => {
+                ["(", ","].iter().any(|end| args.contains(&format!("    {command}{end}")))
+            }
+            _ => true,
+        };
+        if !is_known {
+            problems.push(format!("README.md: `{}` does not exist", words.join(" ")));
+        }
+        for word in words.iter().filter(|word| !word.contains('*')) {
+            let is_spec = Path::new(word).extension().is_some_and(|it| it == "pax");
+            if is_spec && !root.join(word).is_file() {
+                problems.push(format!("README.md: `{word}` does not exist"));
+            }
+        }
+    }
+    problems
+}
+
+/// The files that the contributor guide mentions exist.
+fn named_files(root: &Path) -> Vec<Problem> {
+    const PAGE: &str = "docs/contributing.md";
+    let page = read(&root.join(PAGE));
+    let named =
+        page.split('`').skip(1).step_by(2).filter(|word| word.contains('/') && !word.contains([' ', '\\']));
+    let missing = named.filter(|word| !word.contains("NAME") && !root.join(word).exists());
+    missing.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
+}
+
+/// No snapshot is pending review.
+fn no_pending_snapshots(root: &Path) -> Vec<Problem> {
+    files(root, "new").iter().map(|path| format!("{}: pending snapshot", relative_path(root, path))).collect()
+}
+
+/// Returns the text before a file's unit tests.
+fn without_tests(text: &str) -> &str {
+    text.split("\n#[cfg(test)]\nmod tests {").next().unwrap_or(text)
+}
+
+/// All Rust files with their texts, paths relative to the root.
+fn rust_files(root: &Path) -> Vec<(String, String)> {
+    files(root, "rs").into_iter().map(|path| (relative_path(root, &path), read(&path))).collect()
+}
+
+fn relative_path(root: &Path, path: &Path) -> String {
+    path.strip_prefix(root).unwrap_or(path).display().to_string()
+}
+
+/// Lists the files with this extension under a directory, sorted, skipping hidden and `target` directories.
+fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    let Ok(entries) = fs::read_dir(folder) else {
+        return found;
+    };
+    for path in entries.flatten().map(|entry| entry.path()) {
+        let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+        if path.is_dir() {
+            if name != "target" && !name.starts_with('.') {
+                found.extend(files(&path, extension));
+            }
+        } else if path.extension().is_some_and(|it| it == extension) {
+            found.push(path);
+        }
+    }
+    found.sort();
+    found
+}
+
+/// Reads a file. A missing file reads as empty, so rules report the content that it lacks.
+fn read(path: &Path) -> String {
+    fs::read_to_string(path).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_code_is_tidy() {
+        if let Err(problems) = tidy(&crate::root()) {
+            panic!("{problems}");
+        }
+    }
+
+    #[test]
+    fn sort_inference_is_found_in_the_kernel() {
+        let text = "use lang::parse::parse;\nuse lang::typed::{Expr, Time};\nlang::check::check(module);";
+        assert_eq!(foreign_paths(text), ["typed::Expr", "check"]);
+    }
+
+    #[test]
+    fn codes_are_found() {
+        let text = "error(Code(\"c-d\"), Code(\"a-b\"), \"not-one\")";
+        assert_eq!(codes(text).into_iter().collect::<Vec<_>>(), ["a-b", "c-d"]);
+    }
+
+    #[test]
+    fn unit_tests_are_left_out() {
+        assert_eq!(without_tests("a\n#[cfg(test)]\nmod tests {\n b }"), "a");
+    }
+}
