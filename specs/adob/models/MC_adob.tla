@@ -1,0 +1,37 @@
+------------------------------- MODULE MC_adob ------------------------------
+(***************************************************************************)
+(* Four replicas and two rounds. Replica n1 leads round 1, and the         *)
+(* byzantine n4 leads round 2. Each round has one quorum, which includes   *)
+(* n4.                                                                     *)
+(*                                                                         *)
+(* The goals: both leaders commit; and round 1 times out after an          *)
+(* invocation, which the commit of round 2 abandons, or else includes.     *)
+(***************************************************************************)
+EXTENDS adob, FiniteSets
+
+CONSTANTS n1, n2, n3, n4, id0
+
+MCInt == 0..3
+MCLeaderAt == [t \in MCInt |-> IF t = 2 THEN n4 ELSE n1]
+MCSQuorums == {Q \in SUBSET Nid : 3 * Cardinality(Q) > 2 * Cardinality(Nid)}
+MCMQuorums(l) == MCSQuorums
+MCRoot == [id |-> id0, kind |-> "C", nid |-> n1, time |-> 0, voters |-> Nid, supp |-> Nid]
+
+Voters(kind, t) == IF t = 1 THEN {n1, n2, n4} ELSE {n2, n3, n4}
+
+\* Of the caches that an action may add, one for each kind and round.
+MCCaches ==
+  {root} \cup
+  {[id |-> id0, kind |-> k, nid |-> leaderAt[t], time |-> t, voters |-> Voters(k, t), supp |-> Voters(k, t)] :
+     k \in {"E", "M", "C", "T"}, t \in 1..2}
+
+Is(x, kind, t) == x.kind = kind /\ x.time = t
+
+BothLeadersCommit == \E c, d \in tree : Is(c, "C", 1) /\ Is(d, "C", 2) /\ Anc(c, d)
+
+MethodAbandonedAfterTimeout ==
+  \E m, t, c \in tree : Is(m, "M", 1) /\ Is(t, "T", 1) /\ Is(c, "C", 2) /\ Anc(t, c) /\ ~ Anc(m, c)
+
+MethodCommittedAfterTimeout ==
+  \E m, t, c \in tree : Is(m, "M", 1) /\ Is(t, "T", 1) /\ Is(c, "C", 2) /\ Anc(m, t) /\ Anc(t, c)
+=============================================================================
