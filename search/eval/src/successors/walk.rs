@@ -28,6 +28,8 @@ use crate::value::{InfiniteSet, State, Value};
 
 /// The maximum number of integers enumerated.
 const MAX_INTEGERS: i64 = 1 << 16;
+/// The maximum number of functions enumerated.
+const MAX_FUNCTIONS: usize = 1 << 16;
 
 /// The number of plan nodes executed between checks for cancellation.
 const POLL_INTERVAL: u32 = 256;
@@ -531,7 +533,7 @@ impl Walker<'_, '_> {
         walk: &Walk<'_>,
         context: &WalkContext<'_, B>,
     ) -> Result<Items, Stuck> {
-        let listed = self.enumerate_set(term, env, walk, context);
+        let listed = self.enumerate_set(&term.expr, term, env, walk, context);
         let (Some(dice), Err(_) | Ok(Items { is_complete: false, .. })) = (self.dice, &listed) else {
             return listed;
         };
@@ -548,14 +550,27 @@ impl Walker<'_, '_> {
     /// Enumerates a set, restricting an infinite one to the instance's integers.
     fn enumerate_set<B>(
         &self,
+        set: &Expr,
         term: &Term,
         env: &Env,
         walk: &Walk<'_>,
         context: &WalkContext<'_, B>,
     ) -> Result<Items, Stuck> {
-        let span = term.expr.span;
+        let span = set.span;
         let integers = &self.evaluator.instance().integers;
-        match self.value(&term.expr, term, env, walk, context)? {
+        let value = self.value(set, term, env, walk, context);
+
+        // A random walk draws functions instead, and `ENABLED` lets another conjunct assign the variable.
+        if let Err(Stuck { reason: StuckReason::Infinite, .. }) = value
+            && let ExprKind::FunctionSet(domain, range) = &set.kind
+            && self.dice.is_none()
+            && !self.is_counted
+            && let Value::Set(keys) = self.value(domain, term, env, walk, context)?
+        {
+            return functions(&keys, &self.enumerate_set(range, term, env, walk, context)?, span);
+        }
+
+        match value? {
             Value::Set(values) => Ok(Items { values, is_complete: true }),
             Value::Infinite(InfiniteSet::Nat) => {
                 self.integers(span, (*integers.start()).max(0)..=*integers.end())
@@ -721,4 +736,24 @@ fn moment<'s, B>(context: &'s WalkContext<'_, B>, partial: Option<&'s State>) ->
         Time::Now => Moment { now: partial, next: None },
         Time::Next => Moment { now: context.now, next: partial },
     }
+}
+
+/// Enumerates the functions from `keys` to `range`.
+fn functions(keys: &[Value], range: &Items, span: Span) -> Result<Items, Stuck> {
+    let mut functions: Vec<Vec<(Value, Value)>> = vec![Vec::new()];
+    for key in keys {
+        if functions.len() * range.values.len() > MAX_FUNCTIONS {
+            return Err(Stuck { reason: StuckReason::TooLarge, span });
+        }
+
+        let mut extended = Vec::new();
+        for entries in &functions {
+            for value in range.values.iter() {
+                extended.push([entries.as_slice(), &[(key.clone(), value.clone())]].concat());
+            }
+        }
+        functions = extended;
+    }
+
+    Ok(Items { values: functions.into_iter().map(Value::function).collect(), is_complete: range.is_complete })
 }
