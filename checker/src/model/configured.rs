@@ -1,7 +1,7 @@
 //! The task that a TLC configuration describes.
 
 use lang::ast::Name;
-use lang::config::{self, Config, Replacement};
+use lang::config::{self, Config};
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{Expr, ExprKind, Level, Module};
 use lang::source::Span;
@@ -73,9 +73,7 @@ impl Task {
             assumed.map(|fact| Named { name: fact.name.clone(), formula: fact.statement.clone() }).collect();
         for binding in config.bindings.iter().filter(|binding| binding.module.is_none()) {
             let name = binding.name.text.clone();
-            let is_own_value = binding.to == Replacement::Value(config::Value::Model(name.clone()));
-            let formula =
-                module.names.get(&name).filter(|value| value.level == Level::Constant && !is_own_value);
+            let formula = module.names.get(&name).filter(|value| value.level == Level::Constant);
             task.constants.extend(formula.map(|formula| Named { name, formula: formula.clone() }));
         }
         if errors.is_empty() { Ok(task) } else { Err(errors) }
