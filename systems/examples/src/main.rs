@@ -28,6 +28,7 @@ validate DIR       check the traces of the stopped nodes with `paxprove conform`
 faults SYSTEM      run with crashes and faulty links; check the results and the traces
 planted            check that `paxprove conform` finds a bug that is planted in Multi-Paxos
 constructs         check extracted expressions against `paxprove conform`
+upgrade            start Multi-Paxos from the logs that an earlier release wrote
 reconfigure        run Raft from 5 replicas to 3 and back, and plot the latency
 bench              compare the Multi-Paxos store with etcd
 
@@ -44,6 +45,7 @@ async fn main() -> Result<()> {
         ["validate", folder] => runs::validation::expect_accepted(&Description::read(Path::new(folder))?),
         ["faults", system] => runs::faults::run(system.parse()?).await,
         ["constructs"] => runs::constructs::run(),
+        ["upgrade"] => runs::upgrade::run().await,
         ["planted"] => runs::faults::find_planted_bug().await,
         #[cfg(feature = "full")]
         ["reconfigure"] => runs::reconfiguration::run().await,

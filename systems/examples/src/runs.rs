@@ -11,4 +11,5 @@ mod etcd;
 pub mod faults;
 #[cfg(feature = "full")]
 pub mod reconfiguration;
+pub mod upgrade;
 pub mod validation;

@@ -1,0 +1,35 @@
+//! Starts a store from the write-ahead logs that an earlier release wrote.
+
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Context, Result, ensure};
+
+use super::client::StoreClient;
+use crate::cluster::{Cluster, Description, free_addresses, scratch_folder};
+
+/// The folder of a stopped Multi-Paxos store, relative to this crate.
+const ARCHIVE: &str = "../../tests/releases/4514686/multipaxos-store.tar.gz";
+/// The keys of that store, with their values.
+const STORED: [(&str, &str); 2] = [("color", "green"), ("size", "7")];
+
+pub async fn run() -> Result<()> {
+    let folder = scratch_folder("upgrade")?;
+    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join(ARCHIVE);
+    let status = Command::new("tar").arg("-xzf").arg(&archive).current_dir(&folder).status();
+    ensure!(status.context("cannot run `tar`")?.success(), "cannot unpack `{}`", archive.display());
+
+    let mut description = Description::read(&folder.join("store"))?;
+    description.addresses = free_addresses(description.addresses.len())?;
+    let mut cluster = Cluster::start(description)?;
+
+    let mut client = StoreClient::new(&cluster.description);
+    for (key, value) in STORED {
+        let found = client.access(key, None).await?;
+        ensure!(found.as_deref() == Some(value), "`{key}` was stored as `{value}`, but is {found:?}");
+    }
+
+    cluster.kill_all()?;
+    println!("the stored keys were all read back");
+    Ok(())
+}
