@@ -256,7 +256,7 @@ struct EditStats {
 
 /// Checks `n_edits` meaning-preserving edits of these specs, cycling through the kinds of edit.
 fn check_harmless_edits(specs: &[&str], n_edits: usize) -> EditStats {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("baseline-files");
     let cache = Cache::new(Mode::Rw, &folder).without_hints();
     let stop = Stop::default();
     let solving = solving(Some(&cache), &|_: usize| z3(), &stop);

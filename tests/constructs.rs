@@ -10,7 +10,7 @@ use std::fmt::Write as _;
 
 use engine::verdict::TheoremStatus;
 use tests::expectations::{parse_expectations, problems, run};
-use tests::{examples, files, read_file, root};
+use tests::{assert_up_to_date, examples, files, read_file, root};
 
 const BEGIN: &str = "<!-- constructs: written by `cargo xtask bless` from tests/constructs -->\n";
 const END: &str = "<!-- end of constructs -->\n";
@@ -101,11 +101,7 @@ fn the_table_is_up_to_date() {
     let path = root().join("docs/reference/constructs.md");
     let page = read_file(&path);
     let (before, rest) = page.split_once(BEGIN).expect("the start marker");
-    let (written, after) = rest.split_once(END).expect("the end marker");
+    let (_, after) = rest.split_once(END).expect("the end marker");
     let table = render_tables(&constructs());
-    if std::env::var("INSTA_UPDATE").is_ok_and(|wish| wish == "always") {
-        std::fs::write(&path, format!("{before}{BEGIN}{table}{END}{after}")).expect("a writable page");
-    } else {
-        assert_eq!(written, table, "run `cargo xtask bless` to update docs/reference/constructs.md");
-    }
+    assert_up_to_date(&path, &format!("{before}{BEGIN}{table}{END}{after}"));
 }

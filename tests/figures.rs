@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use studies::baseline::Baseline;
-use tests::{read_file, root};
+use tests::{assert_up_to_date, read_file, root};
 
 const BEGIN_SPECS: &str =
     "<!-- specs: written by `cargo xtask bless` from the specs and their baselines -->\n";
@@ -142,12 +142,7 @@ fn the_tables_are_up_to_date() {
     let page = read_file(&path);
     let expected = replace_table(&page, BEGIN_SPECS, |_| render_specs());
     let expected = replace_table(&expected, BEGIN_COMPARISON, render_comparison);
-    if std::env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always") {
-        std::fs::write(&path, expected).expect("a writable page");
-    } else {
-        let first_difference = page.lines().zip(expected.lines()).find(|(old, new)| old != new);
-        assert_eq!(first_difference, None, "run `cargo xtask bless` to update docs/measurements.md");
-    }
+    assert_up_to_date(&path, &expected);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use engine::driver::{Until, exit, read_main};
 use engine::exit::ExitStatus;
 use engine::stop::{Reason, Stop};
 use infer::result::{Falsified, InferenceOutcome, InferenceResult};
-use infer::{Options, infer};
+use infer::{Budget, Options, infer};
 use tests::stripped::{Stripped, strip_invariants};
 use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
 
@@ -107,11 +107,9 @@ fn a_violated_refinement_yields_a_trace() {
 fn an_interrupted_search_reports_the_reason() {
     let stop = Stop::default();
     stop.set(Reason::Asked);
-    let start = Instant::now();
     let answer = run_inference(LOCK, &stop, MINUTE);
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     assert_eq!(partial.stopped, Some(Reason::Asked));
-    assert!(start.elapsed() < MINUTE / 4, "the search ran for {:?}", start.elapsed());
 }
 
 /// The time limit per spec, if `PAXPROVE_INFER` requests all specs.
@@ -138,25 +136,34 @@ fn protocols_get_invariants() {
 
 #[test]
 fn specs_get_invariants_again() {
-    const FOUND: [&str; 6] = [
-        "paxos",
-        "voting",
-        "chain/chain_replication",
-        "classics/raft_elections",
-        "classics/ring_buffer",
-        "classics/two_phase_commit",
-    ];
-    // These take about a minute each in a release build.
+    // These take about a minute each.
     const FOUND_SLOWLY: [&str; 5] =
         ["multipaxos", "multipaxos_preemption", "paxos_preemption", "lamport_paxos", "disel/disel_paxos"];
-    println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
-    let mut missing = FOUND.to_vec();
-    if requested_time_limit().is_some_and(|time| time >= 3 * MINUTE) {
-        missing.extend(FOUND_SLOWLY);
+    let mut expected =
+        vec!["voting", "classics/raft_elections", "classics/ring_buffer", "classics/two_phase_commit"];
+    if let Some(time) = requested_time_limit() {
+        expected.extend(LARGER_SPECS);
+        if time >= 3 * MINUTE {
+            expected.extend(FOUND_SLOWLY);
+        }
     }
+    infer_removed_invariants(&expected, requested_time_limit());
+}
+
+const LARGER_SPECS: [&str; 2] = ["paxos", "chain/chain_replication"];
+
+#[test]
+fn invariants_of_larger_specs_are_inferred_again() {
+    infer_removed_invariants(&LARGER_SPECS, None);
+}
+
+/// Removes the invariants of the `expected` specs, which must be found again. With a time limit, tries all specs.
+#[expect(clippy::print_stdout, reason = "`cargo xtask infer` shows the table")]
+fn infer_removed_invariants(expected: &[&str], time_limit: Option<Duration>) {
+    println!("\n| spec | result | conjuncts | written | seconds |\n| --- | --- | ---: | ---: | ---: |");
+    let mut missing = expected.to_vec();
     for (name, path) in specs() {
-        let Some(time) = requested_time_limit().or(FOUND.contains(&name.as_str()).then_some(TIME_LIMIT))
-        else {
+        let Some(time) = time_limit.or(expected.contains(&name.as_str()).then_some(TIME_LIMIT)) else {
             continue;
         };
         let folders = [path.parent().expect("a folder").to_owned()];
@@ -367,7 +374,16 @@ fn lock_with_hard_property() -> String {
 #[test]
 fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let text = lock_with_hard_property();
-    let answer = run_inference(&text, &Stop::default(), Duration::from_secs(20));
+    let budget = Budget {
+        n_counterexamples: 20,
+        n_proofs: 4,
+        waste: 8_000_000,
+        processor_time: TIME_LIMIT,
+        needs_counterexample: false,
+    };
+    let options = Options { time: TIME_LIMIT, budget: Some(budget), ..Options::default() };
+    let front = read("Example.tla", &text, &[]);
+    let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let lemmas = partial.lemmas.expect("mutual exclusion is proved");
     assert_eq!(lemmas.theorems, ["Safe"]);

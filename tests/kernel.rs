@@ -3,9 +3,7 @@
 //!
 //! `PAXPROVE_KERNEL=N` tries N random modules and every example of `tests/soundness`, in place of a sample.
 
-#[path = "kernel/axioms.rs"]
 mod axioms;
-#[path = "kernel/certificates.rs"]
 mod certificates;
 
 use std::collections::BTreeSet;

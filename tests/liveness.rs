@@ -1,9 +1,7 @@
 //! Liveness proofs: each rule with a false twin under the same proof, and random systems against the model
 //! checker. `tests/soundness/liveness.md` has examples that go through the search.
 
-#[path = "liveness/random.rs"]
 mod random;
-#[path = "liveness/rules.rs"]
 mod rules;
 
 use engine::driver::{Front, Run};

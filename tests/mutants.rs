@@ -1,4 +1,4 @@
-//! Mutation testing: the generated mutants, their outcomes, and the lists of survivors in `docs/mutants.md`.
+//! Mutation testing: the generated mutants, their outcomes, and the lists of survivors in `docs/soundness/survivors.md`.
 
 use std::path::{Path, PathBuf};
 use std::sync::Mutex;
@@ -224,9 +224,9 @@ fn definitions_of_extended_modules_are_mutated_and_those_of_standard_ones_are_no
     assert!(definitions.iter().all(|name| ["Near", "Up", "Also"].contains(name)), "{definitions:?}");
 }
 
-/// Returns the name, line and change of each survivor that `docs/mutants.md` lists for a spec.
-fn documented_survivors(spec: &str) -> Vec<(String, usize, String)> {
-    let page = read_file(&root().join("docs/mutants.md"));
+/// Returns the name and change of each survivor that `docs/soundness/survivors.md` lists for a spec.
+fn documented_survivors(spec: &str) -> Vec<(String, String)> {
+    let page = read_file(&root().join("docs/soundness/survivors.md"));
     let chapter = page.split("\n## ").find(|chapter| chapter.lines().next() == Some(spec));
     let rows = chapter
         .unwrap_or_else(|| panic!("no chapter on {spec}"))
@@ -236,11 +236,11 @@ fn documented_survivors(spec: &str) -> Vec<(String, usize, String)> {
         let row = row.replace("\\|", "\u{1}");
         let cells: Vec<String> =
             row.trim_matches('|').split('|').map(|cell| cell.trim().replace('\u{1}', "|")).collect();
-        let [name, line, change, why] = cells.as_slice() else {
-            panic!("{spec}: expected a name, a line, a change and a reason: {row}");
+        let [name, change, why] = cells.as_slice() else {
+            panic!("{spec}: expected a name, a change and a reason: {row}");
         };
         assert!(why.ends_with('.'), "{spec}: the reason must be a sentence: {row}");
-        (name.trim_matches('`').to_owned(), line.parse().expect("a line"), change.clone())
+        (name.trim_matches('`').to_owned(), change.clone())
     })
     .collect()
 }
@@ -257,12 +257,9 @@ fn documented_survivors_exist() {
     for name in ["paxos", "multipaxos", "multipaxos_preemption"] {
         let subject = spec(name, &judging);
         assert!(subject.is_proved(), "{name}");
-        let sources = &subject.run.front.sources;
-        let location = |mutant: &Mutant| {
-            (mutant.name.clone(), sources.line_col(mutant.span).0, mutant.describe_change())
-        };
+        let describe = |mutant: &Mutant| (mutant.name.clone(), mutant.describe_change());
         let known: Vec<_> =
-            subject.mutants.iter().filter(|mutant| !mutant.is_implied()).map(location).collect();
+            subject.mutants.iter().filter(|mutant| !mutant.is_implied()).map(describe).collect();
         for row in documented_survivors(name) {
             assert!(known.contains(&row), "{name}: {row:?}");
         }

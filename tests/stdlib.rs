@@ -6,7 +6,6 @@ use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
 use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
 
-#[path = "stdlib/values.rs"]
 mod values;
 
 /// The modules that state theorems.

@@ -25,12 +25,10 @@ jobs:
       - uses: actions/checkout@v4
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
-      - name: Install the tools of the optional tests
-        run: sudo apt-get update && sudo apt-get install -y cvc5 neovim
       - uses: Swatinem/rust-cache@v2
       - name: Check that Cargo.lock is up to date
         run: cargo fetch --locked
-      - run: cargo xtask ci
+      - run: PAXPROVE_TARGET="$PWD/target" .ci/run
 
   package:
     runs-on: ubuntu-24.04

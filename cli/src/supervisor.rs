@@ -17,6 +17,8 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::resources::memory_kb;
 use engine::stop::{Reason, Stop};
+use signal_hook::consts::SIGINT;
+use signal_hook::iterator::Signals;
 
 use crate::args::Global;
 use crate::progress::{ProgressForm, ProgressState};
@@ -79,11 +81,19 @@ impl Supervisor {
     /// reported.
     pub fn handle_interrupts(&self) -> Result<()> {
         let (stop, at_once) = (self.stop.clone(), Arc::clone(&self.interrupted_twice));
-        let ask = move || {
-            at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
-            stop.set(Reason::Asked);
+        let mut interrupts = Signals::new([SIGINT]).context("cannot install the interrupt handler")?;
+        let listen = move || {
+            for _ in &mut interrupts {
+                at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
+                stop.set(Reason::Asked);
+            }
         };
-        ctrlc::set_handler(ask).context("cannot install the interrupt handler")
+
+        thread::Builder::new()
+            .name("interrupts".to_owned())
+            .spawn(listen)
+            .context("cannot start a thread")?;
+        Ok(())
     }
 
     /// Applies the solver's time and memory limits to paxprove itself.

@@ -1,10 +1,7 @@
 //! Tests of how `prove` answers a module that does not go through: early violations, cached reports, dead
 //! actions.
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{COUNTER, command, folder, module, run};
+use crate::program::{COUNTER, command, folder, module, run};
 
 #[test]
 fn a_violation_comes_first_and_only_once() {

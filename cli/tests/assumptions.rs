@@ -5,10 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{folder, run};
+use crate::program::{folder, run};
 
 /// Writes a module; `body` begins with the names of the modules that it extends.
 fn write_module(folder: &Path, name: &str, body: &str) -> PathBuf {

@@ -1,9 +1,11 @@
 //! Runs each command of the tutorial and checks that it prints the lines shown below it, in order.
 
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
+
+use crate::program::{empty_folder, root};
 
 /// A command of the tutorial with the lines that it should print.
 struct Example {
@@ -11,8 +13,11 @@ struct Example {
     lines: Vec<String>,
 }
 
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+impl Example {
+    /// Whether the command needs more than the default time limit on a slow machine.
+    fn is_long(&self) -> bool {
+        self.args.iter().any(|arg| arg == "--timeout")
+    }
 }
 
 /// Extracts the examples of a chapter. An indented line that begins with `paxprove` is a command, and the
@@ -76,7 +81,9 @@ fn picture_chapter_matches_the_output() {
 
 #[test]
 fn reconfiguration_chapter_matches_the_output() {
-    check_chapter(include_str!("../../docs/tutorial/reconfiguration.md"));
+    let mut examples = parse_examples(include_str!("../../docs/tutorial/reconfiguration.md"));
+    examples.retain(|example| !example.is_long());
+    check_examples(examples);
 }
 
 #[test]
@@ -84,8 +91,18 @@ fn byzantine_chapter_matches_the_output() {
     check_chapter(include_str!("../../docs/tutorial/byzantine.md"));
 }
 
+#[test]
+fn long_searches_of_the_tutorial_match_the_output() {
+    let mut examples = parse_examples(include_str!("../../docs/tutorial/reconfiguration.md"));
+    examples.retain(Example::is_long);
+    check_examples(examples);
+}
+
 fn check_chapter(chapter: &str) {
-    let examples = parse_examples(chapter);
+    check_examples(parse_examples(chapter));
+}
+
+fn check_examples(examples: Vec<Example>) {
     assert!(!examples.is_empty());
     let mut reports: BTreeMap<Vec<String>, String> = BTreeMap::new();
     for Example { args, lines } in examples {
@@ -101,11 +118,10 @@ fn check_chapter(chapter: &str) {
     }
 }
 
-/// An initially empty cache for all chapters, so that a module that several of them use is proved once.
+/// A cache for all chapters, so that a module that several of them use is proved once. `cargo xtask ci` names the
+/// one that its baseline check has just filled; an older one could hold the reports of another build.
 static CACHE_DIR: LazyLock<PathBuf> = LazyLock::new(|| {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("book");
-    let _ = std::fs::remove_dir_all(&folder);
-    folder
+    std::env::var_os("PAXPROVE_TEST_CACHE").map_or_else(|| empty_folder("cache"), PathBuf::from)
 });
 
 fn run_example(args: &[String]) -> String {

@@ -3,9 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
-}
+use crate::program::root;
 
 fn specs() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(root().join("specs/broken")).expect("specs");
@@ -21,18 +19,14 @@ fn paxprove(args: &[&str]) -> Output {
     command.output().expect("the program runs")
 }
 
-/// Returns the arguments of each `\* run: paxprove ...` command in the header of a spec.
-fn header_commands(text: &str) -> impl Iterator<Item = Vec<&str>> {
-    let lines = text.lines().filter_map(|line| line.strip_prefix("\\* run: paxprove "));
-    lines.map(|line| line.split_whitespace().collect())
-}
-
-#[test]
-fn header_commands_find_a_violation() {
+/// Runs each command `\* KEY: paxprove ...` in the headers of the specs, and returns their number.
+fn check_header_commands(key: &str) -> usize {
+    let prefix = format!("\\* {key}: paxprove ");
     let mut n_commands = 0;
     for path in specs() {
         let text = std::fs::read_to_string(&path).expect("a spec");
-        for mut args in header_commands(&text) {
+        for command in text.lines().filter_map(|line| line.strip_prefix(&prefix)) {
+            let mut args: Vec<&str> = command.split_whitespace().collect();
             let name = path.file_name().and_then(|name| name.to_str()).expect("a name");
             assert!(args[1].ends_with(name), "{name}: its header runs another spec");
             // A generous limit, so that the search never times out.
@@ -45,7 +39,17 @@ fn header_commands_find_a_violation() {
             n_commands += 1;
         }
     }
-    assert!(n_commands >= 3, "{n_commands}");
+    n_commands
+}
+
+#[test]
+fn header_commands_find_a_violation() {
+    assert!(check_header_commands("run") >= 16);
+}
+
+#[test]
+fn long_header_commands_find_a_violation() {
+    assert!(check_header_commands("long run") >= 4);
 }
 
 /// Returns the number of steps to the violation that a search finds, if it finds a confirmed one.

@@ -9,7 +9,6 @@ use engine::cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
 #[cfg(feature = "shared-cache")]
-#[path = "cache/shared.rs"]
 mod shared;
 
 /// Three consecutive lemmas that need the solver.

@@ -1,7 +1,7 @@
 //! Fault injection tests of the cache: corrupt files, concurrent runs and killed runs must neither change a
 //! verdict nor cause a crash.
 //!
-//! A few trials run by default; `PAXPROVE_TRIALS=1000 cargo test -p cli --test cache_faults -- --nocapture`
+//! A few trials run by default; `PAXPROVE_TRIALS=1000 cargo xtask test cache_faults:: --nocapture`
 //! runs more.
 
 use std::fs;

@@ -1,14 +1,13 @@
 //! `paxprove conform`: each rule of the log format with a log that fits and one that does not, the limits of
 //! the search, invalid logs, and the chapter of the book.
 
-#[path = "support/program.rs"]
-mod program;
-
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
+
+use crate::program;
 
 const MODULE: &str = r#"---- MODULE Example ----
 EXTENDS Integers, Sequences

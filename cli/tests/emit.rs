@@ -1,9 +1,8 @@
 //! Tests of reports that are written to files: `--emit` and the GitHub step summary.
 
-#[path = "support/program.rs"]
-mod program;
+use crate::program::{SOUND, WEAK, folder, module, paxprove, run};
 
-use program::{SOUND, WEAK, folder, module, paxprove, run};
+use crate::program;
 
 #[test]
 fn emit_writes_reports_in_addition_to_standard_output() {

@@ -1,9 +1,8 @@
 //! `paxprove extract`: the example of the book, and that nothing is written unless everything is proved.
 
-#[path = "support/program.rs"]
-mod program;
-
 use std::fs;
+
+use crate::program;
 
 const SPEC: &str = include_str!("../../specs/classics/two_phase_commit.pax");
 

@@ -2,12 +2,9 @@
 //! constant set. Each rule is tested with one configuration for which the invariant holds and one for which
 //! it is false.
 
-#[path = "support/program.rs"]
-mod program;
-
 use std::fs;
 
-use program::{folder, run};
+use crate::program::{folder, run};
 
 /// Writes the module `M` and its configuration into the test's directory. Returns their path without an
 /// extension.

@@ -4,10 +4,7 @@
 use std::io::Write as _;
 use std::process::Stdio;
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{command, folder, run};
+use crate::program::{command, folder, run};
 
 /// A true theorem in the first module, a false one in the second, which extends a third.
 const THREE: &str = "---- MODULE First ----

@@ -6,10 +6,8 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{COUNTER, SOUND, WEAK, folder, module, run};
+use crate::program::{COUNTER, SOUND, WEAK, folder, module, run};
+use crate::schema::Schema;
 
 /// A run with its report in each format.
 struct Case {
@@ -94,42 +92,12 @@ fn json(text: &str) -> Value {
     serde_json::from_str(text).expect("JSON")
 }
 
-/// Returns a validator for one of paxprove's schemas that also rejects unknown properties.
-fn strict_schema(of: &str) -> jsonschema::Validator {
-    let (code, text) = run(&["schema", of]);
-    assert_eq!(code, 0);
-    let mut schema = json(&text);
-    assert_eq!(schema["$schema"], "https://json-schema.org/draft/2020-12/schema");
-    forbid_unknown_properties(&mut schema);
-    jsonschema::draft202012::new(&schema).expect("a schema")
-}
-
-/// Forbids additional properties in every object of a schema.
-fn forbid_unknown_properties(schema: &mut Value) {
-    match schema {
-        Value::Object(object) => {
-            object.values_mut().for_each(forbid_unknown_properties);
-            if object.get("properties").is_some_and(Value::is_object) {
-                object.entry("additionalProperties").or_insert(Value::Bool(false));
-            }
-        }
-        Value::Array(items) => items.iter_mut().for_each(forbid_unknown_properties),
-        Value::Null | Value::Bool(_) | Value::Number(_) | Value::String(_) => {}
-    }
-}
-
-fn assert_valid(schema: &jsonschema::Validator, label: &str, value: &Value) {
-    let errors: Vec<String> =
-        schema.iter_errors(value).map(|error| format!("{}: {error}", error.instance_path())).collect();
-    assert!(errors.is_empty(), "{label}: {errors:#?}\n{value:#}");
-}
-
 #[test]
 fn json_matches_its_schema() {
-    let schema = strict_schema("json");
+    let schema = Schema::strict("json");
     for case in &*CASES {
         let report = json(&case.reports["json"]);
-        assert_valid(&schema, case.name, &report);
+        schema.assert_valid(case.name, &report);
         assert_eq!(report["exit_code"], case.code, "{}", case.name);
         let module = &report["modules"][0];
         match case.name {
@@ -156,7 +124,7 @@ fn json_matches_its_schema() {
 /// The `jsonl` lines are the parts of the `json` report, in order, and each matches the schema.
 #[test]
 fn jsonl_has_the_same_content_as_json() {
-    let schema = strict_schema("jsonl");
+    let schema = Schema::strict("jsonl");
     for case in &*CASES {
         let whole = json(&case.reports["json"]);
         let module = &whole["modules"][0];
@@ -186,7 +154,7 @@ fn jsonl_has_the_same_content_as_json() {
         expected.extend([of_module, summary]);
         let mut lines: Vec<Value> = case.reports["jsonl"].lines().map(json).collect();
         for line in &lines {
-            assert_valid(&schema, case.name, line);
+            schema.assert_valid(case.name, line);
         }
         // Peak memory may grow between the two reports.
         for last in [&mut lines, &mut expected].into_iter().filter_map(|lines| lines.last_mut()) {
@@ -198,18 +166,18 @@ fn jsonl_has_the_same_content_as_json() {
 
 #[test]
 fn check_reports_match_their_schemas() {
-    let (whole, line) = (strict_schema("check-json"), strict_schema("check-jsonl"));
+    let (whole, line) = (Schema::strict("check-json"), Schema::strict("check-jsonl"));
     for (text, n_found, code) in [(SOUND, 0, 0), (BROKEN, 2, 2)] {
         let file = module(&format!("check-{code}"), text);
         let (found, text) = run(&["check", &file, "--format", "json"]);
         assert_eq!(found, code);
         let report = json(&text);
-        assert_valid(&whole, "check", &report);
+        whole.assert_valid("check", &report);
         let (found, text) = run(&["check", &file, "--format", "jsonl"]);
         assert_eq!(found, code);
         let lines: Vec<Value> = text.lines().map(json).collect();
         for found in &lines {
-            assert_valid(&line, "check", found);
+            line.assert_valid("check", found);
         }
         let types: Vec<&str> = lines.iter().filter_map(|line| line["type"].as_str()).collect();
         assert_eq!(types, [&vec!["diagnostic"; n_found][..], &["file", "summary"]].concat());
@@ -242,45 +210,45 @@ fn other_reports_match_their_schemas() {
         let file = module(&format!("schema-{of}-{code}"), text);
         let (actual_code, report) = run(&[args, &[&file, "--format", "json"]].concat());
         assert_eq!(actual_code, code, "{args:?}: {report}");
-        assert_valid(&strict_schema(of), of, &json(&report));
+        Schema::strict(of).assert_valid(of, &json(&report));
     }
     let lines = std::fs::read_to_string(&log).expect("lines");
-    let line = strict_schema("mutate-out");
+    let line = Schema::strict("mutate-out");
     assert!(lines.lines().count() > 3, "{lines}");
     for text in lines.lines() {
-        assert_valid(&line, "mutate --out", &json(text));
+        line.assert_valid("mutate --out", &json(text));
     }
 }
 
 #[test]
 fn conform_matches_its_schema() {
-    let (file, schema) = (module("schema-conform", COUNTER), strict_schema("conform"));
+    let (file, schema) = (module("schema-conform", COUNTER), Schema::strict("conform"));
     let log = folder("schema-conform").join("log.ndjson");
     for (text, code) in [(r#"{"action": "Next"}"#, 0), (r#"{"state": {"x": 2}}"#, 1), ("{}", 2), ("", 4)] {
         std::fs::write(&log, text).expect("a log");
         let (actual_code, report) = run(&["conform", &file, &log.to_string_lossy(), "--format", "json"]);
         assert_eq!(actual_code, code, "{report}");
-        assert_valid(&schema, "conform", &json(&report));
+        schema.assert_valid("conform", &json(&report));
     }
 }
 
 #[test]
 fn certify_matches_its_schema_if_cvc5_is_installed() {
-    let schema = strict_schema("certify");
+    let schema = Schema::strict("certify");
     let file = module("schema-certify", SOUND);
     let (code, report) = run(&["certify", &file, "--format", "json"]);
     // If cvc5 is not installed, the command prints an error and no report.
     if report.is_empty() {
         assert_eq!(code, 2);
     } else {
-        assert_valid(&schema, "certify", &json(&report));
+        schema.assert_valid("certify", &json(&report));
     }
 }
 
-fn sarif_schema() -> jsonschema::Validator {
+fn sarif_schema() -> Schema {
     // One pattern in the schema ends in a bracket that some regex engines require to be escaped.
     let text = include_str!("data/sarif-2.1.0-rtm.5.json").replace("{2}]?$", r"{2}\\]?$");
-    jsonschema::draft4::options().should_validate_formats(true).build(&json(&text)).expect("a schema")
+    Schema::new(json(&text))
 }
 
 #[test]
@@ -288,7 +256,7 @@ fn sarif_matches_the_standard_schema() {
     let schema = sarif_schema();
     for case in &*CASES {
         let log = json(&case.reports["sarif"]);
-        assert_valid(&schema, case.name, &log);
+        schema.assert_valid(case.name, &log);
         let run = &log["runs"][0];
         assert_eq!(run["invocations"][0]["exitCode"], case.code, "{}", case.name);
         assert_eq!(run["invocations"][0]["executionSuccessful"], case.code != 2, "{}", case.name);

@@ -1,13 +1,12 @@
 //! Tests of `paxprove infer` and of inference in `prove`: writing them into the module,
 //! proving the result, and the machine-readable reports.
 
-#[path = "support/program.rs"]
-mod program;
-
 use std::fs;
 
-use program::{folder, run};
+use crate::program::{folder, run};
 use serde_json::Value;
+
+use crate::schema::Schema;
 
 /// A lock in the style of a TLC spec: the invariant is named in a configuration, not in a theorem.
 const LOCK: &str = r#"---- MODULE Lock ----
@@ -70,19 +69,26 @@ Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
     assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));
     let (code, output) = run(&[&file]);
     assert_eq!((code, output.lines().last()), (0, Some("PROVED: 3 theorems")), "{output}");
+}
 
-    // This property is false, but no short trace violates it.
-    let counting = LOCK.replace("CONSTANT", "EXTENDS Integers CONSTANT").replace("pc, lock", "pc, lock, n");
-    let counting = counting.replace("/\\ lock = FALSE", r"/\ lock = FALSE /\ n = 0");
-    let counting = counting.replace("Next ==", r"Next == n' = n + 1 /\");
-    let file = write_lock_module(
-        "infer-false-property",
-        &counting.replace("====", "Small == n = 0 /\\ [][n * n # 1000 * 1000]_n\n===="),
-    );
-    let config = "SPECIFICATION Spec\nINVARIANT Mutex\nPROPERTY Small\n";
-    fs::write(file.replace(".tla", ".cfg"), config).expect("a file");
-    let (code, output) = run(&["infer", &file, "--seconds", "5"]);
-    assert!(matches!(code, 1 | 3) && !output.contains("PROVED"), "{output}");
+#[test]
+fn a_false_configured_property_is_not_proved() {
+    let infer = |name: &str, step: &str| {
+        let text = LOCK.replace("CONSTANT Proc", r"EXTENDS Integers CONSTANTS Proc, K ASSUME K \in Nat");
+        let file = write_lock_module(
+            name,
+            &text.replace("====", &format!("Steps == ~lock /\\ [][{step}]_lock\n====")),
+        );
+        let config = "SPECIFICATION Spec\nINVARIANT Mutex\nPROPERTY Steps\n";
+        fs::write(file.replace(".tla", ".cfg"), config).expect("a file");
+        let (code, output) = run(&["infer", &file]);
+        (code, output.lines().last().expect("a verdict").to_owned())
+    };
+
+    assert_eq!(infer("infer-violated", "lock'"), (1, "VIOLATED: Steps".to_owned()));
+    // No small instance has a violation. The search ends by itself: a time limit would be named here.
+    let open = (3, "NOT FOUND: no invariant was proved".to_owned());
+    assert_eq!(infer("infer-open", "K * K # 1000 * 1000"), open);
 }
 
 #[test]
@@ -94,10 +100,7 @@ fn json_and_short_formats_report_the_conjuncts() {
     assert_eq!(report["conjuncts"][0]["text"], MISSING);
     assert_eq!(report["conjuncts"][0]["needed"]["breaks"], "Mutex");
     assert_eq!(report["change"]["before_line"], LOCK.lines().count());
-    let (_, schema) = run(&["schema", "infer"]);
-    let schema: Value = serde_json::from_str(&schema).expect("JSON");
-    let schema = jsonschema::draft202012::new(&schema).expect("a schema");
-    schema.validate(&report).expect("the report matches the schema");
+    Schema::strict("infer").assert_valid("infer", &report);
     let (_, short) = run(&["infer", &file, "--format", "short"]);
     assert_eq!(short, format!("{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct\n"));
 }

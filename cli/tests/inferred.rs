@@ -1,14 +1,11 @@
 //! Tests of the invariants that `prove` infers for TLC models. Each model has a twin with a bug.
 
-#[path = "support/inferred_model.rs"]
-mod inferred_model;
-#[path = "support/program.rs"]
-mod program;
-
 use std::fs;
 
-use inferred_model::Model;
-use program::{command, folder};
+use crate::inferred_model::Model;
+use crate::program::{command, folder};
+
+use crate::program;
 
 const CREDITS: Model<'_> = Model {
     name: "credits",

@@ -1,11 +1,6 @@
 //! Tests of the equations that `prove` infers between counters, counts and sums. Each model has a twin with a bug.
 
-#[path = "support/inferred_model.rs"]
-mod inferred_model;
-#[path = "support/program.rs"]
-mod program;
-
-use inferred_model::Model;
+use crate::inferred_model::Model;
 
 #[test]
 fn a_reference_count_is_the_number_of_holders() {

@@ -5,10 +5,7 @@
 use std::fs;
 use std::path::Path;
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{folder, paxprove, run};
+use crate::program::{folder, paxprove, run};
 
 const COUNTER: &str = r"CONSTANT N
 VARIABLE x

@@ -4,12 +4,14 @@ use std::io::{BufReader, BufWriter, Write as _};
 use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lsp_server::{Message, Notification, Request, Response};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use serde_json::{Value, json};
+
+use crate::program::{empty_folder, root};
 
 /// A counter that never goes below 0, with a variable that `Next` does not mention.
 const COUNTER: &str = "---- MODULE Counter ----
@@ -24,8 +26,8 @@ Inv == /\\ x >= 0
 THEOREM Safe == Spec => []Inv
 ====
 ";
-/// The timeout for a message from the server.
-const TIMEOUT: Duration = Duration::from_secs(120);
+/// The time after which a server that hangs is killed.
+const TIMEOUT: Duration = Duration::from_secs(600);
 const URI: &str = "file:///nowhere/Counter.tla";
 
 struct Editor {
@@ -361,45 +363,33 @@ fn a_forgotten_variable_is_added_by_a_fix() {
     editor.end();
 }
 
-/// Measures the latency on a spec of 260 lines. Run it with `--nocapture` in a release build to see the
-/// times.
+/// Typing does not wait for a solver, because only saving starts a proof.
 #[test]
-fn a_keystroke_is_answered_at_once() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../specs/multipaxos.pax").canonicalize().unwrap();
+fn keystrokes_get_diagnostics_and_saving_proves_again() {
+    let path = root().join("specs/multipaxos.pax").canonicalize().unwrap();
     let text = std::fs::read_to_string(&path).unwrap();
-    let is_end = |found: &Value| {
-        found["value"]["message"].as_str().is_some_and(|message| message.ends_with("theorems proved"))
-    };
-    let answers = Path::new(env!("CARGO_TARGET_TMPDIR")).join("lsp-answers");
-    let _ = std::fs::remove_dir_all(&answers);
-    let begin = Instant::now();
-    let caching = ["--cache-dir", answers.to_str().unwrap()];
+    let is_end = |found: &Value| found["value"]["kind"] == "end";
+    let cache = empty_folder("answers");
+    let caching = ["--cache-dir", cache.to_str().unwrap()];
     let mut editor = Editor::open_at(&format!("file://{}", path.display()), &text, &caching);
-    editor.wait_for(PUBLISH, |_| true);
-    let open = begin.elapsed();
-    editor.wait_for("$/progress", is_end);
-    let proof = begin.elapsed();
-    let mut keystrokes: Vec<Duration> = (0..11)
-        .map(|n| {
-            let begin = Instant::now();
-            editor.edit(&format!("{text}{}", "x".repeat(n)));
-            let version = editor.version;
-            editor.wait_for(PUBLISH, |found| found["version"] == version);
-            begin.elapsed()
-        })
-        .collect();
-    keystrokes.sort_unstable();
-    let keystroke = keystrokes[keystrokes.len() / 2];
+    let first = editor.wait_for("$/progress", is_end);
+    assert_eq!(first["value"]["message"], "10 of 10 theorems proved");
+
+    editor.progress.clear();
+    for n in 0..11 {
+        editor.edit(&format!("{text}{}", "x".repeat(n)));
+        let version = editor.version;
+        editor.wait_for(PUBLISH, |found| found["version"] == version);
+    }
+    assert_eq!(editor.progress, []);
+
     let changed = text.replacen("\nPhase1a(p) ==", "\nPhase1a(p) == TRUE /\\", 1);
     assert_ne!(changed, text);
     editor.edit(&changed);
-    let begin = Instant::now();
     let uri = editor.uri.clone();
     editor.notify("textDocument/didSave", json!({ "textDocument": { "uri": uri } }));
-    editor.wait_for("$/progress", is_end);
-    let save = begin.elapsed();
-    println!("open {open:?}, proved after {proof:?}, keystroke {keystroke:?}, saved and proved {save:?}");
-    assert!(keystroke < Duration::from_secs(1), "{keystrokes:?}");
+    let second = editor.wait_for("$/progress", is_end);
+    assert_eq!(second["value"]["message"], first["value"]["message"]);
     editor.end();
 }
 

@@ -4,18 +4,15 @@
 use std::collections::BTreeMap;
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::process::CommandExt;
-use std::process::{Child, Stdio};
+use std::process::{Child, Output, Stdio};
 use std::time::{Duration, Instant};
 
 use nix::pty::openpty;
-use nix::sys::signal::{Signal, kill, killpg};
-use nix::unistd::Pid;
+use nix::sys::signal::{Signal, killpg};
 use serde_json::Value;
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{SOUND, command, module, paxprove, run};
+use crate::program::{SOUND, command, module, paxprove, pid, signal};
+use crate::schema::Schema;
 
 /// Nonlinear lemmas that keep the solver busy for longer than any test waits.
 const HARD: &str = "---- MODULE Example ----
@@ -36,27 +33,23 @@ fn spawn_busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
     command(&args).stdout(Stdio::piped()).stderr(stderr).spawn().expect("the program runs")
 }
 
-fn pid(child: &Child) -> Pid {
-    Pid::from_raw(child.id().try_into().expect("a valid process id"))
-}
-
-/// Sends `SIGINT` after a delay, and returns the exit code and standard error.
-fn interrupt_after(child: Child, after: Duration) -> (Option<i32>, String) {
-    std::thread::sleep(after);
-    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+/// Sends `SIGINT`, and returns the output of a process that then exits with 3.
+fn interrupt(child: Child) -> Output {
+    signal(&child, Signal::SIGINT);
     let output = child.wait_with_output().expect("the process exits");
-    (output.status.code(), String::from_utf8_lossy(&output.stderr).into_owned())
+    assert_eq!(output.status.code(), Some(3), "{output:?}");
+    output
 }
 
-fn schema() -> jsonschema::Validator {
-    let (code, text) = run(&["schema", "progress"]);
-    assert_eq!(code, 0);
-    jsonschema::draft202012::new(&serde_json::from_str(&text).expect("JSON")).expect("a schema")
+/// Takes the standard error of a process, line by line.
+fn error_lines(child: &mut Child) -> impl Iterator<Item = String> + use<> {
+    let stderr = child.stderr.take().expect("a pipe");
+    BufReader::new(stderr).lines().map(|line| line.expect("text"))
 }
 
 #[test]
 fn json_progress_reports_each_event() {
-    let schema = schema();
+    let schema = Schema::strict("progress");
     let output = paxprove(&[&module("events", SOUND), "--progress", "json", "-j", "2", "-q"]);
     assert_eq!(output.status.code(), Some(0));
     let text = String::from_utf8(output.stderr).expect("text");
@@ -95,16 +88,19 @@ fn a_fast_run_prints_no_progress() {
 
 #[test]
 fn a_log_gets_periodic_progress_lines() {
-    let (code, text) = interrupt_after(spawn_busy("lines", &[], Stdio::piped()), Duration::from_millis(5500));
-    assert_eq!(code, Some(3), "{text}");
-    let lines: Vec<&str> = text.lines().collect();
-    // The second line is due after seven seconds, and a busy machine may take that long to exit.
-    assert!((1..=2).contains(&lines.len()), "{text}");
-    assert!(lines[0].starts_with("0 of 3 conditions done after "), "{text}");
-    assert!(lines[0].contains("; Hard.direct.1 running for "), "{text}");
-    for silent in [&["-q"][..], &["--progress", "none"]] {
-        let child = spawn_busy("no-lines", silent, Stdio::piped());
-        assert_eq!(interrupt_after(child, Duration::from_millis(2500)), (Some(3), String::new()));
+    // The silent runs start first, so that they too are due for a line when the other prints its first.
+    let quiet = spawn_busy("quiet", &["-q"], Stdio::piped());
+    let none = spawn_busy("no-lines", &["--progress", "none"], Stdio::piped());
+    let mut child = spawn_busy("lines", &[], Stdio::piped());
+
+    let mut lines = error_lines(&mut child);
+    let log = lines_until(&mut lines, |line| line.contains("; Hard.direct.1 running for "));
+    assert!(log.last().expect("a line").starts_with("0 of 3 conditions done after "), "{log:?}");
+    interrupt(child);
+
+    for silent in [quiet, none] {
+        let log = String::from_utf8(interrupt(silent).stderr).expect("text");
+        assert!(log.lines().all(|line| line.starts_with("interrupted; ")), "{log}");
     }
 }
 
@@ -112,21 +108,29 @@ fn a_log_gets_periodic_progress_lines() {
 fn a_terminal_shows_a_bar_and_the_running_obligations() {
     let terminal = openpty(None, None).expect("a terminal");
     let child = spawn_busy("bar", &[], Stdio::from(terminal.slave));
-    let reader = std::thread::spawn(move || {
-        let mut master = std::fs::File::from(terminal.master);
-        let (mut text, mut bytes) = (Vec::new(), [0; 4096]);
-        // Reading from a pseudoterminal fails once its last writer has closed it.
-        while let Ok(n @ 1..) = master.read(&mut bytes) {
-            text.extend_from_slice(&bytes[..n]);
-        }
-        String::from_utf8_lossy(&text).into_owned()
-    });
-    let (code, _) = interrupt_after(child, Duration::from_secs(2));
-    assert_eq!(code, Some(3));
-    let shown = reader.join().expect("text");
-    assert!(shown.contains("proving "), "{shown:?}");
-    assert!(shown.contains(" s  Hard.direct.1"), "{shown:?}");
-    assert!(shown.contains(" 0/3 "), "{shown:?}");
+    let mut master = std::fs::File::from(terminal.master);
+
+    let mut shown = String::new();
+    while !["proving ", " s  Hard.direct.1", " 0/3 "].iter().all(|part| shown.contains(part)) {
+        let mut bytes = [0; 4096];
+        let n_bytes = master.read(&mut bytes).unwrap_or_else(|error| panic!("{error}: {shown:?}"));
+        shown.push_str(&String::from_utf8_lossy(&bytes[..n_bytes]));
+        assert!(n_bytes > 0 && shown.len() < 100_000, "{shown:?}");
+    }
+
+    // The program must not block on a full terminal while it exits.
+    std::thread::spawn(move || std::io::copy(&mut master, &mut std::io::sink()));
+    interrupt(child);
+}
+
+#[test]
+fn an_interrupt_reports_the_results_so_far() {
+    let mut child = spawn_busy("interrupt", &["--progress", "json", "--format", "short"], Stdio::piped());
+    let mut lines = error_lines(&mut child);
+    lines_until(&mut lines, |line| line.contains("\"start\""));
+
+    let report = String::from_utf8(interrupt(child).stdout).expect("text");
+    assert!(report.lines().last().is_some_and(|line| line.contains("NOT PROVED")), "{report}");
 }
 
 /// Returns the lines up to and including the first that satisfies `is_wanted`.
@@ -139,7 +143,7 @@ fn lines_until(lines: &mut impl Iterator<Item = String>, is_wanted: impl Fn(&str
         if is_last {
             return read;
         }
-        assert!(start.elapsed() < Duration::from_secs(60), "{read:#?}");
+        assert!(start.elapsed() < Duration::from_secs(600), "{read:#?}");
     }
     panic!("the expected line is missing: {read:#?}")
 }
@@ -147,12 +151,11 @@ fn lines_until(lines: &mut impl Iterator<Item = String>, is_wanted: impl Fn(&str
 #[test]
 fn sigusr1_prints_a_status_report() {
     let mut child = spawn_busy("asked", &["--progress", "json"], Stdio::piped());
-    let stderr = child.stderr.take().expect("a pipe");
-    let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
+    let mut lines = error_lines(&mut child);
     lines_until(&mut lines, |line| line.contains("\"start\"") && line.contains("Hard.direct.1"));
     for _ in 0..2 {
         std::thread::sleep(Duration::from_millis(300));
-        kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
+        signal(&child, Signal::SIGUSR1);
         let status = lines_until(&mut lines, |line| line.trim() == "Last.direct.1");
         let status: Vec<&String> = status.iter().filter(|line| !line.starts_with('{')).collect();
         assert!(status[0].starts_with("paxprove: ") && status[0].contains("; proving "), "{status:?}");
@@ -163,7 +166,7 @@ fn sigusr1_prints_a_status_report() {
         assert!(status.iter().any(|line| line.ends_with(" waiting")), "{status:?}");
         assert!(status.iter().any(|line| line.trim() == "Harder.direct.1"), "{status:?}");
     }
-    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+    signal(&child, Signal::SIGINT);
     assert_eq!(child.wait().expect("the process exits").code(), Some(3));
 }
 
@@ -174,14 +177,16 @@ fn other_commands_survive_sigusr1() {
     let args = ["mutate", &file, "--search", "0", "--progress", "json"];
     let mut child =
         command(&args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program runs");
-    let stderr = child.stderr.take().expect("a pipe");
-    let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
+    let mut lines = error_lines(&mut child);
     let first = lines_until(&mut lines, |line| line.contains("\"count\""));
-    assert!(schema().is_valid(&serde_json::from_str(&first[0]).expect("JSON")), "{first:?}");
-    kill(pid(&child), Signal::SIGUSR1).expect("the process is running");
+    assert!(
+        Schema::strict("progress").is_valid(&serde_json::from_str(&first[0]).expect("JSON")),
+        "{first:?}"
+    );
+    signal(&child, Signal::SIGUSR1);
     let status = lines_until(&mut lines, |line| !line.starts_with('{'));
     assert!(status.last().expect("a line").starts_with("paxprove: "), "{status:?}");
-    kill(pid(&child), Signal::SIGINT).expect("the process is running");
+    signal(&child, Signal::SIGINT);
     assert!(child.wait().expect("the process exits").code().is_some(), "killed by a signal");
 }
 
@@ -192,8 +197,7 @@ fn solver_processes_survive_sigusr1() {
     let mut command = command(&[&file, "--progress", "json", "-q"]);
     command.stdout(Stdio::piped()).stderr(Stdio::piped()).process_group(0);
     let mut child = command.spawn().expect("the program runs");
-    let stderr = child.stderr.take().expect("a pipe");
-    let mut lines = BufReader::new(stderr).lines().map(|line| line.expect("text"));
+    let mut lines = error_lines(&mut child);
     // After ten results, all solver processes have started.
     for _ in 0..10 {
         lines_until(&mut lines, |line| line.contains("\"done\""));

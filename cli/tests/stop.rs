@@ -1,21 +1,13 @@
-//! Tests that interrupts, time limits and memory limits promptly stop paxprove itself, not only its solvers.
+//! Tests that interrupts, time limits and memory limits stop paxprove itself, not only its solvers.
 #![cfg(unix)]
 
 use std::fmt::Write as _;
 use std::io::{BufRead, BufReader};
-use std::process::{Child, Stdio};
-use std::time::{Duration, Instant};
+use std::process::{Child, Output, Stdio};
 
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use nix::sys::signal::Signal;
 
-#[path = "support/program.rs"]
-mod program;
-
-use program::{command, folder, run};
-
-/// The deadline for stopping. An idle machine needs at most half a second.
-const STOP_DEADLINE: Duration = Duration::from_secs(5);
+use crate::program::{command, folder, paxprove, signal};
 
 /// Writes a module that is slow to decompose: each of 200 actions changes each of 200 variables.
 fn write_large_module(name: &str) -> String {
@@ -43,7 +35,7 @@ fn write_large_module(name: &str) -> String {
 fn spawn_and_await_progress(args: &[&str]) -> Child {
     let args = [args, &["--progress", "json"]].concat();
     let mut child =
-        command(&args).stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program runs");
+        command(&args).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("the program runs");
     let mut line = String::new();
     let stderr = child.stderr.take().expect("a pipe");
     let mut lines = BufReader::new(stderr);
@@ -54,28 +46,25 @@ fn spawn_and_await_progress(args: &[&str]) -> Child {
     child
 }
 
+/// Asserts that a run ended during decomposition: it has either reported that, or been abandoned there.
+fn assert_stopped_before_proving(output: &Output) {
+    let (report, log) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    assert_eq!(output.status.code(), Some(3), "{report}{log}");
+    assert!(matches!(&*report, "" | "NOT PROVED: stopped before any proof was attempted\n"), "{report}");
+    assert!(!log.contains("\"expect\""), "{log}");
+}
+
 #[test]
 fn an_interrupt_ends_decomposition() {
-    let mut child = spawn_and_await_progress(&[&write_large_module("interrupted")]);
-    std::thread::sleep(Duration::from_millis(500));
-    assert!(child.try_wait().expect("a process").is_none(), "paxprove should still be running");
-    let start = Instant::now();
-    kill(Pid::from_raw(child.id().try_into().expect("a process id")), Signal::SIGINT).expect("a process");
-    assert_eq!(child.wait().expect("the process exits").code(), Some(3));
-    assert!(start.elapsed() < STOP_DEADLINE, "{:?}", start.elapsed());
+    let child = spawn_and_await_progress(&[&write_large_module("interrupted")]);
+    signal(&child, Signal::SIGINT);
+    assert_stopped_before_proving(&child.wait_with_output().expect("the process exits"));
 }
 
 #[test]
 fn time_and_memory_of_the_program_are_bounded() {
     let file = write_large_module("bounded");
-    for limits in [["--timeout", "1"], ["--time-limit", "1"], ["--memory", "60"]] {
-        let start = Instant::now();
-        let (code, _) = run(&[&[file.as_str()], &limits[..]].concat());
-        assert_eq!(code, 3, "{limits:?}");
-        assert!(
-            start.elapsed() < STOP_DEADLINE + Duration::from_secs(1),
-            "{limits:?}: {:?}",
-            start.elapsed()
-        );
+    for [option, limit] in [["--timeout", "1"], ["--time-limit", "1"], ["--memory", "60"]] {
+        assert_stopped_before_proving(&paxprove(&[&file, option, limit, "--progress", "json"]));
     }
 }

@@ -14,11 +14,7 @@ pub mod entry;
 pub mod folder;
 pub mod lookup;
 pub mod memo;
-#[cfg(feature = "shared-cache")]
-pub mod shared;
 pub mod spot_check;
-#[cfg(any(test, not(feature = "shared-cache")))]
-pub mod unshared;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -35,11 +31,7 @@ use crate::wording::counted;
 use entry::Entry;
 use folder::CacheFolder;
 use memo::{Memo, MemoKey};
-#[cfg(feature = "shared-cache")]
-use shared::Shared;
 use spot_check::{Origin, SpotChecker};
-#[cfg(not(feature = "shared-cache"))]
-use unshared::Shared;
 
 /// How the cache is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,6 +46,25 @@ pub enum Mode {
     Enforce,
     /// Results are read and written, and a sample of the cache hits is solved again.
     Verify,
+}
+
+/// A cache that is shared with other users and machines. The crate `shared-cache` implements it, so that this
+/// crate needs no network client.
+pub trait SharedCache: std::fmt::Debug + Send + Sync {
+    /// Whether results may be uploaded.
+    fn may_write(&self) -> bool;
+
+    /// Fetches the given keys. Each object that exists yields an entry, or the reason why it is unusable.
+    fn fetch(&self, keys: &BTreeSet<Key>) -> BTreeMap<Key, Result<Entry, String>>;
+
+    /// Uploads entries, and returns the number stored.
+    fn upload(&self, entries: &[Entry]) -> usize;
+
+    /// Stops using the shared cache for the rest of the run.
+    fn disable(&self);
+
+    /// Describes the failures, if there were any.
+    fn failure_summary(&self) -> Option<String>;
 }
 
 /// How a shared cache is used.
@@ -81,7 +92,7 @@ pub struct Cache {
     mode: Mode,
     folder: CacheFolder,
     /// The cache shared with other users and machines, if any.
-    shared: Option<Shared>,
+    shared: Option<Box<dyn SharedCache>>,
     spot_checker: SpotChecker,
     /// The percentage of cache hits that are solved again in [`Mode::Verify`].
     sample: u8,
@@ -166,14 +177,9 @@ impl Cache {
     /// Adds a shared cache. If it is writable, hints are disabled, because other users could not reproduce a
     /// result that depends on one.
     #[must_use]
-    pub fn with_shared(self, shared: Shared) -> Self {
+    pub fn with_shared(self, shared: Box<dyn SharedCache>) -> Self {
         let has_hints = self.has_hints && !shared.may_write();
         Self { shared: Some(shared), has_hints, ..self }
-    }
-
-    /// Opens the shared cache at `url` and adds it.
-    pub fn open_shared(self, url: &str, mode: SharedMode) -> Result<Self> {
-        Ok(self.with_shared(Shared::open(url, mode)?))
     }
 
     /// Disables hints, so that each cost is that of solving the query from scratch.
@@ -220,7 +226,7 @@ impl Cache {
         if let Some(problem) = unwritable {
             let _ = writeln!(text, "warning: cannot write to the cache: {problem}");
         }
-        if let Some(problem) = self.shared.as_ref().and_then(Shared::failure_summary) {
+        if let Some(problem) = self.shared.as_deref().and_then(SharedCache::failure_summary) {
             let _ = writeln!(text, "warning: {problem}");
         }
         if has_counts {
@@ -480,7 +486,9 @@ impl Cache {
         locked(&self.problems).disagreements.push(problem);
         if is_shared {
             self.is_shared_distrusted.store(true, Ordering::Relaxed);
-            self.shared.iter().for_each(Shared::disable);
+            if let Some(shared) = &self.shared {
+                shared.disable();
+            }
         }
     }
 

@@ -17,7 +17,7 @@ use divan::counter::BytesCount;
 use lang::ids::Id;
 use lang::parse::parse;
 use lang::source::FileId;
-use rustix::time::{ClockId, clock_gettime};
+use nix::time::{ClockId, clock_gettime};
 
 /// The protocols that the project proves.
 const SPECS: &[&str] = &[
@@ -117,9 +117,7 @@ fn millis(time: Duration) -> f64 {
 
 /// The CPU time of this thread.
 fn processor_time() -> Duration {
-    let time = clock_gettime(ClockId::ThreadCPUTime);
-    let (seconds, nanos) = (u64::try_from(time.tv_sec), u32::try_from(time.tv_nsec));
-    Duration::new(seconds.unwrap_or_default(), nanos.unwrap_or_default())
+    clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID).expect("a clock for this thread").into()
 }
 
 /// The fastest of several runs.

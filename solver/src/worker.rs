@@ -103,19 +103,19 @@ fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
 /// Bounds this process's address space, as a backstop to the solver's own accounting of its memory.
 #[cfg(target_os = "linux")]
 fn bound_address_space(memory_mb: u32) -> Result<(), SolverError> {
-    use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
+    use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
     if memory_mb == 0 {
         return Ok(());
     }
-    let Rlimit { current, maximum } = getrlimit(Resource::As);
-    let wanted = (u64::from(memory_mb) + ADDRESS_SLACK_MB) << 20;
-    let allowed = maximum.map_or(wanted, |maximum| wanted.min(maximum));
-    if current == Some(allowed) {
+
+    let failure = |error| SolverError::Internal(format!("the worker cannot limit its memory: {error}"));
+    let (current, maximum) = getrlimit(Resource::RLIMIT_AS).map_err(failure)?;
+    let allowed = maximum.min((u64::from(memory_mb) + ADDRESS_SLACK_MB) << 20);
+    if current == allowed {
         return Ok(());
     }
-    setrlimit(Resource::As, Rlimit { current: Some(allowed), maximum })
-        .map_err(|error| SolverError::Internal(format!("the worker cannot limit its memory: {error}")))
+    setrlimit(Resource::RLIMIT_AS, allowed, maximum).map_err(failure)
 }
 
 /// On other systems, only the solver's own memory accounting applies.

@@ -75,10 +75,12 @@ impl Default for Setup<'_> {
 }
 
 /// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
+/// `cargo xtask ci` names the cache that its baseline check has filled.
 pub fn shared_cache() -> &'static Cache {
     static ANSWERS: LazyLock<Cache> = LazyLock::new(|| {
-        let program = std::env::current_exe().expect("a program");
-        Cache::new(Mode::Rw, &program.with_file_name("answers")).without_hints()
+        let own = std::env::current_exe().expect("a program").with_file_name("answers");
+        let folder = std::env::var_os("PAXPROVE_TEST_CACHE").map_or(own, PathBuf::from);
+        Cache::new(Mode::Rw, &folder).without_hints()
     });
     &ANSWERS
 }
@@ -261,4 +263,20 @@ pub fn read_file(path: &Path) -> String {
 pub fn examples(page: &str) -> Vec<String> {
     let blocks = page.split("```pax\n").skip(1);
     blocks.filter_map(|block| block.split("```").next()).map(str::to_owned).collect()
+}
+
+/// Asserts that a generated file has this text. Under `cargo xtask bless`, writes the text instead.
+///
+/// # Panics
+/// If the file differs, or cannot be written.
+pub fn assert_up_to_date(path: &Path, expected: &str) {
+    let actual = read_file(path);
+    if actual == expected {
+        return;
+    }
+
+    let is_blessing = std::env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always");
+    let difference = actual.lines().zip(expected.lines()).find(|(old, new)| old != new);
+    assert!(is_blessing, "run `cargo xtask bless` to update {}: {difference:?}", path.display());
+    std::fs::write(path, expected).expect("a writable file");
 }

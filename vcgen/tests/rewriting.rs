@@ -2,9 +2,7 @@
 //!
 //! No solver is involved, so a failure is a bug in rewriting or in the keys that it compares.
 
-#[path = "rewriting/evaluate.rs"]
 mod evaluate;
-#[path = "rewriting/formulas.rs"]
 mod formulas;
 
 use std::collections::BTreeMap;

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::{Result, bail, ensure};
 use clap::{Args, ValueEnum};
-use engine::cache::{self, Cache, SAMPLE, default_folder, spot_check};
+use engine::cache::{self, Cache, SAMPLE, SharedCache, default_folder, spot_check};
 
 /// The mode and location of the cache.
 #[derive(Clone, Debug, Args)]
@@ -118,6 +118,19 @@ impl CacheOptions {
             "`--cache enforce` never runs the solver, so it cannot verify results from a shared cache: \
              remove `--shared-cache`"
         );
-        Ok(Some(cache.open_shared(url, self.sharing.mode.into())?))
+        Ok(Some(cache.with_shared(open_shared(url, self.sharing.mode.into())?)))
     }
+}
+
+#[cfg(feature = "shared-cache")]
+fn open_shared(url: &str, mode: cache::SharedMode) -> Result<Box<dyn SharedCache>> {
+    Ok(Box::new(shared_cache::Shared::open(url, mode)?))
+}
+
+#[cfg(not(feature = "shared-cache"))]
+fn open_shared(_url: &str, _mode: cache::SharedMode) -> Result<Box<dyn SharedCache>> {
+    bail!(
+        "this build does not support shared caches: rebuild with `cargo build --release --features \
+         shared-cache`, or omit `--shared-cache` and unset `PAXPROVE_SHARED_CACHE`"
+    )
 }

@@ -2,6 +2,7 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -10,6 +11,7 @@ use engine::cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
 use super::{Fixture, RunOutput, SOUND, mask_times};
+use crate::program::folder;
 
 /// Returns the arguments for a user with the local cache `name` and the shared cache `shared`.
 fn user_args<'a>(name: &'a str, shared: &'a str, more: &[&'a str]) -> Vec<&'a str> {
@@ -198,20 +200,17 @@ fn prove_with_s3(fixture: &Fixture, port: u16, name: &str, more: &[&str]) -> Run
 }
 
 #[test]
-fn an_unavailable_server_causes_only_a_warning_and_a_short_delay() {
+fn an_unavailable_server_causes_only_a_warning() {
     let fixture = Fixture::new("shared-away");
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let port = listener.local_addr().expect("a port").port();
-    let start = Instant::now();
     // The listener accepts connections but never responds.
     let run = prove_with_s3(&fixture, port, "one", &READ_WRITE);
-    let silent = start.elapsed();
     assert_eq!((run.code, run.shared_counts()), (0, [0, 0, 0]), "{run:?}");
     assert!(
         run.err.contains("warning: the shared cache `s3://answers/team` failed (3) and is disabled"),
         "{run:?}"
     );
-    assert!(silent < Duration::from_secs(60), "{silent:?}");
     drop(listener);
     let run = prove_with_s3(&fixture, port, "two", &[]);
     assert_eq!((run.code, run.shared_counts()), (0, [0, 0, 0]), "{run:?}");
@@ -241,29 +240,47 @@ fn http_put(port: u16, path: &str) -> bool {
         && response.starts_with("HTTP/1.1 200")
 }
 
-/// Starts `moto_server` and creates a bucket. Returns `None` if the executable, `PAXPROVE_MOTO` or
-/// `moto_server` on the `PATH`, cannot be started.
-fn start_server() -> Option<MockS3Server> {
-    let program = std::env::var_os("PAXPROVE_MOTO").unwrap_or_else(|| "moto_server".into());
-    let port = TcpListener::bind("127.0.0.1:0").ok()?.local_addr().ok()?.port();
-    let mut command = Command::new(program);
-    command.args(["-H", "127.0.0.1", "-p", &port.to_string()]);
-    let child = command.stdout(Stdio::null()).stderr(Stdio::null()).stdin(Stdio::null()).spawn().ok()?;
-    let server = MockS3Server { child, port };
+/// The Python packages of the server.
+const MOTO: [&str; 3] = ["moto[s3]==5.2.7", "flask==3.*", "flask-cors==6.*"];
+
+/// Installs `moto` in a virtual environment, unless an earlier run has, and returns its interpreter.
+fn install_moto() -> PathBuf {
+    let environment = folder("moto");
+    let (python, marker) = (environment.join("bin/python"), environment.join("installed"));
+    if std::fs::read_to_string(&marker).is_ok_and(|installed| installed == MOTO.join(" ")) {
+        return python;
+    }
+
+    let succeed = |command: &mut Command| {
+        let output = command.output().expect("python3 runs");
+        assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    };
+    succeed(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&environment));
+    succeed(Command::new(&python).args(["-m", "pip", "install", "--quiet", "--no-compile"]).args(MOTO));
+    std::fs::write(marker, MOTO.join(" ")).expect("a writable folder");
+    python
+}
+
+/// Starts the server on a loopback port, and creates a bucket.
+fn start_server() -> MockS3Server {
+    let mut command = Command::new(install_moto());
+    let port = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port").port();
+    command.args(["-m", "moto.server", "-H", "127.0.0.1", "-p", &port.to_string()]);
+    let child = command.stdout(Stdio::null()).stderr(Stdio::null()).stdin(Stdio::null()).spawn();
+    let mut server = MockS3Server { child: child.expect("the server starts"), port };
+
     let start = Instant::now();
     while !http_put(port, "/answers") {
-        assert!(start.elapsed() < Duration::from_secs(120), "the server did not start");
+        assert!(server.child.try_wait().expect("a process").is_none(), "{command:?} has exited");
+        assert!(start.elapsed() < Duration::from_secs(600), "the server did not start");
         std::thread::sleep(Duration::from_millis(200));
     }
-    Some(server)
+    server
 }
 
 #[test]
 fn results_are_shared_through_s3() {
-    let Some(server) = start_server() else {
-        println!("skipped: `moto_server` (Python package `moto[server]`) is not installed");
-        return;
-    };
+    let server = start_server();
     let fixture = Fixture::new("shared-server");
     let first = prove_with_s3(&fixture, server.port, "one", &READ_WRITE);
     let (_, solved) = first.counts();

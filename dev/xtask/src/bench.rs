@@ -23,7 +23,7 @@ const STAGES: [&str; 7] = ["parse", "resolve", "check", "decompose", "lower", "s
 
 /// Builds the release program, runs it, and prints the table.
 pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
-    let (program, target) = build_release(root)?;
+    let (program, target) = build_release()?;
     let cache_dir = target.join("bench-answers");
     let mut rows = Vec::new();
     for spec in SPECS {

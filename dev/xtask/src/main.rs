@@ -1,6 +1,7 @@
 //! `cargo xtask`: the continuous integration checks, and tools for developers.
 
 mod bench;
+mod checks;
 mod mutants;
 mod package;
 mod scale;
@@ -9,27 +10,29 @@ mod systems;
 mod tidy;
 mod tlc;
 
-use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 /// An error message.
 type Problem = String;
 
-const USAGE: &str = "cargo xtask ci     run all continuous integration checks
-cargo xtask tidy   check the repository's conventions; fast
-cargo xtask bless  accept the current snapshots and rewrite the baselines of the specs
+const USAGE: &str = "cargo xtask quick  run the lints and the fast tests; use it before each commit
+cargo xtask ci     run all continuous integration checks
+cargo xtask long   run the tests that take too long for `ci`
 cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
+cargo xtask test [FILTER...] run the tests whose names contain a filter
+cargo xtask build  build an optimized `paxprove` incrementally, and print its path
+cargo xtask tidy   check the repository's conventions; fast
+cargo xtask bless  accept the current snapshots, and rewrite the baselines and the generated files
 cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
-cargo xtask long run the tests that take too long for `ci`
 cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
 cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
 cargo xtask install test `cargo install --git` of the last commit by running a proof; takes minutes
 cargo xtask mutants [K/N] check that the tests detect each mutant of paxprove, or those in shard K of N
-cargo xtask survivors check that `docs/mutants.md` lists all surviving mutants of the specs; takes minutes
+cargo xtask survivors check that `docs/soundness/survivors.md` lists all surviving mutants of the specs; slow
 cargo xtask screenshots DIR capture the HTML report, wide and narrow, light and dark; needs Chromium
 cargo xtask fuzz N run N mutated specs and small modules through the parser and the printer
 cargo xtask edits N check that N meaning-preserving edits of the specs cause no baseline regression
@@ -41,15 +44,18 @@ fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
     let args: Vec<&str> = args.iter().map(String::as_str).collect();
     let result = match args.as_slice() {
-        ["ci"] => ci(),
+        ["quick"] => checks::quick(),
+        ["ci"] => checks::ci(),
+        ["long"] => checks::long(),
+        ["large"] => checks::large(),
+        ["test", filters @ ..] => checks::test(filters, &[]),
+        ["build"] => build_program().map(|program| print_message(&program.to_string_lossy())),
         ["tidy"] => tidy::tidy(&root()),
-        ["long"] => cargo(&[&["test"], &ALL[..], &["--no-fail-fast", "--"], &LONG_TESTS[..]].concat(), &[]),
-        ["bless"] => bless(),
-        ["large"] => baseline("check", true),
+        ["bless"] => checks::bless(),
         ["systems", command @ ..] => systems::systems(command),
         ["bench"] => bench::bench(&root()),
         ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
-        ["scale", obligations @ ..] => scale::scale(&root(), obligations),
+        ["scale", obligations @ ..] => scale::scale(obligations),
         ["generate", sizes @ ..] => scale::generate(sizes),
         ["package", folder] => package::package(folder),
         ["install"] => package::install(),
@@ -58,10 +64,10 @@ fn main() -> ExitCode {
         ["survivors"] => survivors::survivors(&root()),
         ["screenshots", folder] => screenshots(folder),
         ["fuzz", runs] => fuzz(runs),
-        ["edits", n] => edits(n),
-        ["differential", n] => differential(n),
-        ["infer", seconds] => infer(seconds),
-        ["untyped", n] => untyped(n),
+        ["edits", n] => run_suite(&["that_change_nothing"], "PAXPROVE_EDITS", n),
+        ["differential", n] => run_suite(&["differential::", "random_specs::"], "PAXPROVE_DIFFERENTIAL", n),
+        ["infer", seconds] => run_suite(&["_get_", "--test-threads=1"], "PAXPROVE_INFER", seconds),
+        ["untyped", n] => run_suite(&["untyped::"], "PAXPROVE_UNTYPED", n),
         _ => Err(USAGE.to_owned()),
     };
     match result {
@@ -73,101 +79,26 @@ fn main() -> ExitCode {
     }
 }
 
-/// Tests that take about a minute each, and repeat on the largest specs what quicker tests check on small ones.
-const LONG_TESTS: [&str; 8] = [
-    "trees_match_the_traces",
-    "header_commands_find_a_violation",
-    "broken_specs_get_traces",
-    "obligations_are_the_same_with_trails_and_without",
-    "each_equation_of_the_specs_holds",
-    "closed_obligations_of_the_specs_are_confirmed",
-    "unproved_theorems_are_not_inherited",
-    "quorums_that_are_too_small_are_not_proved",
-];
-
-/// Selects all crates and features, so that one build serves all checks.
+/// Selects all crates and features, so that one build serves all checks and measurements.
 const ALL: [&str; 3] = ["--workspace", "--features", "cli/shared-cache"];
 
-/// Runs all checks, cheapest first, so that mistakes are reported early.
-fn ci() -> Result<(), Problem> {
-    tidy::tidy(&root())?;
-    cargo(&["fmt", "--all", "--check"], &[])?;
-    cargo(&[&["clippy"], &ALL[..], &["--all-targets", "--", "-D", "warnings"]].concat(), &[])?;
-    // Lint the stub that replaces the shared cache when its feature is disabled.
-    cargo(&["clippy", "-p", "engine", "--lib", "--", "-D", "warnings"], &[])?;
-    // Report all failing tests in one run.
-    let skipped = LONG_TESTS.map(|name| ["--skip", name]).concat();
-    let test = [&["test"], &ALL[..], &["--no-fail-fast", "--"], &skipped].concat();
-    cargo(&test, &[("INSTA_UPDATE", "no"), ("INSTA_FORCE_PASS", "0")])?;
-    baseline("check", false)?;
-    systems::check_briefly()?;
-    package::trial()?;
-    cargo(
-        &[&["doc"], &ALL[..], &["--no-deps", "--document-private-items"]].concat(),
-        &[("RUSTDOCFLAGS", "-D warnings")],
-    )
+/// Builds the `paxprove` that the tests use, and returns its path.
+fn build_program() -> Result<PathBuf, Problem> {
+    // The example enables the features that the tests' dependencies add. Without it, the tests would need
+    // another build.
+    cargo(&[&["build"], &ALL[..], &["--bin", "paxprove", "--example", "embedding"]].concat(), &[])?;
+    program()
 }
 
-/// Accepts the current snapshots and rewrites the baselines. Review the diff before committing it.
-fn bless() -> Result<(), Problem> {
-    // A test generates a table of figures from the baselines.
-    baseline("write", false)?;
-    cargo(&[&["test"], &ALL[..]].concat(), &[("INSTA_UPDATE", "always"), ("INSTA_FORCE_PASS", "1")])
+/// The `paxprove` that the tests use.
+fn program() -> Result<PathBuf, Problem> {
+    Ok(target()?.join("debug/paxprove"))
 }
 
-/// Builds the `paxprove` binary that the tests use, next to this executable. Any other selection of crates or
-/// targets would enable different features and cause a rebuild.
-fn build_for_tests() -> Result<(), Problem> {
-    cargo(&[&["build"], &ALL[..], &["--tests"]].concat(), &[])
-}
-
-/// The name of directories with specs whose proofs take minutes. `cargo xtask large` checks them; `ci` does
-/// not.
-const LARGE: &str = "large";
-
-/// Runs `paxprove baseline ACTION` on the large specs, or on all others.
-fn baseline(action: &str, is_large: bool) -> Result<(), Problem> {
-    let mut specs = proved_specs(Path::new("specs"))?;
-    specs.retain(|path| path.parent().is_some_and(|folder| folder.ends_with(LARGE)) == is_large);
-    let specs: Vec<&str> = specs.iter().filter_map(|path| path.to_str()).collect();
-    build_for_tests()?;
-    let program = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
-    let args = [&["baseline", action, "--quiet"], specs.as_slice()].concat();
-    // Start with an empty cache, to verify that the costs are reproducible. Queries that several specs share
-    // are solved only once.
-    let cache_dir = program.with_file_name("answers-of-baselines");
-    let clear = || match std::fs::remove_dir_all(&cache_dir) {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(format!("`{}`: {error}", cache_dir.display()))
-        }
-        _ => Ok(()),
-    };
-    clear()?;
-    let folder = cache_dir.to_string_lossy();
-    let done = run(
-        &program.with_file_name("paxprove"),
-        &args,
-        &[("PAXPROVE_CACHE", "rw"), ("PAXPROVE_CACHE_DIR", &folder), ("PAXPROVE_SHARED_CACHE", "")],
-    );
-    clear()?;
-    done
-}
-
-/// Lists the specs under a directory in sorted order, except those in `broken`, which must not be proved.
-fn proved_specs(folder: &Path) -> Result<Vec<PathBuf>, Problem> {
-    let entries =
-        std::fs::read_dir(root().join(folder)).map_err(|error| format!("`{}`: {error}", folder.display()))?;
-    let mut specs = Vec::new();
-    for entry in entries.flatten() {
-        let path = folder.join(entry.file_name());
-        if entry.path().is_dir() && entry.file_name() != "broken" {
-            specs.append(&mut proved_specs(&path)?);
-        } else if path.extension().is_some_and(|it| it == "pax") {
-            specs.push(path);
-        }
-    }
-    specs.sort_unstable();
-    Ok(specs)
+/// Runs one of the test suites with a variable that enlarges it, and shows what it prints.
+fn run_suite(filters: &[&str], variable: &str, value: &str) -> Result<(), Problem> {
+    let options = ["--test", "suites", "--", "--nocapture"];
+    cargo(&[&["test"], &ALL[..], &options, filters].concat(), &[(variable, value)])
 }
 
 /// Runs the fuzzer that does not need libFuzzer. `dev/fuzz/` is a separate workspace.
@@ -176,66 +107,17 @@ fn fuzz(runs: &str) -> Result<(), Problem> {
     cargo(&[&example[..], &["--example", "mutate", "--", runs]].concat(), &[])
 }
 
-/// Checks that meaning-preserving edits of the specs cause no baseline regression.
-fn edits(n: &str) -> Result<(), Problem> {
-    let test = ["test", "-p", "tests", "--test", "baseline", "--", "--nocapture", "that_change_nothing"];
-    cargo(&test, &[("PAXPROVE_EDITS", n)])
-}
-
 /// Saves screenshots of the HTML report to a directory.
 fn screenshots(folder: &str) -> Result<(), Problem> {
     let folder = std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?;
-    let folder = folder.to_string_lossy();
-    let test = ["test", "-p", "tests", "--test", "browser", "photographs", "--", "--nocapture"];
-    cargo(&test, &[("PAXPROVE_SCREENSHOTS", &folder)])
-}
-
-/// Tests the prover against the evaluator on random specs.
-fn differential(n: &str) -> Result<(), Problem> {
-    let test = [
-        "test",
-        "--release",
-        "-p",
-        "tests",
-        "--test",
-        "random_specs",
-        "--test",
-        "differential",
-        "--",
-        "--nocapture",
-    ];
-    cargo(&test, &[("PAXPROVE_DIFFERENTIAL", n)])
-}
-
-/// Removes the invariants from the specs, and tries to infer them again.
-fn infer(seconds: &str) -> Result<(), Problem> {
-    let test = [
-        "test",
-        "--release",
-        "-p",
-        "tests",
-        "--test",
-        "infer",
-        "_get_",
-        "--",
-        "--nocapture",
-        "--test-threads=1",
-    ];
-    cargo(&test, &[("PAXPROVE_INFER", seconds)])
-}
-
-/// Tests the prover against untyped TLA+ semantics on random theorems.
-fn untyped(n: &str) -> Result<(), Problem> {
-    let test = ["test", "--release", "-p", "tests", "--test", "untyped", "--", "--nocapture"];
-    cargo(&test, &[("PAXPROVE_UNTYPED", n)])
+    run_suite(&["browser::photographs"], "PAXPROVE_SCREENSHOTS", &folder.to_string_lossy())
 }
 
 /// Builds the release binary, and returns its path and the target directory.
-fn build_release(root: &Path) -> Result<(PathBuf, PathBuf), Problem> {
+fn build_release() -> Result<(PathBuf, PathBuf), Problem> {
     cargo(&["build", "--release", "-p", "cli"], &[])?;
-    let target: PathBuf =
-        std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root.join("target"), Into::into);
-    Ok((target.join("release").join("paxprove"), target))
+    let target = target()?;
+    Ok((target.join("release/paxprove"), target))
 }
 
 /// Runs the program and parses its output as JSON.
@@ -270,6 +152,17 @@ fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<()
 fn root() -> PathBuf {
     let folder = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     folder.as_deref().unwrap_or(Path::new(env!("CARGO_MANIFEST_DIR"))).join("../..")
+}
+
+/// Cargo's target folder, derived from the path of this executable.
+fn target() -> Result<PathBuf, Problem> {
+    let executable =
+        std::env::current_exe().map_err(|error| format!("cannot find the path of this program: {error}"))?;
+    executable
+        .ancestors()
+        .nth(2)
+        .map(Path::to_owned)
+        .ok_or_else(|| format!("`{}` has no parent folder", executable.display()))
 }
 
 /// Prints a message to standard error.

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::{Problem, build_for_tests, cargo, root};
+use crate::{Problem, build_program, cargo, root, target};
 
 /// Builds the release program and writes its packages to `folder`.
 pub(crate) fn package(folder: &str) -> Result<(), Problem> {
@@ -14,9 +14,9 @@ pub(crate) fn package(folder: &str) -> Result<(), Problem> {
     pack("release", &std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?)
 }
 
-/// Packages the debug build used by the tests, and installs it as a user would.
+/// Packages the build used by the tests, and installs it as a user would.
 pub(crate) fn trial() -> Result<(), Problem> {
-    build_for_tests()?;
+    build_program()?;
     let folder = target()?.join("package-trial");
     if folder.is_dir() {
         std::fs::remove_dir_all(&folder).map_err(|error| format!("`{}`: {error}", folder.display()))?;
@@ -74,17 +74,6 @@ fn resolved_z3(libraries: &str) -> Option<PathBuf> {
     let line = libraries.lines().find(|line| line.contains("libz3"))?;
     let (path, _) = line.split_once("=> ")?.1.rsplit_once(" (0x")?;
     Some(PathBuf::from(path))
-}
-
-/// Cargo's target folder, derived from the path of this executable.
-fn target() -> Result<PathBuf, Problem> {
-    let executable =
-        std::env::current_exe().map_err(|error| format!("cannot find the path of this program: {error}"))?;
-    executable
-        .ancestors()
-        .nth(2)
-        .map(Path::to_owned)
-        .ok_or_else(|| format!("`{}` has no parent folder", executable.display()))
 }
 
 fn python(arguments: &[&Path]) -> Result<(), Problem> {

@@ -1,4 +1,4 @@
-//! `cargo xtask survivors`: checks that `docs/mutants.md` lists exactly the surviving mutants of the specs:
+//! `cargo xtask survivors`: checks that `docs/soundness/survivors.md` lists exactly the surviving mutants of the specs:
 //! the small changes after which all theorems are still proved.
 
 use std::collections::BTreeSet;
@@ -8,19 +8,19 @@ use std::process::Command;
 use crate::{Problem, build_release, print_message};
 
 /// The page that lists the survivors.
-const PAGE: &str = "docs/mutants.md";
+const PAGE: &str = "docs/soundness/survivors.md";
 
 /// Builds the release program, runs the mutants of each spec on the page, and compares the results with the
 /// page.
 pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
-    let (program, _) = build_release(root)?;
+    let (program, _) = build_release()?;
     let page =
         std::fs::read_to_string(root.join(PAGE)).map_err(|error| format!("cannot read `{PAGE}`: {error}"))?;
     let mut problems = Vec::new();
     for section in parse_sections(&page) {
         print_message(&format!("paxprove mutate {}", section.file));
         let output = Command::new(&program)
-            .args(["mutate", &section.file, "--format", "short"])
+            .args(["mutate", &section.file, "--format", "short", "--search", "1"])
             .current_dir(root)
             .output()
             .map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
@@ -37,25 +37,19 @@ pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
 #[derive(Debug, PartialEq, Eq)]
 struct SpecSection {
     file: String,
-    /// The last line of the report, as quoted on the page.
-    conclusion: String,
     survivors: BTreeSet<String>,
 }
 
-/// Parses the sections that quote the last line of a report.
+/// Parses the sections, each of which is named after a spec.
 fn parse_sections(page: &str) -> Vec<SpecSection> {
-    page.split("\n## ")
-        .filter_map(|section| {
-            let quoted = section.lines().find_map(|line| line.strip_prefix('`')?.strip_suffix('`'))?;
-            let (file, _) = quoted.split_once(": ").filter(|(_, rest)| rest.contains(" killed, "))?;
-            let survivors = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
-            Some(SpecSection {
-                file: file.to_owned(),
-                conclusion: quoted.to_owned(),
-                survivors: survivors.map(str::to_owned).collect(),
-            })
-        })
-        .collect()
+    let parse = |section: &str| {
+        let survivors = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
+        SpecSection {
+            file: format!("specs/{}.pax", section.lines().next().unwrap_or_default()),
+            survivors: survivors.map(str::to_owned).collect(),
+        }
+    };
+    page.split("\n## ").skip(1).map(parse).collect()
 }
 
 /// The differences between a section of the page and a report in the `short` format.
@@ -69,25 +63,25 @@ fn differences(section: &SpecSection, report: &str) -> Vec<Problem> {
     let unlisted =
         found.difference(&section.survivors).map(|name| format!("`{name}` survives but is not listed"));
     let gone = section.survivors.difference(&found).map(|name| format!("`{name}` does not survive"));
-    let conclusion = report.lines().last().unwrap_or_default();
-    let stale = (conclusion != section.conclusion).then(|| format!("the summary should be `{conclusion}`"));
-    unlisted.chain(gone).chain(stale).map(|problem| format!("{PAGE}: {}: {problem}", section.file)).collect()
+    unlisted.chain(gone).map(|problem| format!("{PAGE}: {}: {problem}", section.file)).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const PAGE: &str = "# Mutants\n\n## How\n\n| `drop` | x |\n\n## a\n\n`a.pax: 1 of 2 mutants killed, 50.0 %`\n\n\
-                        | mutant | line |\n| --- | --- |\n| `A.1.drop` | 3 | it does | why |\n";
+    const PAGE: &str =
+        "# Survivors\n\n## a\n\n| mutant | change |\n| --- | --- |\n| `A.1.drop` | x | why |\n";
 
     #[test]
     fn a_page_is_compared_with_a_report() {
         let sections = parse_sections(PAGE);
         let [section] = sections.as_slice() else { panic!("{sections:?}") };
-        let report = "a.pax:3:1: A.1.drop (action): without `x`\na.pax: 1 of 2 mutants killed, 50.0 %\n";
+        let report =
+            "specs/a.pax:3:1: A.1.drop (action): without `x`\nspecs/a.pax: 1 of 2 mutants killed, 50.0 %\n";
         assert_eq!(differences(section, report), [""; 0]);
-        let other = "a.pax:3:1: A.2.drop (action): without `x`\na.pax: 1 of 3 mutants killed, 33.3 %\n";
-        assert_eq!(differences(section, other).len(), 3);
+        let other =
+            "specs/a.pax:3:1: A.2.drop (action): without `x`\nspecs/a.pax: 1 of 3 mutants killed, 33.3 %\n";
+        assert_eq!(differences(section, other).len(), 2);
     }
 }

@@ -1,8 +1,6 @@
 //! `cargo xtask systems`: builds and runs the workspace `systems/`, whose code `paxprove` extracts.
 
-use std::path::PathBuf;
-
-use crate::{Problem, build_for_tests, cargo};
+use crate::{Problem, build_program, cargo, program};
 
 const MANIFEST: [&str; 2] = ["--manifest-path", "systems/Cargo.toml"];
 
@@ -13,12 +11,14 @@ const FULL: [&str; 3] = ["--release", "--features", "full"];
 pub(crate) fn check_briefly() -> Result<(), Problem> {
     cargo(&[&["fmt", "--all", "--check"], &MANIFEST[..]].concat(), &[])?;
     in_workspace("test", &["--workspace", "--lib"])?;
-    [&["constructs"][..], &["faults", "multipaxos"], &["planted"]].iter().try_for_each(|args| run(&[], args))
+    [&["constructs"][..], &["faults", "multipaxos"], &["planted"], &["upgrade"]]
+        .iter()
+        .try_for_each(|args| run(&[], args))
 }
 
 /// Runs one command of the program `systems`; without one, lints the workspace and tests all systems.
 pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
-    build_for_tests()?;
+    build_program()?;
     if !args.is_empty() {
         return run(&FULL, args);
     }
@@ -27,7 +27,7 @@ pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
     for system in ["disel", "multipaxos", "chain", "raft", "genjolteon"] {
         run(&FULL, &["faults", system])?;
     }
-    ["constructs", "planted", "reconfigure"].iter().try_for_each(|command| run(&FULL, &[command]))
+    ["constructs", "planted", "upgrade", "reconfigure"].iter().try_for_each(|command| run(&FULL, &[command]))
 }
 
 /// Compiles a crate that does not use the runtime, outside any workspace.
@@ -47,10 +47,4 @@ fn run(options: &[&str], args: &[&str]) -> Result<(), Problem> {
 /// Runs cargo on the workspace, whose build script runs [`program`].
 fn in_workspace(subcommand: &str, args: &[&str]) -> Result<(), Problem> {
     cargo(&[&[subcommand], &MANIFEST[..], args].concat(), &[("PAXPROVE", &program()?.to_string_lossy())])
-}
-
-/// The `paxprove` that the tests use.
-fn program() -> Result<PathBuf, Problem> {
-    let this = std::env::current_exe().map_err(|error| format!("cannot find this program: {error}"))?;
-    Ok(this.with_file_name("paxprove"))
 }

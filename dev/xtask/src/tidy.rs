@@ -44,7 +44,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 19] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 20] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
@@ -59,13 +59,28 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 19] = [
     ("tools/studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("search/infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("tools/report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("tools/shared-cache", &["vcgen", "solver", "engine"]),
     ("tools/extract", &["lang", "vcgen", "engine"]),
     ("tools/server", &["lang", "vcgen", "solver", "engine", "report"]),
     (
         "cli",
         &[
-            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "server", "kernel", "confirm", "conform", "extract",
+            "lang",
+            "checker",
+            "vcgen",
+            "solver",
+            "eval",
+            "refute",
+            "engine",
+            "studies",
+            "infer",
+            "report",
+            "server",
+            "kernel",
+            "confirm",
+            "conform",
+            "extract",
+            "shared-cache",
         ],
     ),
     (
@@ -101,7 +116,7 @@ const KERNEL_MAY_USE: [&str; 14] = [
 
 /// Checks all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
-    let rules: [fn(&Path) -> Vec<Problem>; 10] = [
+    let rules: [fn(&Path) -> Vec<Problem>; 11] = [
         headers,
         error_pages,
         dependencies,
@@ -111,6 +126,7 @@ pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
         markdown,
         readme_commands,
         named_files,
+        declared_suites,
         no_pending_snapshots,
     ];
     let problems: Vec<Problem> = rules.iter().flat_map(|rule| rule(root)).collect();
@@ -298,6 +314,22 @@ fn named_files(root: &Path) -> Vec<Problem> {
         page.split('`').skip(1).step_by(2).filter(|word| word.contains('/') && !word.contains([' ', '\\']));
     let missing = named.filter(|word| !word.contains("NAME") && !root.join(word).exists());
     missing.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
+}
+
+/// Each file beside a `tests/main.rs` is one of its modules. Cargo would silently ignore any other.
+fn declared_suites(root: &Path) -> Vec<Problem> {
+    let all = files(root, "rs");
+    let mut problems = Vec::new();
+    for main in all.iter().filter(|path| path.ends_with("tests/main.rs")) {
+        let declarations = read(main);
+        for suite in all.iter().filter(|path| path.parent() == main.parent() && *path != main) {
+            let name = suite.file_stem().unwrap_or_default().to_string_lossy();
+            if !declarations.contains(&format!("mod {name};")) {
+                problems.push(format!("{}: add `mod {name};`", relative_path(root, main)));
+            }
+        }
+    }
+    problems
 }
 
 /// No snapshot is pending review.

@@ -43,7 +43,7 @@ struct Row {
 pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result<(), Problem> {
     let program = match std::env::var_os("PAXPROVE_PROGRAM") {
         Some(program) => PathBuf::from(program),
-        None => build_release(root)?.0,
+        None => build_release()?.0,
     };
     let entries = fs::read_dir(root.join(MODELS)).map_err(|error| format!("{MODELS}: {error}"))?;
     let mut configs: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();

@@ -5,10 +5,7 @@ use eval::explain::Explainer;
 use eval::instance::Choices;
 use eval::show::Names;
 
-use self::support::build_fixture;
-
-#[path = "support/world.rs"]
-mod support;
+use crate::support::build_fixture;
 
 fn check(formula: &str, expected: &[&str]) {
     let fixture = build_fixture(&[formula], Choices::default());

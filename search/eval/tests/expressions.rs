@@ -10,10 +10,7 @@ use eval::instance::Choices;
 use eval::show::Names;
 use eval::value::Value;
 
-use self::support::{EvalFixture, build_fixture};
-
-#[path = "support/world.rs"]
-mod support;
+use crate::support::{EvalFixture, build_fixture};
 
 /// The value of an expression, or the reason why it is stuck.
 fn shown(fixture: &EvalFixture, bounds: Bounds, position: usize) -> String {

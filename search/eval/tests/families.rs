@@ -9,10 +9,7 @@ use eval::instance::Choices;
 use eval::value::{State, Value};
 use lang::ids::IdVec;
 
-use self::support::{EvalFixture, build_fixture};
-
-#[path = "support/world.rs"]
-mod support;
+use crate::support::{EvalFixture, build_fixture};
 
 /// A deterministic pseudorandom generator.
 struct Random(u64);

@@ -8,10 +8,7 @@
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
 
-use self::support::build_fixture;
-
-#[path = "support/world.rs"]
-mod support;
+use crate::support::build_fixture;
 
 /// An integer term. A bound variable is identified by the nesting level of its quantifier.
 #[derive(Clone, Debug)]

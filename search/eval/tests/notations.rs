@@ -7,10 +7,7 @@
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Choices;
 
-use self::support::build_fixture;
-
-#[path = "support/world.rs"]
-mod support;
+use crate::support::build_fixture;
 
 /// Sets in both notations: plain first, then described.
 const SETS: &[(&str, &[&str])] = &[

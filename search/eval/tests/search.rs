@@ -340,6 +340,18 @@ fn initial_states_come_from_the_initial_predicate() {
     assert_eq!(stepper.bounded_at(), BTreeSet::<Span>::new());
 }
 
+#[test]
+fn functions_to_the_naturals_take_the_integers_of_the_instance() {
+    let text =
+        "VARIABLE f\nInit == f \\in [1..2 -> [BOOLEAN -> Nat]]\nTHEOREM Init /\\ [][f' = f]_f => []TRUE";
+    let fixture = SearchFixture::new(small(text), |_| 2, -1..=2);
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let stepper = Stepper::new(&steps, &fixture.instance);
+
+    assert_eq!(stepper.initial().unwrap().len(), 3 * 3 * 3 * 3);
+    assert_eq!(stepper.bounded_at().len(), 1);
+}
+
 const DIE_HARD: &str = "
 VARIABLES big, small
 Init == big = 0 /\\ small = 0

@@ -1,13 +1,12 @@
 //! Specs with a known bug: the search must refute each obligation that the spec's header lists.
 
-#[path = "common/questions.rs"]
-mod common;
-
 use std::path::Path;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use refute::{SearchBudget, SearchOutcome, refute, replay};
+
+use crate::common;
 
 /// The obligations that a spec's header lists as refuted, named like the queries of `common`.
 fn fails(text: &str) -> Vec<String> {

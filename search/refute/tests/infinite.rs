@@ -1,15 +1,14 @@
 //! Tests that properties that are false only in states with infinite sets are refuted, and that properties
 //! that exclude such states are not.
 
-#[path = "common/questions.rs"]
-mod common;
-
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use eval::show::Names;
 use eval::value::Value;
 use refute::{SearchBudget, SearchOutcome, refute, replay};
+
+use crate::common;
 
 /// The properties of a module that are refuted, with the infinite sets of the pre-state.
 fn refuted(body: &str) -> Vec<(String, Vec<String>)> {

@@ -1,12 +1,11 @@
 //! Tests properties written in many styles: the false ones are refuted, and the true ones are not.
 
-#[path = "common/questions.rs"]
-mod common;
-
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use refute::{InstanceSize, SearchBudget, SearchOutcome, refute, replay};
+
+use crate::common;
 
 /// The instance sizes to try: only a few, so that the search ends soon for true properties.
 fn sizes() -> Vec<InstanceSize> {

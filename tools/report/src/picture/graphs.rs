@@ -176,7 +176,7 @@ fn transitive_uses(
             continue;
         }
         if let Item::Obligation(helper) = item {
-            debug_assert!(helper != obligation_idx, "`{}`", decomposition.tree.obligations[helper].id);
+            assert!(helper != obligation_idx, "`{}`", decomposition.tree.obligations[helper].id);
             todo.extend(uses.by_obligation(theorem_idx, helper));
         }
     }

@@ -1,8 +1,10 @@
 //! Helpers that run the paxprove executable on modules in per-test directories.
-#![allow(dead_code, reason = "no test suite uses every helper")]
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 
 /// Two lemmas that hold and need the solver.
 pub(crate) const SOUND: &str = "---- MODULE Example ----
@@ -51,11 +53,25 @@ pub(crate) fn paxprove(args: &[&str]) -> Output {
     command(args).output().expect("the program runs")
 }
 
-/// Creates and returns the directory of a test.
+/// The root of the workspace.
+pub(crate) fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+}
+
+/// Creates and returns the directory of a test. Suites run at the same time, so each has its own names: the
+/// thread of a test is named `SUITE::TEST`.
 pub(crate) fn folder(name: &str) -> PathBuf {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
+    let thread = std::thread::current();
+    let suite = thread.name().and_then(|test| test.split("::").next()).expect("the thread of a test");
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cli").join(suite).join(name);
     std::fs::create_dir_all(&folder).expect("a folder for tests");
     folder
+}
+
+/// Like [`folder`], without the files of an earlier run.
+pub(crate) fn empty_folder(name: &str) -> PathBuf {
+    std::fs::remove_dir_all(folder(name)).expect("a removable folder");
+    folder(name)
 }
 
 /// Writes a module into the test's directory and returns its path.
@@ -70,4 +86,14 @@ pub(crate) fn run(args: &[&str]) -> (i32, String) {
     let output = paxprove(args);
     let code = output.status.code().expect("an exit code");
     (code, String::from_utf8(output.stdout).expect("a report is text"))
+}
+
+/// The id of a child process.
+pub(crate) fn pid(child: &Child) -> Pid {
+    Pid::from_raw(child.id().try_into().expect("a valid process id"))
+}
+
+/// Sends a signal to a running process.
+pub(crate) fn signal(child: &Child, signal: Signal) {
+    kill(pid(child), signal).expect("the process is running");
 }

@@ -1,12 +1,11 @@
 //! End-to-end tests of the executable: arguments, output streams, exit codes and solver processes.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-#[path = "support/program.rs"]
-mod program;
+use crate::program::{COUNTER, SOUND, module, paxprove};
 
-use program::{COUNTER, SOUND, module, paxprove};
+use crate::program;
 
 /// Runs the program on a module.
 fn run_on_module(name: &str, text: &str, args: &[&str]) -> (i32, String) {
@@ -64,7 +63,7 @@ fn the_short_format_has_no_times() {
     let text = SOUND.replace("N > 0", "N > 20");
     let (code, text) = run_on_module("short", &text, &["--format", "short"]);
     assert_eq!(code, 1, "{text}");
-    let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("short/Example.pax");
+    let file = program::folder("short").join("Example.pax");
     let expected = format!(
         "{0}:5:19: error[not-implied]: `Positive.1` is refuted: does not follow from the hypotheses\n\
          {0}: REFUTED: 1 of 2 theorems proved\n",
@@ -179,38 +178,6 @@ fn every_stage_can_be_shown() {
     assert_eq!(paxprove(&["explain", "Nothing.like.it", file]).status.code(), Some(4));
 }
 
-/// An interrupt stops the run early, with the results so far and exit code 3.
-#[cfg(unix)]
-#[test]
-fn an_interrupt_exits_with_3() {
-    use std::io::{BufRead, BufReader};
-    use std::time::Duration;
-
-    use nix::sys::signal::Signal;
-    use nix::unistd::Pid;
-    // Nonlinear arithmetic keeps the solver busy for longer than the test waits.
-    let hard = "---- MODULE Example ----\nEXTENDS Integers\n\
-                LEMMA Hard == \\A a, b, c \\in Nat : a > 0 /\\ b > 0 => a * a * a + b * b * b # c * c * c\n\
-                ====\n";
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("interrupt");
-    std::fs::create_dir_all(&folder).unwrap();
-    let file = folder.join("Example.pax");
-    std::fs::write(&file, hard).unwrap();
-    let mut child = Command::new(env!("CARGO_BIN_EXE_paxprove"))
-        .env("PAXPROVE_CACHE", "off")
-        .args([file.to_str().unwrap(), "--rlimit", "4000000000", "--format", "short"])
-        .stdout(Stdio::piped())
-        .spawn()
-        .unwrap();
-    std::thread::sleep(Duration::from_secs(1));
-    let process = Pid::from_raw(child.id().try_into().unwrap());
-    nix::sys::signal::kill(process, Signal::SIGINT).unwrap();
-    let lines: Vec<String> =
-        BufReader::new(child.stdout.take().unwrap()).lines().map(Result::unwrap).collect();
-    assert_eq!(child.wait().unwrap().code(), Some(3), "{lines:?}");
-    assert!(lines.last().unwrap().contains("NOT PROVED"), "{lines:?}");
-}
-
 #[test]
 fn mutant_outcomes_are_logged_and_resumed() {
     let file = module("mutants", COUNTER);
@@ -272,11 +239,12 @@ THEOREM Typed == Init /\\ [][Next]_<<taken, mine>> => []Typing
 #[test]
 fn an_infinite_state_is_shown_symbolically() {
     let set = "{<<n, p1>> : n \\in Nat}";
-    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer"]);
+    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", "--search", "3"]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains(&format!("taken = {set}\n")), "{text}");
     assert!(text.contains("mine[p1]: 0 \u{2192} -1\n"), "{text}");
-    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", "--format", "json"]);
+    let (code, text) =
+        run_on_module("infinite", TICKETS, &["--no-infer", "--search", "3", "--format", "json"]);
     assert_eq!(code, 3, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     let obligations = report["modules"][0]["obligations"].as_array().expect("a list");

@@ -16,13 +16,13 @@ use lang::source::SourceMap;
 use lang::typed::{Expr, Module};
 
 const LIBRARY: [&str; 7] = [
-    include_str!("../../../../stdlib/Naturals.pax"),
-    include_str!("../../../../stdlib/Integers.pax"),
-    include_str!("../../../../stdlib/FiniteSets.pax"),
-    include_str!("../../../../stdlib/Sequences.pax"),
-    include_str!("../../../../stdlib/TLC.pax"),
-    include_str!("../../../../stdlib/Bags.pax"),
-    include_str!("../../../../stdlib/Folds.pax"),
+    include_str!("../../../stdlib/Naturals.pax"),
+    include_str!("../../../stdlib/Integers.pax"),
+    include_str!("../../../stdlib/FiniteSets.pax"),
+    include_str!("../../../stdlib/Sequences.pax"),
+    include_str!("../../../stdlib/TLC.pax"),
+    include_str!("../../../stdlib/Bags.pax"),
+    include_str!("../../../stdlib/Folds.pax"),
 ];
 
 /// The typed tree of a module.

@@ -1,0 +1,32 @@
+//! The tests of the `paxprove` executable. They are one program, which is linked once and keeps all cores busy.
+
+mod answers;
+mod assumptions;
+mod baseline;
+mod book;
+mod broken;
+mod cache;
+mod cache_faults;
+mod ci;
+mod commands;
+mod conform;
+mod emit;
+mod extract;
+mod family;
+mod files;
+mod formats;
+mod infer;
+mod inferred;
+mod inferred_equations;
+mod inferred_model;
+mod kernel;
+mod lsp;
+mod model_check;
+mod models;
+mod program;
+mod progress;
+mod readme;
+mod reconfiguration;
+mod releases;
+mod schema;
+mod stop;

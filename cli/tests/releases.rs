@@ -1,0 +1,147 @@
+//! Compatibility with releases: the files in `tests/releases/`, which they wrote, open whole, and their
+//! options and JSON fields still exist.
+
+use std::fs;
+use std::path::PathBuf;
+
+use serde_json::Value;
+
+use crate::program::{command, empty_folder, root};
+
+/// The commits of the releases, oldest first.
+const RELEASES: [&str; 3] = ["18959fb", "b3afc58", "4514686"];
+
+fn stored(release: &str) -> PathBuf {
+    root().join("tests/releases").join(release)
+}
+
+fn read(release: &str, file: &str) -> String {
+    fs::read_to_string(stored(release).join(file)).expect("a file of the release")
+}
+
+/// Runs a command that must succeed in the folder of a release, and returns all that it prints.
+fn succeed(release: &str, args: &[&str]) -> String {
+    let output = command(args).current_dir(stored(release)).output().expect("the program runs");
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).expect("text");
+    assert!(output.status.success(), "{release}: {args:?}:\n{text}");
+    text
+}
+
+/// Runs a command with `--format json`.
+fn json_report(release: &str, args: &[&str]) -> Value {
+    let text = succeed(release, &[args, &["--format", "json", "--progress", "none"]].concat());
+    serde_json::from_str(&text).expect("JSON")
+}
+
+/// Lists the fields of an old report that a new one lacks, or has with another type. Lists may have changed
+/// in length and order, so an old item is compared with the new one that fits it best.
+fn lost_fields(path: &str, old: &Value, new: &Value) -> Vec<String> {
+    let mut lost = Vec::new();
+    match (old, new) {
+        (Value::Object(old), Value::Object(new)) => {
+            for (key, old) in old {
+                let path = format!("{path}.{key}");
+                match new.get(key) {
+                    Some(new) => lost.extend(lost_fields(&path, old, new)),
+                    None => lost.push(path),
+                }
+            }
+        }
+        (Value::Array(old), Value::Array(new)) => {
+            let path = format!("{path}[]");
+            for old in old {
+                let best = new.iter().map(|new| lost_fields(&path, old, new)).min_by_key(Vec::len);
+                lost.extend(best.unwrap_or_else(|| vec![path.clone()]));
+            }
+        }
+        _ if std::mem::discriminant(old) == std::mem::discriminant(new) => {}
+        _ => lost.push(path.to_owned()),
+    }
+    lost
+}
+
+#[test]
+fn saved_runs_are_merged() {
+    for release in RELEASES {
+        for runs in [&["voting.run"][..], &["voting-1-of-2.run", "voting-2-of-2.run"]] {
+            let report = succeed(release, &[&["merge", "--require-complete"], runs].concat());
+            assert!(report.contains("\nPROVED: 9 theorems\n"), "{release}: {report}");
+        }
+    }
+}
+
+#[test]
+fn baselines_are_compared() {
+    for release in RELEASES {
+        let report = succeed(release, &["baseline", "check", "specs/voting.pax"]);
+        assert!(report.contains("\nAS RECORDED: "), "{release}: {report}");
+    }
+}
+
+#[test]
+fn cache_archives_are_imported_whole() {
+    for (release, n_results) in RELEASES.into_iter().zip([36, 37, 52]) {
+        let cache = empty_folder(release).display().to_string();
+        let report = succeed(release, &["cache", "import", "cache.archive", "--cache-dir", &cache]);
+        assert_eq!(report, format!("imported {n_results} results: cache.archive\n"), "{release}");
+    }
+}
+
+#[test]
+fn a_certificate_is_confirmed() {
+    let report = succeed("4514686", &["confirm", "specs/voting.pax", "--certificate", "voting.certificate"]);
+    assert!(report.ends_with("kernel: confirmed 9 of 9 theorems\nCONFIRMED\n"), "{report}");
+}
+
+#[test]
+fn json_reports_keep_their_fields() {
+    let reports: [(&[&str], &str, &[&str]); 4] = [
+        (&RELEASES, "voting.json", &["prove", "specs/voting.pax"]),
+        (&RELEASES[1..], "simulate.json", &["simulate", "specs/Vote.tla"]),
+        (&RELEASES[1..], "infer.json", &["infer", "specs/Vote.tla"]),
+        (&RELEASES[2..], "conform.json", &["conform", "specs/Jobs.tla", "jobs.ndjson"]),
+    ];
+    for (releases, file, args) in reports {
+        for release in releases {
+            let old: Value = serde_json::from_str(&read(release, file)).expect("JSON");
+            let new = json_report(release, args);
+
+            assert_eq!(lost_fields("", &old, &new), [""; 0], "{release}: {file}");
+            for field in ["schema_version", "exit_code", "verified", "result", "verdict", "end"] {
+                assert_eq!(old[field], new[field], "{release}: {file}: {field}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_constant_that_is_its_own_model_value_is_reported() {
+    let old: Value = serde_json::from_str(&read("b3afc58", "simulate.json")).expect("JSON");
+    let new = json_report("b3afc58", &["simulate", "specs/Vote.tla"]);
+
+    assert_eq!(new["instance"]["constants"]["None"], "None");
+    assert_eq!(new["instance"], old["instance"]);
+}
+
+#[test]
+fn commands_keep_their_options() {
+    for release in &RELEASES[1..] {
+        for line in read(release, "flags.txt").lines() {
+            let (name, options) = line.split_once(": ").expect("a command with its options");
+            let args: Vec<&str> = name.split(' ').chain(["--help"]).collect();
+            let help = succeed(release, &args);
+
+            let listed: Vec<&str> = help.split(|c: char| !c.is_alphanumeric() && c != '-').collect();
+            for option in options.split(' ') {
+                assert!(listed.contains(&option), "{release}: `{name}` has lost `{option}`");
+            }
+        }
+    }
+}
+
+/// The tests build and run the example, so a program that was written against a release works too.
+#[test]
+fn the_embedding_example_is_that_of_the_releases() {
+    let example = fs::read_to_string(root().join("engine/examples/embedding.rs")).expect("the example");
+    assert_eq!(example, read("4514686", "embedding.rs"));
+}
