@@ -112,7 +112,7 @@ pub(crate) fn bless() -> Result<(), Problem> {
     test(&skipping(LONG_TESTS), &accept)
 }
 
-/// Runs the tests whose names contain one of the filters, or with the options of the test harness.
+/// Runs the tests whose names contain one of the filters. A filter may also be an option of the test harness.
 pub(crate) fn test(filters: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
     let options = ["--tests", "--no-fail-fast", "--"];
     cargo(&[&["test"], &ALL[..], &options, filters].concat(), &[environment, &[ALLOCATOR_TUNING]].concat())

@@ -138,7 +138,18 @@ fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<()
     let name = program.file_name().unwrap_or_default().to_string_lossy();
     let shown = format!("{name} {}", args.join(" "));
     print_message(&shown);
-    let status = Command::new(program)
+
+    // `cargo run` describes this crate in the environment. Some build scripts watch those variables, and would
+    // run again whenever a build by this program follows one by a plain `cargo`.
+    let mut command = Command::new(program);
+    for (variable, _) in std::env::vars_os() {
+        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|start| variable.to_string_lossy().starts_with(start))
+        {
+            command.env_remove(variable);
+        }
+    }
+
+    let status = command
         .args(args)
         .envs(environment.iter().copied())
         .current_dir(root())
