@@ -34,6 +34,4 @@ mod vacuity;
 mod variants;
 mod verdicts;
 
-/// The allocator of `paxprove` itself.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+use allocator as _;

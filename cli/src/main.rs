@@ -2,12 +2,9 @@
 
 use std::process::ExitCode;
 
+use allocator as _;
 use cli::args::{Cli, Command};
 use engine::resources::allow_huge_pages;
-
-/// Terms cause many small allocations on several threads, which mimalloc handles well.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
 fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.

@@ -239,12 +239,11 @@ THEOREM Typed == Init /\\ [][Next]_<<taken, mine>> => []Typing
 #[test]
 fn an_infinite_state_is_shown_symbolically() {
     let set = "{<<n, p1>> : n \\in Nat}";
-    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", "--search", "3"]);
+    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer"]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains(&format!("taken = {set}\n")), "{text}");
     assert!(text.contains("mine[p1]: 0 \u{2192} -1\n"), "{text}");
-    let (code, text) =
-        run_on_module("infinite", TICKETS, &["--no-infer", "--search", "3", "--format", "json"]);
+    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", "--format", "json"]);
     assert_eq!(code, 3, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     let obligations = report["modules"][0]["obligations"].as_array().expect("a list");

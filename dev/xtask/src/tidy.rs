@@ -44,7 +44,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 20] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 21] = [
     ("lang", &[]),
     ("vcgen", &["lang"]),
     ("solver", &["lang", "vcgen"]),
@@ -59,12 +59,14 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 20] = [
     ("tools/studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("search/infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("tools/report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("tools/allocator", &[]),
     ("tools/shared-cache", &["vcgen", "solver", "engine"]),
     ("tools/extract", &["lang", "vcgen", "engine"]),
     ("tools/server", &["lang", "vcgen", "solver", "engine", "report"]),
     (
         "cli",
         &[
+            "allocator",
             "lang",
             "checker",
             "vcgen",
@@ -86,8 +88,21 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 20] = [
     (
         "tests",
         &[
-            "lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "report",
-            "cli", "kernel", "confirm", "extract",
+            "allocator",
+            "lang",
+            "checker",
+            "vcgen",
+            "solver",
+            "eval",
+            "refute",
+            "engine",
+            "studies",
+            "infer",
+            "report",
+            "cli",
+            "kernel",
+            "confirm",
+            "extract",
         ],
     ),
     ("dev/xtask", &[]),
