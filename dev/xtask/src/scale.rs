@@ -112,12 +112,13 @@ fn row(program: &Path, file: &Path, title: String) -> Result<Vec<String>, Proble
     Ok(row)
 }
 
-/// Runs the program once; returns its wall time and standard output.
+/// Runs the program once without a cache; returns its wall time and standard output.
 fn run(program: &Path, args: &[&str], file: &Path) -> Result<(Duration, Vec<u8>), Problem> {
     let start = Instant::now();
     let output = Command::new(program)
         .args(args)
         .arg(file)
+        .env("PAXPROVE_CACHE", "off")
         .output()
         .map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
     Ok((start.elapsed(), output.stdout))
