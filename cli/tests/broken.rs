@@ -1,9 +1,9 @@
 //! Tests that paxprove finds a trace to the known bug in the specs of `specs/broken`.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
+use std::process::Output;
 
-use crate::program::root;
+use crate::program::{command, root};
 
 fn specs() -> Vec<PathBuf> {
     let entries = std::fs::read_dir(root().join("specs/broken")).expect("specs");
@@ -14,9 +14,7 @@ fn specs() -> Vec<PathBuf> {
 }
 
 fn paxprove(args: &[&str]) -> Output {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
-    command.env("PAXPROVE_CACHE", "off").args(args).current_dir(root());
-    command.output().expect("the program runs")
+    command(args).current_dir(root()).output().expect("the program runs")
 }
 
 /// Runs each command `\* KEY: paxprove ...` in the headers of the specs, and returns their number.
@@ -25,8 +23,8 @@ fn check_header_commands(key: &str) -> usize {
     let mut n_commands = 0;
     for path in specs() {
         let text = std::fs::read_to_string(&path).expect("a spec");
-        for command in text.lines().filter_map(|line| line.strip_prefix(&prefix)) {
-            let mut args: Vec<&str> = command.split_whitespace().collect();
+        for line in text.lines().filter_map(|line| line.strip_prefix(&prefix)) {
+            let mut args: Vec<&str> = line.split_whitespace().collect();
             let name = path.file_name().and_then(|name| name.to_str()).expect("a name");
             assert!(args[1].ends_with(name), "{name}: its header runs another spec");
             // A generous limit, so that the search never times out.

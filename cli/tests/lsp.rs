@@ -8,10 +8,9 @@ use std::time::Duration;
 
 use lsp_server::{Message, Notification, Request, Response};
 use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
 use serde_json::{Value, json};
 
-use crate::program::{empty_folder, root};
+use crate::program::{empty_folder, pid, root};
 
 /// A counter that never goes below 0, with a variable that `Next` does not mention.
 const COUNTER: &str = "---- MODULE Counter ----
@@ -55,7 +54,7 @@ impl Editor {
             .stdout(Stdio::piped())
             .spawn()
             .expect("the program starts");
-        let pid = Pid::from_raw(i32::try_from(child.id()).expect("a process"));
+        let pid = pid(&child);
         thread::spawn(move || {
             thread::sleep(TIMEOUT);
             let _ = kill(pid, Signal::SIGKILL);

@@ -3,21 +3,19 @@
 //! A mutant that no test detects may be one that proves false theorems. `.cargo/mutants.toml` lists the
 //! mutated files and the tests to run; `docs/mutation-testing.md` explains how to handle the results.
 
-use std::path::Path;
 use std::process::{Command, Stdio};
 
-use crate::{Problem, cargo};
+use crate::{Problem, cargo, target};
 
 /// Runs all mutants, or only `shard`, such as `0/50`. The results are written to the target folder.
-pub(crate) fn mutants(root: &Path, shard: Option<&str>) -> Result<(), Problem> {
+pub(crate) fn mutants(shard: Option<&str>) -> Result<(), Problem> {
     if !is_installed() {
         return Err("cargo-mutants is missing: `cargo install cargo-mutants --locked`".to_owned());
     }
     if let Some(shard) = shard.filter(|shard| !is_shard(shard)) {
         return Err(format!("`{shard}` is not a shard: `0/50` is the first of 50, `49/50` the last"));
     }
-    let target = std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root.join("target"), Into::into);
-    let output = target.join("mutation");
+    let output = target()?.join("mutation");
     std::fs::create_dir_all(&output)
         .map_err(|error| format!("cannot create `{}`: {error}", output.display()))?;
     let output = output.display().to_string();

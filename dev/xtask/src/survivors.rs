@@ -1,5 +1,5 @@
-//! `cargo xtask survivors`: checks that `docs/soundness/survivors.md` lists exactly the surviving mutants of the specs:
-//! the small changes after which all theorems are still proved.
+//! `cargo xtask survivors`: checks that `docs/soundness/survivors.md` lists exactly the surviving mutants of
+//! the specs: the small changes after which all theorems are still proved.
 
 use std::collections::BTreeSet;
 use std::path::Path;
