@@ -90,10 +90,11 @@ pub(crate) fn ci() -> Result<(), Problem> {
     package::trial()
 }
 
-/// Runs the tests that `ci` skips, and checks the documentation comments.
+/// Runs the tests that `ci` skips, and checks the documentation comments and their examples.
 pub(crate) fn long() -> Result<(), Problem> {
     test(LONG_TESTS, &COMPARE_SNAPSHOTS)?;
 
+    cargo(&[&["test", "--doc"], &ALL[..]].concat(), &[])?;
     let doc = [&["doc"], &ALL[..], &["--no-deps", "--document-private-items"]].concat();
     cargo(&doc, &[("RUSTDOCFLAGS", "-D warnings")])
 }
