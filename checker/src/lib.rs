@@ -47,7 +47,7 @@ mod value;
 
 pub use evaluator::{Evaluator, Operator, Program, Stuck, Term};
 pub use library::override_standard_modules;
-pub use model::{Behavior, Deadlock, Model, Named, Task};
+pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
 pub use options::{Choice, Fallback, Limit, Limits, Options, Progress, Settings, Walks};
 pub use reference::interpret;
 pub use report::{

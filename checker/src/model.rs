@@ -1,6 +1,7 @@
 //! A model: a module with the formulas to check, compiled.
 
 mod configured;
+mod fair_actions;
 mod temporal;
 
 use std::sync::Arc;
@@ -10,6 +11,7 @@ use lang::ids::Id as _;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::Span;
 
+pub use self::fair_actions::FairAction;
 use crate::compile::{Compiler, Operand, Target};
 use crate::heap::{Class, Heap, Id, Symbols, Symmetry};
 use crate::ir::NodeId;

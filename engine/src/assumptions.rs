@@ -6,6 +6,7 @@
 //! the module, and a strict run (`--strict`) has none.
 
 pub(crate) mod consistency;
+pub(crate) mod implied;
 
 use std::collections::BTreeSet;
 
@@ -100,7 +101,7 @@ fn dependents(
     }
 }
 
-fn is_proved(status: &TheoremStatus) -> bool {
+pub(crate) fn is_proved(status: &TheoremStatus) -> bool {
     matches!(status, TheoremStatus::Proved | TheoremStatus::Partial)
 }
 

@@ -320,7 +320,8 @@ impl Cache {
         String::from_utf8(entry::verify_checksum(REPORT, &stored).ok()?.to_vec()).ok()
     }
 
-    /// Stores the report of a failed run. `name` must cover everything that the report depends on.
+    /// Stores a text, such as the report of a failed run or the results of the kernel's queries. `name` must cover
+    /// everything that it depends on.
     pub fn store_report(&self, name: &str, text: &str) {
         if self.mode == Mode::Rw && self.shared.is_none() {
             self.record_write(self.folder.store_memo(name, &entry::add_checksum(REPORT, text.as_bytes())));

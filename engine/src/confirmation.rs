@@ -1,5 +1,7 @@
 //! The kernel's result for a module, as reports show it.
 
+use lang::source::Span;
+
 use crate::exit::ExitStatus;
 use crate::wording::counted;
 
@@ -7,12 +9,14 @@ use crate::wording::counted;
 #[derive(Clone, Debug, Default)]
 pub struct Confirmation {
     /// The theorems that are not `OMITTED`, in order: the module's own, and those that the prover proved in
-    /// the user's extended modules.
+    /// the user's extended modules. Unless it [is required](Self::is_required), only those that are proved.
     pub theorems: Vec<TheoremConfirmation>,
     /// The assumptions beyond the module's own under which they are confirmed.
     pub assumptions: Vec<String>,
     /// The number of goals that the kernel confirmed.
     pub n_goals: usize,
+    /// Whether the run fails unless all theorems are confirmed, as with `--kernel`.
+    pub is_required: bool,
 }
 
 /// The kernel's result for one theorem.
@@ -20,6 +24,8 @@ pub struct Confirmation {
 pub struct TheoremConfirmation {
     /// The theorem's name.
     pub name: String,
+    /// The location of its name, if the prover has proved it.
+    pub proved_at: Option<Span>,
     /// The assumptions about the types of variables under which it is confirmed, or the reason why it is not.
     pub outcome: Result<Vec<String>, String>,
 }
@@ -30,9 +36,15 @@ impl Confirmation {
         self.theorems.iter().filter(|it| it.outcome.is_err()).map(|it| it.name.as_str()).collect()
     }
 
-    /// Success only if there are theorems and all are confirmed.
+    /// Whether the theorem with this name is confirmed.
+    pub fn confirms(&self, name: &str) -> bool {
+        self.theorems.iter().any(|it| it.name == name && it.outcome.is_ok())
+    }
+
+    /// If confirmation is required, success only if there are theorems and all are confirmed.
     pub fn status(&self) -> ExitStatus {
         match (self.theorems.is_empty(), self.unconfirmed().is_empty()) {
+            _ if !self.is_required => ExitStatus::Proved,
             (true, _) => ExitStatus::NothingSelected,
             (false, true) => ExitStatus::Proved,
             (false, false) => ExitStatus::Undecided,

@@ -133,13 +133,19 @@ pub struct Proof {
     pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
     pub recheck: Option<RecheckResults>,
-    /// The kernel's result, if it was asked for.
+    /// The kernel's result, if it has run.
     pub kernel: Option<Confirmation>,
 }
 
-/// The exit status for one module. Unsupported theorems are usage errors, unless the module's model could be
-/// checked: then the module is valid TLA+, and they only block the proof.
+/// The exit status for one module.
 pub fn exit(run: &Run) -> ExitStatus {
+    let kernel = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref());
+    exit_of_proof(run).and(kernel.map_or(ExitStatus::Proved, Confirmation::status))
+}
+
+/// The exit status without the kernel's result. Unsupported theorems are usage errors, unless the module's model
+/// could be checked: then the module is valid TLA+, and they only block the proof.
+pub fn exit_of_proof(run: &Run) -> ExitStatus {
     let is_model_checked = run.model.as_ref().is_some_and(|it| it.check.has_passed() || it.is_violated());
     let of_errors = match (run.front.has_errors(), is_model_checked) {
         (false, _) => ExitStatus::Proved,
@@ -147,8 +153,6 @@ pub fn exit(run: &Run) -> ExitStatus {
         (true, false) => ExitStatus::Usage,
     };
     let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
-    let kernel = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref());
-    let of_proof = of_proof.and(kernel.map_or(ExitStatus::Proved, Confirmation::status));
     of_proof.and(of_errors).and(run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status))
 }
 

@@ -25,6 +25,7 @@ pub mod recheck;
 pub mod resources;
 pub mod saved;
 mod scheduler;
+pub mod scope;
 pub mod select;
 pub mod session;
 pub mod shard;

@@ -376,6 +376,25 @@ pub fn add_standard(name: &str, sources: &mut SourceMap, library: &mut Vec<ast::
     }
 }
 
+/// Makes the operators of `Integers`, `FiniteSets` and `Sequences` visible at the end of a module, for formulas
+/// that the prover writes. A module whose names clash with the user's is left out.
+pub fn import_core_modules(sources: &mut SourceMap, root: &mut ast::Module, library: &mut Vec<ast::Module>) {
+    for name in ["Integers", "FiniteSets", "Sequences"] {
+        if root.extends.iter().any(|extended| extended.text == name) {
+            continue;
+        }
+
+        add_standard(name, sources, library);
+        let text = format!("---- MODULE Imports ----\nLOCAL INSTANCE {name}\n====\n");
+        let file = sources.add("imports", text.as_str());
+        root.units.extend(parse::parse(file, &text).value.units);
+        let resolved = lang::resolve::resolve(root, library, UnparsedNames::default());
+        if resolved.diagnostics.iter().any(|found| found.primary.span.file == file) {
+            root.units.pop();
+        }
+    }
+}
+
 /// A note that says which of two modules with the same name is used.
 fn standard_module_note(message: String, at: Span, help: &str) -> Diagnostic {
     let note = Diagnostic::error(Code("standard-module"), message, at, "").help(help);

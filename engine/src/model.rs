@@ -1,7 +1,7 @@
 //! The model that a TLC configuration describes, as the prover sees it.
 //!
 //! ```text
-//! configuration ─prepare→ family, theorems ─check→ model check ─prove→ verdicts ─conclude→ outcome
+//! configuration ─prepare→ family, theorems ─check→ model check ─prove→ verdicts ─test facts→ outcome
 //! ```
 //!
 //! The *family* is the set of models that a proof covers. Invariant: it includes the configured model.
@@ -11,10 +11,11 @@
 
 pub mod assumptions;
 mod backend;
+mod coincidences;
+pub mod facts;
 pub mod family;
 pub(crate) mod lassos;
 pub mod outcome;
-pub mod sizes;
 mod theorems;
 
 use std::collections::BTreeMap;
@@ -29,6 +30,7 @@ use lang::{resolved, typed};
 
 use self::assumptions::Strength;
 use self::backend::Value;
+use self::coincidences::NeighborCheck;
 use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::Configuration;
@@ -55,6 +57,8 @@ struct SharedModel {
     unavailable: Option<String>,
     check: OnceLock<ModelCheck>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
+    /// The short checks of the model, by the constant that was changed and its value.
+    neighbors: Mutex<BTreeMap<Option<(String, Value)>, NeighborCheck>>,
 }
 
 /// The module as it was read, without the theorems of its configuration.
@@ -170,6 +174,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             unavailable,
             check: OnceLock::new(),
             truths: Mutex::default(),
+            neighbors: Mutex::default(),
         };
         loaded.model = Some(ConfiguredModel {
             shared: Arc::new(shared),

@@ -6,11 +6,11 @@ use lang::ast;
 use lang::config::{self, Config, Replacement};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolve::{self, Purpose, UnparsedNames};
-use lang::resolved;
+use lang::resolved::{self, ExprKind, Level};
 use lang::source::SourceMap;
 
 /// The evaluation steps for one expression of [`evaluate`].
-const EVALUATION_STEPS: u64 = 2_000_000;
+pub(crate) const EVALUATION_STEPS: u64 = 2_000_000;
 
 /// Compiles the configured model. It needs no sorts. The errors are those of names, in the module or the
 /// configuration.
@@ -82,54 +82,93 @@ pub fn evaluate(
     config: &Config,
     expressions: &[String],
 ) -> Vec<Result<Value, Diagnostic>> {
-    match evaluate_all(sources, root, library, config, expressions) {
-        Ok(values) => values,
-        Err(mut errors) if expressions.len() == 1 => vec![Err(errors.swap_remove(0))],
-        // An expression with a syntax error or an unknown name must not affect the others, so bisect.
-        Err(_) => {
-            let halves = expressions.chunks(expressions.len().div_ceil(2).max(1));
-            halves.flat_map(|half| evaluate(sources, root, library, config, half)).collect()
-        }
+    let (Prepared { module, settings }, resolved) =
+        match prepare_with(sources, root, library, config, expressions) {
+            Ok(prepared) => prepared,
+            Err(error) => return vec![Err(*error); expressions.len()],
+        };
+
+    let named = |formula: &resolved::Expr| Named { name: String::new(), formula: formula.clone() };
+    let task = Task { constants: resolved.iter().flatten().map(named).collect(), ..Task::default() };
+    let mut values = Model::new(module, task, &settings).evaluate_constants(EVALUATION_STEPS).into_iter();
+
+    let mut results = Vec::new();
+    for expression in resolved {
+        results.push(match expression {
+            Ok(_) => values.next().expect("one value for each expression").map_err(|it| it.diagnostic()),
+            Err(error) => Err(error),
+        });
     }
+    results
 }
 
-fn evaluate_all(
+/// An expression that was given as text, or its first error.
+pub(crate) type ResolvedText = Result<resolved::Expr, Diagnostic>;
+
+/// [`prepare`], which also resolves expressions in the scope of the root module. An error in one of them does not
+/// affect the others.
+pub(crate) fn prepare_with(
     sources: &mut SourceMap,
     root: &ast::Module,
     library: &[ast::Module],
     config: &Config,
     expressions: &[String],
-) -> Result<Vec<Result<Value, Diagnostic>>, Vec<Diagnostic>> {
-    let mut root = root.clone();
+) -> Result<(Prepared, Vec<ResolvedText>), Box<Diagnostic>> {
     // No identifier has a space, so these names are fresh.
     let name = |position: usize| format!("expression {position}");
+    let mut units: Vec<Result<ast::Unit, Diagnostic>> = Vec::new();
     for (position, expression) in expressions.iter().enumerate() {
-        let text = format!("---- MODULE Expression ----\nValue ==\n{expression}\n====\n");
-        let parsed = lang::parse::parse(sources.add("expression", text.as_str()), &text);
-        if parsed.has_errors() {
-            return Err(parsed.diagnostics);
-        }
-        let span = parsed.value.span;
-        let Ok([mut unit]) = <[ast::Unit; 1]>::try_from(parsed.value.units) else {
-            return Err(vec![Diagnostic::error(
-                Code("not-evaluated"),
-                "expected a single expression",
-                span,
-                "",
-            )]);
+        units.push(parse_definition(sources, name(position), expression).map_err(|error| *error));
+    }
+
+    let prepared = loop {
+        let mut root = root.clone();
+        root.units.extend(units.iter().flatten().cloned());
+        let mut errors = match prepare(sources, &root, library, config) {
+            Ok(prepared) => break prepared,
+            Err(errors) => errors,
         };
-        if let ast::UnitKind::Operator(def) = &mut unit.kind {
-            def.name.text = name(position);
+
+        let n_usable = units.iter().flatten().count();
+        for error in &errors {
+            let has_it = |unit: &ast::Unit| unit.span.file == error.primary.span.file;
+            if let Some(unit) = units.iter_mut().find(|unit| unit.as_ref().is_ok_and(has_it)) {
+                *unit = Err(error.clone());
+            }
         }
-        root.units.push(unit);
+        if units.iter().flatten().count() == n_usable {
+            return Err(Box::new(errors.swap_remove(0)));
+        }
+    };
+
+    let mut resolved = Vec::new();
+    for (position, unit) in units.into_iter().enumerate() {
+        resolved.push(unit.map(|unit| {
+            let unsupported = || resolved::Expr::new(ExprKind::Error, Level::Constant, unit.span);
+            prepared.module.names.get(&name(position)).cloned().unwrap_or_else(unsupported)
+        }));
     }
-    let Prepared { module, settings } = prepare(sources, &root, library, config)?;
-    let named = |name: String| Named { formula: module.names[&name].clone(), name };
-    let task = Task { constants: (0..expressions.len()).map(name).map(named).collect(), ..Task::default() };
-    let values = Model::new(module, task, &settings).evaluate_constants(EVALUATION_STEPS);
-    let mut results = Vec::new();
-    for value in values {
-        results.push(value.map_err(|error| error.diagnostic()));
+    Ok((prepared, resolved))
+}
+
+/// Parses an expression as the body of a definition, in a source of its own.
+fn parse_definition(
+    sources: &mut SourceMap,
+    name: String,
+    expression: &str,
+) -> Result<ast::Unit, Box<Diagnostic>> {
+    let text = format!("---- MODULE Expression ----\nValue ==\n{expression}\n====\n");
+    let mut parsed = lang::parse::parse(sources.add("expression", text.as_str()), &text);
+    if parsed.has_errors() {
+        return Err(Box::new(parsed.diagnostics.swap_remove(0)));
     }
-    Ok(results)
+
+    let span = parsed.value.span;
+    let Ok([mut unit]) = <[ast::Unit; 1]>::try_from(parsed.value.units) else {
+        return Err(Diagnostic::error(Code("not-evaluated"), "expected a single expression", span, "").into());
+    };
+    if let ast::UnitKind::Operator(def) = &mut unit.kind {
+        def.name.text = name;
+    }
+    Ok(unit)
 }

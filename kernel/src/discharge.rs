@@ -12,7 +12,7 @@ use crate::smt::{Encoder, TriggerPolicy, script};
 use crate::term::Term;
 
 /// The maximum number of queries in memory at once.
-const BATCH: usize = 256;
+const BATCH: usize = 64;
 
 /// A script of SMT-LIB declarations and assertions, with the solver's settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,6 +31,11 @@ pub struct Query {
 pub trait Solver: Sync {
     /// For each query, whether its assertions are unsatisfiable.
     fn are_unsat(&self, queries: &[Query]) -> Vec<bool>;
+
+    /// Whether it has given up, so that no further query needs to be encoded.
+    fn is_exhausted(&self) -> bool {
+        false
+    }
 }
 
 /// Proposes how to query the solver. It is not trusted.
@@ -113,7 +118,7 @@ impl<'a> Discharger<'a> {
                 pending.push((name, goal, attempts.into_iter()));
             }
         }
-        while !pending.is_empty() {
+        while !pending.is_empty() && !self.solver.is_exhausted() {
             let (mut tried, mut queries) = (Vec::new(), Vec::new());
             for (name, goal, mut attempts) in pending.drain(..pending.len().min(BATCH)) {
                 match attempts.find_map(|attempt| Some((self.query(goal, &attempt, formula).ok()?, attempt)))
@@ -134,6 +139,7 @@ impl<'a> Discharger<'a> {
                 }
             }
         }
+        result.open.extend(pending.into_iter().map(|(_, goal, _)| goal.path.clone()));
         result
     }
 

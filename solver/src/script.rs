@@ -9,7 +9,7 @@ use z3::{Config, Params, SatResult, Solver, ast::Bool, set_global_param, with_z3
 use crate::backend::{Answer, Check, Limits, SolverError, UnknownReason};
 use crate::depth::with_thresholds;
 use crate::panic_text;
-use crate::z3::Z3;
+use crate::z3::{Z3, rlimit_count};
 
 /// Declarations and assertions in SMT-LIB, with the settings for checking them.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -32,14 +32,12 @@ impl Script {
         set_global_param("memory_max_size", &limits.memory_mb.to_string());
         let run = || catch_unwind(|| self.solve(limits)).map_err(|payload| panic_text(&*payload));
         let result = with_thresholds(Some(self.depth), || with_z3_config(&Config::new(), run));
-        Ok(Check {
-            answer: result.and_then(|answer| answer).map_err(SolverError::Internal)?,
-            rlimit: 0,
-            time: start.elapsed(),
-        })
+        let (answer, rlimit) = result.and_then(|answer| answer).map_err(SolverError::Internal)?;
+        Ok(Check { answer, rlimit, time: start.elapsed() })
     }
 
-    fn solve(&self, limits: Limits) -> Result<Answer, String> {
+    /// Returns the answer, and the resource units that it took.
+    fn solve(&self, limits: Limits) -> Result<(Answer, u64), String> {
         let (solver, mut params) = (Solver::new(), Params::new());
         params.set_bool("auto_config", false);
         params.set_bool("mbqi", self.mbqi);
@@ -53,11 +51,12 @@ impl Script {
             return Err("the script has an error, or no assertion".to_owned());
         }
         // With an assumption, Z3 skips its preprocessing tactics.
-        Ok(match solver.check_assumptions(&[Bool::fresh_const("assumption")]) {
+        let answer = match solver.check_assumptions(&[Bool::fresh_const("assumption")]) {
             SatResult::Unsat => Answer::Unsat { core: Vec::new() },
             SatResult::Sat | SatResult::Unknown => {
                 Answer::Unknown(UnknownReason::Incomplete(solver.get_reason_unknown().unwrap_or_default()))
             }
-        })
+        };
+        Ok((answer, rlimit_count(&solver)))
     }
 }

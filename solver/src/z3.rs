@@ -105,7 +105,7 @@ fn core(vc: &Vc, encoded: &Encoded, solver: &Solver) -> Vec<String> {
 }
 
 /// How many resource units this thread's context has used so far.
-fn rlimit_count(solver: &Solver) -> u64 {
+pub(crate) fn rlimit_count(solver: &Solver) -> u64 {
     match solver.get_statistics().value("rlimit count") {
         Some(StatisticsValue::UInt(count)) => u64::from(count),
         #[expect(

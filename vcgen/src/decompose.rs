@@ -50,6 +50,7 @@ use lang::sort::Sort;
 use lang::typed::{ExprKind, Fact, FactKind, Module, Proof, RANK_HINT};
 
 pub(crate) use self::step_context::tier;
+use crate::alpha::Key;
 use crate::budget::Budget;
 use crate::expr;
 use crate::obligation::{Alternative, Effort, NodeId, ProofTree, Source, TheoremPlan};
@@ -91,6 +92,15 @@ impl Decomposition {
     /// Whether the fact with this index is about behaviors.
     pub fn is_temporal(&self, fact: usize) -> bool {
         is_temporal(&self.program, &self.program.module.facts[fact].statement)
+    }
+
+    /// Identifies the specification `Spec`, if the fact with this index has the form `Spec => P`.
+    pub fn specification_of(&self, fact: usize) -> Option<Key> {
+        let ExprKind::Implies(premise, _) = &self.program.module.facts[fact].statement.kind else {
+            return None;
+        };
+        let parse = || Specification::parse(&self.program, premise).key;
+        is_temporal(&self.program, premise).then(|| with_large_stack(parse))
     }
 }
 
@@ -207,6 +217,7 @@ fn decompose_all(
         }
     }
     vacuity::check_assumptions(&program, &mut out, &library);
+    out.tree.derived_invariants = library.history;
     if let Some(split_formulas) = out.split_formulas.take() {
         out.tree.rechecks = recheck::build_rechecks(&program, &out.tree, split_formulas);
     }

@@ -14,6 +14,7 @@ use lang::source::Span;
 use lang::typed::{Expr, LocalId};
 
 use crate::action::Branch;
+use crate::alpha::Key;
 use crate::budget::TooLarge;
 use crate::decompose::{SpecPosition, liveness};
 use crate::program::Program;
@@ -47,12 +48,27 @@ pub struct ProofTree {
     pub trails: BTreeMap<ObligationIdx, Trail>,
     /// The automatically generated invariants.
     pub generated_invariants: Vec<GeneratedInvariants>,
+    /// Every formula that some obligation may assume of all reachable states of a specification.
+    pub derived_invariants: Vec<DerivedInvariant>,
     /// The goals of the liveness theorems, in order.
     pub liveness: Vec<liveness::Goal>,
     /// The obligations that are too large to attempt. They are not proved.
     pub too_large: BTreeMap<ObligationIdx, TooLarge>,
     /// Notes for the user, for example about structured proofs.
     pub notes: Vec<String>,
+}
+
+/// A formula that is an invariant of a specification, if its sources are proved.
+#[derive(Clone, Debug)]
+pub struct DerivedInvariant {
+    /// The theorem that states it, or the label of its hypothesis.
+    pub name: String,
+    /// The state predicate.
+    pub formula: Expr,
+    /// Identifies the specification.
+    pub specification: Key,
+    /// Everything that it depends on.
+    pub sources: Vec<Source>,
 }
 
 /// Automatically generated invariants, which are proved together.
@@ -62,8 +78,8 @@ pub struct GeneratedInvariants {
     pub about: SpecPosition,
     /// Their conjuncts.
     pub conjuncts: Vec<Conjunct>,
-    /// The text of each conjunct.
-    pub texts: Vec<String>,
+    /// The formula of each conjunct.
+    pub formulas: Vec<Expr>,
     /// The obligation that depends on all of theirs. Every proof that uses one of them depends on it.
     pub whole: ObligationIdx,
 }

@@ -5,7 +5,7 @@
 
 mod shared;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
 use indexmap::IndexSet;
@@ -65,6 +65,55 @@ pub fn means(means: ClosingMethod) -> &'static str {
 /// A formula, or another expression, on one line.
 pub fn formula(program: &Program, formula: &Expr) -> String {
     print_typed::expr_naming(&program.module, &|local| program.local(local).name.clone(), formula)
+}
+
+/// A formula as text that can be added to the module: definitions that have no name there, such as those of a
+/// `LET`, are expanded, and no bound variable has the name of anything else in its scope.
+pub fn source_formula(program: &Program, formula: &Expr) -> String {
+    let formula = with_unnamed_expanded(program, formula);
+
+    let module = &program.module;
+    let symbols = module.constants.iter().chain(&module.variables).map(|symbol| &symbol.name);
+    let operators = module.operators.iter().map(|operator| &operator.name);
+    let mut taken: Vec<String> = symbols.chain(operators).cloned().collect();
+    let mut names = BTreeMap::new();
+    name_bound_variables(program, &formula, &mut taken, &mut names);
+
+    let name = |local| names.get(&local).cloned().unwrap_or_else(|| program.local(local).name.clone());
+    print_typed::expr_naming(module, &name, &formula)
+}
+
+fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
+    if let ExprKind::Apply(id, args, time) = &formula.kind {
+        let operator = &program.module.operators[*id];
+        let is_word = operator.name.chars().all(|it| it.is_alphanumeric() || it == '_');
+        // The arguments of an instance's operator include those of the instance.
+        let is_of_instance = args.is_empty() && operator.name.contains('!') && !operator.name.contains('.');
+        let has_name = operator.definition.is_some() && (is_word || is_of_instance);
+        if !has_name && !operator.recursive {
+            return with_unnamed_expanded(program, &program.unfold(*id, args, *time));
+        }
+    }
+    crate::expr::map_children(formula, &mut |child| with_unnamed_expanded(program, child))
+}
+
+fn name_bound_variables(
+    program: &Program,
+    formula: &Expr,
+    taken: &mut Vec<String>,
+    names: &mut BTreeMap<LocalId, String>,
+) {
+    let n_taken = taken.len();
+    for binder in formula.binders() {
+        let mut name = program.local(binder.local).name.replace(|it: char| !it.is_alphanumeric(), "_");
+        while taken.contains(&name) {
+            name.push('_');
+        }
+        taken.push(names.entry(binder.local).or_insert(name).clone());
+    }
+
+    formula.for_each_child(&mut |child| name_bound_variables(program, child, taken, names));
+    taken.truncate(n_taken);
 }
 
 /// Obligations with their hypotheses and goals, in the order given.

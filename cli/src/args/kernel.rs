@@ -9,12 +9,22 @@ use super::{Input, TableFormat};
 /// Whether the kernel confirms a proof.
 #[derive(Clone, Debug, Args)]
 pub struct KernelOptions {
-    /// Confirm the proof with the kernel; exit 0 only if every theorem is confirmed
+    /// Give the kernel no limit and no cache, and exit 0 only if it confirms every theorem
     #[arg(long, conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
     pub kernel: bool,
+    /// Do not run the kernel, which by default confirms the proved theorems within a budget
+    #[arg(long, conflicts_with_all = ["kernel", "certificate"], help_heading = None::<&str>, hide_short_help = true)]
+    pub no_kernel: bool,
     /// Write a certificate for `paxprove confirm` to this file; implies --kernel
     #[arg(long, value_name = "FILE", conflicts_with_all = ["only", "shard"], help_heading = None::<&str>, hide_short_help = true)]
     pub certificate: Option<PathBuf>,
+}
+
+impl KernelOptions {
+    /// Whether the run fails unless the kernel confirms every theorem.
+    pub fn is_required(&self) -> bool {
+        self.kernel || self.certificate.is_some()
+    }
 }
 
 /// Arguments of `confirm`.

@@ -1,27 +1,21 @@
-//! The commands that run the kernel, a small independent proof checker. `paxprove confirm` checks a saved
-//! certificate (a proof script for the kernel); `paxprove prove --kernel` builds one from a run and checks
-//! it.
+//! `paxprove confirm`: checks a saved certificate (a proof script) with the kernel, a small independent proof
+//! checker.
 
 use std::fmt::Write as _;
 use std::fs;
-use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use confirm::outline::outlines;
 use confirm::pool::Pool;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
-use engine::driver::{self, Run};
-use engine::event::unwatched;
 use engine::exit::ExitStatus;
+use engine::model::ConfiguredModel;
 use engine::options::Options;
-use engine::session::Session;
-use engine::verdict::TheoremStatus;
+use engine::stop::Stop;
 use engine::wording::listed;
-use engine::{load, model};
-use kernel::Source;
+use engine::{driver, load};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
-use lang::diag::{Code, Diagnostic, Severity};
+use lang::diag::Severity;
 
 use super::Output;
 use crate::args::{Confirm, TableFormat};
@@ -50,28 +44,31 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     if let Some(error) = loaded.diagnostics.iter().find(|it| it.severity == Severity::Error) {
         bail!("`{0}` has an error: {1}; `paxprove check {0}` shows where", file.display(), error.message);
     }
-    let bindings = model::bindings(loaded.model.as_ref()).to_vec();
-    let source = Source { sources: loaded.sources, root: loaded.root, library: loaded.library, bindings };
     supervisor.handle_interrupts()?;
-    let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, supervisor)?;
-    let confirm = |source: &Source| {
-        let report = check(source, &certificate, &pool, &confirm::triggers::Selective);
+    let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
+    let confirm = |model: Option<&ConfiguredModel>| {
+        let untested = model.map(|model| test_on_model(model, &main.assumptions)).transpose();
+        let untested = untested.with_context(|| format!("`{name}` does not cover the configured model"))?;
+        let source =
+            confirm::source_of(loaded.sources.clone(), loaded.root.clone(), loaded.library.clone(), model);
+        let report = check(&source, &certificate, &pool, &confirm::triggers::Selective);
         let mismatch = |message| anyhow!("`{name}` does not match `{}`: {message}", file.display());
-        confirmation(report.map_err(|error| mismatch(error.message))?, &pool)
+        Ok((confirmation(report.map_err(|error| mismatch(error.message))?, &pool)?, untested))
     };
-    let is_confirmed =
-        |result: &Result<Confirmation>| result.as_ref().is_ok_and(|it| it.status() == ExitStatus::Proved);
-    let (mut result, mut dropped) = (confirm(&source), Vec::new());
+    let is_confirmed = |result: &Result<(Confirmation, _)>| {
+        result.as_ref().is_ok_and(|it| it.0.status() == ExitStatus::Proved)
+    };
+    let (mut result, mut dropped) = (confirm(loaded.model.as_ref()), Vec::new());
     // The certificate does not say whether its proof was made with the bounding overrides.
     if let Some(unbounded) =
-        loaded.model.filter(|_| !is_confirmed(&result)).and_then(|it| it.without_bounds())
+        loaded.model.as_ref().filter(|_| !is_confirmed(&result)).and_then(ConfiguredModel::without_bounds)
     {
-        let other = confirm(&Source { bindings: model::bindings(Some(&unbounded)).to_vec(), ..source });
+        let other = confirm(Some(&unbounded));
         if is_confirmed(&other) {
             (result, dropped) = (other, unbounded.family().dropped.clone());
         }
     }
-    let confirmation = result?;
+    let (confirmation, untested) = result?;
     let is_added = |assumption: &&String| args.strict && assumption.starts_with("ASSUME ");
     if let Some(assumption) = confirmation.assumptions.iter().find(is_added) {
         bail!("`{name}` adds `{assumption}`, which `--strict` forbids");
@@ -93,6 +90,7 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
             if !dropped.is_empty() {
                 let _ = writeln!(text, "kernel: without {}", listed(&dropped));
             }
+            text.extend(untested.and_then(|names| report::model::untested_line(&names)));
             text + &report::kernel::text(&confirmation)
                 + if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" }
         }
@@ -100,82 +98,38 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     Ok(Output { text, status })
 }
 
-/// Confirms the proved theorems of a run, records the result in the run, and returns the certificate.
-pub fn confirm_run(
-    run: &mut Run,
-    session: &Session,
-    options: &Options,
-    supervisor: &Supervisor,
-) -> Result<Option<Certificate>> {
-    if run.proof.is_none() {
-        return Ok(None);
+/// Evaluates the assumptions of the module and those that a certificate `adds` on the configured constants. Fails
+/// if one is false, and returns those that cannot be evaluated.
+fn test_on_model(model: &ConfiguredModel, adds: &[String]) -> Result<Vec<String>> {
+    let tests = model.test_assumptions();
+    if let Some(fact) = tests.false_facts.first() {
+        bail!("{}", fact.diagnostic.message);
     }
-    let pool = pool(options, supervisor)?;
-    let outlines = outlines(run, &session.solving(&supervisor.stop, &unwatched))?;
-    let (certificate, report) = match confirm::search::search(&confirm::source(&run.front), &outlines, &pool)
-    {
-        Ok((certificate, report)) => (Some(certificate), Ok(report)),
-        Err(error) => (None, Err(error.message)),
-    };
-    let (Some(proof), Some(decomposition)) = (&mut run.proof, &run.front.decomposition) else {
-        return Ok(None);
-    };
-    let theorems = || decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    let confirmation = match report {
-        Ok(report) => confirmation(report, &pool)?,
-        Err(reason) => {
-            let theorems = theorems().filter(|(plan, _)| plan.root).map(|(plan, _)| TheoremConfirmation {
-                name: plan.name.clone(),
-                outcome: Err(reason.clone()),
-            });
-            Confirmation { theorems: theorems.collect(), ..Confirmation::default() }
-        }
-    };
-    for (plan, _) in theorems().filter(|(_, verdict)| verdict.status == TheoremStatus::Proved) {
-        if let Some(Err(reason)) =
-            confirmation.theorems.iter().find(|it| it.name == plan.name).map(|it| &it.outcome)
-        {
-            let message = format!("the kernel does not confirm `{}`: {reason}", plan.name);
-            let warning =
-                Diagnostic::error(Code("not-confirmed"), message, plan.span, "proved, but not confirmed")
-                    .warning();
-            run.front.diagnostics.push(
-                warning.help(
-                    "state the types of the variables in the invariant, or split the proof with a lemma",
-                ),
-            );
-        }
+
+    let mut untested = Vec::from_iter(tests.untested);
+    for (assumption, truth) in adds.iter().zip(model.evaluate_in_module(adds)) {
+        ensure!(truth != Some(false), "it assumes `{assumption}`, which is false there");
+        untested.extend(truth.is_none().then(|| assumption.clone()));
     }
-    proof.kernel = Some(confirmation);
-    Ok(certificate)
+    Ok(untested)
 }
 
-/// Writes the certificate of the only module.
-pub fn write_certificate(path: &Path, certificates: &[Certificate]) -> Result<()> {
-    let [certificate] = certificates else {
-        bail!(
-            "`{}` is not written: a certificate is for one module with a proof, and there are {}",
-            path.display(),
-            certificates.len()
-        );
-    };
-    let text = serde_json::to_string_pretty(certificate)? + "\n";
-    fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
+pub(super) fn pool(options: &Options, stop: &Stop) -> Result<Pool> {
+    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), stop))
 }
 
-fn pool(options: &Options, supervisor: &Supervisor) -> Result<Pool> {
-    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), &supervisor.stop))
-}
-
-fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {
+/// The kernel's report, for a run in which all theorems must be confirmed.
+pub(super) fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> {
     if let Some(error) = pool.take_error() {
         return Err(error).context("the kernel cannot query the solver");
     }
+    let theorems = report.theorems.into_iter();
     let theorems =
-        report.theorems.into_iter().map(|it| TheoremConfirmation { name: it.name, outcome: it.outcome });
+        theorems.map(|it| TheoremConfirmation { name: it.name, proved_at: None, outcome: it.outcome });
     Ok(Confirmation {
         theorems: theorems.collect(),
         assumptions: report.assumptions,
         n_goals: report.n_goals,
+        is_required: true,
     })
 }

@@ -1,5 +1,6 @@
 //! `paxprove prove`: proves the theorems of modules.
 
+mod kernel;
 mod stored_report;
 mod stream;
 
@@ -24,9 +25,10 @@ use report::findings::obligation_counterexample;
 use report::text::Style;
 use report::{Request, json};
 
+use self::kernel::{KernelRun, write_certificate};
 use self::stored_report::StoredReport;
 use self::stream::ReportStream;
-use super::{Output, confirm};
+use super::Output;
 use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
 use crate::bundle;
 use crate::emit;
@@ -61,15 +63,28 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         stream: is_streamed.then_some(&stream),
     };
     let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
+
+    // The kernel checks whole theorems.
+    let is_whole = wanted.only.is_empty() && args.shard.is_none();
+    let has_kernel = args.kernel.is_required() || (is_whole && !args.kernel.no_kernel);
+    let (options, is_required) = (args.solving.options(), args.kernel.is_required());
+    let kernel = KernelRun { session: &session, options: &options, stop: &supervisor.stop, is_required };
+    let mut certificates = Vec::new();
+    for run in &mut runs {
+        if is_streamed {
+            stream.print_results(run);
+        }
+        if has_kernel {
+            certificates.extend(kernel.confirm(run)?);
+        }
+        if is_streamed {
+            stream.conclude(run);
+        }
+    }
+
     let mut status = ExitStatus::Proved;
-    if args.kernel.kernel || args.kernel.certificate.is_some() {
-        let mut certificates = Vec::new();
-        for run in &mut runs {
-            certificates.extend(confirm::confirm_run(run, &session, &args.solving.options(), supervisor)?);
-        }
-        if let Some(path) = &args.kernel.certificate {
-            status = emit::report_error(confirm::write_certificate(path, &certificates));
-        }
+    if let Some(path) = &args.kernel.certificate {
+        status = emit::report_error(write_certificate(path, &certificates));
     }
     let trusted_cache = session.cache().filter(|cache| !cache.is_shared_distrusted());
     if let (Some(path), Some(cache)) = (&args.save, trusted_cache) {
@@ -81,8 +96,11 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(style.detail > 1).as_bytes())?;
     }
-    let (rest, printed_text) = stream.finish();
-    let output = report_runs(&runs, &rest, &args.output, style)?;
+    let mut output = report_runs(&runs, &request, &args.output, style)?;
+    let (printed_text, rest) = stream.finish();
+    if is_streamed {
+        output.text = rest;
+    }
     if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output });
     }
@@ -103,8 +121,7 @@ pub fn report_runs(runs: &[Run], request: &Request, options: &OutputOptions, sty
     }
     let reporting = &options.reporting;
     let plain = Style { is_colored: false, ..style };
-    let whole = Request { printed: Vec::new(), printed_models: Vec::new(), ..request.clone() };
-    let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, &whole, plain));
+    let emitted = emit::emit_all(reporting, |format| report::render(format.into(), runs, request, plain));
     let text = report::render(reporting.format.into(), runs, request, style)?;
     Ok(Output { text, status: status.and(emitted) })
 }

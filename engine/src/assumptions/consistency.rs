@@ -69,7 +69,13 @@ pub(crate) fn assumed_conjuncts(module: &Module) -> Vec<Expr> {
     conjuncts
 }
 
-fn collect_conjuncts(module: &Module, formula: &Expr, seen: &mut BTreeSet<OperatorId>, into: &mut Vec<Expr>) {
+/// Adds the conjuncts of a formula, through the definitions without parameters that are not yet `seen`.
+pub(crate) fn collect_conjuncts(
+    module: &Module,
+    formula: &Expr,
+    seen: &mut BTreeSet<OperatorId>,
+    into: &mut Vec<Expr>,
+) {
     match &formula.kind {
         ExprKind::And(items) => items.iter().for_each(|item| collect_conjuncts(module, item, seen, into)),
         ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
@@ -82,7 +88,7 @@ fn collect_conjuncts(module: &Module, formula: &Expr, seen: &mut BTreeSet<Operat
 }
 
 /// The constant-level conjuncts of a theorem's premises, which constrain constants as assumptions do.
-fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<Expr>) {
+pub(crate) fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<Expr>) {
     match &theorem.kind {
         ExprKind::Implies(premise, conclusion) => {
             let mut conjuncts = Vec::new();

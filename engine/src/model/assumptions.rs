@@ -27,8 +27,9 @@ use vcgen::expr::{self, equal, is_in, not};
 
 use super::ConfiguredModel;
 use super::backend::Value;
+use super::coincidences::{self, Coincidence};
 use super::family::has_model_value;
-use super::sizes::{sizing_constants, statements, visit_reachable};
+use crate::scope::sizes::{Sizing, statements, visit_reachable};
 
 /// With more model values of one sort than this, a single assumption states that all are distinct.
 const MAX_PAIRWISE: usize = 3;
@@ -41,7 +42,7 @@ pub enum Strength {
     /// Membership, inclusion, finiteness of counted sets, intersecting quorums, the types of functions,
     /// positive numbers.
     Relations,
-    /// Larger lower bounds, and inequalities between numbers and cardinalities.
+    /// Larger lower bounds, and the coincidences between numbers and sets that counterexamples need.
     Bounds,
     /// The configured values of numbers that determine no domain.
     Values,
@@ -52,6 +53,9 @@ struct Candidate {
     constant: String,
     text: String,
     formula: Expr,
+    strength: Strength,
+    /// For a coincidence of two configured values, the other constant.
+    other: Option<String>,
 }
 
 /// A generalized constant that some assumption or theorem mentions.
@@ -96,26 +100,39 @@ pub(crate) fn add_model_assumptions(
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
     }
-    let mut candidates = generator.candidates;
+    let mut candidates = true_and_needed(model, generator.candidates);
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();
     let mut names: BTreeSet<String> = module.facts.iter().map(|fact| fact.name.clone()).collect();
     candidates.retain(|it| {
         names.insert(it.text.clone()) && !stated.iter().any(|known| is_alpha_equivalent(known, &it.formula))
     });
-    let texts: Vec<String> = candidates.iter().map(|candidate| candidate.text.clone()).collect();
-    let n_facts = module.facts.len();
-    for (candidate, truth) in candidates.into_iter().zip(model.evaluate(&texts)) {
-        if truth == Some(true) {
-            add_assumption(module, candidate);
-        }
+    let has_new = !candidates.is_empty();
+    for candidate in candidates {
+        add_assumption(module, candidate);
     }
-    let has_new = module.facts.len() > n_facts;
     module.may_disable_actions |= !model.family().kept.is_empty() || (has_new && strength > Strength::Basic);
     has_new
 }
 
-fn add_assumption(module: &mut Module, Candidate { constant, text, formula }: Candidate) {
+/// The candidates that are true of the model, without the coincidences that no counterexample needs.
+fn true_and_needed(model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<Candidate> {
+    let texts: Vec<String> = candidates.iter().map(|candidate| candidate.text.clone()).collect();
+    let truths = candidates.into_iter().zip(model.evaluate(&texts));
+    let mut candidates: Vec<Candidate> =
+        truths.filter(|(_, truth)| *truth == Some(true)).map(|it| it.0).collect();
+
+    let coincidence = |it: &Candidate| {
+        Some(Coincidence { text: it.text.clone(), constants: [it.constant.clone(), it.other.clone()?] })
+    };
+    let all: Vec<Coincidence> = candidates.iter().filter_map(coincidence).collect();
+    let weaker = candidates.iter().filter(|it| it.strength < Strength::Bounds);
+    let needed = coincidences::select_needed(model, &all, &Vec::from_iter(weaker.map(|it| it.text.clone())));
+    candidates.retain(|it| it.other.is_none() || needed.contains(&it.text));
+    candidates
+}
+
+fn add_assumption(module: &mut Module, Candidate { constant, text, formula, .. }: Candidate) {
     // The theorems that use it are known only after the proof.
     let facts = module.facts.iter().enumerate();
     let theorems =
@@ -156,7 +173,7 @@ fn generalized_constants<'a>(module: &Module, model: &'a ConfiguredModel) -> Vec
             mentioned.insert(id);
         }
     });
-    let sizing = sizing_constants(module);
+    let sizing = Sizing::of(module).constants;
     let constant = |id| {
         let Symbol { name, sort, span } = &module.constants[id];
         // Assumptions are evaluated by name.
@@ -227,7 +244,21 @@ impl CandidateGenerator<'_> {
         formula: Expr,
     ) {
         if strength <= self.strength {
-            self.candidates.push(Candidate { constant: about.name.clone(), text, formula });
+            self.candidates.push(Candidate {
+                constant: about.name.clone(),
+                text,
+                formula,
+                strength,
+                other: None,
+            });
+        }
+    }
+
+    fn propose_coincidence(&mut self, [about, other]: [&GeneralizedConstant<'_>; 2], formula: Expr) {
+        if Strength::Bounds <= self.strength {
+            let (text, other) = (print_typed::expr(self.module, &formula), Some(other.name.clone()));
+            let constant = about.name.clone();
+            self.candidates.push(Candidate { constant, text, formula, strength: Strength::Bounds, other });
         }
     }
 
@@ -342,11 +373,14 @@ impl CandidateGenerator<'_> {
             self.make(ExprKind::Powerset(right.expr.clone()), Sort::Set(right.expr.sort.clone().into()));
         if left.expr.sort == *element {
             let member = is_in(&left.expr, &right.expr);
-            let strength = if left.is_model_value() { Strength::Basic } else { Strength::Bounds };
-            self.propose(strength, left, not(&member));
-            self.propose(strength.max(Strength::Relations), left, member);
             if left.number().is_some() {
-                self.propose(Strength::Bounds, right, equal(&right.expr, &self.range(1, &left.expr)));
+                self.propose_coincidence([left, right], not(&member));
+                self.propose_coincidence([left, right], member);
+                self.propose_coincidence([right, left], equal(&right.expr, &self.range(1, &left.expr)));
+            } else {
+                let strength = if left.is_model_value() { Strength::Basic } else { Strength::Bounds };
+                self.propose(strength, left, not(&member));
+                self.propose(strength.max(Strength::Relations), left, member);
             }
         } else if left.element_sort() == Some(element) {
             if is_first {
@@ -408,7 +442,10 @@ impl CandidateGenerator<'_> {
         }
         for formula in formulas {
             let finite = is_set.then(|| expr::formula(ExprKind::IsFinite(right.expr.clone()), self.span));
-            self.propose(Strength::Bounds, left, expr::and(finite.into_iter().chain([formula]), self.span));
+            self.propose_coincidence(
+                [left, right],
+                expr::and(finite.into_iter().chain([formula]), self.span),
+            );
         }
     }
 

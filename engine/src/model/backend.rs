@@ -3,7 +3,7 @@
 //!
 //! Invariant: anything that cannot be evaluated or checked is reported as such, never as true.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::time::Duration;
 
@@ -19,11 +19,12 @@ use lang::parse;
 use lang::source::{SourceMap, Span};
 use refute::Deadline;
 
+use super::coincidences::NeighborCheck;
 use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
 use crate::load::{LoadedModule, add_standard};
 use crate::model_check::{self, Prepared};
-use crate::stop::Reason;
+use crate::stop::{Reason, Stop};
 use crate::wording::listed;
 
 /// The standard modules that formulas about constants may use.
@@ -33,8 +34,10 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 /// That of the random walks that follow an incomplete check, since a breadth-first search sees only short traces.
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
-/// The processor time of both, as a backstop for work that the budget does not count, such as a large symmetry group.
-const BACKSTOP: Duration = Duration::from_secs(5);
+/// The processor time of both, for work that the budget does not count, such as a large symmetry group.
+const TIME_LIMIT: Duration = Duration::from_secs(5);
+/// Divides these budgets, where a run checks many models.
+pub(super) const SHORT_DIVISOR: u8 = 10;
 
 /// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
 /// Returns why there is no model to check, if there is none.
@@ -72,33 +75,19 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         Ok(searched) => searched,
         Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
     };
-    let mut diagnostics = diagnostics_with_traces(&model, &report);
-    let mut itf = None;
-    let end = match &report.outcome {
-        Outcome::Violation(violation @ Violation { confirmation: Confirmation::Denied(_), .. }) => {
-            diagnostics.clear();
-            CheckEnd::InternalError(format!(
-                "the reference interpreter rejects the finding: {}",
-                violation.headline()
-            ))
+    let end = check_end(&model, &report);
+    if let CheckEnd::NotChecked(reason) = end {
+        return ModelCheck::not_checked(reason);
+    }
+
+    let (mut diagnostics, mut itf) = (diagnostics_with_traces(&model, &report), None);
+    match (&end, &report.outcome) {
+        (CheckEnd::InternalError(_), _) => diagnostics.clear(),
+        (_, Outcome::Violation(Violation { trace, .. })) if !trace.steps.is_empty() => {
+            itf = Some(trace.to_itf(&model));
         }
-        Outcome::Violation(violation) => {
-            itf = (!violation.trace.steps.is_empty()).then(|| violation.trace.to_itf(&model));
-            CheckEnd::Violated(violation.headline())
-        }
-        Outcome::EvaluationError(error, _) => match error.kind {
-            ErrorKind::Undefined | ErrorKind::Assertion => CheckEnd::EvaluationError(error.message.clone()),
-            ErrorKind::Infinite | ErrorKind::Unassigned | ErrorKind::Unsupported => {
-                return ModelCheck::not_checked(error.message.clone());
-            }
-        },
-        Outcome::Complete if model.task().behavior.is_none() => CheckEnd::AssumptionsHold,
-        Outcome::Stopped(_) if model.task().behavior.is_none() => {
-            return ModelCheck::not_checked("the assumptions take too long to evaluate".to_owned());
-        }
-        Outcome::Complete => CheckEnd::Complete,
-        Outcome::Stopped(_) => CheckEnd::Stopped,
-    };
+        _ => {}
+    }
     ModelCheck {
         end,
         n_states: report.n_states as u64,
@@ -106,6 +95,46 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         liveness: model.task().liveness_names(),
         itf,
     }
+}
+
+fn check_end(model: &Model, report: &Report) -> CheckEnd {
+    match &report.outcome {
+        Outcome::Violation(violation @ Violation { confirmation: Confirmation::Denied(_), .. }) => {
+            CheckEnd::InternalError(format!(
+                "the reference interpreter rejects the finding: {}",
+                violation.headline()
+            ))
+        }
+        Outcome::Violation(violation) => CheckEnd::Violated(violation.headline()),
+        Outcome::EvaluationError(error, _) => match error.kind {
+            ErrorKind::Undefined | ErrorKind::Assertion => CheckEnd::EvaluationError(error.message.clone()),
+            ErrorKind::Infinite | ErrorKind::Unassigned | ErrorKind::Unsupported => {
+                CheckEnd::NotChecked(error.message.clone())
+            }
+        },
+        Outcome::Complete if model.task().behavior.is_none() => CheckEnd::AssumptionsHold,
+        Outcome::Stopped(_) if model.task().behavior.is_none() => {
+            CheckEnd::NotChecked("the assumptions take too long to evaluate".to_owned())
+        }
+        Outcome::Complete => CheckEnd::Complete,
+        Outcome::Stopped(_) => CheckEnd::Stopped,
+    }
+}
+
+/// Checks a model with other constants, within a fraction of the usual budget. If these violate an assumption of
+/// the module, there is no model.
+pub(super) fn check_neighbor(spec: &ParsedSpec, config: &Config) -> NeighborCheck {
+    let no_model = NeighborCheck { end: CheckEnd::NotChecked(String::new()), actions: BTreeSet::new() };
+    let Ok(model) = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config) else {
+        return no_model;
+    };
+    let report = explore(&model, SHORT_DIVISOR, &Stop::default());
+    if matches!(report.outcome, Outcome::Violation(Violation { kind: ViolationKind::Assumption, .. })) {
+        return no_model;
+    }
+
+    let taken = report.coverage.iter().filter(|action| action.n_transitions > 0);
+    NeighborCheck { end: check_end(&model, &report), actions: taken.map(|action| action.span).collect() }
 }
 
 /// The violation of a property or an assumption, with its trace, if a brief check finds one. A false `Assert`
@@ -137,8 +166,13 @@ fn search(
     solving: &Solving<'_>,
 ) -> Result<(Model, Report), Vec<Diagnostic>> {
     let model = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config)?;
-    let stop = solving.stop;
-    let deadline = Deadline::after(BACKSTOP);
+    let report = explore(&model, 1, solving.stop);
+    Ok((model, report))
+}
+
+/// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
+pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
+    let deadline = Deadline::after(TIME_LIMIT / u32::from(divisor));
     let limit = || {
         stop.reason().or(deadline.is_past().then_some(Reason::Time)).map(|reason| match reason {
             Reason::Asked => Limit::Interrupted,
@@ -146,16 +180,24 @@ fn search(
             Reason::Memory => Limit::Memory,
         })
     };
-    let options = Options { limits: BRIEF, stop: &limit, ..Options::default() };
-    let mut report = checker::check(&model, &options);
-    if matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory)) {
-        let walks = Some(Walks { count: u64::MAX, seed: 0 });
-        let deep = checker::check(&model, &Options { limits: WALKS, walks, ..options });
-        if matches!(deep.outcome, Outcome::Violation(_)) {
-            report = Report { n_states: report.n_states, ..deep };
-        }
+    let divided = |limits: Limits| Limits {
+        states: limits.states / usize::from(divisor),
+        steps: limits.steps / u64::from(divisor),
+        ..limits
+    };
+
+    let options = Options { limits: divided(BRIEF), stop: &limit, ..Options::default() };
+    let report = checker::check(model, &options);
+    if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory)) {
+        return report;
     }
-    Ok((model, report))
+
+    let walks = Some(Walks { count: u64::MAX, seed: 0 });
+    let deep = checker::check(model, &Options { limits: divided(WALKS), walks, ..options });
+    if matches!(deep.outcome, Outcome::Violation(_)) {
+        return Report { n_states: report.n_states, ..deep };
+    }
+    report
 }
 
 fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {

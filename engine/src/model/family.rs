@@ -112,8 +112,18 @@ impl Family {
         self.overridden.contains(unqualified(name))
     }
 
+    /// Whether a binding of the configuration is left out of the proof.
+    pub(super) fn drops(&self, binding: &Binding) -> bool {
+        binding_text(binding).is_some_and(|text| self.dropped.contains(&text))
+    }
+
+    /// Whether the proof keeps the value or the replacement that the configuration gives to a name.
+    pub(crate) fn keeps(&self, name: &str) -> bool {
+        self.bindings.iter().any(|it| it.name.text == name && it.to != Replacement::Constant)
+    }
+
     /// Whether a generalized constant is a single model value, such as `Nil`.
-    pub(super) fn is_model_value(&self, name: &str) -> bool {
+    pub(crate) fn is_model_value(&self, name: &str) -> bool {
         matches!(self.values.get(name), Some(Value::Model(_)))
     }
 

@@ -15,11 +15,13 @@ use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAs
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{TheoremPlan, VacuitySubject};
 
-use super::sizes::{statements, visit_reachable};
-use super::{CheckEnd, ConfiguredModel, ModelCheck, theorems};
+use super::{CheckEnd, ConfiguredModel, ModelCheck, facts, theorems};
+use crate::assumptions::implied::{fixes_value, predicate, without_implied};
+use crate::assumptions::is_proved;
 use crate::attempt::Solving;
 use crate::driver::{Front, Proof};
 use crate::exit::ExitStatus;
+use crate::scope::sizes::{statements, visit_reachable};
 use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
 use crate::wording::listed;
 
@@ -43,6 +45,8 @@ pub struct ModelOutcome {
     pub dropped: Vec<String>,
     /// The implicit assumptions that proved theorems depend on, as TLA+; each is true of the model.
     pub assumptions: Vec<String>,
+    /// The assumptions and derived invariants that could not be evaluated on the model.
+    pub untested: Vec<String>,
     /// The checks that only the model check covers: `CHECK_DEADLOCK`, `POSTCONDITION`, `_POSSIBLE`, `Assert`.
     pub model_only: Vec<String>,
     /// Whether the configuration names invariants or properties, and all are proved.
@@ -72,6 +76,7 @@ impl ModelOutcome {
             kept: family.kept.clone(),
             dropped: family.dropped.clone(),
             assumptions: Vec::new(),
+            untested: Vec::new(),
             model_only: Vec::new(),
             are_properties_proved: false,
             is_wider: family.has_values()
@@ -106,13 +111,12 @@ impl ModelOutcome {
         self.check.has_passed() || (self.check.is_unchecked() && self.is_wider)
     }
 
-    /// The family that is proved, as the end of a sentence: ``for any `Node`, with `Room = 2` ``.
-    pub fn family_text(&self) -> String {
+    /// The conditions on the family, as parts of a sentence: ``with `Room = 2` ``.
+    pub fn conditions(&self) -> impl Iterator<Item = String> {
         let conditions: Vec<String> = self.kept.iter().chain(&self.assumptions).cloned().collect();
-        let any = (!self.generalized.is_empty()).then(|| format!("for any {}", listed(&self.generalized)));
         let with = (!conditions.is_empty()).then(|| format!("with {}", listed(&conditions)));
         let without = (!self.dropped.is_empty()).then(|| format!("without {}", listed(&self.dropped)));
-        any.into_iter().chain(with).chain(without).collect::<Vec<_>>().join(", ")
+        with.into_iter().chain(without)
     }
 
     /// A clause that lists the checks that the proof does not cover.
@@ -215,7 +219,12 @@ impl ModelOutcome {
         for assumed in &rejected {
             self.fail(false_assumption(&decomposition.program.module, model, assumed));
         }
-        block_dependents(decomposition, proof, &rejected);
+        let causes: Vec<(&str, &[usize])> =
+            rejected.iter().map(|it| (&*it.statement, &*it.theorems)).collect();
+        block_dependents(decomposition, proof, &causes);
+        if model.is_original {
+            self.test_facts(model, decomposition, proof, solving);
+        }
         if !rejected.is_empty() || (self.check.has_passed() && self.check.n_states > 0) {
             discard_contradiction(decomposition, proof);
         }
@@ -226,13 +235,13 @@ impl ModelOutcome {
         let verdicts = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
         let config = &model.configuration().config;
         let mut configured = config.invariants.iter().chain(&config.properties).peekable();
-        let is_proved = |name: &str| {
+        let has_proof = |name: &str| {
             verdicts
                 .clone()
                 .any(|(plan, verdict)| plan.name == name && verdict.status == TheoremStatus::Proved)
         };
         self.are_properties_proved =
-            configured.peek().is_some() && configured.all(|name| is_proved(&name.text));
+            configured.peek().is_some() && configured.all(|name| has_proof(&name.text));
         let proved = verdicts
             .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Partial));
         let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();
@@ -242,10 +251,35 @@ impl ModelOutcome {
             it.about != ImplicitAssumptionKind::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
         });
         let used: Vec<&ImplicitAssumption> = used.collect();
-        let needed = used.iter().filter(|it| !used.iter().any(|other| implies(other, it)));
-        self.assumptions = needed.map(|it| it.statement.clone()).collect();
+        let needed = without_implied(decomposition, &used, solving);
+        self.assumptions = needed.into_iter().map(|it| it.statement.clone()).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
         decomposition.program.module.implicit_assumptions = listed;
+    }
+
+    /// Withholds the verdicts that a false fact calls into question. A false assumption concerns all theorems,
+    /// since sort inference uses it too; a false invariant, all theorems about its specification.
+    fn test_facts(
+        &mut self,
+        model: &ConfiguredModel,
+        decomposition: &Decomposition,
+        proof: &mut Proof,
+        solving: &Solving<'_>,
+    ) {
+        let tests = facts::test_facts(model, &self.check, decomposition, &proof.verdicts, solving.stop);
+        self.untested = tests.untested.into_iter().collect();
+
+        for fact in tests.false_facts {
+            let is_concerned = |idx: &usize| {
+                fact.specification.is_none() || decomposition.specification_of(*idx) == fact.specification
+            };
+            let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+            let proved =
+                theorems.filter(|(_, verdict)| is_proved(&verdict.status)).map(|(plan, _)| plan.fact);
+            let concerned: Vec<usize> = proved.filter(is_concerned).collect();
+            block_dependents(decomposition, proof, &[(&fact.name, &concerned)]);
+            self.fail(fact.diagnostic);
+        }
     }
 
     /// Decides for each unproved theorem whether the configured model violates it, or only another member of
@@ -351,26 +385,6 @@ impl ModelOutcome {
     }
 }
 
-/// An assumption without the name of the constant that it begins with.
-fn predicate(assumed: &ImplicitAssumption) -> &str {
-    assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default()
-}
-
-/// Whether an assumption is of the form `N = 3`.
-fn fixes_value(assumed: &ImplicitAssumption) -> bool {
-    predicate(assumed).strip_prefix(" = ").is_some_and(|number| number.parse::<i64>().is_ok())
-}
-
-/// Whether one true assumption implies another by its form, so that only the first is worth listing.
-fn implies(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
-    stronger.name == weaker.name
-        && match (predicate(stronger), predicate(weaker)) {
-            (" \\in Nat", " \\in Int") | (" \\subseteq Nat", " \\subseteq Int") => true,
-            (_, " \\in Nat" | " \\in Int") => fixes_value(stronger),
-            (_, bound) => bound.starts_with(" >= ") && fixes_value(stronger),
-        }
-}
-
 /// Whether an assumption says only that a constant is a string, in a module that has no union sort (for
 /// values of mixed kinds) and never mentions `STRING`.
 ///
@@ -425,14 +439,15 @@ fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &Implicit
         .help("give it a value of the same sort as the values that it is compared with")
 }
 
-/// Marks as blocked the theorems that depend on a rejected assumption, directly or through other theorems.
-fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, rejected: &[ImplicitAssumption]) {
+/// Marks as blocked the theorems that depend on a rejected fact, directly or through other theorems. Each cause is
+/// the name of such a fact, with the theorems that depend on it directly.
+fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, causes: &[(&str, &[usize])]) {
     let mut blocked: BTreeSet<&String> = BTreeSet::new();
     loop {
         let n_blocked = blocked.len();
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
             let direct =
-                rejected.iter().filter(|it| it.theorems.contains(&plan.fact)).map(|it| it.statement.clone());
+                causes.iter().filter(|(_, theorems)| theorems.contains(&plan.fact)).map(|it| it.0.to_owned());
             let on: Vec<String> =
                 direct.chain(verdict.uses.iter().filter(|used| blocked.contains(used)).cloned()).collect();
             if !on.is_empty() && verdict.status != TheoremStatus::NotSelected && blocked.insert(&plan.name) {

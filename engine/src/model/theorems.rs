@@ -22,6 +22,15 @@ pub(super) fn find_violation(
     Some(diagnostics)
 }
 
+/// A module and a configuration whose specification is the premise of a theorem, which may be a configured
+/// property.
+pub(super) fn model_of(spec: &ParsedSpec, base: &Config, fact: &Fact) -> Option<(ParsedSpec, Config)> {
+    if base.invariants.iter().chain(&base.properties).any(|name| name.text == fact.name) {
+        return Some((spec.clone(), base.clone()));
+    }
+    as_model(spec.clone(), base, fact).filter(|(_, config)| config.specification.is_some())
+}
+
 /// A module and a configuration that check only one theorem, with the constants and constraints of `base`.
 pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Option<(ParsedSpec, Config)> {
     let statement = statement(&spec.root, fact)?;

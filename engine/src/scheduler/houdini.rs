@@ -289,16 +289,17 @@ fn used_invariants(
         .filter(is_of_theorem)
         .map(|idx| decomposition.tree.obligations[*idx].span)
         .collect();
-    for (conjunct, text) in found.conjuncts.iter().zip(&found.texts) {
+    for (conjunct, formula) in found.conjuncts.iter().zip(&found.formulas) {
         if !used.contains(&conjunct.name) || claimed.contains(&conjunct.span) {
             continue;
         }
         let operator = conjunct.name.split('.').next().unwrap_or(&conjunct.name);
         let operators = &decomposition.program.module.operators;
         let is_written = operators.iter().any(|known| known.name == operator);
-        let name = if is_written { &conjunct.name } else { text };
-        if !names.contains(name) {
-            names.push(name.clone());
+        let text = || vcgen::print::formula(&decomposition.program, formula);
+        let name = if is_written { conjunct.name.clone() } else { text() };
+        if !names.contains(&name) {
+            names.push(name);
         }
     }
     names

@@ -82,7 +82,7 @@ pub fn is_provable(program: &Program, obligation: &Obligation, solving: &Solving
 
 /// Like [`is_provable`], but through the cache, which also stores negative results. Verdicts may depend on
 /// the result, so saved runs record it.
-pub(super) fn is_provable_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
+pub(crate) fn is_provable_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
     let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
     let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
     let results = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();

@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::ops::Range;
 
 use engine::driver::Front;
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use lang::ast::{Unit, UnitKind};
 use lang::print_typed::expr as print;
 use lang::source::Span;

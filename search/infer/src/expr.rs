@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use eval::substitute::substitute;
 use lang::ids::Id;
 use lang::sort::Sort;

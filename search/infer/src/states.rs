@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicBool;
 use std::time::Instant;
 
 use anyhow::{Result, bail};
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use engine::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance, Sizes, instances_until, random_instance};

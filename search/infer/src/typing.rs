@@ -9,7 +9,7 @@ mod parts;
 
 use std::collections::BTreeSet;
 
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::{Predicate, conjuncts};
 use eval::value::State;

@@ -21,7 +21,7 @@ mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Expr, ExprKind, LocalId, Module, OperatorId, Symbol, VariableId};

@@ -156,6 +156,7 @@ impl Reader<'_> {
         let attempts =
             verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
         let is_inherited = matches!(statement.kind, ExprKind::Apply(id, ..) if self.module.inherited.iter().any(|it| it.operator == id));
+        let text = |formula| vcgen::print::source_formula(&self.decomposition.program, formula);
         TheoremOutline {
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
@@ -163,7 +164,7 @@ impl Reader<'_> {
             uses_instance: is_inherited
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             uses: verdict.uses.clone(),
-            inferred: inferred.map(|found| found.texts.clone()).collect(),
+            inferred: inferred.map(|found| found.formulas.iter().map(text).collect()).collect(),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),

@@ -1,7 +1,11 @@
-//! The kernel's solver: Z3 in worker processes. Results are never read from the cache on disk.
+//! The kernel's solver: Z3 in worker processes, within an optional budget.
+//!
+//! Invariant: the answers depend neither on the number of workers nor on the results that were known before. Each
+//! distinct query is charged once, in order, and those beyond the budget are not unsat.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::fmt::Write as _;
+use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use engine::stop::Stop;
@@ -10,22 +14,76 @@ use solver::backend::{Answer, Limits, SolverError};
 use solver::script::Script;
 use solver::worker::{Subprocess, WorkerCommand};
 
+/// The resource units that take as long as starting a query, and as encoding and parsing one byte of it.
+pub const QUERY_COST: u64 = 10_000;
+const BYTE_COST: u64 = 1;
+
 /// Worker processes, with the results of the queries that they have answered.
 #[derive(Debug)]
 pub struct Pool {
     workers: Vec<Mutex<Subprocess>>,
     limits: Limits,
     stop: Stop,
-    results: Mutex<BTreeMap<[u8; 32], bool>>,
+    budget: u64,
+    /// The results of an earlier run, by the hash of the query.
+    cached: BTreeMap<String, QueryResult>,
+    /// The results that were charged to the budget.
+    results: Mutex<BTreeMap<String, QueryResult>>,
+    spent: AtomicU64,
     error: Mutex<Option<SolverError>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct QueryResult {
+    is_unsat: bool,
+    /// In resource units.
+    cost: u64,
 }
 
 impl Pool {
     /// Workers start on first use. After `stop` is set, no query is unsat.
     pub fn new(command: &WorkerCommand, n_workers: usize, limits: Limits, stop: &Stop) -> Self {
         let worker = |_| Mutex::new(Subprocess::new(command.clone(), Arc::clone(stop.flag())));
-        let workers = (0..n_workers.max(1)).map(worker).collect();
-        Self { workers, limits, stop: stop.clone(), results: Mutex::default(), error: Mutex::default() }
+        Self {
+            workers: (0..n_workers.max(1)).map(worker).collect(),
+            limits,
+            stop: stop.clone(),
+            budget: u64::MAX,
+            cached: BTreeMap::new(),
+            results: Mutex::default(),
+            spent: AtomicU64::new(0),
+            error: Mutex::default(),
+        }
+    }
+
+    /// Limits the total cost of the queries, in resource units.
+    #[must_use]
+    pub fn with_budget(self, budget: u64) -> Self {
+        Self { budget, ..self }
+    }
+
+    /// Reuses the results that [`Self::export`] has returned.
+    #[must_use]
+    pub fn with_results(self, exported: &str) -> Self {
+        let parse = |line: &str| {
+            let [key, answer, cost] = line.split(' ').collect::<Vec<_>>()[..] else { return None };
+            Some((key.to_owned(), QueryResult { is_unsat: answer.parse().ok()?, cost: cost.parse().ok()? }))
+        };
+        Self { cached: exported.lines().filter_map(parse).collect(), ..self }
+    }
+
+    /// The results of this run, one on each line.
+    pub fn export(&self) -> String {
+        let mut text = String::new();
+        for (key, QueryResult { is_unsat, cost }) in lock(&self.results).iter() {
+            let _ = writeln!(text, "{key} {is_unsat} {cost}");
+        }
+        text
+    }
+
+    /// The cost of the queries so far.
+    pub fn spent(&self) -> u64 {
+        self.spent.load(Ordering::Relaxed)
     }
 
     /// The first solver error, if there was one.
@@ -33,41 +91,73 @@ impl Pool {
         lock(&self.error).take()
     }
 
-    fn is_unsat(&self, worker: &mut Subprocess, query: &Query) -> bool {
-        let Query { script, rlimit, mbqi, depth } = query;
-        let key = *blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).as_bytes();
-        if let Some(known) = lock(&self.results).get(&key) {
-            return *known;
-        }
-        let script = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth };
-        let is_unsat = match worker.check_script(&script, self.limits) {
-            Ok(check) => matches!(check.answer, Answer::Unsat { .. }),
-            Err(error) => {
-                lock(&self.error).get_or_insert(error);
-                false
+    /// Solves queries in parallel, until the cost of those that have finished exceeds the budget.
+    fn solve_all(&self, queries: &[(&String, &Query)]) -> BTreeMap<String, QueryResult> {
+        let (next, spent) = (AtomicUsize::new(0), AtomicU64::new(self.spent()));
+        let solved = Mutex::new(BTreeMap::new());
+        let work = |worker: &Mutex<Subprocess>| {
+            while !self.stop.is_set() && spent.load(Ordering::Relaxed) < self.budget {
+                let Some((key, query)) = queries.get(next.fetch_add(1, Ordering::Relaxed)) else { break };
+                let cached = self.cached.get(*key).copied();
+                if let Some(result) = cached.or_else(|| self.solve(&mut lock(worker), query)) {
+                    spent.fetch_add(result.cost, Ordering::Relaxed);
+                    lock(&solved).insert((*key).clone(), result);
+                }
             }
         };
-        lock(&self.results).insert(key, is_unsat);
-        is_unsat
+        std::thread::scope(|scope| {
+            for worker in self.workers.iter().take(queries.len()) {
+                scope.spawn(|| work(worker));
+            }
+        });
+        solved.into_inner().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn solve(&self, worker: &mut Subprocess, query: &Query) -> Option<QueryResult> {
+        let Query { script, rlimit, mbqi, depth } = query;
+        let overhead = QUERY_COST + BYTE_COST * script.len() as u64;
+        let script = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth };
+        match worker.check_script(&script, self.limits) {
+            Ok(_) if self.stop.is_set() => None,
+            Ok(check) => {
+                let is_unsat = matches!(check.answer, Answer::Unsat { .. });
+                tracing::debug!(is_unsat, check.rlimit, overhead, ?check.time, "kernel query");
+                Some(QueryResult { is_unsat, cost: check.rlimit + overhead })
+            }
+            Err(error) => {
+                lock(&self.error).get_or_insert(error);
+                None
+            }
+        }
     }
 }
 
 impl Solver for Pool {
     fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
-        let (next, answers) = (AtomicUsize::new(0), Mutex::new(vec![false; queries.len()]));
-        std::thread::scope(|scope| {
-            for worker in self.workers.iter().take(queries.len()) {
-                scope.spawn(|| {
-                    while !self.stop.is_set() {
-                        let position = next.fetch_add(1, Ordering::Relaxed);
-                        let Some(query) = queries.get(position) else { break };
-                        let is_unsat = self.is_unsat(&mut lock(worker), query);
-                        lock(&answers)[position] = is_unsat;
-                    }
-                });
+        let key = |Query { script, rlimit, mbqi, depth }: &Query| {
+            blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).to_hex().to_string()
+        };
+        let keys: Vec<String> = queries.iter().map(key).collect();
+        let mut new: Vec<(&String, &Query)> = Vec::new();
+        for (key, query) in keys.iter().zip(queries) {
+            if !lock(&self.results).contains_key(key) && new.iter().all(|(known, _)| *known != key) {
+                new.push((key, query));
             }
-        });
-        answers.into_inner().unwrap_or_else(PoisonError::into_inner)
+        }
+
+        let solved = self.solve_all(&new);
+        let mut results = lock(&self.results);
+        for (key, _) in new {
+            if let Some(result) = solved.get(key).filter(|_| self.spent() < self.budget) {
+                self.spent.fetch_add(result.cost, Ordering::Relaxed);
+                results.insert(key.clone(), *result);
+            }
+        }
+        keys.iter().map(|key| results.get(key).is_some_and(|result| result.is_unsat)).collect()
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.stop.is_set() || self.spent() >= self.budget
     }
 }
 

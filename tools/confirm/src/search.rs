@@ -49,7 +49,8 @@ fn search_without(
     for outline in outlines {
         let mut steps = Vec::new();
         report = kernel.module(&outline.module, &usable(&formulas(outline)), &mut |checker| {
-            let mut search = Search { checker, outline, rejected, steps: Vec::new(), done: BTreeSet::new() };
+            let mut search =
+                Search { checker, solver, outline, rejected, steps: Vec::new(), done: BTreeSet::new() };
             search.module();
             steps = search.steps;
         })?;
@@ -77,6 +78,7 @@ fn formulas(outline: &Outline) -> Vec<String> {
 /// The state of the search in one module.
 struct Search<'a, 'k> {
     checker: &'a mut Checker<'k>,
+    solver: &'a dyn Solver,
     outline: &'a Outline,
     rejected: &'a BTreeSet<String>,
     steps: Vec<Step>,
@@ -206,6 +208,10 @@ impl Search<'_, '_> {
         formulas: &[String],
         portfolio: Portfolio<'_>,
     ) -> Result<(), Open> {
+        if self.solver.is_exhausted() {
+            return Err(Open::new());
+        }
+
         let is_main = matches!(rule, Rule::Induction | Rule::Deduction);
         let theorem = self.outline.theorems.iter().find(|it| is_main && it.name == subject);
         let liveness = theorem.map(|it| it.tactics.clone()).unwrap_or_default();

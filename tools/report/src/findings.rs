@@ -95,9 +95,10 @@ pub fn all_findings(run: &Run, request: &Request) -> Vec<Finding> {
     let added = added_notes(run);
     let leading = run.front.diagnostics.iter().chain(&family).chain(&added);
     let leading = leading.map(|diagnostic| Finding::new(&diagnostic.message, None, diagnostic.clone()));
-    leading
-        .chain(detailed_findings(run, request).into_iter().map(|finding| finding.flatten(request)))
-        .collect()
+    let of_proof = detailed_findings(run, request).into_iter().map(|finding| finding.flatten(request));
+    let of_kernel =
+        crate::kernel::diagnostics(run).into_iter().map(|it| Finding::new(&it.message, None, it.clone()));
+    leading.chain(of_proof).chain(of_kernel).collect()
 }
 
 /// All findings of several runs, sorted by priority.
@@ -108,9 +109,13 @@ pub fn ranked_findings<'r>(runs: &'r [Run], request: &Request) -> Vec<(&'r Run, 
     found
 }
 
-/// The diagnostics of the model check and the proofs, in the order of the proof tree.
+/// The diagnostics of the model check, of the proofs in the order of the proof tree, and of the kernel.
 pub fn proof_diagnostics(run: &Run, request: &Request) -> Vec<Diagnostic> {
-    detailed_findings(run, request).into_iter().map(|finding| finding.flatten(request).diagnostic).collect()
+    let findings = detailed_findings(run, request).into_iter();
+    findings
+        .map(|finding| finding.flatten(request).diagnostic)
+        .chain(crate::kernel::diagnostics(run))
+        .collect()
 }
 
 /// The findings of the model check and the proofs, with counterexamples kept separate from the diagnostics.

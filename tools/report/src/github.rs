@@ -25,6 +25,9 @@ pub fn render(runs: &[Run], request: &Request) -> String {
         for remark in run.proof.iter().flat_map(run_level_problems).filter(|_| is_bad) {
             let _ = writeln!(out, "::error title=paxprove::{file}: {}", escape_message(&remark));
         }
+        for mark in crate::kernel::marks(run).iter().filter(|mark| mark.confirmed) {
+            let _ = writeln!(out, "::debug::{file}: the kernel confirms `{}`", escape_message(mark.theorem));
+        }
     }
     for (run, finding) in ranked_findings(runs, request) {
         let _ = writeln!(out, "{}", annotation(&run.front.sources, &finding));

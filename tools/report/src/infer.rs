@@ -311,7 +311,7 @@ fn verdict_line(answer: &InferenceResult) -> String {
             )
         }
         [] => {
-            let suffix = outcome.map(crate::model::proved_suffix).unwrap_or_default();
+            let suffix = run.map(crate::model::proved_suffix).unwrap_or_default();
             format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
         }
         _ => format!(

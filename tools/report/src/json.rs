@@ -141,7 +141,7 @@ pub struct ModuleRest<'a> {
     /// The result of `--recheck`.
     #[serde(skip_serializing_if = "Option::is_none")]
     recheck: Option<Recheck<'a>>,
-    /// The result of `--kernel`.
+    /// The result of the kernel, if it has run.
     #[serde(skip_serializing_if = "Option::is_none")]
     kernel: Option<crate::kernel::Kernel<'a>>,
     wall_ms: Wall,
@@ -196,6 +196,13 @@ pub struct Theorem<'a> {
     name: &'a str,
     #[schemars(extend("enum" = schema_enums::THEOREM_STATUSES))]
     verdict: &'static str,
+    /// For a proved theorem: whether it covers all sizes, only some, or one model.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schemars(extend("enum" = ["all-sizes", "bounded", "model"]))]
+    scope: Option<&'static str>,
+    /// Whether the kernel has confirmed the proof.
+    #[schemars(default)]
+    confirmed: bool,
     /// The proof rule that was applied.
     by: Option<&'a str>,
     /// For a refinement, the abstract step that each action simulates.

@@ -41,10 +41,13 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
     if let Some(outcome) = &run.model {
         suite.add_property(("configuration", outcome.configuration.as_str()));
         suite.add_property(("model", outcome.check.summary().as_str()));
-        suite.add_property(("family", outcome.family_text().as_str()));
+        suite.add_property(("family", crate::model::family_text(run).as_str()));
     }
     for assumption in added_assumptions(run) {
         suite.add_property(("added-assumption", format!("ASSUME {}", assumption.statement).as_str()));
+    }
+    for mark in crate::kernel::marks(run) {
+        suite.add_property((if mark.confirmed { "confirmed" } else { "not-confirmed" }, mark.theorem));
     }
     let findings = findings::all_findings(run, request);
     if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {

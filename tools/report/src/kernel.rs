@@ -1,13 +1,114 @@
-//! Renders the result of the kernel, the independent proof checker behind `--kernel`, as text and as JSON.
+//! Renders the result of the kernel, the independent proof checker, for all output formats.
 
 use std::fmt::Write as _;
 
 use engine::confirmation::Confirmation;
+use engine::driver::{Run, exit};
+use engine::exit::ExitStatus;
+use engine::verdict::TheoremStatus;
+use engine::wording::listed;
+use indexmap::IndexMap;
+use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 /// Longer premises are left to the certificate.
 const MAX_PREMISES_LENGTH: usize = 400;
+
+/// The kernel's result for a run, if it has one.
+pub fn of(run: &Run) -> Option<&Confirmation> {
+    run.proof.as_ref()?.kernel.as_ref()
+}
+
+/// Whether the kernel has confirmed the theorem with this name.
+pub fn is_confirmed(run: &Run, theorem: &str) -> bool {
+    of(run).is_some_and(|confirmation| confirmation.confirms(theorem))
+}
+
+/// A proved theorem, and whether the kernel has confirmed it.
+#[derive(Debug, Serialize)]
+pub struct Mark<'a> {
+    /// The name of its module.
+    pub module: &'a str,
+    /// Its name.
+    pub theorem: &'a str,
+    /// Whether it is confirmed.
+    pub confirmed: bool,
+}
+
+/// A mark for each proved theorem.
+pub fn marks(run: &Run) -> Vec<Mark<'_>> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+    let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+    let module = &run.front.ast.name.text;
+    proved
+        .map(|(plan, _)| Mark { module, theorem: &plan.name, confirmed: is_confirmed(run, &plan.name) })
+        .collect()
+}
+
+/// A diagnostic for each proved theorem that the kernel has tried in vain: a warning if confirmation is required,
+/// and otherwise a note.
+pub fn diagnostics(run: &Run) -> Vec<Diagnostic> {
+    let Some(confirmation) = of(run) else { return Vec::new() };
+    let severity = if confirmation.is_required { Severity::Warning } else { Severity::Note };
+    let mut found = Vec::new();
+    for theorem in &confirmation.theorems {
+        if let (Err(reason), Some(span)) = (&theorem.outcome, theorem.proved_at) {
+            let message = format!("the kernel does not confirm `{}`: {reason}", theorem.name);
+            let diagnostic =
+                Diagnostic::error(Code("not-confirmed"), message, span, "proved, but not confirmed").help(
+                    "state the types of the variables in the invariant, or split the proof with a lemma",
+                );
+            found.push(Diagnostic { severity, ..diagnostic });
+        }
+    }
+    found
+}
+
+/// The end of a successful verdict line.
+pub fn suffix(run: &Run) -> String {
+    let Some(confirmation) = of(run) else { return String::new() };
+    let (n_all, n_unconfirmed) = (confirmation.theorems.len(), confirmation.unconfirmed().len());
+    let has_others = marks(run).len() > n_all;
+    match (n_all - n_unconfirmed, n_unconfirmed) {
+        (0, _) => "; not confirmed by the kernel".to_owned(),
+        (_, 0) if has_others => format!("; the kernel confirmed the {n_all} outside standard modules"),
+        (_, 0) => "; confirmed by the kernel".to_owned(),
+        (n_confirmed, _) => format!("; the kernel confirmed {n_confirmed}"),
+    }
+}
+
+/// The result of the default run: the names of the theorems, unless the verdict line says that all are confirmed.
+pub fn brief_text(run: &Run, confirmation: &Confirmation) -> String {
+    let mut by_reason: IndexMap<&String, Vec<String>> = IndexMap::new();
+    for theorem in &confirmation.theorems {
+        if let Err(reason) = &theorem.outcome {
+            by_reason.entry(reason).or_default().push(theorem.name.clone());
+        }
+    }
+    let confirmed = |is_wanted: fn(&[String]) -> bool| -> Vec<String> {
+        let theorems = confirmation.theorems.iter().filter(|it| it.outcome.as_deref().is_ok_and(is_wanted));
+        theorems.map(|it| it.name.clone()).collect()
+    };
+
+    let mut out = String::new();
+    let is_said = by_reason.is_empty() && exit(run) == ExitStatus::Proved;
+    if let names @ [_, ..] = &confirmed(<[String]>::is_empty)[..]
+        && !is_said
+    {
+        let _ = writeln!(out, "kernel: confirmed {}", listed(names));
+    }
+    if let names @ [_, ..] = &confirmed(|premises| !premises.is_empty())[..] {
+        let _ = writeln!(out, "kernel: confirmed {} for states with the inferred types", listed(names));
+    }
+    for (reason, names) in by_reason {
+        let _ = writeln!(out, "kernel: not confirmed: {} ({reason})", listed(&names));
+    }
+    out
+}
 
 /// One line for each assumption that the module does not state and for each lemma that needs premises about
 /// the types of variables, then the summary.
@@ -34,7 +135,7 @@ pub fn text(confirmation: &Confirmation) -> String {
 /// The result of the kernel.
 #[derive(Serialize, JsonSchema)]
 pub struct Kernel<'a> {
-    /// Whether every theorem is confirmed.
+    /// Whether every listed theorem is confirmed. Without `--kernel`, only proved theorems are listed.
     confirmed: bool,
     /// The assumptions beyond the module's own.
     assumptions: &'a [String],
@@ -63,7 +164,7 @@ impl<'a> From<&'a Confirmation> for Kernel<'a> {
             reason: theorem.outcome.as_ref().err().map(String::as_str),
         });
         Self {
-            confirmed: confirmation.status() == engine::exit::ExitStatus::Proved,
+            confirmed: !confirmation.theorems.is_empty() && confirmation.unconfirmed().is_empty(),
             assumptions: &confirmation.assumptions,
             goals: confirmation.n_goals,
             theorems: theorems.collect(),

@@ -6,6 +6,8 @@
 use engine::driver::Run;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
+use engine::scope::Scopes;
+use engine::wording::listed;
 use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -32,6 +34,9 @@ pub struct Model<'a> {
     kept: &'a [String],
     /// The assumptions that proved theorems depend on, as TLA+; each is true of the configured model.
     assumptions: &'a [String],
+    /// The assumptions and derived invariants that could not be evaluated on the configured model.
+    #[schemars(default)]
+    untested: &'a [String],
     /// The properties that were only model checked, not proved.
     not_proved: &'a [String],
     /// The trace of a violation, in the ITF format.
@@ -56,19 +61,35 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
             generalized: &outcome.generalized,
             kept: &outcome.kept,
             assumptions: &outcome.assumptions,
+            untested: &outcome.untested,
             not_proved: &outcome.model_only,
             itf: outcome.check.itf.as_ref(),
         }
     }
 }
 
-/// The text after `PROVED: 2 theorems`: the family of models covered, and the properties that were only model
-/// checked.
-pub fn proved_suffix(outcome: &ModelOutcome) -> String {
-    let family = outcome.family_text();
+/// The models that the proofs cover, as the end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``.
+pub fn family_text(run: &Run) -> String {
+    let scope = Scopes::of(run).and_then(|scopes| scopes.of_module()).map(|scope| scope.text());
+    let conditions = run.model.iter().flat_map(ModelOutcome::conditions);
+    scope.into_iter().chain(conditions).collect::<Vec<_>>().join(", ")
+}
+
+/// The text after `PROVED: 2 theorems`: the models covered, and the properties that were only model checked.
+pub fn proved_suffix(run: &Run) -> String {
+    let family = family_text(run);
     let mut parts = vec![if family.is_empty() { family } else { format!(" {family}") }];
-    parts.extend(outcome.model_only_text());
+    parts.extend(run.model.as_ref().and_then(ModelOutcome::model_only_text));
     parts.join("; ")
+}
+
+/// The line that names the facts that could not be evaluated on the model, if there are any.
+pub fn untested_line(names: &[String]) -> Option<String> {
+    (!names.is_empty()).then(|| format!("note: {}\n", untested_text(names)))
+}
+
+fn untested_text(names: &[String]) -> String {
+    format!("{} could not be tested on the model", listed(names))
 }
 
 /// A note that names the family of models that the proofs cover, for formats that consist of diagnostics.
@@ -76,12 +97,14 @@ pub fn family_note(run: &Run) -> Option<Diagnostic> {
     let (outcome, proof) = (run.model.as_ref()?, run.proof.as_ref()?);
     let has_proved =
         proof.verdicts.theorems.iter().any(|it| it.status == engine::verdict::TheoremStatus::Proved);
-    let suffix = Some(proved_suffix(outcome)).filter(|suffix| has_proved && !suffix.is_empty())?;
+    let suffix = Some(proved_suffix(run)).filter(|suffix| has_proved && !suffix.is_empty())?;
     let note = Diagnostic::error(
         Code("model-family"),
         format!("proved theorems hold{suffix}"),
         run.front.ast.name.span,
         "",
     );
-    Some(Diagnostic { severity: Severity::Note, ..note.note(outcome.check.summary()) })
+    let untested = (!outcome.untested.is_empty()).then(|| untested_text(&outcome.untested));
+    let note = untested.into_iter().fold(note.note(outcome.check.summary()), Diagnostic::note);
+    Some(Diagnostic { severity: Severity::Note, ..note })
 }

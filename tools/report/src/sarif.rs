@@ -24,7 +24,7 @@ use engine::exit::ExitStatus;
 use engine::{identity, stdlib};
 use log::{
     ArtifactLocation, CodeFlow, Driver, Help, Invocation, Location, Log, Message, Notification,
-    PhysicalLocation, Region, Rule, Run, SarifResult, ThreadFlow, ThreadFlowLocation, Tool,
+    PhysicalLocation, Region, Rule, Run, RunProperties, SarifResult, ThreadFlow, ThreadFlowLocation, Tool,
 };
 
 /// The URL of the SARIF schema.
@@ -54,6 +54,7 @@ pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<Str
             invocations: vec![invocation(runs, request)],
             results,
             column_kind: "utf16CodeUnits",
+            properties: RunProperties { theorems: runs.iter().flat_map(crate::kernel::marks).collect() },
         }],
     };
     Ok(serde_json::to_string_pretty(&log)? + "\n")

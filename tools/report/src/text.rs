@@ -9,8 +9,7 @@ use codespan_reporting::diagnostic as codespan;
 use codespan_reporting::files::SimpleFiles;
 use codespan_reporting::term;
 use codespan_reporting::term::termcolor::Buffer;
-use engine::driver::exit;
-use engine::driver::{Proof, Run};
+use engine::driver::{Proof, Run, exit, exit_of_proof};
 use engine::exit::ExitStatus;
 use engine::imported;
 use engine::model::CheckEnd;
@@ -31,7 +30,7 @@ use super::assumptions::{added_notes, added_suffix};
 use super::digest::{Digest, select_findings};
 use super::findings::{Priority, run_level_problems};
 use super::json::status_name;
-use super::model::{family_note, proved_suffix};
+use super::model::{family_note, proved_suffix, untested_line};
 use super::totals::{Totals, format_method_counts};
 use super::{Request, describe_verdict};
 
@@ -54,6 +53,11 @@ pub struct Style {
 
 /// Renders the report of one run.
 pub fn render(run: &Run, request: &Request, style: Style) -> String {
+    render_results(run, request, style) + &render_conclusion(run, style)
+}
+
+/// The part of the report that does not depend on the kernel.
+pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
     let mut out = String::new();
     if style.detail > 0 {
         if !request.printed_models.contains(&run.front.file) {
@@ -90,8 +94,21 @@ pub fn render(run: &Run, request: &Request, style: Style) -> String {
     if style.detail == 0 {
         write_added_assumptions(&mut out, run);
     }
-    if let Some(confirmation) = run.proof.as_ref().and_then(|proof| proof.kernel.as_ref()) {
-        out.push_str(&crate::kernel::text(confirmation));
+    out
+}
+
+/// The rest of the report: the kernel's result and the verdict line.
+pub fn render_conclusion(run: &Run, style: Style) -> String {
+    let mut out = String::new();
+    if let Some(confirmation) = crate::kernel::of(run) {
+        if confirmation.is_required {
+            if style.detail > 0 {
+                out += &render_diagnostics(&run.front.sources, &crate::kernel::diagnostics(run), style);
+            }
+            out += &crate::kernel::text(confirmation);
+        } else if style.detail > 0 {
+            out += &crate::kernel::brief_text(run, confirmation);
+        }
     }
     for remark in run.proof.iter().flat_map(run_level_problems) {
         let _ = writeln!(out, "{remark}");
@@ -108,23 +125,36 @@ pub fn model_line(outcome: &ModelOutcome) -> Option<String> {
         .then(|| format!("model `{}`{values}: {}\n", outcome.configuration, outcome.check.summary()))
 }
 
-/// Writes a line for each assumption that was added.
+/// Writes a line for each assumption that was added, unless the verdict line lists them.
 pub(crate) fn write_added_assumptions(out: &mut String, run: &Run) {
-    for note in added_notes(run) {
+    for note in added_notes(run).iter().filter(|_| !lists_assumptions(run, exit_of_proof(run))) {
         let _ = writeln!(out, "note: {}", note.message);
     }
 }
 
-/// The verdict line: the overall result, with the number of implicit assumptions that were added.
+/// The verdict line: the overall result, its scope, the implicit assumptions or their number, and the kernel's
+/// result.
 pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
-    // With a configuration, the line names the models that the proof covers, and so lists the assumptions.
-    let is_listed = run.model.is_some() && status == ExitStatus::Proved;
-    verdict_without_assumptions(run, status) + &if is_listed { String::new() } else { added_suffix(run) }
+    let mut line = verdict_without_assumptions(run, status);
+    if !lists_assumptions(run, status) {
+        line += &added_suffix(run);
+    }
+    if status == ExitStatus::Proved {
+        line += &crate::kernel::suffix(run);
+    }
+    line
+}
+
+/// With a configuration, the verdict line names the models that the proof covers, and so lists the assumptions.
+fn lists_assumptions(run: &Run, status: ExitStatus) -> bool {
+    run.model.is_some() && status == ExitStatus::Proved
 }
 
 fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
     let of_proof = proof_verdict(run, status);
-    let Some(outcome) = &run.model else { return of_proof };
+    let Some(outcome) = &run.model else {
+        return if status == ExitStatus::Proved { of_proof + &proved_suffix(run) } else { of_proof };
+    };
     let summary = outcome.check.summary();
     let unhonored = outcome.diagnostics.iter().find(|it| it.code.0 == "not-honored");
     let is_unhonored = unhonored.is_some() || matches!(outcome.check.end, CheckEnd::EvaluationError(_));
@@ -135,11 +165,11 @@ fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
         ExitStatus::Internal if matches!(outcome.check.end, CheckEnd::InternalError(_)) => {
             format!("NOT PROVED: {summary}")
         }
-        ExitStatus::Proved => of_proof + &proved_suffix(outcome),
+        ExitStatus::Proved => of_proof + &proved_suffix(run),
         ExitStatus::NothingSelected => format!("{of_proof} by a proof; {summary}"),
         // Only a theorem of the module itself has failed, which TLC would ignore.
         ExitStatus::Refuted | ExitStatus::Undecided if outcome.are_properties_proved && !is_unhonored => {
-            format!("{of_proof}; the configured properties are proved{}", proved_suffix(outcome))
+            format!("{of_proof}; the configured properties are proved{}", proved_suffix(run))
         }
         ExitStatus::Undecided if run.proof.is_none() => {
             let mut errors = run.front.diagnostics.iter().chain(&outcome.diagnostics);
@@ -177,7 +207,12 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
     let n_proved = count(|theorem_status| matches!(theorem_status, TheoremStatus::Proved));
     let n_all = counted(theorems.len(), "theorem");
     let proved = format!("{n_proved} of {n_all} proved");
-    let unconfirmed = proof.kernel.as_ref().map(|kernel| kernel.unconfirmed()).unwrap_or_default();
+    let unconfirmed = proof
+        .kernel
+        .as_ref()
+        .filter(|it| it.is_required)
+        .map(|kernel| kernel.unconfirmed())
+        .unwrap_or_default();
     match status {
         ExitStatus::Proved if proof.verdicts.is_partial => {
             let n_partial = count(|theorem_status| matches!(theorem_status, TheoremStatus::Partial));
@@ -187,15 +222,7 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
                  not selected"
             )
         }
-        ExitStatus::Proved => match proof.kernel.as_ref().map(|kernel| kernel.theorems.len()) {
-            None => format!("PROVED: {n_all}"),
-            Some(n_confirmed) if n_confirmed >= theorems.len() => {
-                format!("PROVED: {n_all}, confirmed by the kernel")
-            }
-            Some(n_confirmed) => {
-                format!("PROVED: {n_all}; the kernel confirmed the {n_confirmed} outside standard modules")
-            }
-        },
+        ExitStatus::Proved => format!("PROVED: {n_all}"),
         ExitStatus::Undecided
             if n_errors == 0 && proof.verdicts.exit() == ExitStatus::Proved && !unconfirmed.is_empty() =>
         {
@@ -457,6 +484,7 @@ fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Deco
         );
     }
     write_added_assumptions(out, run);
+    out.extend(run.model.as_ref().and_then(|outcome| untested_line(&outcome.untested)));
     for note in &tree.notes {
         let _ = writeln!(out, "note: {}", if style.detail > 1 { note.clone() } else { abridge(note) });
     }

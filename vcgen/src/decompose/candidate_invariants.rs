@@ -38,7 +38,6 @@ use crate::obligation::{
     Alternative, Closed, ClosingMethod, Conjunct, Effort, GeneratedInvariants, NodeId, ObligationIdx,
     ObligationKind, Source,
 };
-use crate::print;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
@@ -239,7 +238,7 @@ fn add_inductive(
     let Some(first) = kept.first() else { return };
     let span = first.span;
     let child = out.fresh_child(node, "found", "auxiliary invariants", program.module.facts[index].span);
-    let texts = kept.iter().map(|leaf| print::formula(program, &leaf.raw)).collect();
+    let formulas = kept.iter().map(|leaf| leaf.raw.clone()).collect();
     // Proofs that guards are well defined may assume the candidates, so they are not shared with other
     // proofs. Earlier ones are not reused either, because the candidates are checked before everything else.
     let defined_guards = std::mem::take(&mut out.defined_guards);
@@ -254,7 +253,7 @@ fn add_inductive(
     out.tree.generated_invariants.push(GeneratedInvariants {
         about,
         conjuncts: proof.conjuncts,
-        texts,
+        formulas,
         whole,
     });
 }
@@ -300,11 +299,11 @@ fn add_implied(
     let all: Vec<ObligationIdx> =
         conjuncts.iter().flat_map(|child| child.obligations.iter().copied()).collect();
     let whole = add_conjunction(out, child, &all, span);
-    let texts = kept.iter().map(|leaf| print::formula(program, &leaf.raw)).collect();
+    let formulas = kept.iter().map(|leaf| leaf.raw.clone()).collect();
     // A hypothesis is withdrawn only if one of its direct sources fails.
     let sources = all.into_iter().chain([whole]).map(Source::Obligation).collect();
     library.add_auxiliary(kept, sources, &specification.key);
-    out.tree.generated_invariants.push(GeneratedInvariants { about, conjuncts, texts, whole });
+    out.tree.generated_invariants.push(GeneratedInvariants { about, conjuncts, formulas, whole });
 }
 
 /// Adds a trivially true obligation that depends on all the given ones.

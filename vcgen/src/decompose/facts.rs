@@ -17,7 +17,7 @@ use super::goal::{Leaf, conjunct_keys, split_into_leaves};
 use crate::action::{NextValue, Step};
 use crate::alpha::Key;
 use crate::expr;
-use crate::obligation::{Hypothesis, Role, Source};
+use crate::obligation::{DerivedInvariant, Hypothesis, Role, Source};
 use crate::program::{Equation, Program};
 use crate::rewrite::{rewrite, rewrite_closed};
 
@@ -38,6 +38,8 @@ pub const FOUND: &str = "found";
 pub(crate) struct FactLibrary {
     formulas: Vec<LibraryFact>,
     invariants: Vec<KnownInvariant>,
+    /// All invariants that were ever added, including those that were rolled back.
+    pub(super) history: Vec<DerivedInvariant>,
     refinements: Vec<KnownRefinement>,
     pub(super) liveness_lemmas: Vec<super::liveness::Lemma>,
 }
@@ -136,6 +138,10 @@ impl FactLibrary {
 
     /// Adds inferred auxiliary invariants, given as conjuncts.
     pub(crate) fn add_auxiliary(&mut self, leaves: Vec<Leaf>, sources: Vec<Source>, specification: &Key) {
+        for leaf in &leaves {
+            self.record(&format!("{FOUND}.{}", leaf.name), &leaf.raw, specification, &sources);
+        }
+
         let name = FOUND.to_owned();
         self.invariants.push(KnownInvariant {
             name,
@@ -183,6 +189,8 @@ impl FactLibrary {
         specification: &Key,
         invariant: &Expr,
     ) {
+        self.record(name, invariant, specification, &sources);
+
         let leaves = split_into_leaves(program, invariant);
         let (name, specification) = (name.to_owned(), specification.clone());
         self.invariants.push(KnownInvariant {
@@ -191,6 +199,15 @@ impl FactLibrary {
             specification,
             statement: Some(invariant.clone()),
             leaves,
+        });
+    }
+
+    fn record(&mut self, name: &str, formula: &Expr, specification: &Key, sources: &[Source]) {
+        self.history.push(DerivedInvariant {
+            name: name.to_owned(),
+            formula: formula.clone(),
+            specification: specification.clone(),
+            sources: sources.to_vec(),
         });
     }
 

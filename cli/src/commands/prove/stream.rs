@@ -1,14 +1,14 @@
 //! Prints the result of each file's model check and its first violation as soon as they are known, while the
-//! theorems are still being proved.
+//! theorems are still being proved, and the results of the proof before the kernel checks it.
 
 use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 
-use engine::driver::Front;
+use engine::driver::{Front, Run};
 use engine::event::EarlyCounterexample;
 use engine::model::outcome::ModelOutcome;
 use report::findings::early_violation;
-use report::text::{Style, model_line, render_diagnostics};
+use report::text::{Style, model_line, render_conclusion, render_diagnostics, render_results};
 use report::{PrintedViolation, Request};
 
 use crate::commands::write_stdout;
@@ -28,6 +28,8 @@ struct Printed {
     /// The files whose model check was printed.
     models: Vec<PathBuf>,
     text: String,
+    /// The last lines of the latest report, which follow all notes on standard error.
+    conclusion: String,
     /// The last file for which another kind of counterexample was mentioned.
     mentioned: Option<PathBuf>,
 }
@@ -67,10 +69,31 @@ impl<'a> ReportStream<'a> {
         }
     }
 
-    /// The request for the rest of the report, and the text that was printed.
-    pub(super) fn finish(self) -> (Request, String) {
-        let Printed { violations, models, text, .. } =
+    /// Prints the report of a run up to the kernel's result.
+    pub(super) fn print_results(&self, run: &Run) {
+        let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
+        let (violations, models) = (printed.violations.clone(), printed.models.clone());
+        let rest = Request { printed: violations, printed_models: models, ..self.request.clone() };
+
+        let mut text = std::mem::take(&mut printed.conclusion);
+        if !text.is_empty() {
+            text.push('\n');
+        }
+        text += &render_results(run, &rest, self.style);
+        drop(write_stdout(&text));
+        printed.text.push_str(&text);
+    }
+
+    /// Notes the last lines of a run's report, which are printed before the next report or at the end.
+    pub(super) fn conclude(&self, run: &Run) {
+        let mut printed = self.printed.lock().unwrap_or_else(PoisonError::into_inner);
+        printed.conclusion = render_conclusion(run, self.style);
+    }
+
+    /// The text that was printed, and the rest of the report.
+    pub(super) fn finish(self) -> (String, String) {
+        let Printed { text, conclusion, .. } =
             self.printed.into_inner().unwrap_or_else(PoisonError::into_inner);
-        (Request { printed: violations, printed_models: models, ..self.request.clone() }, text)
+        (text, conclusion)
     }
 }

@@ -13,7 +13,7 @@ use vcgen::expr::{self, is_in, not};
 use super::{CandidateGenerator, GeneralizedConstant, MAX_PAIRWISE, Strength};
 use crate::model::ConfiguredModel;
 use crate::model::backend::Value;
-use crate::model::sizes::{statements, visit_reachable};
+use crate::scope::sizes::{statements, visit_reachable};
 
 /// The ways in which TLA+ can say that a value lies outside a variant of the union sort.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -30,11 +30,11 @@ use super::Variant;
 use crate::attempt::{AttemptContext, Solving, attempt};
 use crate::event::unwatched;
 use crate::model::assumptions::{Strength, add_model_assumptions};
-use crate::model::sizes::visit_reachable;
 use crate::resources::timed;
 use crate::scheduler::helpers::{untried_helpers, withdraw_failed};
 use crate::scheduler::houdini::{add_invariants, is_established};
 use crate::scheduler::{ProofState, Prover, Results};
+use crate::scope::sizes::visit_reachable;
 use crate::select::Selection;
 
 /// The maximum number of proposals for one theorem, and of those that fail without a counterexample.

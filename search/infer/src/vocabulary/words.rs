@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::model::sizes::visit_reachable;
+use engine::scope::sizes::visit_reachable;
 use eval::successors::Reads;
 use indexmap::IndexMap;
 use lang::print_typed::{expr as print, expr_naming};

@@ -33,7 +33,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             name: &run.front.ast.name.text,
             complete: proof.is_some_and(|proof| proof.verdicts.is_complete()),
             verified: proof.is_some_and(|proof| proof.verdicts.is_verified())
-                && ((run.model.is_none() && proof.is_some_and(|proof| proof.kernel.is_none()))
+                && ((run.model.is_none() && crate::kernel::of(run).is_none_or(|it| !it.is_required))
                     || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
             exit_code: exit_status(run, request).code(),
             remarks: proof.map(run_level_problems).unwrap_or_default(),
@@ -72,11 +72,14 @@ fn others(proof: &Proof) -> Vec<Other<'_>> {
 
 fn theorems<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Theorem<'a>> {
     let plans = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.theorems);
+    let scopes = engine::scope::Scopes::of(run);
     plans
         .zip(&proof.verdicts.theorems)
         .map(|(plan, verdict)| Theorem {
             name: &plan.name,
             verdict: status_name(&verdict.status),
+            scope: scopes.as_ref().and_then(|it| it.of_theorem(plan.fact)).map(|scope| scope.kind().name()),
+            confirmed: crate::kernel::is_confirmed(run, &plan.name),
             by: verdict.alternative.map(|idx| plan.alternatives[idx].name.as_str()),
             simulates: simulated_steps(proof, plan, verdict)
                 .into_iter()

@@ -170,7 +170,11 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
             name: plan.name.clone(),
             path: tree.nodes[plan.node].path.clone(),
             standing: StatusBadge {
-                word: status_label(&verdict.status).to_owned(),
+                word: match crate::kernel::of(run).filter(|_| verdict.status == TheoremStatus::Proved) {
+                    Some(kernel) if kernel.confirms(&plan.name) => "proved, confirmed".to_owned(),
+                    Some(_) => "proved, not confirmed".to_owned(),
+                    None => status_label(&verdict.status).to_owned(),
+                },
                 mood: status_class(&verdict.status),
             },
             text: run.front.sources.text(statement).to_owned(),

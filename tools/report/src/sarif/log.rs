@@ -22,6 +22,14 @@ pub(super) struct Run<'a> {
     pub(super) invocations: Vec<Invocation>,
     pub(super) results: Vec<SarifResult<'a>>,
     pub(super) column_kind: &'static str,
+    pub(super) properties: RunProperties<'a>,
+}
+
+/// Data of our own.
+#[derive(Serialize)]
+pub(super) struct RunProperties<'a> {
+    /// The proved theorems.
+    pub(super) theorems: Vec<crate::kernel::Mark<'a>>,
 }
 
 #[derive(Serialize)]

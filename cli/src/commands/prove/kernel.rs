@@ -1,0 +1,159 @@
+//! Runs the kernel on the result of a proof: without limits for `--kernel`, and otherwise within a budget and with
+//! the cache.
+
+use std::fs;
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread;
+use std::time::Duration;
+
+use ::kernel::Solver as _;
+use ::kernel::certificate::Certificate;
+use anyhow::{Context, Result, anyhow, bail};
+use confirm::budget::default_budget;
+use confirm::outline::outlines;
+use engine::confirmation::{Confirmation, TheoremConfirmation};
+use engine::driver::Run;
+use engine::event::unwatched;
+use engine::options::Options;
+use engine::session::Session;
+use engine::stop::{Reason, Stop};
+use engine::verdict::TheoremStatus;
+use solver::clock::Stopwatch;
+
+use crate::commands::confirm::{confirmation, pool};
+
+/// The safeguard for work that the budget does not count: a fixed processor time, and more for each million
+/// resource units of the budget.
+const TIME_LIMIT: Duration = Duration::from_secs(3);
+const TIME_PER_MILLION: Duration = Duration::from_secs(1);
+/// How often the limit is compared with the clock.
+const TICK: Duration = Duration::from_millis(20);
+
+const OUT_OF_BUDGET: &str = "the kernel's default budget is used up; `--kernel` has no limit";
+
+/// How the kernel is run.
+pub(super) struct KernelRun<'a> {
+    pub(super) session: &'a Session,
+    pub(super) options: &'a Options,
+    pub(super) stop: &'a Stop,
+    /// Whether all theorems must be confirmed.
+    pub(super) is_required: bool,
+}
+
+impl KernelRun<'_> {
+    /// Confirms the proved theorems of a run, records the result in the run, and returns the certificate. Unless
+    /// confirmation is required, a failure only leaves theorems unconfirmed.
+    pub(super) fn confirm(&self, run: &mut Run) -> Result<Option<Certificate>> {
+        let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+            return Ok(None);
+        };
+        let theorems = || decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        let proved = theorems().filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+        let proved: Vec<_> = proved.map(|(plan, _)| plan).collect();
+        if !self.is_required && (proved.is_empty() || self.stop.is_set()) {
+            return Ok(None);
+        }
+
+        let unconfirmed = |reason: String| {
+            let theorems = theorems().filter(|(plan, _)| plan.root).map(|(plan, _)| TheoremConfirmation {
+                name: plan.name.clone(),
+                proved_at: None,
+                outcome: Err(reason.clone()),
+            });
+            (None, Confirmation { theorems: theorems.collect(), ..Confirmation::default() })
+        };
+        let (certificate, mut confirmation) = match self.search(run) {
+            Ok(Ok((certificate, confirmation))) => (Some(certificate), confirmation),
+            Ok(Err(reason)) => unconfirmed(reason),
+            Err(error) if self.is_required => return Err(error),
+            Err(error) => unconfirmed(format!("{error:#}")),
+        };
+
+        confirmation.is_required = self.is_required;
+        for theorem in &mut confirmation.theorems {
+            theorem.proved_at = proved.iter().find(|plan| plan.name == theorem.name).map(|plan| plan.span);
+        }
+        confirmation.theorems.retain(|theorem| self.is_required || theorem.proved_at.is_some());
+        if let Some(proof) = &mut run.proof {
+            proof.kernel = Some(confirmation);
+        }
+        Ok(certificate)
+    }
+
+    /// Searches for a certificate. The inner error says why there is none.
+    fn search(&self, run: &Run) -> Result<Result<(Certificate, Confirmation), String>> {
+        let budget = (!self.is_required).then(|| default_budget(run));
+        let cache = self.session.cache().filter(|_| !self.is_required);
+        let entry = cache_entry(run);
+        let stop = Stop::default();
+        let pool = pool(self.options, &stop)?.with_budget(budget.unwrap_or(u64::MAX));
+        let pool = Arc::new(pool.with_results(&cache.and_then(|it| it.report(&entry)).unwrap_or_default()));
+
+        // The kernel cannot be interrupted while it builds terms, so its thread is left behind if necessary.
+        let outlines = outlines(run, &self.session.solving(self.stop, &unwatched))?;
+        let (source, solver) = (confirm::source(&run.front), Arc::clone(&pool));
+        let (sender, receiver) = mpsc::channel();
+        let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
+        thread::Builder::new().stack_size(STACK_BYTES).spawn(search).context("cannot start a thread")?;
+        let found = self.wait(&receiver, budget);
+        let is_exhausted = pool.is_exhausted();
+        stop.set(Reason::Time);
+        tracing::debug!(budget, spent = pool.spent(), "kernel finished");
+
+        if let Some(cache) = cache {
+            cache.store_report(&entry, &pool.export());
+        }
+        let (certificate, report) = match found? {
+            Some(Ok(found)) => found,
+            Some(Err(error)) => return Ok(Err(error.message)),
+            None if self.stop.is_set() => return Ok(Err("the kernel was stopped".to_owned())),
+            None => return Ok(Err(OUT_OF_BUDGET.to_owned())),
+        };
+        let mut confirmation = confirmation(report, &pool)?;
+        for theorem in confirmation.theorems.iter_mut().filter(|it| is_exhausted && it.outcome.is_err()) {
+            theorem.outcome = Err(OUT_OF_BUDGET.to_owned());
+        }
+        Ok(Ok((certificate, confirmation)))
+    }
+
+    /// Waits for a result, unless the run is stopped or the time for this budget is over.
+    fn wait<T>(&self, receiver: &mpsc::Receiver<T>, budget: Option<u64>) -> Result<Option<T>> {
+        let n_millions = |budget: u64| u32::try_from(budget / 1_000_000).unwrap_or(u32::MAX);
+        let allowed = budget.map(|it| TIME_LIMIT + TIME_PER_MILLION * n_millions(it));
+        let stopwatch = Stopwatch::start();
+        while !self.stop.is_set() && allowed.is_none_or(|allowed| stopwatch.elapsed() < allowed) {
+            match receiver.recv_timeout(TICK) {
+                Ok(result) => return Ok(Some(result)),
+                Err(RecvTimeoutError::Timeout) => {}
+                Err(RecvTimeoutError::Disconnected) => return Err(anyhow!("the kernel has crashed")),
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The stack on which the kernel resolves the module.
+const STACK_BYTES: usize = 32 << 20;
+
+/// The name under which the cache has the results of the kernel's last queries for a module.
+fn cache_entry(run: &Run) -> String {
+    let file = std::path::absolute(&run.front.file).unwrap_or_default();
+    let configuration = run.model.as_ref().map_or("", |model| &model.configuration);
+    let (module, solver) = (&run.front.ast.name.text, engine::identity::z3_version());
+    format!("kernel {solver} {} {module} {configuration}", file.display())
+}
+
+/// Writes the certificate of the only module.
+pub(super) fn write_certificate(path: &Path, certificates: &[Certificate]) -> Result<()> {
+    let [certificate] = certificates else {
+        bail!(
+            "`{}` is not written: a certificate is for one module with a proof, and there are {}",
+            path.display(),
+            certificates.len()
+        );
+    };
+    let text = serde_json::to_string_pretty(certificate)? + "\n";
+    fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
+}

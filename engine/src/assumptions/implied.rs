@@ -1,0 +1,86 @@
+//! Shortens the list of implicit assumptions in a report, by leaving out those that the others imply.
+
+use lang::typed::{Fact, FactKind, ImplicitAssumption};
+use vcgen::decompose::Decomposition;
+use vcgen::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
+use vcgen::rewrite::rewrite_closed;
+
+use crate::attempt::Solving;
+use crate::vacuity::solve::is_provable_cached;
+
+/// The budget of one query, in resource units.
+const BUDGET: u32 = 20_000;
+
+/// The assumptions that do not follow from the others in the result. Of two equivalent ones, the later stays.
+pub(crate) fn without_implied<'a>(
+    decomposition: &Decomposition,
+    assumptions: &[&'a ImplicitAssumption],
+    solving: &Solving<'_>,
+) -> Vec<&'a ImplicitAssumption> {
+    let mut kept = assumptions.to_vec();
+    for assumption in assumptions {
+        let others: Vec<&ImplicitAssumption> = kept.iter().copied().filter(|it| it != assumption).collect();
+        if follows(decomposition, assumption, &others, solving) {
+            kept = others;
+        }
+    }
+
+    // The solver takes the sorts for granted, so assumptions about them are compared by their form.
+    kept.iter().copied().filter(|it| !kept.iter().any(|other| implies_sort(other, it))).collect()
+}
+
+/// Whether the solver derives an assumption from the others. Those about sorts are not facts, and are skipped.
+fn follows(
+    Decomposition { program, tree, .. }: &Decomposition,
+    assumption: &ImplicitAssumption,
+    others: &[&ImplicitAssumption],
+    solving: &Solving<'_>,
+) -> bool {
+    let fact = |assumption: &ImplicitAssumption| {
+        let is_it = |fact: &&Fact| fact.kind == FactKind::Assumption && fact.name == assumption.statement;
+        program.module.facts.iter().find(is_it)
+    };
+    let hypothesis = |fact: &Fact| Hypothesis::local(&fact.name, rewrite_closed(program, &fact.statement));
+    let hypotheses: Vec<Hypothesis> = others.iter().filter_map(|it| fact(it)).map(hypothesis).collect();
+    let (Some(goal), Some(plan), false) = (fact(assumption), tree.theorems.first(), hypotheses.is_empty())
+    else {
+        return false;
+    };
+
+    let obligation = Obligation {
+        id: format!("implied.{}", assumption.statement),
+        node: plan.node,
+        kind: ObligationKind::Implication,
+        hypotheses,
+        goal: rewrite_closed(program, &goal.statement),
+        dependencies: Vec::new(),
+        closed: None,
+        effort: Effort::Guess,
+        span: goal.span,
+        action: None,
+        original: None,
+        undefined: None,
+    };
+    is_provable_cached(program, &obligation, &Solving { rlimit: Some(BUDGET), ..*solving })
+}
+
+/// An assumption without the name of the constant that it begins with.
+pub(crate) fn predicate(assumed: &ImplicitAssumption) -> &str {
+    assumed.statement.strip_prefix(assumed.name.as_str()).unwrap_or_default()
+}
+
+/// Whether an assumption is of the form `N = 3`.
+pub(crate) fn fixes_value(assumed: &ImplicitAssumption) -> bool {
+    predicate(assumed).strip_prefix(" = ").is_some_and(|number| number.parse::<i64>().is_ok())
+}
+
+/// Whether an assumption implies that a constant is a number or a set of numbers, which `weaker` states.
+fn implies_sort(stronger: &ImplicitAssumption, weaker: &ImplicitAssumption) -> bool {
+    stronger.name == weaker.name
+        && match (predicate(stronger), predicate(weaker)) {
+            (" \\in Nat", " \\in Int") | (" \\subseteq Nat", " \\subseteq Int") => true,
+            (_, " \\in Int") => fixes_value(stronger),
+            (stronger, " \\subseteq Int") => stronger.contains("..") && !stronger.contains("\\notin"),
+            _ => false,
+        }
+}

@@ -1,0 +1,258 @@
+//! The scope of a verdict: whether it covers all sizes, only some, or one model.
+//!
+//! A *parameter* is a constant that the theorem mentions, other than a single model value, or a name that the
+//! configuration binds. A *size* is a parameter that is a set or a function, or a number on which a domain depends.
+
+mod growth;
+mod inequalities;
+pub mod sizes;
+
+use std::collections::BTreeSet;
+
+use lang::sort::Sort;
+use lang::typed::{ConstantId, Expr, ExprKind, Fact, FactKind, OperatorId};
+use vcgen::decompose::Decomposition;
+
+use self::growth::Growth;
+use self::sizes::{Sizing, visit_reachable};
+use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
+use crate::driver::Run;
+use crate::model::family::Family;
+use crate::verdict::TheoremStatus;
+use crate::wording::listed;
+
+/// The three kinds of scope.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ScopeKind {
+    /// No assumption or binding bounds a size.
+    AllSizes,
+    /// Some size is bounded, or may be.
+    Bounded,
+    /// No parameter is left.
+    Model,
+}
+
+impl ScopeKind {
+    /// The name in machine-readable reports.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::AllSizes => "all-sizes",
+            Self::Bounded => "bounded",
+            Self::Model => "model",
+        }
+    }
+}
+
+/// The parameters of some theorems, by the values that their proofs cover.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Scope {
+    /// The sizes that may be arbitrarily large.
+    pub unbounded: Vec<String>,
+    /// The sizes that are bounded, or may be, but have more than one value.
+    pub bounded: Vec<String>,
+    /// The sizes that have one value.
+    pub fixed: Vec<String>,
+    /// The other parameters that have more than one value.
+    pub free: Vec<String>,
+}
+
+impl Scope {
+    /// Its kind.
+    pub fn kind(&self) -> ScopeKind {
+        if self.unbounded.is_empty() && self.bounded.is_empty() && self.free.is_empty() {
+            ScopeKind::Model
+        } else if self.bounded.is_empty() && self.fixed.is_empty() {
+            ScopeKind::AllSizes
+        } else {
+            ScopeKind::Bounded
+        }
+    }
+
+    /// The scope as the end of a sentence: ``for all sizes of `Node` ``.
+    pub fn text(&self) -> String {
+        let phrase =
+            |words: &str, names: &[String]| (!names.is_empty()).then(|| format!("{words} {}", listed(names)));
+        let joined =
+            |phrases: [Option<String>; 2]| Vec::from_iter(phrases.into_iter().flatten()).join(" and ");
+        match self.kind() {
+            ScopeKind::Model => "for this model".to_owned(),
+            ScopeKind::AllSizes => {
+                format!(
+                    "for {}",
+                    joined([phrase("all sizes of", &self.unbounded), phrase("any", &self.free)])
+                )
+            }
+            ScopeKind::Bounded => {
+                let limited = joined([phrase("fixed", &self.fixed), phrase("bounded", &self.bounded)]);
+                match phrase("for any", &[&self.unbounded[..], &self.free].concat()) {
+                    Some(free) => format!("{free}, but only for {limited}"),
+                    None => format!("only for {limited}"),
+                }
+            }
+        }
+    }
+}
+
+/// Computes the scopes of the theorems of a run.
+#[derive(Debug)]
+pub struct Scopes<'r> {
+    decomposition: &'r Decomposition,
+    family: Option<&'r Family>,
+    /// The conjuncts of the assumptions and axioms that the user wrote.
+    written: Vec<Expr>,
+    sizing: Sizing,
+    /// The facts of the theorems that are proved.
+    proved: Vec<usize>,
+}
+
+impl<'r> Scopes<'r> {
+    /// The scopes of a run, unless it has no proof.
+    pub fn of(run: &'r Run) -> Option<Self> {
+        let (decomposition, proof) = (run.front.decomposition.as_ref()?, run.proof.as_ref()?);
+        let module = &decomposition.program.module;
+
+        // The decomposed module lists only the implicit assumptions that proofs use.
+        let offered = &run.front.typed.as_ref()?.implicit_assumptions;
+        let is_written = |fact: &&Fact| offered.iter().all(|it| it.statement != fact.name);
+        let mut written = Vec::new();
+        for fact in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem).filter(is_written) {
+            collect_conjuncts(module, &fact.statement, &mut BTreeSet::new(), &mut written);
+        }
+
+        let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+        Some(Self {
+            decomposition,
+            family: run.front.model.as_ref().map(|model| model.family()),
+            written,
+            sizing: Sizing::of(module),
+            proved: proved.map(|(plan, _)| plan.fact).collect(),
+        })
+    }
+
+    /// The scope of the theorem with this fact index, if it is proved.
+    pub fn of_theorem(&self, fact: usize) -> Option<Scope> {
+        self.proved.binary_search(&fact).is_ok().then(|| self.of_facts(&[fact]))
+    }
+
+    /// The scope that all proved theorems have together. There is none if they mention neither variables nor
+    /// parameters, as lemmas of arithmetic do not.
+    pub fn of_module(&self) -> Option<Scope> {
+        let scope = self.of_facts(&self.proved);
+        let is_about_model = self.family.is_some()
+            || scope != Scope::default()
+            || self.proved.iter().any(|fact| self.decomposition.is_temporal(*fact));
+        (is_about_model && !self.proved.is_empty()).then_some(scope)
+    }
+
+    fn of_facts(&self, theorems: &[usize]) -> Scope {
+        let program = &self.decomposition.program;
+        let module = &program.module;
+        let (mut constants, mut applied, mut operators) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        visit_reachable(module, theorems.iter().map(|fact| &module.facts[*fact].statement), |expr| {
+            if let ExprKind::Constant(id) = expr.kind {
+                constants.insert(id);
+            } else if let ExprKind::ConstantApply(id, _) = expr.kind {
+                applied.insert(id);
+            } else if let ExprKind::Apply(id, ..) = expr.kind {
+                operators.insert(id);
+            }
+        });
+
+        let assumed = self.assumed(theorems);
+        let (fixed, growth) = (self.fixed_constants(&assumed), Growth::under(program, &assumed));
+        let mut scope = Scope::default();
+        for id in constants.into_iter().filter(|id| !self.is_atom(*id)) {
+            let constant = &module.constants[id];
+            let is_number = constant.sort == Sort::Int && self.sizing.constants.contains(&id);
+            let is_size = is_number || is_collection(&constant.sort);
+            let list = match (is_size, fixed.contains(&id)) {
+                (false, true) => continue,
+                (false, false) => &mut scope.free,
+                (true, true) => &mut scope.fixed,
+                (true, false) if growth.is_unbounded(id) => &mut scope.unbounded,
+                (true, false) => &mut scope.bounded,
+            };
+            list.push(constant.name.clone());
+        }
+        scope.free.extend(applied.into_iter().map(|id| module.constants[id].name.clone()));
+
+        for id in operators.into_iter().filter(|id| self.is_bound_size(*id)) {
+            let operator = &module.operators[id];
+            let is_fixed = constants_of(module, &operator.body).is_subset(&fixed);
+            let list = if is_fixed { &mut scope.fixed } else { &mut scope.bounded };
+            if !growth.may_grow(&operator.body) && !list.contains(&operator.name) {
+                list.push(operator.name.clone());
+            }
+        }
+        scope
+    }
+
+    /// The formulas about constants under which these theorems are proved.
+    fn assumed(&self, theorems: &[usize]) -> Vec<Expr> {
+        let module = &self.decomposition.program.module;
+        let mut assumed = self.written.clone();
+        for implicit in &module.implicit_assumptions {
+            let is_used = implicit.theorems.iter().any(|fact| theorems.contains(fact));
+            let facts = module.facts.iter().filter(|fact| is_used && fact.name == implicit.statement);
+            assumed.extend(facts.map(|fact| fact.statement.clone()));
+        }
+        for fact in theorems.iter().filter(|fact| self.decomposition.is_temporal(**fact)) {
+            collect_premises(module, &module.facts[*fact].statement, &mut assumed);
+        }
+        assumed
+    }
+
+    /// The single model values, and the constants that an equation defines in terms of fixed ones.
+    fn fixed_constants(&self, assumed: &[Expr]) -> BTreeSet<ConstantId> {
+        let module = &self.decomposition.program.module;
+        let mut fixed: BTreeSet<ConstantId> = module.constants.ids().filter(|id| self.is_atom(*id)).collect();
+        loop {
+            let n_before = fixed.len();
+            for formula in assumed {
+                let ExprKind::Equal(left, right) = &formula.kind else { continue };
+                for (side, value) in [(left, right), (right, left)] {
+                    if let ExprKind::Constant(id) = side.kind
+                        && constants_of(module, value).is_subset(&fixed)
+                        && !is_infinite(value)
+                    {
+                        fixed.insert(id);
+                    }
+                }
+            }
+            if fixed.len() == n_before {
+                return fixed;
+            }
+        }
+    }
+
+    /// Whether a constant is a single value that is only compared with others.
+    fn is_atom(&self, id: ConstantId) -> bool {
+        let constant = &self.decomposition.program.module.constants[id];
+        match self.family {
+            Some(family) => family.is_model_value(&constant.name),
+            None => matches!(constant.sort, Sort::Uninterpreted(_)),
+        }
+    }
+
+    /// Whether an operator is a size to which the configuration gives a value.
+    fn is_bound_size(&self, id: OperatorId) -> bool {
+        let operator = &self.decomposition.program.module.operators[id];
+        let is_number = operator.body.sort == Sort::Int && self.sizing.operators.contains(&id);
+        (is_number || is_collection(&operator.body.sort))
+            && self.family.is_some_and(|family| family.keeps(&operator.name))
+    }
+}
+
+fn is_collection(sort: &Sort) -> bool {
+    match sort {
+        Sort::Set(_) | Sort::Function(..) => true,
+        Sort::Bool | Sort::Int | Sort::Str | Sort::Uninterpreted(_) | Sort::Tuple(_) | Sort::Record(_) => {
+            false
+        }
+    }
+}
+
+fn is_infinite(set: &Expr) -> bool {
+    matches!(set.kind, ExprKind::Builtin(builtin) if builtin != lang::typed::BuiltinSet::Boolean)
+}

@@ -1,0 +1,266 @@
+//! Finds the constants that can be arbitrarily large under some assumptions.
+//!
+//! The *magnitude* of a number is its value, that of a set its cardinality, and that of a function the cardinality
+//! of its domain. Each comparison, membership and inclusion becomes a linear inequality between the rates at which
+//! magnitudes grow, where literals have rate 0. A constant is unbounded if its rate is positive in some solution.
+//!
+//! The analysis is syntactic. All cases of a disjunction must allow the growth, and the constants of a formula that
+//! is not understood count as bounded.
+#![allow(clippy::wildcard_enum_match_arm, reason = "other expressions are not understood")]
+
+use std::collections::BTreeMap;
+
+use lang::sort::Sort;
+use lang::typed::{Arithmetic, Binder, BuiltinSet, ConstantId, Expr, ExprKind, LocalId, Quantifier};
+use vcgen::expr;
+use vcgen::program::Program;
+
+use super::inequalities::{Linear, may_be_positive};
+use crate::assumptions::consistency::constants_of;
+
+/// The rate at which the magnitude of an expression grows.
+#[derive(Clone, Debug)]
+enum Rate {
+    Finite(Linear),
+    /// The expression is an infinite set, or ranges over one.
+    Infinite,
+}
+
+const ZERO: fn() -> Rate = || Rate::Finite(Linear::default());
+
+/// The inequalities that some assumptions imply.
+pub(super) struct Growth<'p> {
+    program: &'p Program,
+    /// Each of these is at most 0.
+    sums: Vec<Linear>,
+    /// For each bound variable in scope, the rate of its domain, and whether it is universal.
+    bound: BTreeMap<LocalId, (Option<Rate>, bool)>,
+}
+
+impl<'p> Growth<'p> {
+    pub(super) fn under(program: &'p Program, assumptions: &[Expr]) -> Self {
+        let mut growth = Self { program, sums: Vec::new(), bound: BTreeMap::new() };
+        for assumption in assumptions {
+            if growth.assume(assumption, true).is_none() {
+                growth
+                    .sums
+                    .extend(constants_of(&program.module, assumption).into_iter().map(Linear::unknown));
+            }
+        }
+        growth
+    }
+
+    pub(super) fn is_unbounded(&self, id: ConstantId) -> bool {
+        may_be_positive(&self.sums, id) == Some(true)
+    }
+
+    /// Whether the magnitude of an expression is infinite, or increases with that of an unbounded constant.
+    pub(super) fn may_grow(&self, e: &Expr) -> bool {
+        match self.rate(e) {
+            Some(Rate::Finite(rate)) => rate.increasing().any(|id| self.is_unbounded(id)),
+            Some(Rate::Infinite) => true,
+            None => false,
+        }
+    }
+
+    /// Adds the inequalities of a formula, or of its negation. Returns `None` if it is not understood.
+    fn assume(&mut self, formula: &Expr, is_positive: bool) -> Option<()> {
+        match &formula.kind {
+            ExprKind::Not(inner) => self.assume(inner, !is_positive),
+            ExprKind::And(items) | ExprKind::Or(items) => {
+                items.iter().try_for_each(|item| self.assume(item, is_positive))
+            }
+            ExprKind::Implies(premise, conclusion) => {
+                self.assume(premise, !is_positive)?;
+                self.assume(conclusion, is_positive)
+            }
+            ExprKind::Iff(left, right) => {
+                [left, right].into_iter().try_for_each(|side| self.assume_either(side))
+            }
+            ExprKind::If(condition, then, otherwise) => {
+                self.assume_either(condition)?;
+                [then, otherwise].into_iter().try_for_each(|arm| self.assume(arm, is_positive))
+            }
+            ExprKind::Quantifier(quantifier, binders, body) => {
+                let is_universal = (*quantifier == Quantifier::Forall) == is_positive;
+                for Binder { local, domain } in binders {
+                    let rate = domain.as_ref().map_or(Some(Rate::Infinite), |domain| self.rate(domain));
+                    self.bound.insert(*local, (rate, is_universal));
+                }
+                self.assume(body, is_positive)
+            }
+            ExprKind::Apply(..) => self.assume(&self.unfolded(formula)?, is_positive),
+            ExprKind::Compare(_, left, right) if is_positive => self.at_most(left, right),
+            ExprKind::Compare(_, left, right) => self.at_most(right, left),
+            ExprKind::Equal(left, right) if is_positive => self.assume_equal(left, right),
+            ExprKind::In(element, set) if is_positive => self.assume_member(element, set),
+            ExprKind::SubsetEq(part, whole) if is_positive => self.at_most(part, whole),
+            // Outside a set such as `Nat \ 0..3`, few numbers are left.
+            ExprKind::In(element, set) if element.sort == Sort::Int => {
+                matches!(self.rate(set)?, Rate::Finite(_)).then_some(())
+            }
+            ExprKind::Equal(..)
+            | ExprKind::In(..)
+            | ExprKind::SubsetEq(..)
+            | ExprKind::IsFinite(_)
+            | ExprKind::IsSequence(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Local(_)
+            | ExprKind::Constant(_)
+            | ExprKind::ConstantApply(..)
+            | ExprKind::Index(..)
+            | ExprKind::Field(..) => Some(()),
+            _ => None,
+        }
+    }
+
+    fn assume_either(&mut self, formula: &Expr) -> Option<()> {
+        self.assume(formula, true)?;
+        self.assume(formula, false)
+    }
+
+    fn assume_equal(&mut self, left: &Expr, right: &Expr) -> Option<()> {
+        let is_empty = |e: &Expr| matches!(&e.kind, ExprKind::SetEnum(items) if items.is_empty());
+        if matches!(left.kind, ExprKind::Intersect(..)) && is_empty(right) {
+            return Some(());
+        }
+
+        // All members of a set can equal something only if the set is small.
+        for (side, other) in [(left, right), (right, left)] {
+            if let ExprKind::Local(id) = side.kind
+                && self.bound.get(&id)?.1
+                && (!expr::mentions_free(other, id) || other.sort == Sort::Int)
+            {
+                self.require(self.rate(side)?, ZERO())?;
+            }
+        }
+        self.at_most(left, right)?;
+        self.at_most(right, left)
+    }
+
+    fn assume_member(&mut self, element: &Expr, set: &Expr) -> Option<()> {
+        match &set.kind {
+            ExprKind::Apply(..) => self.assume_member(element, &self.unfolded(set)?),
+            ExprKind::Range(low, high) => {
+                self.at_most(low, element)?;
+                self.at_most(element, high)
+            }
+            ExprKind::SetFilter(Binder { local, domain: Some(domain) }, condition) => {
+                self.assume_member(element, domain)?;
+                self.assume(&expr::substitute_one(self.program, condition, *local, element), true)
+            }
+            ExprKind::FunctionSet(domain, _) => {
+                self.require(self.rate(element)?, self.rate(domain)?)?;
+                let is_constant = matches!(element.kind, ExprKind::Constant(_));
+                if is_constant { self.at_most(domain, element) } else { Some(()) }
+            }
+            _ => self.at_most(element, set),
+        }
+    }
+
+    fn at_most(&mut self, small: &Expr, large: &Expr) -> Option<()> {
+        match self.rate(large)? {
+            Rate::Infinite => Some(()),
+            large @ Rate::Finite(_) => self.require(self.rate(small)?, large),
+        }
+    }
+
+    fn require(&mut self, small: Rate, large: Rate) -> Option<()> {
+        match (small, large) {
+            (_, Rate::Infinite) => {}
+            // Only a constant that is infinite itself can have an infinite part.
+            (Rate::Infinite, Rate::Finite(large)) => return (!large.is_zero()).then_some(()),
+            (Rate::Finite(small), Rate::Finite(large)) => self.sums.push(small.plus(-1, &large)?),
+        }
+        Some(())
+    }
+
+    fn unfolded(&self, application: &Expr) -> Option<Expr> {
+        let ExprKind::Apply(id, args, time) = &application.kind else { return None };
+        (!self.program.is_recursive(*id)).then(|| self.program.unfold(*id, args, *time))
+    }
+
+    /// The rate of an expression. Products and power sets count as sums and as their base, which grow whenever
+    /// they do.
+    fn rate(&self, e: &Expr) -> Option<Rate> {
+        if let Some(operand) = e.as_conversion(&self.program.module.sorts) {
+            return self.rate(operand);
+        }
+        Some(match &e.kind {
+            ExprKind::Constant(id) if matches!(e.sort, Sort::Int | Sort::Set(_) | Sort::Function(..)) => {
+                Rate::Finite(Linear::unknown(*id))
+            }
+            ExprKind::Local(id) => self.bound.get(id)?.0.clone()?,
+            ExprKind::Apply(..) => self.rate(&self.unfolded(e)?)?,
+            ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int | BuiltinSet::String)
+            | ExprKind::SequenceSet(_) => Rate::Infinite,
+            ExprKind::Cardinality(inner)
+            | ExprKind::Len(inner)
+            | ExprKind::Domain(inner)
+            | ExprKind::Powerset(inner) => self.rate(inner)?,
+            ExprKind::Function(binder, _) | ExprKind::SetFilter(binder, _) => {
+                self.rate(binder.domain.as_ref()?).filter(|rate| matches!(rate, Rate::Finite(_)))?
+            }
+            ExprKind::Range(low, high) => self.combination([(1, high), (-1, low)])?,
+            ExprKind::Negate(inner) => self.combination([(-1, inner)])?,
+            ExprKind::Arithmetic(operator, left, right) => self.arithmetic(*operator, left, right)?,
+            ExprKind::Union(left, right) | ExprKind::FunctionSet(left, right) => {
+                self.combination([(1, left), (1, right)])?
+            }
+            ExprKind::Product(parts) | ExprKind::RecordSet(_, _, parts) => {
+                self.combination(parts.iter().map(|part| (1, part)))?
+            }
+            ExprKind::Minus(left, right) => {
+                self.rate(left).filter(|_| matches!(self.rate(right), Some(Rate::Finite(_))))?
+            }
+            ExprKind::Intersect(left, right) => match (self.rate(left)?, self.rate(right)?) {
+                (Rate::Infinite, smaller) => smaller,
+                (_, Rate::Finite(smaller)) if smaller.is_zero() => ZERO(),
+                (smaller, _) => smaller,
+            },
+            // A member or a field may be bounded, even if the whole is not.
+            ExprKind::Index(..)
+            | ExprKind::Field(..)
+            | ExprKind::Component(..)
+            | ExprKind::ConstantApply(..)
+            | ExprKind::Choose(..)
+            | ExprKind::Constant(_)
+            | ExprKind::Bool(_)
+            | ExprKind::Int(_)
+            | ExprKind::Str(_)
+            | ExprKind::Builtin(BuiltinSet::Boolean)
+            | ExprKind::SetEnum(_)
+            | ExprKind::Tuple(_)
+            | ExprKind::Sequence(_)
+            | ExprKind::Record(..) => ZERO(),
+            _ => return None,
+        })
+    }
+
+    fn arithmetic(&self, operator: Arithmetic, left: &Expr, right: &Expr) -> Option<Rate> {
+        match (operator, &left.kind, &right.kind) {
+            (Arithmetic::Add, ..) => self.combination([(1, left), (1, right)]),
+            (Arithmetic::Subtract, ..) => self.combination([(1, left), (-1, right)]),
+            (Arithmetic::Multiply, ExprKind::Int(factor), _) => self.combination([(*factor, right)]),
+            (Arithmetic::Multiply, _, ExprKind::Int(factor)) => self.combination([(*factor, left)]),
+            (Arithmetic::Divide, _, ExprKind::Int(divisor)) => match self.rate(left)? {
+                Rate::Finite(rate) => rate.divided(*divisor).map(Rate::Finite),
+                Rate::Infinite => Some(Rate::Infinite),
+            },
+            (Arithmetic::Modulo, _, ExprKind::Int(_)) => Some(ZERO()),
+            _ => None,
+        }
+    }
+
+    /// The rate of a sum of multiples.
+    fn combination<'e>(&self, parts: impl IntoIterator<Item = (i128, &'e Expr)>) -> Option<Rate> {
+        let mut sum = Linear::default();
+        for (factor, part) in parts {
+            match self.rate(part)? {
+                Rate::Finite(rate) => sum = sum.plus(factor, &rate)?,
+                Rate::Infinite => return (factor > 0).then_some(Rate::Infinite),
+            }
+        }
+        Some(Rate::Finite(sum))
+    }
+}

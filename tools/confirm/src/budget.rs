@@ -1,0 +1,28 @@
+//! The budget of the kernel when it runs by default: about twice the cost of the proof.
+//!
+//! It is counted in resource units, so that the same theorems are confirmed on every machine.
+
+use engine::driver::Run;
+
+use crate::pool::QUERY_COST;
+
+/// The least budget, which takes about a second.
+const LEAST: u64 = 3_000_000;
+/// The kernel may spend this multiple of the proof's cost.
+const FACTOR: u64 = 2;
+/// The resource units that take as long as generating one obligation, and as inferring one conjunct.
+const OBLIGATION_COST: u64 = 2_000;
+const CONJUNCT_COST: u64 = 200_000;
+
+/// The budget for confirming a run, in resource units.
+pub fn default_budget(run: &Run) -> u64 {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return LEAST };
+    let attempts = proof.attempts.values();
+    let of_queries: u64 =
+        attempts.map(|it| it.rlimit + QUERY_COST * it.n_stages as u64 + OBLIGATION_COST).sum();
+    let of_imports: u64 =
+        proof.imports.values().map(|it| it.rlimit + QUERY_COST * it.n_obligations as u64).sum();
+    let n_inferred: usize = decomposition.tree.generated_invariants.iter().map(|it| it.conjuncts.len()).sum();
+
+    LEAST.max(FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64))
+}
