@@ -363,7 +363,7 @@ fn prove_checked(
 pub fn check_model(mut front: Front, solving: &Solving<'_>) -> Run {
     let model = front.model.clone().map(|model| {
         let check = timed(&mut front.times.search, || model.check(solving));
-        ModelOutcome::from_check(&front, &model, check)
+        ModelOutcome::from_check(&model, check)
     });
     Run { front, proof: None, model }
 }
@@ -399,6 +399,9 @@ fn prove_theorems(
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
     timed(&mut times.search, || {
         model::lassos::refute_on_small_instances(&front, &mut decomposition, &mut verdicts, solving);
+        if front.model.as_ref().is_none_or(ConfiguredModel::is_original) {
+            model::fairness::mark_vacuous(&front, &mut decomposition, &mut verdicts, solving.stop);
+        }
     });
     front.times = times;
     front.typed = Some(module);

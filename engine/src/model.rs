@@ -9,11 +9,14 @@
 //! assumptions that were evaluated to `TRUE` on the model ([`assumptions`]). The exception is the family
 //! [without bounds](ConfiguredModel::without_bounds), which counts only after a complete model check.
 
+mod assertions;
 pub mod assumptions;
 mod backend;
 mod coincidences;
 pub mod facts;
+pub(crate) mod fairness;
 pub mod family;
+mod instances;
 pub(crate) mod lassos;
 pub mod outcome;
 mod theorems;
@@ -215,6 +218,19 @@ impl ConfiguredModel {
         &self.shared.configuration
     }
 
+    /// Whether the configuration names an invariant or a property.
+    fn is_configured(&self, name: &str) -> bool {
+        let config = &self.configuration().config;
+        config.invariants.iter().chain(&config.properties).any(|it| it.text == name)
+    }
+
+    /// The configuration without the overrides that the family drops.
+    fn family_config(&self) -> Config {
+        let mut config = self.configuration().config.clone();
+        config.bindings.retain(|binding| !self.family().drops(binding));
+        config
+    }
+
     /// Which constants are generalized, and which keep their values.
     pub fn family(&self) -> &Family {
         &self.family
@@ -229,6 +245,11 @@ impl ConfiguredModel {
     #[must_use]
     pub fn for_mutant(&self) -> Self {
         Self { is_original: false, ..self.clone() }
+    }
+
+    /// Whether the module is the one that the model was made from.
+    pub(crate) fn is_original(&self) -> bool {
+        self.is_original
     }
 
     /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems

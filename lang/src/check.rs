@@ -29,7 +29,7 @@ use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
 pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors};
 use self::proof_steps::StepInstances;
-use self::sort_assumptions::AssumedSorts;
+use self::sort_assumptions::{AssumedSorts, UnknownSorts};
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
 use crate::ids::Id;
@@ -134,8 +134,8 @@ fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> 
     {
         return solution;
     }
-    let theorem_sorts = sort_assumptions::theorem_sorts(&infer, kept);
-    let (infer, extra) = add_unused_definitions(infer, &theorem_sorts, &mut reached);
+    let unknown = UnknownSorts::new(&infer, kept);
+    let (infer, extra) = add_unused_definitions(infer, &unknown, &mut reached);
     let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
     let (infer, steps) = proof_steps::add_steps(infer, &proofs, reached);
     Solution { infer, facts, extra, steps, assumptions, diagnostics }
@@ -206,21 +206,21 @@ fn unused_definitions<'a>(
 
 /// Adds the well-sorted definitions without parameters that no fact depends on.
 ///
-/// None may narrow a sort that theorems mention to a finite sort built from Booleans. Constant-level
-/// definitions come last, and may not merge two such sorts either:
+/// None may narrow a sort that facts mention to a finite sort built from Booleans. Constant-level
+/// definitions come last, and may not merge two sorts that theorems mention either:
 /// `Permutations(Node) \cup Permutations(Value)`, written for a model checker, does not mean that nodes are
 /// values.
 fn add_unused_definitions<'a>(
     infer: Infer<'a>,
-    theorem_sorts: &[SortVar],
+    unknown: &UnknownSorts,
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
     let defs = &infer.module.defs;
     let is_constant = |def: &DefId| defs[*def].body.level == Level::Constant;
     let (of_constants, others): (Vec<DefId>, Vec<DefId>) =
         unused_definitions(infer.module, reached).partition(is_constant);
-    let (infer, mut all) = add_well_sorted(infer, &others, theorem_sorts, true, reached);
-    let (infer, more) = add_well_sorted(infer, &of_constants, theorem_sorts, false, reached);
+    let (infer, mut all) = add_well_sorted(infer, &others, unknown, true, reached);
+    let (infer, more) = add_well_sorted(infer, &of_constants, unknown, false, reached);
     all.extend(more);
     all.sort_by_key(|(def, _)| *def);
     (infer, all)
@@ -230,20 +230,17 @@ fn add_unused_definitions<'a>(
 fn add_well_sorted<'a>(
     mut infer: Infer<'a>,
     defs: &[DefId],
-    theorem_sorts: &[SortVar],
+    unknown: &UnknownSorts,
     may_merge: bool,
     reached: &mut Vec<bool>,
 ) -> (Infer<'a>, Vec<(DefId, InstanceId)>) {
-    if let Some((attempt, added, marks)) =
-        try_add_definitions(&infer, defs, theorem_sorts, may_merge, reached)
-    {
+    if let Some((attempt, added, marks)) = try_add_definitions(&infer, defs, unknown, may_merge, reached) {
         *reached = marks;
         return (attempt, added);
     }
     let mut all = Vec::new();
     for def in defs {
-        if let Some((next, added, marks)) =
-            try_add_definitions(&infer, &[*def], theorem_sorts, may_merge, reached)
+        if let Some((next, added, marks)) = try_add_definitions(&infer, &[*def], unknown, may_merge, reached)
         {
             infer = next;
             *reached = marks;
@@ -258,12 +255,12 @@ type Attempt<'a> = (Infer<'a>, Vec<(DefId, InstanceId)>, Vec<bool>);
 fn try_add_definitions<'a>(
     infer: &Infer<'a>,
     defs: &[DefId],
-    theorem_sorts: &[SortVar],
+    unknown: &UnknownSorts,
     may_merge: bool,
     reached: &[bool],
 ) -> Option<Attempt<'a>> {
     let n_sorts = |infer: &Infer<'_>| {
-        theorem_sorts.iter().map(|sort| infer.store.root(*sort)).collect::<BTreeSet<SortVar>>().len()
+        unknown.of_theorems.iter().map(|sort| infer.store.root(*sort)).collect::<BTreeSet<SortVar>>().len()
     };
     let n_before = n_sorts(infer);
     let mut infer = infer.clone();
@@ -275,7 +272,7 @@ fn try_add_definitions<'a>(
     define_all(&mut infer, &reached);
     let added = defs.iter().map(|def| (*def, infer.root_instance(*def))).collect();
     infer.solve_constraints();
-    let narrows = theorem_sorts.iter().any(|sort| sort_assumptions::is_boolean_sort(&infer.store, *sort));
+    let narrows = unknown.of_facts.iter().any(|sort| sort_assumptions::is_boolean_sort(&infer.store, *sort));
     let merges = !may_merge && n_sorts(&infer) < n_before;
     (!infer.has_errors() && !narrows && !merges).then_some((infer, added, reached))
 }

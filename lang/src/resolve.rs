@@ -38,6 +38,7 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 
 use self::errors::ResolveError;
+use self::instance::OuterActions;
 pub use self::names::UnparsedNames;
 use self::overrides::Overrides;
 use self::prime::unsupported;
@@ -87,11 +88,12 @@ pub fn resolve_with(
     lost: UnparsedNames,
     options: &Options<'_>,
 ) -> Checked<Module> {
-    let run = |lost: UnparsedNames, plan: Option<_>| {
+    let run = |lost: UnparsedNames, plan: Option<_>, outer_actions| {
         let mut errors = Vec::new();
         let modules = modules::dependency_order(root, library, &mut errors);
         let (purpose, followed) = (options.purpose, options.followed.clone());
-        let mut ctx = Resolver { followed, purpose, ..Resolver::new(root, library, lost, errors) };
+        let mut ctx =
+            Resolver { followed, purpose, outer_actions, ..Resolver::new(root, library, lost, errors) };
         if let Some(plan) = plan {
             ctx.declare_stubs(plan);
         }
@@ -101,14 +103,17 @@ pub fn resolve_with(
         }
         ctx
     };
-    let first_pass = run(lost.clone(), None);
+    let mut first_pass = run(lost.clone(), None, OuterActions::None);
+    if first_pass.outer_actions == OuterActions::Found {
+        first_pass = run(lost.clone(), None, OuterActions::Expected);
+    }
     let has_errors =
         first_pass.errors.iter().any(|error| Diagnostic::from(error.clone()).severity == Severity::Error);
     if options.bindings.is_empty() || has_errors || lost.any {
         return first_pass.finish(Vec::new());
     }
     let mut ctx = match first_pass.plan_overrides(options.bindings) {
-        Ok(plan) => run(lost, Some(plan)),
+        Ok(plan) => run(lost, Some(plan), first_pass.outer_actions),
         Err(errors) => return first_pass.finish(errors),
     };
     let errors = ctx.fill_stubs();
@@ -166,6 +171,7 @@ struct Resolver<'a> {
     followed: BTreeSet<String>,
     purpose: Purpose,
     overrides: Overrides<'a>,
+    outer_actions: OuterActions,
     /// The first scope in which each module was resolved, directly or as an instance.
     first_scopes: IndexMap<&'a str, usize>,
 }
@@ -220,6 +226,7 @@ impl<'a> Resolver<'a> {
             followed: BTreeSet::new(),
             purpose: Purpose::Proof,
             overrides: Overrides::default(),
+            outer_actions: OuterActions::None,
             first_scopes: IndexMap::new(),
         }
     }

@@ -17,6 +17,14 @@ use lang::typed::{Expr, ExprKind, LocalId, Time};
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(Vec<u32>);
 
+impl Key {
+    /// A key for this pair of expressions, which is the key of no single one.
+    pub(crate) fn and(&self, other: &Self) -> Self {
+        let length = u32::try_from(self.0.len()).unwrap_or(u32::MAX);
+        Self([&[u32::MAX, length], &self.0[..], &other.0].concat())
+    }
+}
+
 /// The key of an expression; free locals are identified by id.
 pub fn key(expr: &Expr) -> Key {
     key_with(expr, &[])

@@ -308,7 +308,7 @@ impl Walk<'_> {
             },
             K::Len(sequence) => Some(expr::formula(K::IsSequence(sequence.clone()), e.span)),
             K::Cardinality(set) => Some(is_finite(set, e.span)),
-            K::Arithmetic(operation, _, right) => second_operand(*operation, right),
+            K::Arithmetic(operation, left, right) => operand_requirement(*operation, left, right),
             K::Choose(binder, body) => Some(self.has_witness(e, binder, body)),
             K::Apply(operator, ..) if self.program.is_recursive(*operator) => self.terminates(e),
             K::Always(_) | K::Temporal(..) => unless(false),
@@ -489,17 +489,23 @@ fn is_finite(set: &Expr, span: lang::source::Span) -> Expr {
     expr::or(sets.into_iter().map(|set| expr::formula(ExprKind::IsFinite(set.clone()), span)), span)
 }
 
-/// The requirement of an arithmetic operation on its second operand.
-fn second_operand(operation: Arithmetic, operand: &Expr) -> Option<Expr> {
-    let compare = |comparison| {
-        let zero = Expr::new(ExprKind::Int(0), Sort::Int, operand.span);
-        Some(expr::formula(ExprKind::Compare(comparison, zero, operand.clone()), operand.span))
-    };
-    match (operation, &operand.kind) {
-        (Arithmetic::Add | Arithmetic::Subtract | Arithmetic::Multiply, _) => None,
-        (Arithmetic::Divide | Arithmetic::Modulo, ExprKind::Int(value)) if *value > 0 => None,
-        (Arithmetic::Power, ExprKind::Int(value)) if *value >= 0 => None,
-        (Arithmetic::Divide | Arithmetic::Modulo, _) => compare(Comparison::Less),
-        (Arithmetic::Power, _) => compare(Comparison::LessEqual),
+/// The requirement of an arithmetic operation on its operands.
+fn operand_requirement(operation: Arithmetic, left: &Expr, right: &Expr) -> Option<Expr> {
+    let zero = Expr::new(ExprKind::Int(0), Sort::Int, right.span);
+    let compare =
+        |comparison| expr::formula(ExprKind::Compare(comparison, zero.clone(), right.clone()), right.span);
+    match (operation, &left.kind, &right.kind) {
+        (Arithmetic::Add | Arithmetic::Subtract | Arithmetic::Multiply, ..) | (_, _, ExprKind::Int(1..)) => {
+            None
+        }
+        (Arithmetic::Divide | Arithmetic::Modulo, ..) => Some(compare(Comparison::Less)),
+        (Arithmetic::Power, ExprKind::Int(1..), ExprKind::Int(0)) => None,
+        (Arithmetic::Power, ExprKind::Int(1..), _) => Some(compare(Comparison::LessEqual)),
+        // `0 ^ 0` is unspecified.
+        (Arithmetic::Power, ..) => {
+            let has_base =
+                expr::and([compare(Comparison::LessEqual), expr::not(&expr::equal(left, &zero))], right.span);
+            Some(expr::or([compare(Comparison::Less), has_base], right.span))
+        }
     }
 }

@@ -194,7 +194,10 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
 
     let walks = Some(Walks { count: u64::MAX, seed: 0 });
     let deep = checker::check(model, &Options { limits: divided(WALKS), walks, ..options });
-    if matches!(deep.outcome, Outcome::Violation(_)) {
+    if matches!(
+        check_end(model, &deep),
+        CheckEnd::Violated(_) | CheckEnd::EvaluationError(_) | CheckEnd::InternalError(_)
+    ) {
         return Report { n_states: report.n_states, ..deep };
     }
     report

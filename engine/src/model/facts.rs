@@ -73,13 +73,6 @@ impl ConfiguredModel {
             .map(|value| if let Ok(Value::Bool(truth)) = value { Some(truth) } else { None })
             .collect()
     }
-
-    /// The configuration without the overrides that the family drops.
-    fn family_config(&self) -> Config {
-        let mut config = self.configuration().config.clone();
-        config.bindings.retain(|binding| !self.family().drops(binding));
-        config
-    }
 }
 
 /// Tests the facts that the proved theorems use, and those theorems themselves.

@@ -3,14 +3,13 @@
 //! Sound: the model checker confirms that the constants satisfy the assumptions, and that the behavior satisfies
 //! the premise of the theorem and violates its conclusion.
 
-use eval::instance::{Constant, Instance};
-use eval::show::Names;
-use lang::config;
+use eval::instance::Instance;
 use lang::diag::Diagnostic;
 use lang::typed::{Fact, Module};
 use vcgen::decompose::Decomposition;
 
-use super::{ParsedSpec, backend, theorems};
+use super::instances::{self, InstanceModel};
+use super::{backend, theorems};
 use crate::attempt::Solving;
 use crate::driver::Front;
 use crate::verdict::{TheoremStatus, Verdicts};
@@ -50,22 +49,7 @@ fn find_violation(
     instance: &Instance,
     solving: &Solving<'_>,
 ) -> Option<Diagnostic> {
-    let names = Names::new(module, instance);
-    let binding = |(symbol, constant): (&lang::typed::Symbol, &Constant)| match constant {
-        Constant::Value(value) => Some(format!("{} = {}", symbol.name, names.value(value))),
-        Constant::Operator { .. } => None,
-    };
-    let bindings: Vec<String> =
-        module.constants.iter().zip(&instance.constants).map(binding).collect::<Option<_>>()?;
-    let text: Vec<String> = bindings.iter().map(|binding| format!("CONSTANT {binding}")).collect();
-    let text = text.join("\n");
-    let mut spec = ParsedSpec {
-        sources: front.sources.clone(),
-        root: front.ast.clone(),
-        library: front.library.clone(),
-    };
-    let parsed = config::parse(spec.sources.add("instance", text.as_str()), &text);
-    let base = (!parsed.has_errors()).then_some(parsed.value)?;
+    let InstanceModel { spec, config: base, bindings } = instances::as_model(front, module, instance)?;
     let (spec, config) = theorems::as_model(spec, &base, fact)?;
     let found = backend::refute_behavior(&spec, &config, solving)?.into_iter().next()?;
     let with = if bindings.is_empty() {

@@ -15,6 +15,7 @@ use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAs
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{TheoremPlan, VacuitySubject};
 
+use super::assertions::find_assertion;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, facts, theorems};
 use crate::assumptions::implied::{fixes_value, predicate, without_implied};
 use crate::assumptions::is_proved;
@@ -62,7 +63,7 @@ pub struct ModelOutcome {
 
 impl ModelOutcome {
     /// The outcome of the model check alone.
-    pub fn from_check(front: &Front, model: &ConfiguredModel, check: ModelCheck) -> Self {
+    pub fn from_check(model: &ConfiguredModel, check: ModelCheck) -> Self {
         let (family, config) = (model.family(), &model.configuration().config);
         let mut outcome = Self {
             configuration: model.configuration().name.clone(),
@@ -96,7 +97,7 @@ impl ModelOutcome {
             check,
         };
         if outcome.status == ExitStatus::Proved && model.is_original {
-            outcome.require_complete_check(front, model);
+            outcome.require_complete_check(model);
         }
         outcome
     }
@@ -136,7 +137,7 @@ impl ModelOutcome {
     }
 
     /// Reports configuration lines that have no corresponding theorem, unless the model check was complete.
-    fn require_complete_check(&mut self, front: &Front, model: &ConfiguredModel) {
+    fn require_complete_check(&mut self, model: &ConfiguredModel) {
         let config = &model.configuration().config;
         let deadlock = config.check_deadlock.filter(|(is_checked, _)| *is_checked);
         let mut lines: Vec<(String, Span)> = Vec::new();
@@ -156,9 +157,11 @@ impl ModelOutcome {
             }
             self.model_only.push(line);
         }
-        if let Some(span) = front.typed.as_ref().and_then(find_assertion) {
+        if let Some(span) = find_assertion(&model.shared.spec, config) {
             // Only a configuration with a specification asks for a search.
-            let has_specification = config.specification.is_some() || config.next.is_some();
+            let has_specification = config.specification.is_some()
+                || config.next.is_some()
+                || !(config.invariants.is_empty() && config.properties.is_empty());
             if self.check.end != CheckEnd::Complete && has_specification {
                 let message = format!("`Assert` was not checked in all states: {}", self.check.summary());
                 let error = Diagnostic::error(Code("not-honored"), message, span, "no proof covers this");
@@ -271,7 +274,9 @@ impl ModelOutcome {
 
         for fact in tests.false_facts {
             let is_concerned = |idx: &usize| {
-                fact.specification.is_none() || decomposition.specification_of(*idx) == fact.specification
+                fact.specification.is_none()
+                    || decomposition.specification_of(*idx) == fact.specification
+                    || decomposition.program.module.facts[*idx].name == fact.name
             };
             let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
             let proved =
@@ -296,8 +301,7 @@ impl ModelOutcome {
             config.constraints.iter().chain(&config.action_constraints).map(|it| it.text.clone()).collect();
         let mut n_checks = 0;
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
-            let is_configured =
-                config.invariants.iter().chain(&config.properties).any(|name| name.text == plan.name);
+            let is_configured = model.is_configured(&plan.name);
             let is_refuted = matches!(verdict.status, TheoremStatus::Refuted(_));
             let is_checked = is_configured && self.check.end == CheckEnd::Complete;
             if is_refuted && !self.is_wider && !is_checked {
@@ -399,20 +403,6 @@ fn is_needless(module: &Module, assumed: &ImplicitAssumption) -> bool {
         has_all_strings |= matches!(expr.kind, ExprKind::Builtin(BuiltinSet::String));
     });
     assumed.about == ImplicitAssumptionKind::Constant && !has_all_strings && module.sorts.union().is_none()
-}
-
-/// The first `Assert` that a theorem depends on. Those of the assumptions are evaluated before any state.
-fn find_assertion(module: &Module) -> Option<Span> {
-    let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
-    let mut spans = Vec::new();
-    visit_reachable(module, theorems.map(|fact| &fact.statement), |expr| {
-        if let ExprKind::Apply(operator, ..) = &expr.kind
-            && module.operators[*operator].name.rsplit('!').next() == Some("Assert")
-        {
-            spans.push(expr.span);
-        }
-    });
-    spans.into_iter().min()
 }
 
 fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &ImplicitAssumption) -> Diagnostic {

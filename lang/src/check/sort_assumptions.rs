@@ -173,7 +173,9 @@ fn add_typed_by_premises(module: &Module, formula: &Expr, typed: &mut Symbols) {
             add_typed_by_premises(module, conclusion, typed);
         }
         ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
+            // In a premise, a variable of the theorem stands for one value.
             typed.bind(module, binders);
+            typed.unbounded.retain(|local| binders.iter().all(|binder| binder.local != *local));
             add_typed_by_premises(module, body, typed);
         }
         ExprKind::Apply(def, args, _) if args.is_empty() => {
@@ -251,10 +253,15 @@ impl Symbols {
         self.constants.len() + self.variables.len()
     }
 
-    /// Marks a symbol as typed. `F(1)` does not type the operator `F`, but `F(x)` does if `x` is unbounded.
+    /// Marks a symbol as typed. `F(1, x)` and `F(x, x)` do not type the operator `F`, but `F(x, y)` does if `x` and
+    /// `y` are unbounded.
     fn mark_typed(&mut self, expr: &Expr) {
-        let is_any = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id));
-        let is_instance = matches!(&expr.kind, ExprKind::Constant(_, args) if !args.iter().all(is_any));
+        let are_arbitrary = |args: &[Expr]| {
+            let mut seen = BTreeSet::new();
+            let is_new = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id) && seen.insert(id));
+            args.iter().all(is_new)
+        };
+        let is_instance = matches!(&expr.kind, ExprKind::Constant(_, args) if !are_arbitrary(args));
         if !is_instance && !self.converted.contains(&expr.span) {
             self.add(expr);
         }
@@ -280,11 +287,24 @@ impl Symbols {
     }
 }
 
-/// The unknown sorts of the symbols that theorems mention. Unused definitions must not make these finite.
-pub(super) fn theorem_sorts(infer: &Infer<'_>, kept: &[usize]) -> Vec<SortVar> {
-    let module = infer.module;
-    let theorems = kept.iter().map(|position| &module.facts[*position]).filter(|fact| is_theorem(fact));
-    let symbols = Symbols::of(module, theorems.map(|fact| &fact.statement));
+/// The unknown sorts that unused definitions must leave alone.
+pub(super) struct UnknownSorts {
+    /// Those of the symbols that theorems mention.
+    pub(super) of_theorems: Vec<SortVar>,
+    /// Those of the symbols that any fact mentions.
+    pub(super) of_facts: Vec<SortVar>,
+}
+
+impl UnknownSorts {
+    pub(super) fn new(infer: &Infer<'_>, kept: &[usize]) -> Self {
+        let facts = || kept.iter().map(|position| &infer.module.facts[*position]);
+        let of_theorems = unknown_sorts(infer, facts().filter(|fact| is_theorem(fact)));
+        Self { of_theorems, of_facts: unknown_sorts(infer, facts()) }
+    }
+}
+
+fn unknown_sorts<'f>(infer: &Infer<'_>, facts: impl Iterator<Item = &'f Fact>) -> Vec<SortVar> {
+    let symbols = Symbols::of(infer.module, facts.map(|fact| &fact.statement));
     let mut leaves = IndexSet::new();
     for id in &symbols.constants {
         let (args, result) = &infer.constants[id.index()];
@@ -433,6 +453,10 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
     let (mut errors, mut borrowed) = (Vec::new(), BTreeSet::new());
     let is_theorem_at = |position: &usize| is_theorem(&module.facts[*position]);
     let n_theorems = kept.iter().filter(|position| is_theorem_at(position)).count();
+    // Any proof may use any assumption.
+    let assumptions = kept.iter().filter(|position| !is_theorem_at(position));
+    let assumed =
+        Symbols::of(module, assumptions.map(|position| &module.facts[*position].statement)).constants;
     for (index, theorem) in kept.iter().copied().enumerate().filter(|(_, position)| is_theorem_at(position)) {
         let fact = &module.facts[theorem];
         let Symbols { constants: mentioned, variables, .. } = Symbols::of(module, [&fact.statement]);
@@ -456,7 +480,8 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
         };
         let of_state: Vec<VariableId> = variables.iter().copied().filter(is_untyped).collect();
         let has_boolean = |id: &&ConstantId| mentions_boolean(&infer.store, infer.constants[id.index()].1, 0);
-        let boolean_constants: Vec<ConstantId> = mentioned.iter().filter(has_boolean).copied().collect();
+        let boolean_constants: Vec<ConstantId> =
+            mentioned.union(&assumed).filter(has_boolean).copied().collect();
         if untyped.is_empty() && of_state.is_empty() && boolean_constants.is_empty() {
             continue;
         }
@@ -582,6 +607,10 @@ fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> 
                 }
             };
             let arguments = set_of_sort(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
+            let arguments = arguments.or_else(|| {
+                let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
+                Some(format!("(\\A {name} \\in {domain} : {})", of_part(&name, *from)?))
+            });
             joined(std::iter::once(values).chain(arguments).collect())
         }
         Node::Tuple(parts) | Node::Literal(parts) => {

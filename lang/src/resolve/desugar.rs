@@ -206,7 +206,7 @@ impl<'a> Resolver<'a> {
             .enumerate()
             .all(|(i, (guard, _))| arms[..i].iter().all(|(earlier, _)| are_exclusive(earlier, guard)));
         if !exclusive && !self.is_model_checking() {
-            return self.case_by_choice(arms, other, span);
+            return self.case_by_choice(&arms, other, span);
         }
         let last = other.unwrap_or_else(|| self.unspecified(span));
         arms.into_iter().rev().fold(last, |otherwise, (guard, value)| {
@@ -223,10 +223,11 @@ impl<'a> Resolver<'a> {
     }
 
     /// `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, with `OTHER` guarded by the negation of all guards.
-    fn case_by_choice(&mut self, mut arms: Vec<(Expr, Expr)>, other: Option<Expr>, span: Span) -> Expr {
+    fn case_by_choice(&mut self, written: &[(Expr, Expr)], other: Option<Expr>, span: Span) -> Expr {
         let has_other = other.is_some();
+        let mut arms = self.arms_of_both_readings(written, span);
         if let Some(other) = other {
-            arms.push((self.no_guard(&arms, other.span), other));
+            arms.push((self.no_guard(written, other.span), other));
         }
         if arms.iter().any(|(_, value)| value.level > Level::State && self.is_formula(value)) {
             return self.case_of_actions(&arms, has_other, span);
@@ -241,6 +242,41 @@ impl<'a> Resolver<'a> {
         }
         let body = self.junction(false, cases, span);
         self.make(ExprKind::Choose(Binder { local, domain: None, arity: None }, body), span)
+    }
+
+    /// The arms, each of which also requires that no earlier guard holds, unless an unspecified constant is true.
+    ///
+    /// TLA+ chooses among the values of the true arms, and TLC takes the first arm, which is no instance of that.
+    /// A proof holds for both values of the constant, and so for both readings.
+    fn arms_of_both_readings(&mut self, arms: &[(Expr, Expr)], span: Span) -> Vec<(Expr, Expr)> {
+        let constant = |kind| Expr::new(kind, Level::Constant, span);
+        let negative = |number| constant(ExprKind::Negate(constant(ExprKind::Int(number))));
+
+        let mut restricted = Vec::new();
+        for (position, (guard, value)) in arms.iter().enumerate() {
+            let rivals: Vec<(Expr, Expr)> = arms[..position]
+                .iter()
+                .filter(|(earlier, _)| !are_exclusive(earlier, guard))
+                .cloned()
+                .collect();
+            if rivals.is_empty() {
+                restricted.push((guard.clone(), value.clone()));
+                continue;
+            }
+
+            // An evaluator chooses the least number, and so agrees with TLC.
+            let local = self.fresh(&ast::Name { text: "reading".to_owned(), span }, false);
+            let domain = Some(constant(ExprKind::SetEnum(vec![negative(2), negative(1)])));
+            let reading =
+                ExprKind::Choose(Binder { local, domain, arity: None }, constant(ExprKind::Bool(true)));
+            let allows_any_arm = constant(ExprKind::Equal(constant(reading), negative(1)));
+
+            let is_first = self.no_guard(&rivals, guard.span);
+            let is_allowed = self.junction(false, vec![is_first, allows_any_arm], guard.span);
+            restricted
+                .push((self.junction(true, vec![guard.clone(), is_allowed], guard.span), value.clone()));
+        }
+        restricted
     }
 
     /// The formula that no guard of these arms holds.

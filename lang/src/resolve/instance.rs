@@ -30,6 +30,18 @@ use crate::resolved::{DefId, Expr, ExprKind, Level, LocalId, SUBSTITUTED_VARIABL
 use crate::source::Span;
 use crate::typed::Time;
 
+/// Whether an operator of an instance receives an action from outside the instance. Then even the instances that
+/// only rename variables need marks, and the module is resolved again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OuterActions {
+    /// There is none so far.
+    None,
+    /// This pass has found one.
+    Found,
+    /// An earlier pass has found one.
+    Expected,
+}
+
 /// A module that may be instantiated or extended.
 #[derive(Clone, Copy, Debug)]
 enum ModuleRef<'a> {
@@ -312,9 +324,11 @@ impl<'a> Resolver<'a> {
             // A parameter may receive a state-dependent argument, in which case a constant is no longer
             // replaced by a constant.
             let fixed = rigid.iter().all(|local| !self.is_param[local.index()]);
-            let plain = fixed && is_renaming(&declared, &substitution);
+            let plain = fixed
+                && is_renaming(&declared, &substitution)
+                && !self.may_capture_variables(found, &substitution);
             let mut marks = Vec::new();
-            if !plain && (self.is_model_checking() || self.mentions_enabled(module)) {
+            if !plain && (self.is_model_checking() || self.mentions_enabled(found)) {
                 for variable in declared.iter().filter(|declared| declared.variable) {
                     marks.extend(self.mark_substitute(variable.name, &mut substitution[&variable.name.text]));
                 }
@@ -338,21 +352,54 @@ impl<'a> Resolver<'a> {
         Some((exports.map(|(name, entry)| (name.clone(), entry.clone())).collect(), scope.open))
     }
 
-    /// Whether a module, or one that it extends, has an `ENABLED` or a fairness condition.
-    fn mentions_enabled(&self, module: &'a ast::Module) -> bool {
-        let mut modules = vec![module];
+    /// Whether a module, or one that it extends or instantiates, has an `ENABLED` or a fairness condition. A nested
+    /// module may also apply the operators of the modules around it.
+    fn mentions_enabled(&self, found: ModuleRef<'a>) -> bool {
+        let mut modules = vec![found.module()];
+        if matches!(found, ModuleRef::Within(_)) {
+            modules.extend(&self.open_modules);
+        }
+
         let mut position = 0;
         while let Some(next) = modules.get(position).copied() {
-            for extended in
-                next.extends.iter().filter_map(|name| self.find(&name.text)).map(ModuleRef::module)
-            {
-                if !modules.iter().any(|known| std::ptr::eq(*known, extended)) {
-                    modules.push(extended);
+            for referenced in next.referenced_modules().iter().filter_map(|name| self.find(name)) {
+                if !modules.iter().any(|known| std::ptr::eq(*known, referenced.module())) {
+                    modules.push(referenced.module());
                 }
             }
             position += 1;
         }
         modules.into_iter().any(ast::Module::mentions_enabled)
+    }
+
+    /// Whether an `ENABLED` of an instance may prime a variable both as the substitute and under its own name.
+    /// It quantifies over the next values of the two separately.
+    fn may_capture_variables(&self, found: ModuleRef<'a>, substitution: &IndexMap<String, Meaning>) -> bool {
+        let is_substituted = |entry: &Entry| {
+            matches!(entry.meaning, Meaning::Variable(_))
+                && substitution.values().any(|it| it.same(&entry.meaning))
+        };
+        let is_visible = match found {
+            ModuleRef::Top(_) => false,
+            ModuleRef::Within(inner) => self
+                .scope_of(inner.scope)
+                .entries()
+                .take(inner.visible)
+                .any(|(_, entry)| is_substituted(entry)),
+        };
+        let is_passed = self.outer_actions == OuterActions::Expected;
+        (is_visible || is_passed) && self.mentions_enabled(found)
+    }
+
+    /// Notes that an action is passed to an operator that may use it under `ENABLED`, and that is defined in the
+    /// scope with this id.
+    pub(super) fn note_action_argument(&mut self, scope: usize) {
+        let ResolutionRole::Instance(callee) = &self.scope_of(scope).role else { return };
+        let is_own =
+            matches!(&self.scope.role, ResolutionRole::Instance(caller) if Rc::ptr_eq(caller, callee));
+        if !is_own && self.outer_actions == OuterActions::None {
+            self.outer_actions = OuterActions::Found;
+        }
     }
 
     /// Wraps the substitute for a variable in a new [`SUBSTITUTED_VARIABLE`] definition, and returns that.

@@ -5,8 +5,8 @@
 //! a *stub* (a definition without a body) in its place, and fills in the stub's body at the end
 //! ([`Resolver::fill_stubs`]).
 //!
-//! As in TLC, a replaced definition is also replaced inside every instance of its module. Standard modules
-//! keep their own definitions: their theorems are about the real `Nat`.
+//! As in TLC, a replaced definition is also replaced inside its module and every instance of that. The exception
+//! is an operator that is built into TLC, such as `Nat`, which all standard modules keep.
 
 #![allow(clippy::wildcard_enum_match_arm, reason = "few kinds of names can be overridden")]
 
@@ -20,6 +20,20 @@ use crate::diag::{Code, Diagnostic};
 use crate::resolved::{Constant, Def, DefId, Expr, ExprKind, Level, LocalId, Name};
 use crate::source::Span;
 use crate::typed::{ConstantId, Time};
+
+/// The standard modules whose operators TLC evaluates without their definitions.
+const BUILT_INTO_TLC: [&str; 10] = [
+    "Naturals",
+    "Integers",
+    "Reals",
+    "Sequences",
+    "FiniteSets",
+    "Bags",
+    "TLC",
+    "TLCExt",
+    "Randomization",
+    "Json",
+];
 
 /// A name that is replaced.
 #[derive(Clone, Debug)]
@@ -166,7 +180,9 @@ impl<'a> Resolver<'a> {
         let site = match home {
             _ if !prefix.is_empty() => OverrideSite::Export(format!("{prefix}!")),
             _ if entry.span.is_none() => OverrideSite::StandardImport,
-            Some(home) if home.standard => OverrideSite::StandardImport,
+            Some(home) if home.standard && BUILT_INTO_TLC.contains(&home.name.text.as_str()) => {
+                OverrideSite::StandardImport
+            }
             Some(home) if module.is_none() && !self.owned.contains_key(home.name.text.as_str()) => {
                 OverrideSite::InstanceImport
             }

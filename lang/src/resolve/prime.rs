@@ -159,8 +159,12 @@ impl Resolver<'_> {
         if !inline {
             return self.make(ExprKind::Apply(id, args, time), span);
         }
+        let has_action = args.iter().any(|arg| arg.level == Level::Action);
         let body = def.body.clone();
         let map = def.params.iter().copied().zip(args).collect();
+        if let Some(scope) = self.templates.source(id).filter(|_| has_action).map(|source| source.scope) {
+            self.note_action_argument(scope);
+        }
         match time {
             Time::Now => self.substitute(&body, &map),
             Time::Next => {

@@ -239,6 +239,7 @@ impl Resolver<'_> {
             if mentions(&self.out.defs[id].body, placeholder) {
                 self.close_itself(id, placeholder, captured.len());
             }
+            self.refuse_early_priming(id, placeholder);
             self.close_others(id, placeholder, captured);
         }
         let body = &self.out.defs[id].body;
@@ -246,6 +247,19 @@ impl Resolver<'_> {
             self.recursion.open.insert(id, ());
         }
         id
+    }
+
+    /// Makes a definition unsupported if it primes a parameter and was applied before it was complete. Such an
+    /// application was not inlined, so the prime would not reach its argument.
+    fn refuse_early_priming(&mut self, id: DefId, placeholder: DefId) {
+        let is_applied =
+            self.recursion.open.keys().any(|open| mentions(&self.out.defs[*open].body, placeholder));
+        let def = &mut self.out.defs[id];
+        if is_applied && def.primed.contains(&true) {
+            let construct =
+                format!("`{}`, which primes a parameter and is used before its definition,", def.name);
+            def.body = unsupported(construct, def.span, "define it before its first use");
+        }
     }
 
     /// Merges two mutually recursive definitions. The merged one replaces `second`, and a wrapper for each of

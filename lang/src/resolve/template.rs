@@ -260,6 +260,13 @@ impl<'a> Resolver<'a> {
                 rest.push(self.expr(arg));
             }
         }
+        let is_action = |operator: &Meaning| {
+            matches!(operator, Meaning::Def { id, .. }
+                if self.out.defs[*id].body.level == Level::Action || self.out.defs[*id].primed.contains(&true))
+        };
+        if operators.iter().any(is_action) || rest.iter().any(|arg| arg.level == Level::Action) {
+            self.note_action_argument(source.scope);
+        }
         let key: Option<Vec<OperatorKey>> = operators.iter().map(operator_key).collect();
         let is_made = key.is_some_and(|passed| self.templates.made.contains_key(&(template, passed)));
         if self.templates.open.contains(&template) && !is_made {

@@ -287,7 +287,7 @@ fn run_inference(
         .as_ref()
         // The prover has checked the model already.
         .filter(|_| options.budget.is_none())
-        .map(|model| ModelOutcome::from_check(prover.front, model, model.check(&prover.solving)));
+        .map(|model| ModelOutcome::from_check(model, model.check(&prover.solving)));
     Ok(InferenceResult { module, claims, outcome: found, model })
 }
 

@@ -13,6 +13,7 @@ mod locality;
 mod plan;
 mod rust;
 mod spec;
+mod theorems;
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -113,6 +114,7 @@ fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
     let typed = front.typed.clone().expect("a module without errors has sorts");
     let mut terms = Inliner { module: typed, sources: &front.sources };
     let specification = Specification::find(&mut terms, &options.specification, front.ast.name.span)?;
+    theorems::require_theorems_about(front, &terms.module, &options.specification)?;
     let layout = Layout::infer(&terms, &specification, front)?;
     let (mut actions, mut omitted) = (Vec::new(), Vec::new());
     for disjunct in &specification.disjuncts {

@@ -1,7 +1,7 @@
 //! Finds the initial predicate and the actions of a specification.
 
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind, Module, Quantifier};
 
 use crate::inline::{Inliner, Scope, conjuncts};
 use crate::{Outcome, not_executable};
@@ -27,7 +27,8 @@ pub(crate) struct Disjunct {
     pub(crate) body: Expr,
 }
 
-const HELP: &str = "define `Spec == Init /\\ [][Next]_vars` and state a theorem about it, or pass `--spec`";
+pub(crate) const HELP: &str =
+    "define `Spec == Init /\\ [][Next]_vars` and state a theorem about it, or pass `--spec`";
 
 impl Specification {
     pub(crate) fn find(terms: &mut Inliner<'_>, name: &str, module_span: Span) -> Outcome<Self> {
@@ -61,7 +62,7 @@ impl Specification {
                 }
             },
             // Fairness does not restrict finite runs.
-            _ if is_fairness(terms, expr) => Ok(()),
+            _ if is_fairness(&terms.module, expr) => Ok(()),
             _ => {
                 self.initial.extend(conjuncts(&terms.inline(expr, &Scope::new())?));
                 Ok(())
@@ -121,14 +122,14 @@ fn has_cases(body: &Expr, is_top: bool) -> bool {
     }
 }
 
-fn is_fairness(terms: &Inliner<'_>, expr: &Expr) -> bool {
+pub(crate) fn is_fairness(module: &Module, expr: &Expr) -> bool {
     match &expr.kind {
         ExprKind::Temporal(name, _) => name.starts_with("WF") || name.starts_with("SF"),
-        ExprKind::And(items) => items.iter().all(|item| is_fairness(terms, item)),
-        ExprKind::Quantifier(Quantifier::Forall, _, body) => is_fairness(terms, body),
+        ExprKind::And(items) => items.iter().all(|item| is_fairness(module, item)),
+        ExprKind::Quantifier(Quantifier::Forall, _, body) => is_fairness(module, body),
         ExprKind::Apply(operator, ..) => {
-            let operator = &terms.module.operators[*operator];
-            !operator.recursive && is_fairness(terms, &operator.body)
+            let operator = &module.operators[*operator];
+            !operator.recursive && is_fairness(module, &operator.body)
         }
         _ => false,
     }

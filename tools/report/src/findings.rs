@@ -511,6 +511,7 @@ fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diag
             error(Code("assumed"), message, "assumed without proof")
                 .map(|finding| finding.warning().help("remove `OMITTED` to let paxprove attempt the proof"))
         }
+        TheoremStatus::Vacuous if plan.rejection.is_some() => plan.rejection.clone(),
         TheoremStatus::Vacuous => {
             let message = format!("`{}` is vacuous: its hypotheses are contradictory", plan.name);
             error(Code("vacuous"), message, "holds vacuously")

@@ -233,6 +233,9 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         ExitStatus::Vacuous => match dead_actions(run, proof).as_deref() {
             Some(names @ [_]) => format!("VACUOUS: {proved}, but {} is never enabled", listed(names)),
             Some(names) => format!("VACUOUS: {proved}, but {} are never enabled", listed(names)),
+            None if proof.contradictions.is_empty() && has_missing_fair_action(run, proof) => {
+                format!("VACUOUS: the next-state action lacks a fair action; {proved}")
+            }
             None => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
         },
         ExitStatus::Undecided if proof.verdicts.unfinished.is_some() => {
@@ -255,6 +258,14 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Internal => "INTERNAL ERROR: do not rely on the results above".to_owned(),
     }
+}
+
+/// Whether a theorem is vacuous for a reason of its own, which is that of a fairness condition.
+fn has_missing_fair_action(run: &Run, proof: &Proof) -> bool {
+    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+    plans
+        .zip(&proof.verdicts.theorems)
+        .any(|(plan, it)| it.status == TheoremStatus::Vacuous && plan.rejection.is_some())
 }
 
 /// The names of the actions that are never enabled, unless there is another contradiction.

@@ -261,9 +261,13 @@ impl FactLibrary {
         mark: usize,
         specification: &Specification,
     ) -> impl Iterator<Item = &KnownInvariant> {
-        let (key, whole) = (specification.key.clone(), specification.full_key.clone());
-        let is_of_specification =
-            move |known: &&KnownInvariant| known.specification == key || known.specification == whole;
+        let own = [specification.key.clone(), specification.full_key.clone()];
+        let unrestricted = specification.unrestricted_keys.clone();
+        let is_of_specification = move |known: &&KnownInvariant| {
+            // A specification with parameters has its own copy of the state constraints.
+            let is_inherited = unrestricted.as_ref().is_some_and(|keys| keys.contains(&known.specification));
+            own.contains(&known.specification) || (is_inherited && !known.sources.is_empty())
+        };
         self.invariants[mark..].iter().filter(is_of_specification)
     }
 

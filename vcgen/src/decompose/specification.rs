@@ -33,6 +33,9 @@ pub(crate) struct Specification {
     /// Identifies the whole formula, including the dropped conjuncts. A theorem with an omitted proof may
     /// depend on those, so it is recorded under this key.
     pub(crate) full_key: Key,
+    /// If it has parameters, the two keys of the specification that does not restrict them. The invariants of
+    /// that one also hold here, but not conversely: the domain of a parameter may be empty.
+    pub(crate) unrestricted_keys: Option<[Key; 2]>,
 }
 
 /// The conjuncts of a premise, classified by form.
@@ -69,13 +72,16 @@ impl Specification {
         let whole = known.iter().chain(&unused).chain(&liveness).cloned();
         let whole = key(&expr::and(whole, formula.span));
         let key = key(&expr::and(known, formula.span));
-        Self { init, next, always, unused, key, full_key: whole }
+        Self { init, next, always, unused, key, full_key: whole, unrestricted_keys: None }
     }
 
     /// Records the domain of a parameter of the specification: `n \in S` for `\A n \in S : Spec(n) => ...`.
     pub(crate) fn add_parameter(&mut self, program: &Program, binder: &Binder) {
         if let Some(domain) = &binder.domain {
             let membership = expr::is_in(&program.local_expr(binder.local), domain);
+            self.unrestricted_keys.get_or_insert_with(|| [self.key.clone(), self.full_key.clone()]);
+            self.key = self.key.and(&key(&membership));
+            self.full_key = self.full_key.and(&key(&membership));
             self.init.push(membership.clone());
             self.always.push(membership);
         }

@@ -42,7 +42,9 @@ fn is_confined(name: LocalId, formula: &Expr) -> bool {
     match &formula.kind {
         ExprKind::And(items) => items.iter().any(|item| is_confined(name, item)),
         ExprKind::Or(items) => !items.is_empty() && items.iter().all(|item| is_confined(name, item)),
-        ExprKind::In(element, _) | ExprKind::SubsetEq(element, _) => is_name(element),
+        ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) => {
+            is_name(element) && !expr::mentions_free(set, name)
+        }
         // A written `<=>` has no plain variable as an operand, so this is `=` on Booleans.
         ExprKind::Equal(left, right) | ExprKind::Iff(left, right) => {
             (is_name(left) && !expr::mentions_free(right, name))

@@ -126,7 +126,7 @@ fn sum_over_argument(
         _ => None,
     };
     let (element, summand, base) =
-        match_sum_body(program, &unfold_all(program, body), *local, &call_argument)?;
+        match_sum_body(program, operator, &unfold_all(program, body), *local, &call_argument)?;
     Some(SumDefinition {
         params: params.to_vec(),
         is_unprimed: false,
@@ -162,7 +162,9 @@ fn sum_over_parameter(
             }
             _ => None,
         };
-        if let Some((element, summand, base)) = match_sum_body(program, &body, *local, &call_argument) {
+        if let Some((element, summand, base)) =
+            match_sum_body(program, operator, &body, *local, &call_argument)
+        {
             let (params, position) = (params.to_vec(), Some(position));
             return Some(SumDefinition {
                 params,
@@ -221,6 +223,7 @@ fn subset_domain(domain: &Expr) -> Option<SubsetDomain> {
 /// `call_argument` returns the set argument if an expression is a recursive call.
 fn match_sum_body(
     program: &Program,
+    operator: OperatorId,
     body: &Expr,
     set: LocalId,
     call_argument: &dyn Fn(&Expr) -> Option<Expr>,
@@ -250,7 +253,9 @@ fn match_sum_body(
         Expr::new(ExprKind::Arithmetic(Arithmetic::Add, left, right), Sort::Int, span)
     })?;
     let summand = expr::replace(&summand, taken, &name);
-    let calls_itself = |e: &Expr| expr::any(e, &mut |part| call_argument(part).is_some());
+    // A call with other arguments need not terminate.
+    let calls_itself =
+        |e: &Expr| expr::any(e, &mut |it| matches!(it.kind, ExprKind::Apply(id, ..) if id == operator));
     let mentions = |e: &Expr| expr::mentions_free(e, set) || calls_itself(e);
     (!mentions(&summand) && !mentions(base)).then(|| (element, summand, base.clone()))
 }

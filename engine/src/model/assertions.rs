@@ -1,0 +1,46 @@
+//! Finds the `Assert`s that a model check would evaluate, and that no proof covers.
+
+use std::collections::BTreeSet;
+
+use lang::config::Config;
+use lang::resolved::{Expr, ExprKind};
+use lang::source::Span;
+use lang::typed::FactKind;
+
+use super::ParsedSpec;
+use crate::model_check;
+
+/// The first `Assert` that a line of the configuration or a theorem depends on. Those of the assumptions are
+/// evaluated before any state.
+pub(super) fn find_assertion(spec: &ParsedSpec, config: &Config) -> Option<Span> {
+    let module =
+        model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config).ok()?.module;
+
+    let single = [&config.specification, &config.init, &config.next, &config.view];
+    let lists = [
+        &config.invariants,
+        &config.properties,
+        &config.constraints,
+        &config.action_constraints,
+        &config.possible,
+    ];
+    let named = single.into_iter().flatten().chain(lists.into_iter().flatten());
+    let mut names: Vec<&str> = named.map(|name| name.text.as_str()).collect();
+    if !names.is_empty() && config.specification.is_none() && config.next.is_none() {
+        names.extend(if module.names.contains_key("Spec") { &["Spec"][..] } else { &["Init", "Next"] });
+    }
+
+    let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+    let mut pending: Vec<&Expr> = names.iter().filter_map(|name| module.names.get(*name)).collect();
+    pending.extend(theorems.map(|fact| &fact.statement));
+    let (mut seen, mut spans) = (BTreeSet::new(), BTreeSet::new());
+    while let Some(expr) = pending.pop() {
+        if let ExprKind::Apply(id, ..) = expr.kind {
+            let def = &module.defs[id];
+            spans.extend((def.builtin.as_deref() == Some("TLC!Assert")).then_some(expr.span));
+            pending.extend(seen.insert(id).then_some(&def.body));
+        }
+        expr.kind.for_each_child(|child| pending.push(child));
+    }
+    spans.first().copied()
+}
