@@ -4,6 +4,7 @@ mod bench;
 mod checks;
 mod mutants;
 mod package;
+mod resolver;
 mod scale;
 mod survivors;
 mod systems;
@@ -27,6 +28,8 @@ cargo xtask bless  accept the current snapshots, and rewrite the baselines and t
 cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
+cargo xtask resolver [TLA2TOOLS N [FIRST_SEED]] compare name resolution with TLC, or with its recorded answers
+cargo xtask resolver record TLA2TOOLS record those answers again, after a change of the generator
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
 cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
 cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
@@ -55,6 +58,7 @@ fn main() -> ExitCode {
         ["systems", command @ ..] => systems::systems(command),
         ["bench"] => bench::bench(&root()),
         ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
+        ["resolver", args @ ..] => resolver::resolver(args),
         ["scale", obligations @ ..] => scale::scale(obligations),
         ["generate", sizes @ ..] => scale::generate(sizes),
         ["package", folder] => package::package(folder),
