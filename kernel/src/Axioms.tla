@@ -43,6 +43,12 @@ SubsetSize(S, T) ==
               /\ Cardinality(S) =< Cardinality(T)
               /\ Cardinality(S) = Cardinality(T) => Part(T, S)]
 
+OneMore(S, T) ==
+  [on |-> <<Cardinality(S), Cardinality(T)>>,
+   fact |-> IsFiniteSet(S) /\ (\A x, y \in T \ S : x = y) =>
+              /\ IsFiniteSet(T) /\ Cardinality(T) =< Cardinality(S) + 1
+              /\ ~Part(S, T) => Cardinality(T) =< Cardinality(S)]
+
 Pigeonhole(S, T, W) ==
   [on |-> <<Cardinality(S), Cardinality(T), Cardinality(W)>>,
    fact |-> /\ IsFiniteSet(W) /\ Cardinality(S) + Cardinality(T) > Cardinality(W)
@@ -78,6 +84,19 @@ Least(S) ==
    fact |-> /\ S # {} /\ S \subseteq Int
             /\ IsFiniteSet(S) \/ S \subseteq Nat \/ \E n \in Int : \A x \in S : n =< x
             => \E m \in S : \A x \in S : m =< x]
+
+Remainder(i, n) ==
+  [on |-> <<i % n>>,
+   fact |-> i \in Int /\ n \in Nat /\ n > 0 =>
+              /\ i % n \in 0..(n - 1)
+              /\ -n =< i /\ i < 0 => i % n = i + n
+              /\ 0 =< i /\ i < n => i % n = i
+              /\ n =< i /\ i < n + n => i % n = i - n]
+
+NearRemainders(i, j, n) ==
+  [on |-> <<i % n, j % n>>,
+   fact |-> i \in Int /\ j \in Int /\ n \in Nat /\ n > 0 /\ i =< j /\ j =< i + n =>
+              (j % n) - (i % n) \in {j - i, j - i - n}]
 
 Power(a, n) ==
   [on |-> <<a ^ n>>,

@@ -73,6 +73,8 @@ pub enum Rule {
     WellFounded,
     /// The recursive definition terminates. The formula is a measure, a function of its parameters.
     Recursion,
+    /// The recursive definitions with this name are sums over finite sets, and have the laws of those.
+    Sum,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
     Instantiation,
 }
@@ -129,6 +131,7 @@ pub enum TailRule {
 /// How to query the solver for one goal.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Attempt {
     /// The names of the hypotheses and axioms to assert, in addition to those with [`crate::Role::Premise`].
     pub using: Vec<String>,
@@ -138,6 +141,9 @@ pub struct Attempt {
     /// Whether predicates with quantifiers are expanded, rather than kept as symbols with defining axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfold: bool,
+    /// Whether the laws of finiteness and of greatest members are asserted, and remainders are left to their axioms.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub laws: bool,
     /// Which terms trigger the instantiation of quantifiers.
     pub triggers: Triggers,
     /// Whether zero and the successor of each integer in the query also instantiate quantifiers.

@@ -159,6 +159,15 @@ enum Subject {
     Inherited(usize),
 }
 
+/// A recursive definition `call == body`.
+struct Definition {
+    call: Term,
+    params: Vec<Term>,
+    body: Term,
+    /// Whether it is written `f[x \in S] == e`.
+    is_function: bool,
+}
+
 impl<'a> Checker<'a> {
     fn new(loaded: &'a Loaded, kernel: &'a Kernel<'_>) -> Result<Self, LoadError> {
         let module = &loaded.module;
@@ -189,14 +198,15 @@ impl<'a> Checker<'a> {
 
     /// Applies a step. It has succeeded if [`Discharged::open`] is empty.
     pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
-        let subject = self.subject(&step.subject).filter(|_| step.rule != Rule::Recursion);
-        let result = self.reduce(step, subject).map(|(goals, statement)| {
+        let subject =
+            self.subject(&step.subject).filter(|_| !matches!(step.rule, Rule::Recursion | Rule::Sum));
+        let result = self.reduce(step, subject).map(|(goals, statements)| {
             let Self { loaded, translator, discharger, .. } = self;
             let discharged = discharger.discharge(&goals, advisor, &mut |text, scope| {
                 formula(loaded, translator, text, scope).map(as_value)
             });
             if discharged.open.is_empty() {
-                self.known.push(statement);
+                self.known.extend(statements);
                 self.n_goals += discharged.n_goals;
             }
             discharged
@@ -216,19 +226,30 @@ impl<'a> Checker<'a> {
         result
     }
 
-    /// Reduces a step to its goals. Also returns the statement that is valid if all of them are.
-    fn reduce(&mut self, step: &Step, subject: Option<Subject>) -> Result<(Vec<Goal>, Statement), String> {
+    /// Reduces a step to its goals. Also returns the statements that are valid if all of them are.
+    fn reduce(
+        &mut self,
+        step: &Step,
+        subject: Option<Subject>,
+    ) -> Result<(Vec<Goal>, Vec<Statement>), String> {
         let (loaded, name) = (self.loaded, step.subject.as_str());
         let first = step.formulas.first().map_or("", String::as_str);
-        if step.rule == Rule::Recursion {
-            return self.recursion(name, first);
+        match step.rule {
+            Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
+            Rule::Sum => return self.sums(name).map(|laws| (Vec::new(), laws)),
+            _ => {}
         }
+
         let subject = subject.ok_or_else(|| format!("there is no theorem `{name}`"))?;
         let theorem = self.translator.closed(self.expr(subject))?;
         let mut statement = Statement::new(name, &theorem)?;
+        if matches!(step.rule, Rule::Induction | Rule::Deduction) {
+            statement.require_stability();
+        }
+
         let mut goals = match (step.rule, statement.is_temporal) {
             (Rule::Instantiation, _) => {
-                return self.check_instance(subject, &theorem).map(|()| (Vec::new(), statement));
+                return self.check_instance(subject, &theorem).map(|()| (Vec::new(), vec![statement]));
             }
             (Rule::WellFounded, _) => {
                 let measure = &mut |scope: &[Term]| formula(loaded, &mut self.translator, first, scope);
@@ -236,6 +257,9 @@ impl<'a> Checker<'a> {
             }
             (Rule::Deduction, false) => {
                 let types = self.state_predicates(&step.formulas, false)?;
+                if let Some(other) = types.iter().find(|it| !rules::is_type_premise(&it.formula)) {
+                    return Err(format!("`{}` is not a type premise", other.name));
+                }
                 if !types.is_empty() && self.is_contradictory(types.clone()) {
                     return Err("the type premises contradict each other".to_owned());
                 }
@@ -258,29 +282,50 @@ impl<'a> Checker<'a> {
         };
         let translate = &mut |text: &str, scope: &[Term]| formula(loaded, &mut self.translator, text, scope);
         goals.extend(rules::liveness(&statement, &self.known, &step.liveness, translate)?);
-        Ok((goals, statement))
+        Ok((goals, vec![statement]))
     }
 
     /// Reduces a step with [`Rule::Recursion`] to the goals that the definition `name` terminates, and its
     /// equation.
     fn recursion(&mut self, name: &str, measure: &str) -> Result<(Vec<Goal>, Statement), String> {
+        let id =
+            self.recursive_definitions(name).next().ok_or_else(|| format!("`{name}` is not recursive"))?;
+        let Definition { call, params, body, is_function } = self.definition(id)?;
+        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
+        let [termination, equation] = rules::recursion(&call, &params, &body, is_function, measure)?;
+        Ok((rules::deduction(&termination, &self.known), equation))
+    }
+
+    /// The laws of a step with [`Rule::Sum`].
+    fn sums(&mut self, name: &str) -> Result<Vec<Statement>, String> {
+        let mut laws = Vec::new();
+        for id in self.recursive_definitions(name) {
+            let Definition { call, params, body, is_function } = self.definition(id)?;
+            laws.extend(rules::sum_laws(&call, &params, &body, is_function).into_iter().flatten());
+        }
+        if laws.is_empty() { Err(format!("`{name}` is not a sum")) } else { Ok(laws) }
+    }
+
+    fn recursive_definitions<'n>(&self, name: &'n str) -> impl Iterator<Item = DefId> + use<'a, 'n> {
+        let defs = &self.loaded.module.defs;
+        defs.ids().filter(move |id| defs[*id].recursive && defs[*id].name == name)
+    }
+
+    /// Translates a recursive definition.
+    fn definition(&mut self, id: DefId) -> Result<Definition, String> {
         let Loaded { module, sources, .. } = self.loaded;
-        let is_meant = |id: &DefId| module.defs[*id].recursive && module.defs[*id].name == name;
-        let id = module.defs.ids().find(is_meant).ok_or_else(|| format!("`{name}` is not recursive"))?;
-        // The rule treats other operators as given, so none of them may depend on this one.
+        // The rules treat other operators as given, so none of them may depend on this one.
         let is_mutual = |it| it != id && module.defs[it].recursive && callees(module, it).contains(&id);
         if callees(module, id).into_iter().any(is_mutual) {
             return Err("there is no rule for mutual recursion".to_owned());
         }
+
         let span = module.defs[id].span;
         let after_name = sources.files[span.file].text.get(span.end as usize..).unwrap_or_default();
         let params = self.translator.parameters(id);
         let (call, body) =
             (self.translator.call(id, params.clone())?, as_value(self.translator.body(id, &params)?));
-        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
-        let [termination, equation] =
-            rules::recursion(&call, &params, &body, after_name.trim_start().starts_with('['), measure)?;
-        Ok((rules::deduction(&termination, &self.known), equation))
+        Ok(Definition { call, params, body, is_function: after_name.trim_start().starts_with('[') })
     }
 
     /// Checks a step with [`Rule::Instantiation`]. A theorem that is valid in its module stays valid under a

@@ -82,8 +82,8 @@ pub struct Discharged {
 pub(crate) struct Discharger<'a> {
     solver: &'a dyn Solver,
     axioms: Vec<Hypothesis>,
-    /// One encoder for each value of [`Attempt::unfold`].
-    encoders: [Encoder; 2],
+    /// One encoder for each value of [`Attempt::unfold`] and of [`Attempt::laws`].
+    encoders: [[Encoder; 2]; 2],
     policy: &'a dyn TriggerPolicy,
 }
 
@@ -93,7 +93,9 @@ impl<'a> Discharger<'a> {
         policy: &'a dyn TriggerPolicy,
         axioms: Vec<Hypothesis>,
     ) -> Self {
-        Self { solver, axioms, encoders: [false, true].map(Encoder::new), policy }
+        let encoders =
+            [false, true].map(|unfolds| [false, true].map(|has_laws| Encoder::new(unfolds, has_laws)));
+        Self { solver, axioms, encoders, policy }
     }
 
     /// Tries the advisor's attempts for each goal, in rounds. `formula` translates the text of a witness.
@@ -149,7 +151,7 @@ impl<'a> Discharger<'a> {
         if goal.hypotheses.iter().any(|it| it.formula == goal.formula) {
             return true;
         }
-        let encoder = &mut self.encoders[0];
+        let encoder = &mut self.encoders[0][0];
         let Ok(claim) = encoder.encode(&goal.formula, false) else { return false };
         let mut same_name = goal.hypotheses.iter().filter(|it| it.name == goal.path[2]);
         claim.formula.operands("and").is_empty()
@@ -170,7 +172,7 @@ impl<'a> Discharger<'a> {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
         };
-        let encoder = &mut self.encoders[usize::from(attempt.unfold)];
+        let encoder = &mut self.encoders[usize::from(attempt.unfold)][usize::from(attempt.laws)];
         let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;
         Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
     }

@@ -151,6 +151,10 @@ pub(crate) fn int(value: i128) -> Term {
     Term::leaf(Op::Int(value))
 }
 
+pub(crate) fn is_integer(value: &Term) -> Term {
+    member(value, &Term::leaf(Op::Set(SetOp::Int)))
+}
+
 pub(crate) fn is_natural(value: &Term) -> Term {
     member(value, &Term::leaf(Op::Set(SetOp::Nat)))
 }

@@ -6,6 +6,8 @@ mod liveness;
 mod recursion;
 mod sequent;
 mod statement;
+mod sums;
+mod type_premises;
 mod violation;
 mod witness;
 
@@ -19,6 +21,8 @@ pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::{recursion, well_founded};
 use self::sequent::Sequent;
 pub(crate) use self::statement::{Part, Statement, conjuncts};
+pub(crate) use self::sums::sum_laws;
+pub(crate) use self::type_premises::is_type_premise;
 pub(crate) use self::witness::with_witness;
 use crate::logic::{and, truth};
 use crate::term::{Level, Term};

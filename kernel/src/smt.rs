@@ -7,6 +7,7 @@
 
 mod definitions;
 mod encode;
+mod laws;
 mod script;
 mod tree;
 

@@ -3,7 +3,7 @@
 
 use crate::Result;
 use crate::binding::{bind, open, open_fresh, prime};
-use crate::logic::{binary, member, not, or};
+use crate::logic::{and, binary, implies, member, not, or, unary};
 use crate::smt::instances;
 use crate::term::{Level, Op, Term};
 
@@ -67,6 +67,17 @@ impl Statement {
         Ok(this)
     }
 
+    /// Strengthens each conclusion `[](P => []Q)` to `[](P => Q)` and `[][P => P']`, which induction can prove.
+    pub(crate) fn require_stability(&mut self) {
+        let (name, conclusions) = (&self.name, &mut self.conclusions);
+        self.liveness.retain(|conclusion| {
+            let mut splitter = Splitter::default();
+            let is_safety = splitter.split(name, &with_stability(conclusion, false));
+            conclusions.extend(splitter.parts.into_iter().filter(|_| is_safety));
+            !is_safety
+        });
+    }
+
     /// The highest TLA+ level of its premises and conclusions.
     pub(crate) fn level(&self) -> Level {
         self.premises
@@ -112,6 +123,32 @@ pub(super) fn top_conjuncts(formula: &Term) -> Vec<Term> {
         inner.args.iter().flat_map(top_conjuncts).collect()
     } else {
         vec![inner.clone()]
+    }
+}
+
+/// A formula that implies this one. Only positive positions are rewritten.
+fn with_stability(formula: &Term, is_always: bool) -> Term {
+    let formula = formula.unlabeled();
+    match (&formula.op, &formula.args[..]) {
+        _ if formula.level < Level::Temporal => formula.clone(),
+        (Op::And, items) => and(items.iter().map(|item| with_stability(item, is_always))),
+        (Op::Always, [inner]) => unary(Op::Always, &with_stability(inner, true)),
+        (Op::Forall, [domain, body]) => {
+            let (variable, body) = open_fresh(body);
+            binary(Op::Forall, domain, &bind(&variable, &with_stability(&body, is_always)))
+        }
+        (Op::Or, [unless, inner]) if is_always && unless.level == Level::State => {
+            let lasting = top_conjuncts(inner).into_iter().map(|it| match &it.args[..] {
+                [predicate] if it.op == Op::Always && predicate.level <= Level::State => predicate.clone(),
+                _ => it,
+            });
+            let (lasting, premise) = (and(lasting), not(unless));
+            if lasting.level > Level::State {
+                return formula.clone();
+            }
+            and([implies(&premise, lasting), implies(&premise, prime(&premise))])
+        }
+        _ => formula.clone(),
     }
 }
 

@@ -3,10 +3,11 @@
 
 use std::rc::Rc;
 
+use super::laws;
 use crate::binding::{name_of, open};
 use crate::logic::{
-    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_natural, make,
-    member, not, or, triggered, truth, unary,
+    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_integer,
+    is_natural, make, member, not, or, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Symbol, Term};
 
@@ -94,8 +95,8 @@ pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term
 }
 
 /// The defining axiom of a value or predicate that the encoding replaces with an uninterpreted symbol, for
-/// all values of the quantified variables in it.
-pub(super) fn axiom(term: &Term) -> Term {
+/// all values of the quantified variables in it. `has_laws` adds the formulas of [`super::laws`].
+pub(super) fn axiom(term: &Term, has_laws: bool) -> Term {
     let named = &Term::new(Op::Opaque, vec![term.clone()]);
     let args = &term.args;
     let anything = &Term::leaf(Op::Anything);
@@ -115,16 +116,17 @@ pub(super) fn axiom(term: &Term) -> Term {
                 direction(term, named),
                 and(elements),
                 binary(Op::Subset, named, named),
+                and(has_laws.then(|| laws::finiteness(term, named))),
             ])
         }
         Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
         Op::Choose => {
-            let is_chosen = and([member(named, &args[0]), open(&args[1], named)]);
-            if is_outside_a_set(term) {
-                is_chosen
-            } else {
-                implies(&make(Op::Exists, args.clone()), is_chosen)
-            }
+            let has_witness = match laws::has_extreme(term).filter(|_| has_laws) {
+                Some(condition) => condition,
+                None if is_outside_a_set(term) => truth(true),
+                None => make(Op::Exists, args.clone()),
+            };
+            implies(&has_witness, laws::is_chosen(term, named))
         }
         Op::Function => {
             let value = |x: &Term| {
@@ -146,7 +148,6 @@ pub(super) fn axiom(term: &Term) -> Term {
         }
         // The encoder turns `term` into SMT arithmetic inside a comparison, and leaves `named` a symbol.
         Op::Arithmetic(name) if *name != "^" => {
-            let is_integer = |x: &Term| member(x, &Term::leaf(Op::Set(SetOp::Int)));
             let divisor = (name.len() > 1).then(|| binary(Op::Less, &int(0), &args[1]));
             let value =
                 [is_integer(named), binary(Op::LessEqual, named, term), binary(Op::LessEqual, term, named)];

@@ -11,7 +11,7 @@ use super::definitions::{axiom, instances, membership, open_all};
 use super::tree::{Smt, TRIGGER};
 use crate::Result;
 use crate::binding::open;
-use crate::logic::{binder, member, not};
+use crate::logic::{binder, implies, member, not, unary};
 use crate::term::{Op, SetOp, Symbol, Term};
 
 /// The limit on the size of one encoded formula.
@@ -29,6 +29,8 @@ pub(crate) struct Encoded {
 pub(crate) struct Encoder {
     /// Whether an [`Op::Call`] is expanded, rather than encoded as a predicate symbol.
     unfolds: bool,
+    /// See [`crate::certificate::Attempt::laws`].
+    has_laws: bool,
     formulas: IndexMap<(Term, bool), Result<Rc<Encoded>>>,
     axioms: IndexMap<Term, Term>,
     /// The symbol of each unexpanded predicate. Predicates whose bodies have the same encoding share one.
@@ -48,8 +50,8 @@ struct Walk<'a> {
 }
 
 impl Encoder {
-    pub(crate) fn new(unfolds: bool) -> Self {
-        Self { unfolds, ..Self::default() }
+    pub(crate) fn new(unfolds: bool, has_laws: bool) -> Self {
+        Self { unfolds, has_laws, ..Self::default() }
     }
 
     /// Encodes a hypothesis, or the negation of a goal.
@@ -66,7 +68,7 @@ impl Encoder {
 
     /// The defining axiom of a term in [`Encoded::named`].
     pub(super) fn axiom(&mut self, named: &Term) -> Term {
-        self.axioms.entry(named.clone()).or_insert_with(|| axiom(named)).clone()
+        self.axioms.entry(named.clone()).or_insert_with(|| axiom(named, self.has_laws)).clone()
     }
 
     /// The predicate symbol for an [`Op::Call`], which is given without arguments.
@@ -177,6 +179,15 @@ impl Walk<'_> {
         if part != whole || !is_positive {
             conjuncts.push(self.forall(part, &|x| member(x, whole), is_positive)?);
         }
+        if self.encoder.has_laws
+            && is_positive
+            && part != whole
+            && !matches!(whole.op, Op::Set(SetOp::Nat | SetOp::Int))
+        {
+            // This follows from the inclusion.
+            let [whole, part] = [whole, part].map(|set| unary(Op::IsFinite, set));
+            conjuncts.push(self.formula(&implies(&whole, part), true)?);
+        }
         Ok(Smt::junction(true, conjuncts))
     }
 
@@ -211,7 +222,7 @@ impl Walk<'_> {
         self.count()?;
         match term.op {
             Op::Int(value) => Ok(Smt::Number(value)),
-            Op::Arithmetic(name @ ("+" | "-" | "*" | "div" | "mod")) => {
+            Op::Arithmetic(name @ ("+" | "-" | "*" | "div" | "mod")) if !self.is_left_to_axioms(term) => {
                 let operands = [self.number(&term.args[0], guards)?, self.number(&term.args[1], guards)?];
                 // TLA+ defines `\div` and `%` for positive divisors, where they agree with SMT-LIB.
                 if name.len() > 1 {
@@ -225,6 +236,11 @@ impl Walk<'_> {
                 Ok(Smt::builtin("toint", [value]))
             }
         }
+    }
+
+    /// Whether a term is a remainder that would make arithmetic nonlinear, and that has axioms instead.
+    fn is_left_to_axioms(&self, term: &Term) -> bool {
+        self.encoder.has_laws && term.op == Op::Arithmetic("mod") && !term.args[1].is_literal()
     }
 
     fn values(&mut self, terms: &[Term]) -> Result<Vec<Smt>> {

@@ -103,6 +103,7 @@ impl Advisor for Portfolio<'_> {
                 attempts.push(Attempt {
                     using: using.iter().chain(extra).cloned().collect(),
                     witness: witness.clone(),
+                    laws: tactic != Tactic::Guards && needs_laws(goal, using),
                     unfold: tactic == Tactic::Unfolded,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
@@ -157,6 +158,14 @@ impl Portfolio<'_> {
     }
 }
 
+/// Whether a query counts a set, chooses a member or takes a remainder.
+fn needs_laws(goal: &GoalView<'_>, using: &[String]) -> bool {
+    let is_used = |it: &&&Hypothesis| it.role == Role::Premise || using.contains(&it.name);
+    let mut formulas = goal.hypotheses.iter().filter(is_used).map(|it| &it.formula).chain([goal.formula]);
+    formulas
+        .any(|it| ["IsFinite", "Cardinality", "Choose", "%"].iter().any(|name| symbols(it).contains(*name)))
+}
+
 /// The definition that a conjunct belongs to.
 fn definition(conjunct: &str) -> &str {
     conjunct.split('.').next().unwrap_or_default()
@@ -178,9 +187,13 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_cited = cited.cites(name, is_primed);
         // The kernel's own hypotheses have no label.
         let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
-        let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {name}"));
+        let recursive = name.strip_prefix("sum ").unwrap_or(name);
+        let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
+            Role::Constant if name.starts_with("order ") => {
+                selection > Selection::Core || goal.path[0] != "step"
+            }
             _ if is_cited || name == "tail" || selection == Selection::All => true,
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
             Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection == Selection::Before => true,
@@ -208,7 +221,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
         _ => symbols(&axiom.formula)
             .iter()
-            .any(|symbol| mentions(symbol) && (is_counting || symbol == "Len" || symbol == "^")),
+            .any(|symbol| mentions(symbol) && (is_counting || ["Len", "^", "%"].contains(&symbol.as_str()))),
     };
     let axioms = goal.hypotheses.iter().copied().filter(|it| it.role == Role::Axiom).filter(is_relevant);
     let names: BTreeSet<&str> = selected.into_iter().chain(axioms).map(|it| it.name.as_str()).collect();

@@ -94,9 +94,11 @@ impl Search<'_, '_> {
         let outline = self.outline;
         let brief = Portfolio { cores: &[], witnesses: &[], is_brief: true };
         for (name, measures) in &outline.recursions {
-            let _ = measures.iter().any(|measure| {
-                self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
-            });
+            // The defining equation of a sum would only unfold it without end.
+            let _ = self.step(name, Rule::Sum, &[], brief).is_ok()
+                || measures.iter().any(|measure| {
+                    self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
+                });
         }
         let mut unconfirmed = BTreeSet::new();
         for theorem in &outline.theorems {

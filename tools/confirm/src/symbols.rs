@@ -28,6 +28,7 @@ fn symbol_name(term: &Term) -> Option<String> {
         Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
         Op::Set(SetOp::Sequences) => "Len".to_owned(),
         Op::Arithmetic("^") => "^".to_owned(),
+        Op::Arithmetic("mod") if !matches!(term.args[1].op, Op::Int(_)) => "%".to_owned(),
         _ => return None,
     })
 }

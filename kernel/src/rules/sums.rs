@@ -1,0 +1,227 @@
+//! The laws of a sum over a finite set, for a recursive definition of the form
+//! `Sum(S) == IF S = {} THEN b ELSE LET x == CHOOSE x \in S : TRUE IN e(x) + Sum(S \ {x})`.
+//!
+//! Sound: if `S` is finite, the recursion ends. If also `b` and each `e(x)` are integers, its value is `b` plus the
+//! sum of all `e(x)`, whatever the order, since addition of integers is commutative and associative. The laws are
+//! those of finite sums of integers. The definition holds in every state, so they hold for all values of the
+//! state variables too.
+
+use indexmap::IndexMap;
+
+use super::{Part, Statement};
+use crate::binding::{name_of, open_fresh, substitute};
+use crate::logic::{
+    and, apply, binary, binder, enumeration, equal, forall, implies, int, is_integer, make, member, not, or,
+    truth, unary,
+};
+use crate::term::{Op, SetOp, Term};
+
+/// A sum, in terms of its variables.
+#[derive(Clone)]
+struct Sum {
+    /// The parameters of the definition, among them `set`.
+    variables: Vec<Term>,
+    set: Term,
+    /// The recursive call with these variables as its arguments.
+    value: Term,
+    /// The condition under which `value` has a defining equation, besides the finiteness of `set`.
+    guard: Term,
+    base: Term,
+    /// The term that is added for `element`.
+    summand: Term,
+    element: Term,
+}
+
+/// The laws of the definition `call == body` with these parameters, if it is a sum: those of equality, and those
+/// of order.
+pub(crate) fn sum_laws(
+    call: &Term,
+    params: &[Term],
+    body: &Term,
+    is_function: bool,
+) -> Option<[Statement; 2]> {
+    let sum = match (&body.op, &body.args[..]) {
+        // `sum[S \in SUBSET D] == ...` is defined if `D` is finite.
+        (Op::Function, [domain, value]) if is_function && domain.op == Op::Set(SetOp::Powerset) => {
+            let ((set, body), whole) = (open_fresh(value), &domain.args[0]);
+            let guard = and([unary(Op::IsFinite, whole), binary(Op::Subset, &set, whole)]);
+            let variables = [params, std::slice::from_ref(&set)].concat();
+            Sum::recognize(&call.op, &apply(call, &set), &variables, &set, &body, guard)
+        }
+        _ if is_function => None,
+        _ => params.iter().find_map(|set| Sum::recognize(&call.op, call, params, set, body, truth(true))),
+    }?;
+
+    let (first, second) = (sum.renamed(), sum.renamed());
+    let statement = |kind: &str, laws: [Term; 2]| {
+        let conclusions = laws.map(|formula| Part { name: String::new(), is_always: false, formula }).into();
+        Statement { name: format!("{kind} {}", name_of(call)), conclusions, ..Statement::default() }
+    };
+    Some([
+        statement(
+            "sum",
+            [law(&[&first], first.is_number()), law(&[&first, &second], first.differs_little(&second))],
+        ),
+        statement(
+            "order",
+            [law(&[&first], first.is_bounded()), law(&[&first, &second], first.is_at_most(&second))],
+        ),
+    ])
+}
+
+/// A formula about some sums, for all values of their variables for which they are defined.
+fn law(sums: &[&Sum], formula: Term) -> Term {
+    let variables: Vec<Term> = sums.iter().flat_map(|sum| sum.variables.clone()).collect();
+    let body = implies(&and(sums.iter().map(|sum| sum.is_defined())), formula);
+    let triggers = sums.iter().map(|sum| sum.value.clone());
+    forall(&variables, Term::new(Op::Trigger, [body].into_iter().chain(triggers).collect()))
+}
+
+impl Sum {
+    /// Matches `value == body` as a sum over `set`. `operator` is that of the recursive definition.
+    fn recognize(
+        operator: &Op,
+        value: &Term,
+        variables: &[Term],
+        set: &Term,
+        body: &Term,
+        guard: Term,
+    ) -> Option<Self> {
+        let (Op::If, [condition, then, otherwise]) = (&body.op, &body.args[..]) else { return None };
+        let is_empty =
+            |it: &Term| [equal(set, &enumeration(&[])), equal(&enumeration(&[]), set)].contains(it);
+        let (base, step) = match condition {
+            _ if is_empty(condition) => (then, otherwise),
+            _ if is_empty(&not(condition)) => (otherwise, then),
+            _ => return None,
+        };
+
+        let chosen = step.subterms().into_iter().find(|it| is_any_member(it, set))?;
+        let rest = binary(Op::Set(SetOp::Difference), set, &enumeration(std::slice::from_ref(&chosen)));
+        let recursive_call = substitute(value, &IndexMap::from([(set.clone(), rest)]));
+        let (Op::Arithmetic("+"), [left, right]) = (&step.op, &step.args[..]) else { return None };
+        let summand =
+            [(left, right), (right, left)].into_iter().find(|(_, other)| **other == recursive_call)?.0;
+
+        let element = Term::fresh("x");
+        let summand = substitute(summand, &IndexMap::from([(chosen, element.clone())]));
+        let is_recursive = |term: &Term| term.subterms().iter().any(|it| it.op == *operator);
+        let is_closed = |term: &Term| !is_recursive(term) && !term.subterms().contains(set);
+        let (variables, set, value, base) = (variables.to_vec(), set.clone(), value.clone(), base.clone());
+        (is_closed(&summand) && is_closed(&base) && !is_recursive(&guard)).then_some(Self {
+            variables,
+            set,
+            value,
+            guard,
+            base,
+            summand,
+            element,
+        })
+    }
+
+    /// A copy with new variables, which also replace the state variables.
+    fn renamed(&self) -> Self {
+        let of_state = self.value.subterms().into_iter().filter(|it| matches!(it.op, Op::Variable(..)));
+        let old = self.variables.iter().cloned().chain(of_state);
+        let renaming: IndexMap<Term, Term> = old.map(|it| (it.clone(), Term::fresh(name_of(&it)))).collect();
+        let rename = |term: &Term| substitute(term, &renaming);
+        Self {
+            variables: renaming.values().cloned().collect(),
+            set: rename(&self.set),
+            value: rename(&self.value),
+            guard: rename(&self.guard),
+            base: rename(&self.base),
+            summand: rename(&self.summand),
+            element: self.element.clone(),
+        }
+    }
+
+    fn summand(&self, element: &Term) -> Term {
+        substitute(&self.summand, &IndexMap::from([(self.element.clone(), element.clone())]))
+    }
+
+    /// The contribution of any value: its summand if it is a member, and otherwise 0.
+    fn weight(&self, x: &Term) -> Term {
+        make(Op::If, vec![member(x, &self.set), self.summand(x), int(0)])
+    }
+
+    /// The sum without its base.
+    fn total(&self) -> Term {
+        arithmetic("-", &self.value, &self.base)
+    }
+
+    fn all(&self, formula: impl Fn(&Term) -> Term) -> Term {
+        binder(Op::Forall, &self.set, formula)
+    }
+
+    fn is_defined(&self) -> Term {
+        let has_numbers = self.all(|x| is_integer(&self.summand(x)));
+        and([self.guard.clone(), unary(Op::IsFinite, &self.set), is_integer(&self.base), has_numbers])
+    }
+
+    /// It is an integer, and equals its base if all summands are 0.
+    fn is_number(&self) -> Term {
+        let are_zero = self.all(|x| same_number(&self.summand(x), &int(0)));
+        and([is_integer(&self.value), implies(&are_zero, equal(&self.value, &self.base))])
+    }
+
+    /// Summands of one sign bound it, and equal summands make it a product.
+    fn is_bounded(&self) -> Term {
+        let is_bounded = |order: &dyn Fn(&Term, &Term) -> Term| {
+            let bounds =
+                and([order(&int(0), &self.total()), self.all(|x| order(&self.summand(x), &self.total()))]);
+            implies(&self.all(|x| order(&int(0), &self.summand(x))), bounds)
+        };
+        let is_product = self.all(|x| {
+            let product = arithmetic("*", &unary(Op::Cardinality, &self.set), &self.summand(x));
+            implies(
+                &self.all(|y| equal(&self.summand(x), &self.summand(y))),
+                same_number(&self.total(), &product),
+            )
+        });
+        and([is_bounded(&at_most), is_bounded(&|a, b| at_most(b, a)), is_product])
+    }
+
+    /// If the weights in two sums differ for at most two values, the totals differ as these weights do.
+    fn differs_little(&self, other: &Self) -> Term {
+        let (a, b) = (Term::fresh("a"), Term::fresh("b"));
+        let differs = |x: &Term| not(&same_number(&self.weight(x), &other.weight(x)));
+        let is_covered = |x: &Term| or([equal(x, &a), equal(x, &b), not(&differs(x))]);
+        let are_all = and([self.all(is_covered), other.all(is_covered)]);
+        let rest =
+            |sum: &Self| arithmetic("-", &sum.total(), &arithmetic("+", &sum.weight(&a), &sum.weight(&b)));
+
+        let has_equation = and([are_all.clone(), same_number(&rest(self), &rest(other))]);
+        let has_third = and([differs(&a), differs(&b), not(&are_all)]);
+        let witnesses = and([not(&equal(&a, &b)), or([has_equation, has_third])]);
+        not(&forall(&[a.clone(), b.clone()], not(&witnesses)))
+    }
+
+    /// Smaller weights give a smaller total.
+    fn is_at_most(&self, other: &Self) -> Term {
+        let is_lighter = |x: &Term| at_most(&self.weight(x), &other.weight(x));
+        implies(&and([self.all(is_lighter), other.all(is_lighter)]), at_most(&self.total(), &other.total()))
+    }
+}
+
+/// Whether a term is `CHOOSE x \in set : TRUE` or `CHOOSE x : x \in set`.
+fn is_any_member(term: &Term, set: &Term) -> bool {
+    if term.op != Op::Choose || term.n_loose > 0 {
+        return false;
+    }
+    let (x, condition) = open_fresh(&term.args[1]);
+    and([member(&x, &term.args[0]), condition]) == member(&x, set)
+}
+
+fn arithmetic(operator: &'static str, left: &Term, right: &Term) -> Term {
+    binary(Op::Arithmetic(operator), left, right)
+}
+
+fn at_most(left: &Term, right: &Term) -> Term {
+    binary(Op::LessEqual, left, right)
+}
+
+/// Equality of integers, in the form that the solver's arithmetic sees.
+fn same_number(left: &Term, right: &Term) -> Term {
+    and([at_most(left, right), at_most(right, left)])
+}
