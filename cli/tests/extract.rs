@@ -1,7 +1,9 @@
 //! `paxprove extract`: the example of the book, and that nothing is written unless everything is proved.
 
 use std::fs;
+use std::path::Path;
 
+use crate::false_proofs::write_model;
 use crate::program;
 
 const SPEC: &str = include_str!("../../specs/classics/two_phase_commit.pax");
@@ -34,4 +36,48 @@ fn a_false_theorem_prevents_extraction() {
         extract("extract-false", &SPEC.replace("/\\ yes = Participants\n  /\\ phase'", "/\\ phase'"));
     assert_eq!((code, library), (1, None), "{text}");
     assert!(text.ends_with("NOT EXTRACTED: some theorem is not proved\n"), "{text}");
+}
+
+/// `Alone` is an invariant of `Careful`, but not of `Spec`.
+const DOOR: &str = r#"CONSTANT Guest
+VARIABLES msgs, knocked, inside
+vars == <<msgs, knocked, inside>>
+Init == msgs = {} /\ knocked = [g \in Guest |-> FALSE] /\ inside = {}
+Knock(g) == /\ knocked' = [knocked EXCEPT ![g] = TRUE]
+            /\ msgs' = msgs \cup {[type |-> "knock", from |-> g]}
+            /\ UNCHANGED inside
+Admit == \E m \in msgs : inside' = inside \cup {m.from} /\ UNCHANGED <<msgs, knocked>>
+AdmitFirst == inside = {} /\ Admit
+Spec == Init /\ [][Admit \/ \E g \in Guest : Knock(g)]_vars
+Careful == Init /\ [][AdmitFirst \/ \E g \in Guest : Knock(g)]_vars
+Alone == \A g, h \in inside : g = h
+"#;
+
+#[test]
+fn only_the_specification_that_is_proved_is_extracted() {
+    let config = "SPECIFICATION Careful\nCONSTANT Guest = {g1, g2}\nINVARIANT Alone";
+    for (theorem, config, error) in [
+        ("", config, "the configuration states `Alone` of another specification than `Spec`"),
+        ("THEOREM Safe == Careful => []Alone", "", "`Safe` is not about `Spec`"),
+    ] {
+        let file = write_model("extract-other", &format!("{DOOR}{theorem}"), config);
+        let out = Path::new(&file).with_file_name("out");
+        let extract_only = |spec: &str| {
+            program::run(&[
+                "extract",
+                &file,
+                "--out",
+                &out.to_string_lossy(),
+                "--search",
+                "1",
+                "--spec",
+                spec,
+            ])
+        };
+
+        let (code, text) = extract_only("Spec");
+        assert!(code == 2 && text.contains(error) && !out.exists(), "{text}");
+        let (code, text) = extract_only("Careful");
+        assert!(code == 0 && out.join("src/lib.rs").exists(), "{text}");
+    }
 }

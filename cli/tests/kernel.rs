@@ -5,7 +5,11 @@
 use std::fs;
 use std::path::Path;
 
-use crate::program::{folder, paxprove, run};
+use serde_json::json;
+
+use crate::default_kernel::HALF_CONFIRMED;
+use crate::false_proofs::{CHECK_INV, write_model};
+use crate::program::{folder, module, paxprove, run};
 
 const COUNTER: &str = r"CONSTANT N
 VARIABLE x
@@ -35,7 +39,7 @@ fn a_saved_certificate_is_checked_against_the_source() {
     let folder = folder("certificate");
     let file = &write_module(&folder, COUNTER);
     let saved = &folder.join("proof.json").display().to_string();
-    assert_outcome(&[file, "--certificate", saved], 0, "PROVED: 1 theorem, confirmed by the kernel");
+    assert_outcome(&[file, "--certificate", saved], 0, "1 assumption added; confirmed by the kernel");
     let confirm = ["confirm", file, "--certificate", saved];
     assert_outcome(
         &confirm,
@@ -65,18 +69,44 @@ fn a_liveness_theorem_is_confirmed() {
 
 #[test]
 fn a_theorem_without_a_rule_in_the_kernel_is_proved_but_not_confirmed() {
-    let folder = folder("unconfirmed");
-    let file = &write_module(
-        &folder,
-        "INSTANCE FiniteSets\nLEMMA Plain == 1 < 2\nLEMMA Finite == \\A S \\in SUBSET (1..5) : IsFiniteSet(S)",
-    );
-    assert_outcome(&[file], 0, "PROVED: 2 theorems");
+    let file = &module("unconfirmed", HALF_CONFIRMED);
     assert_outcome(
         &[file, "--kernel"],
         3,
-        "kernel: confirmed 1 of 2 theorems; not confirmed: Finite\nNOT CONFIRMED",
+        "kernel: confirmed 1 of 2 theorems; not confirmed: Hard\nNOT CONFIRMED",
     );
     assert_outcome(&[file, "--kernel", "--format", "short"], 3, "warning[not-confirmed]");
     let (_, json) = run(&[file, "--kernel", "--format", "json"]);
     assert!(json.contains("\"kernel\"") && !json.contains("\"verified\": true"), "{json}");
+}
+
+#[test]
+fn a_certificate_must_cover_the_configured_model() {
+    let saved = &folder("covering-proof").join("proof.json").display().to_string();
+    // Without the axiom, the certificate assumes the configured value.
+    for (axiom, error) in [
+        ("", "it assumes `Room = 4`, which is false there"),
+        (r"AXIOM Small == Room \in 0..4", "`Small` is false of the configured model"),
+    ] {
+        let body = format!(
+            "EXTENDS Integers\nCONSTANT Room\n{axiom}\nVARIABLE n\nInit == n = 0\n\
+             Next == n < Room /\\ n' = n + 1\nInv == n \\in 0..4"
+        );
+        let with_room =
+            |room: u32| write_model("covering", &body, &format!("{CHECK_INV}CONSTANT Room = {room}"));
+        assert_outcome(&[&with_room(4), "--certificate", saved], 0, "confirmed by the kernel");
+        assert_outcome(&["confirm", &with_room(4), "--certificate", saved], 0, "\nCONFIRMED");
+        assert_outcome(&["confirm", &with_room(9), "--certificate", saved], 2, error);
+    }
+}
+
+#[test]
+fn a_certificate_cannot_pass_off_the_theorem_as_a_type_premise() {
+    let folder = folder("premise");
+    let file = &write_module(&folder, "VARIABLE x\nTHEOREM Small == x < 3");
+    let step = json!({"subject": "Small", "rule": "deduction", "formulas": ["x < 3"]});
+    let certificate = json!({"paxprove_certificate": 1, "modules": [{"module": "Example", "steps": [step]}]});
+    let saved = &folder.join("proof.json").display().to_string();
+    fs::write(saved, certificate.to_string()).unwrap();
+    assert_outcome(&["confirm", file, "--certificate", saved], 3, "`(x < 3)` is not a type premise");
 }

@@ -15,6 +15,7 @@ fn values(parameter: &str) -> &'static str {
         "s" => "{<<>>, <<7>>, <<7, 8, 9>>}",
         "a" => "1..3",
         "n" => "0..3",
+        "i" | "j" => "-4..7",
         _ => "-1..3",
     }
 }
@@ -56,5 +57,18 @@ fn every_axiom_is_true_and_a_weakened_premise_is_noticed() {
     assert_eq!(
         false_ones(&kernel::AXIOMS.replace("> Cardinality(W)\n", ">= Cardinality(W)\n")),
         ["Pigeonhole"]
+    );
+}
+
+#[test]
+fn a_slip_in_an_axiom_about_counting_or_remainders_is_noticed() {
+    let slipped = kernel::AXIOMS
+        .replace("~Part(S, T) => Cardinality(T)", "Part(S, T) => Cardinality(T)")
+        .replace("i < n + n =>", "i =< n + n =>")
+        .replace("j =< i + n =>", "j =< i + n + 1 =>");
+    let false_ones = evaluate(&slipped).into_iter().filter(|(_, value)| *value == Some(Value::Bool(false)));
+    assert_eq!(
+        false_ones.map(|(name, _)| name).collect::<Vec<_>>(),
+        ["OneMore", "Remainder", "NearRemainders"]
     );
 }

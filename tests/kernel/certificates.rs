@@ -6,7 +6,7 @@ use confirm::search::search;
 use confirm::triggers::Selective;
 use engine::driver::Front;
 use engine::stop::Stop;
-use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step};
+use kernel::certificate::{Attempt, Certificate, FORMAT, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
 use tests::{Setup, local_solving, prove, read, read_file, root, shared_cache};
 
@@ -164,4 +164,139 @@ fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
     let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps };
     let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
     assert_eq!(replay(&front, &certificate), Ok(vec!["Small".to_owned()]));
+}
+
+const SUM: &str = r"RECURSIVE Sum(_, _)
+Sum(f, S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \in S : TRUE IN f[x] + Sum(f, S \ {x})";
+
+/// Asserts that the kernel confirms each claim, and that the same certificate does not confirm the false
+/// twin in which the second text is replaced by the third.
+fn assert_twins_are_not_confirmed(definitions: &str, cases: &[[&str; 3]]) {
+    let with_claim = |claim: &str| {
+        example(&format!(
+            "---- MODULE Example ----\nEXTENDS Integers, FiniteSets\nCONSTANTS A, B, N\n{definitions}\n\
+             LEMMA Claim == {claim}\n===="
+        ))
+    };
+    for &[claim, old, new] in cases {
+        let (front, certificate) = certify(with_claim(claim));
+        assert_eq!(replay(&front, &certificate), Ok(Vec::new()), "{claim}");
+        let twin = claim.replace(old, new);
+        assert_eq!(replay(&with_claim(&twin), &certificate), Ok(vec!["Claim".to_owned()]), "{twin}");
+    }
+}
+
+#[test]
+fn laws_of_finiteness() {
+    let cases = [
+        [r"IsFiniteSet(A) /\ IsFiniteSet(B) => IsFiniteSet(A \X B)", "IsFiniteSet(B)", "B # {}"],
+        [r"IsFiniteSet(A) /\ IsFiniteSet(B) => IsFiniteSet([A -> B])", "IsFiniteSet(A)", "A # {}"],
+        [r"N \in Nat => \A S \in SUBSET (1..N) : IsFiniteSet(S)", "(1..N)", "Nat"],
+        [r"IsFiniteSet(A) => IsFiniteSet(A \cap B)", r"\cap", r"\cup"],
+        [r"IsFiniteSet(A) => IsFiniteSet(A \ B)", r"A \ B", r"B \ A"],
+        [
+            r"IsFiniteSet(A) /\ (\A S \in A : IsFiniteSet(S)) => IsFiniteSet(UNION A)",
+            "IsFiniteSet(S)",
+            "S # {}",
+        ],
+        [r"IsFiniteSet(A) => Cardinality({<<x, N>> : x \in A}) =< Cardinality(A)", "=<", "<"],
+    ];
+    assert_twins_are_not_confirmed("", &cases);
+}
+
+#[test]
+fn laws_of_counted_filters() {
+    let claim = r"IsFiniteSet(A) /\ N \in A /\ B \in [A -> 0..1] /\ B[N] = 0 =>
+        Cardinality({x \in A : [B EXCEPT ![N] = 1][x] = 1}) = Cardinality({x \in A : B[x] = 1}) + 1";
+    assert_twins_are_not_confirmed(
+        "",
+        &[[claim, "B[N] = 0", "B[N] >= 0"], [claim, "IsFiniteSet(A)", "A # {}"]],
+    );
+}
+
+#[test]
+fn laws_of_remainders() {
+    let cases = [
+        [r"N \in Nat /\ N > 0 => \A i \in Int : i % N \in 0..(N - 1)", "N > 0", "N >= 0"],
+        [r"N \in Nat /\ N > 0 => \A i, j \in Int : i < j /\ j < i + N => i % N # j % N", "j < i", "j =< i"],
+    ];
+    assert_twins_are_not_confirmed("", &cases);
+}
+
+#[test]
+fn laws_of_greatest_and_least_members() {
+    let greatest =
+        r"A \subseteq Nat /\ A # {} /\ IsFiniteSet(A) => (CHOOSE m \in A : \A x \in A : x =< m) \in A";
+    let least = r"A \subseteq Nat /\ A # {} => (CHOOSE m \in A : \A x \in A : m =< x) \in A";
+    let by_key = r"IsFiniteSet(A) /\ A # {} /\ B \in [A -> Nat] =>
+        (CHOOSE m \in A : \A x \in A : B[x] =< B[m]) \in A";
+    let cases = [
+        [greatest, "IsFiniteSet(A)", r"0 \in A"],
+        [greatest, "A # {}", r"0 \notin A"],
+        [greatest, "x =< m", "x < m"],
+        [greatest, r"\A x \in A", r"\A x \in Nat"],
+        [least, "Nat", "Int"],
+        [by_key, "B[m]", "B[m] - 1"],
+        [by_key, "Nat", "STRING"],
+    ];
+    assert_twins_are_not_confirmed("", &cases);
+}
+
+#[test]
+fn laws_of_sums() {
+    let changed = r"IsFiniteSet(A) /\ N \in A /\ B \in [A -> Nat] =>
+        Sum([B EXCEPT ![N] = @ + 1], A) = Sum(B, A) + 1";
+    let cases = [
+        [r"IsFiniteSet(A) /\ B \in [A -> Nat] => Sum(B, A) \in Nat", "IsFiniteSet(A)", "A # {}"],
+        [r"IsFiniteSet(A) /\ N \in A /\ B \in [A -> Nat] => B[N] =< Sum(B, A)", "Nat", "Int"],
+        [changed, r"N \in A", r"N \notin A"],
+        [changed, "@ + 1", "@ + 2"],
+    ];
+    assert_twins_are_not_confirmed(SUM, &cases);
+}
+
+#[test]
+fn a_type_premise_only_gives_shapes() {
+    let front = example("VARIABLES x, r\nTHEOREM Same == x \\in Int => x + 0 = x\n");
+    let outcome = |premise: &str| {
+        let using = vec!["premise".to_owned()];
+        let attempt = Attempt { using, depth: [8, 30], rlimit: 60_000, ..Attempt::default() };
+        let step = Step {
+            subject: "Same".to_owned(),
+            rule: Rule::Deduction,
+            formulas: vec![premise.to_owned()],
+            liveness: Vec::new(),
+            hints: [("state.Same".to_owned(), attempt)].into(),
+        };
+        let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };
+        let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
+        let report = check(&confirm::source(&front), &certificate, &InProcess, &Selective).expect(premise);
+        report.theorems[0].outcome.clone()
+    };
+
+    for shape in [
+        r"x \in Int",
+        r"r = [a |-> r.a] /\ r.a \in BOOLEAN",
+        r"r = [k \in DOMAIN r |-> r[k]] /\ \A k \in DOMAIN r : r[k] \in Int",
+        r"\A m \in r : m \in Int \/ m \in BOOLEAN",
+    ] {
+        assert!(outcome(shape).is_ok_and(|premises| !premises.is_empty()), "{shape}");
+    }
+    for other in [
+        "x > 0",
+        "x = r",
+        r"x \in Nat",
+        r"x \notin Int",
+        r"x + 1 \in Int",
+        r"x \in Int /\ x > 0",
+        r"x \in Int \/ x > 0",
+        r"r[x] \in Int",
+        r"\A m \in r : FALSE",
+        r"\A m \in Nat : r[m] \in Int",
+        "r = [a |-> r.b]",
+        r"r = [k \in DOMAIN r |-> 0]",
+        r"r = [k \in Nat |-> r[k]]",
+    ] {
+        assert!(outcome(other).expect_err(other).contains("is not a type premise"), "{other}");
+    }
 }
