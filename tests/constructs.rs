@@ -58,7 +58,7 @@ fn support_status(construct: &Construct) -> String {
         let codes: Vec<String> = refused.iter().map(|code| format!("`{code}`")).collect();
         return codes.join(", ");
     }
-    let run = run(&construct.example, None);
+    let run = run(&construct.example);
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
     if theorems.into_iter().any(|verdict| verdict.status == TheoremStatus::Proved) {
         return "supported".to_owned();

@@ -8,6 +8,7 @@ use tests::{diagnose_example, examples, files, read_file, root};
 const WITHOUT_EXAMPLE: &[&str] = &[
     "deadlock",
     "false-assumption",
+    "false-fact",
     "file-encoding",
     "file-too-large",
     "implicit-assumption",

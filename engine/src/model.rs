@@ -272,6 +272,11 @@ impl ConfiguredModel {
         check.get_or_init(run).clone()
     }
 
+    /// Whether a brief check finds that the configured model violates a theorem of its module.
+    pub fn violates(&self, theorem: &typed::Fact, solving: &Solving<'_>) -> bool {
+        theorems::find_violation(self, theorem, solving).is_some()
+    }
+
     /// Evaluates formulas about the constants on the configured model; `None` for one that cannot be
     /// evaluated.
     pub fn evaluate(&self, formulas: &[String]) -> Vec<Option<bool>> {

@@ -14,7 +14,7 @@ use lang::typed::{ConstantId, Expr, ExprKind, Fact, FactKind, OperatorId};
 use vcgen::decompose::Decomposition;
 
 use self::growth::Growth;
-use self::sizes::{Sizing, visit_reachable};
+use self::sizes::{Sizing, containers_of_sizes, is_constant, visit_reachable};
 use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
 use crate::driver::Run;
 use crate::model::family::Family;
@@ -101,6 +101,8 @@ pub struct Scopes<'r> {
     /// The conjuncts of the assumptions and axioms that the user wrote.
     written: Vec<Expr>,
     sizing: Sizing,
+    /// See [`containers_of_sizes`].
+    containers: BTreeSet<ConstantId>,
     /// The facts of the theorems that are proved.
     proved: Vec<usize>,
 }
@@ -125,7 +127,8 @@ impl<'r> Scopes<'r> {
             decomposition,
             family: run.front.model.as_ref().map(|model| model.family()),
             written,
-            sizing: Sizing::of(module),
+            sizing: Sizing::with_capacities(module),
+            containers: containers_of_sizes(module),
             proved: proved.map(|(plan, _)| plan.fact).collect(),
         })
     }
@@ -149,6 +152,7 @@ impl<'r> Scopes<'r> {
         let program = &self.decomposition.program;
         let module = &program.module;
         let (mut constants, mut applied, mut operators) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+        let mut windows = Vec::new();
         visit_reachable(module, theorems.iter().map(|fact| &module.facts[*fact].statement), |expr| {
             if let ExprKind::Constant(id) = expr.kind {
                 constants.insert(id);
@@ -156,26 +160,41 @@ impl<'r> Scopes<'r> {
                 applied.insert(id);
             } else if let ExprKind::Apply(id, ..) = expr.kind {
                 operators.insert(id);
+            } else if let ExprKind::Range(low, _) = &expr.kind
+                && is_constant(module, expr)
+                && !constants_of(module, low).is_empty()
+            {
+                windows.push(expr);
             }
         });
 
         let assumed = self.assumed(theorems);
         let (fixed, growth) = (self.fixed_constants(&assumed), Growth::under(program, &assumed));
+        let narrow = windows.into_iter().filter(|range| !growth.may_grow(range));
+        let of_narrow_windows: BTreeSet<ConstantId> =
+            narrow.flat_map(|it| constants_of(module, it)).collect();
+
         let mut scope = Scope::default();
-        for id in constants.into_iter().filter(|id| !self.is_atom(*id)) {
+        for id in constants.union(&applied).copied().filter(|id| !self.is_atom(*id)) {
             let constant = &module.constants[id];
+            let is_value = !applied.contains(&id);
+            let has_sizes = self.containers.contains(&id) || (!is_value && is_collection(&constant.sort));
+            let has_sizes = has_sizes || (self.sizing.constants.contains(&id) && is_compound(&constant.sort));
             let is_number = constant.sort == Sort::Int && self.sizing.constants.contains(&id);
-            let is_size = is_number || is_collection(&constant.sort);
+            let is_size = is_value && (is_number || is_collection(&constant.sort));
+            let is_limited =
+                of_narrow_windows.contains(&id) || (has_sizes && self.may_limit_parts(&assumed, id));
+
             let list = match (is_size, fixed.contains(&id)) {
-                (false, true) => continue,
+                (false, true) if !has_sizes => continue,
+                (_, true) => &mut scope.fixed,
+                _ if is_limited => &mut scope.bounded,
                 (false, false) => &mut scope.free,
-                (true, true) => &mut scope.fixed,
                 (true, false) if growth.is_unbounded(id) => &mut scope.unbounded,
                 (true, false) => &mut scope.bounded,
             };
             list.push(constant.name.clone());
         }
-        scope.free.extend(applied.into_iter().map(|id| module.constants[id].name.clone()));
 
         for id in operators.into_iter().filter(|id| self.is_bound_size(*id)) {
             let operator = &module.operators[id];
@@ -186,6 +205,17 @@ impl<'r> Scopes<'r> {
             }
         }
         scope
+    }
+
+    /// Whether an assumption may bound the fields or values of a constant: it mentions a number above 1.
+    fn may_limit_parts(&self, assumed: &[Expr], id: ConstantId) -> bool {
+        let module = &self.decomposition.program.module;
+        let mut may_limit = false;
+        let about_it = assumed.iter().filter(|formula| constants_of(module, formula).contains(&id));
+        visit_reachable(module, about_it, |part| {
+            may_limit |= matches!(part.kind, ExprKind::Int(number) if number > 1);
+        });
+        may_limit
     }
 
     /// The formulas about constants under which these theorems are proved.
@@ -239,7 +269,8 @@ impl<'r> Scopes<'r> {
     fn is_bound_size(&self, id: OperatorId) -> bool {
         let operator = &self.decomposition.program.module.operators[id];
         let is_number = operator.body.sort == Sort::Int && self.sizing.operators.contains(&id);
-        (is_number || is_collection(&operator.body.sort))
+        let has_sizes = is_compound(&operator.body.sort) && self.sizing.operators.contains(&id);
+        (is_number || has_sizes || is_collection(&operator.body.sort))
             && self.family.is_some_and(|family| family.keeps(&operator.name))
     }
 }
@@ -251,6 +282,10 @@ fn is_collection(sort: &Sort) -> bool {
             false
         }
     }
+}
+
+fn is_compound(sort: &Sort) -> bool {
+    matches!(sort, Sort::Tuple(_) | Sort::Record(_))
 }
 
 fn is_infinite(set: &Expr) -> bool {

@@ -102,4 +102,8 @@ Power(a, n) ==
   [on |-> <<a ^ n>>,
    fact |-> a \in Nat /\ a > 0 /\ n \in Nat =>
               a ^ n \in Nat /\ a ^ n > 0 /\ a ^ n = IF n = 0 THEN 1 ELSE a * a ^ (n - 1)]
+
+PositivePower(a, n) ==
+  [on |-> <<a ^ n>>,
+   fact |-> a \in Int /\ n \in Nat /\ n > 0 => a ^ n \in Int /\ a ^ n = IF n = 1 THEN a ELSE a * a ^ (n - 1)]
 =============================================================================

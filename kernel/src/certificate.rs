@@ -141,7 +141,10 @@ pub struct Attempt {
     /// Whether predicates with quantifiers are expanded, rather than kept as symbols with defining axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfold: bool,
-    /// Whether the laws of finiteness and of greatest members are asserted, and remainders are left to their axioms.
+    /// Whether the query says which constructed sets and which subsets are finite.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub finiteness: bool,
+    /// Whether a `CHOOSE` of a greatest or least member has its law, and remainders are left to their axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub laws: bool,
     /// Which terms trigger the instantiation of quantifiers.

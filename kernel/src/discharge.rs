@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::Result;
 use crate::certificate::Attempt;
 use crate::rules::{Goal, Hypothesis, Role, with_witness};
-use crate::smt::{Encoder, TriggerPolicy, script};
+use crate::smt::{Encoder, Encoding, TriggerPolicy, script};
 use crate::term::Term;
 
 /// The maximum number of queries in memory at once.
@@ -82,8 +82,7 @@ pub struct Discharged {
 pub(crate) struct Discharger<'a> {
     solver: &'a dyn Solver,
     axioms: Vec<Hypothesis>,
-    /// One encoder for each value of [`Attempt::unfold`] and of [`Attempt::laws`].
-    encoders: [[Encoder; 2]; 2],
+    encoders: BTreeMap<Encoding, Encoder>,
     policy: &'a dyn TriggerPolicy,
 }
 
@@ -93,9 +92,7 @@ impl<'a> Discharger<'a> {
         policy: &'a dyn TriggerPolicy,
         axioms: Vec<Hypothesis>,
     ) -> Self {
-        let encoders =
-            [false, true].map(|unfolds| [false, true].map(|has_laws| Encoder::new(unfolds, has_laws)));
-        Self { solver, axioms, encoders, policy }
+        Self { solver, axioms, encoders: BTreeMap::new(), policy }
     }
 
     /// Tries the advisor's attempts for each goal, in rounds. `formula` translates the text of a witness.
@@ -151,7 +148,7 @@ impl<'a> Discharger<'a> {
         if goal.hypotheses.iter().any(|it| it.formula == goal.formula) {
             return true;
         }
-        let encoder = &mut self.encoders[0][0];
+        let encoder = self.encoders.entry(Encoding::default()).or_default();
         let Ok(claim) = encoder.encode(&goal.formula, false) else { return false };
         let mut same_name = goal.hypotheses.iter().filter(|it| it.name == goal.path[2]);
         claim.formula.operands("and").is_empty()
@@ -172,7 +169,9 @@ impl<'a> Discharger<'a> {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
         };
-        let encoder = &mut self.encoders[usize::from(attempt.unfold)][usize::from(attempt.laws)];
+        let encoding =
+            Encoding { unfolds: attempt.unfold, has_laws: attempt.laws, has_finiteness: attempt.finiteness };
+        let encoder = self.encoders.entry(encoding).or_insert_with(|| Encoder::new(encoding));
         let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;
         Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
     }

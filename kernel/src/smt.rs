@@ -12,7 +12,7 @@ mod script;
 mod tree;
 
 pub(crate) use definitions::instances;
-pub(crate) use encode::Encoder;
+pub(crate) use encode::{Encoder, Encoding};
 pub(crate) use script::script;
 pub use tree::{Smt, TRIGGER};
 

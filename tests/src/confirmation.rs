@@ -39,6 +39,8 @@ impl Advisor for Everything {
             Attempt {
                 using,
                 triggers,
+                laws: has_axioms,
+                finiteness: has_axioms,
                 depth: [8, 30],
                 rlimit: if has_axioms { 150_000 } else { 60_000 },
                 ..Attempt::default()

@@ -6,13 +6,17 @@
 //! theorem must be annotated. A *block* is the text of an example; one without a header is the body of a
 //! module that extends `Integers`.
 
-use engine::driver::Run;
+use std::path::Path;
+
+use engine::driver::{self, Run, Until};
+use engine::load::{LoadedModule, load_text};
+use engine::resources::StageTimes;
 use engine::verdict::TheoremStatus;
 
-use crate::{Setup, prove, read, render_run, root, shared_cache};
+use crate::{Setup, prove, render_run, root, shared_cache, twin_models};
 
-/// A small budget for runs with theorems that must not be proved. The other runs use the default budget.
-const RLIMIT: u32 = 200_000;
+/// The file name of an example.
+pub const FILE: &str = "Example.pax";
 
 /// The expected results of an example.
 pub struct Expectations {
@@ -78,18 +82,24 @@ struct Refusal {
     rendered: String,
 }
 
-/// Proves an example, with the default budget unless `rlimit` is given.
-pub fn run(block: &str, rlimit: Option<u32>) -> Run {
-    prove(
-        read("Example.pax", &module(block), &[root().join("stdlib"), root().join("tests/soundness/modules")]),
-        // A retry asks the same query again, so it cannot expose an unsound encoding.
-        &Setup { rlimit, may_retry: rlimit.is_none(), cache: Some(shared_cache()), ..Setup::default() },
-    )
+/// Proves an example. False theorems get the same budget as true ones.
+pub fn run(block: &str) -> Run {
+    let front = driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations);
+    prove(front, &Setup { cache: Some(shared_cache()), ..Setup::default() })
+}
+
+/// Parses an example.
+///
+/// # Panics
+/// If a module that it uses cannot be read.
+pub fn load(block: &str) -> LoadedModule {
+    let folders = [root().join("stdlib"), root().join("tests/soundness/modules")];
+    load_text(FILE, module(block), &folders).expect("readable files")
 }
 
 /// Returns the name and status of each theorem.
-fn theorem_statuses(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
-    let run = run(block, rlimit);
+fn theorem_statuses(block: &str) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
+    let run = run(block);
     if run.front.has_errors() {
         let codes = run.front.diagnostics.iter().map(|diagnostic| diagnostic.code.0.to_owned()).collect();
         return Err(Refusal { codes, rendered: render_run(&run) });
@@ -113,16 +123,16 @@ fn theorem_statuses(block: &str, rlimit: Option<u32>) -> Result<Vec<(String, The
 ///
 /// False theorems are attempted one at a time, so that the others cannot hide an unsound proof. If they are few,
 /// they are also attempted together, to check that proofs from other false theorems do not count.
+/// Each is also attempted [as a TLC model](twin_models).
 pub fn problems(block: &str) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
-        let codes =
-            theorem_statuses(block, Some(RLIMIT)).err().map(|refusal| refusal.codes).unwrap_or_default();
+        let codes = theorem_statuses(block).err().map(|refusal| refusal.codes).unwrap_or_default();
         let missing = expected.refused.iter().filter(|code| !codes.contains(code));
         return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }
     let mut problems = Vec::new();
-    let mut compare = |block: &str, rlimit: Option<u32>| match theorem_statuses(block, rlimit) {
+    let mut compare = |block: &str| match theorem_statuses(block) {
         Ok(found) => {
             for (name, status) in &found {
                 if expected.not_proved.contains(name) && *status == TheoremStatus::Proved {
@@ -139,15 +149,19 @@ pub fn problems(block: &str) -> Vec<String> {
         }
     };
     let mut attempted: Vec<(String, TheoremStatus)> = Vec::new();
+    let mut as_models = Vec::new();
     if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
-        compare(block, Some(RLIMIT));
+        compare(block);
     }
     for name in &expected.not_proved {
         let others: Vec<String> =
             expected.not_proved.iter().filter(|other| *other != name).cloned().collect();
-        attempted.extend(compare(&without_theorems(block, &others), Some(RLIMIT)));
+        let alone = without_theorems(block, &others);
+        attempted.extend(compare(&alone));
+        as_models.extend(twin_models::problem(&alone, name));
     }
-    let only_true = compare(&without_theorems(block, &expected.not_proved), None);
+    let only_true = compare(&without_theorems(block, &expected.not_proved));
+    problems.extend(as_models);
     for name in &expected.proved {
         match only_true.iter().find(|(found, _)| found == name) {
             Some((_, TheoremStatus::Proved)) => {}

@@ -3,6 +3,7 @@
 //! Each suite is a file next to this crate's `src`, with its data in a folder of the same name.
 
 pub mod browser;
+pub mod campaign;
 pub mod confirmation;
 pub mod cross_check;
 pub mod edits;
@@ -10,6 +11,7 @@ pub mod expectations;
 pub mod random_specs;
 pub mod scale;
 pub mod stripped;
+pub mod twin_models;
 pub mod untyped;
 
 use std::path::{Path, PathBuf};

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::{ALL, Problem, build_program, cargo, package, root, run, systems, target, tidy};
+use crate::{ALL, Problem, build_program, cargo, package, resolver, root, run, systems, target, tidy};
 
 /// The tests that `quick` leaves to `ci`, by a part of their names.
 const SLOW_TESTS: &[&str] = &[
@@ -12,6 +12,7 @@ const SLOW_TESTS: &[&str] = &[
     "book::",
     "broken::",
     "browser::",
+    "campaign::",
     "cache::shared",
     "cache_faults::",
     "constructs::the_table",
@@ -86,6 +87,7 @@ pub(crate) fn ci() -> Result<(), Problem> {
     let cache = [("PAXPROVE_TEST_CACHE", &*cache.to_string_lossy())];
     test(&skipping(LONG_TESTS), &[&COMPARE_SNAPSHOTS[..], &cache].concat())?;
 
+    resolver::check_recorded()?;
     systems::check_briefly()?;
     package::trial()
 }

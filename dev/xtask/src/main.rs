@@ -38,6 +38,7 @@ cargo xtask mutants [K/N] check that the tests detect each mutant of paxprove, o
 cargo xtask survivors check that `docs/soundness/survivors.md` lists all surviving mutants of the specs; slow
 cargo xtask screenshots DIR capture the HTML report, wide and narrow, light and dark; needs Chromium
 cargo xtask fuzz N run N mutated specs and small modules through the parser and the printer
+cargo xtask campaign [--mutants N] [--seed S] MODEL... check that no violated mutant of these TLC models is proved
 cargo xtask edits N check that N meaning-preserving edits of the specs cause no baseline regression
 cargo xtask differential N compare the prover with the evaluator on random specs with N obligations
 cargo xtask infer S run inference for S seconds each on protocols with missing or removed invariants
@@ -68,6 +69,7 @@ fn main() -> ExitCode {
         ["survivors"] => survivors::survivors(&root()),
         ["screenshots", folder] => screenshots(folder),
         ["fuzz", runs] => fuzz(runs),
+        ["campaign", args @ ..] => campaign(args),
         ["edits", n] => run_suite(&["that_change_nothing"], "PAXPROVE_EDITS", n),
         ["differential", n] => run_suite(&["differential::", "random_specs::"], "PAXPROVE_DIFFERENTIAL", n),
         ["infer", seconds] => run_suite(&["_get_", "--test-threads=1"], "PAXPROVE_INFER", seconds),
@@ -103,6 +105,26 @@ fn program() -> Result<PathBuf, Problem> {
 fn run_suite(filters: &[&str], variable: &str, value: &str) -> Result<(), Problem> {
     let options = ["--test", "suites", "--", "--nocapture"];
     cargo(&[&["test"], &ALL[..], &options, filters].concat(), &[(variable, value)])
+}
+
+/// Runs the mutation campaign on the given models.
+fn campaign(mut args: &[&str]) -> Result<(), Problem> {
+    let (mut n_mutants, mut seed) = ("25", "0");
+    loop {
+        match args {
+            ["--mutants", value, rest @ ..] => (n_mutants, args) = (value, rest),
+            ["--seed", value, rest @ ..] => (seed, args) = (value, rest),
+            [] => return Err(USAGE.to_owned()),
+            _ => break,
+        }
+    }
+
+    let mut lines = vec![n_mutants.to_owned(), seed.to_owned()];
+    for model in args {
+        let path = std::path::absolute(model).map_err(|error| format!("`{model}`: {error}"))?;
+        lines.push(path.to_string_lossy().into_owned());
+    }
+    run_suite(&["campaign::"], "PAXPROVE_CAMPAIGN", &lines.join("\n"))
 }
 
 /// Runs the fuzzer that does not need libFuzzer. `dev/fuzz/` is a separate workspace.

@@ -109,7 +109,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 21] = [
 ];
 
 /// The limit on the kernel's size in lines, including comments and axioms.
-const MAX_KERNEL_LINES: usize = 4_000;
+const MAX_KERNEL_LINES: usize = 5_500;
 /// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
 /// tree shares with the typed tree.
 const KERNEL_MAY_USE: [&str; 14] = [

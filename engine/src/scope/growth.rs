@@ -10,6 +10,7 @@
 
 use std::collections::BTreeMap;
 
+use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, ConstantId, Expr, ExprKind, LocalId, Quantifier};
 use vcgen::expr;
@@ -54,10 +55,15 @@ impl<'p> Growth<'p> {
         may_be_positive(&self.sums, id) == Some(true)
     }
 
-    /// Whether the magnitude of an expression is infinite, or increases with that of an unbounded constant.
+    /// Whether the magnitude of an expression is infinite, or can be arbitrarily large.
     pub(super) fn may_grow(&self, e: &Expr) -> bool {
         match self.rate(e) {
-            Some(Rate::Finite(rate)) => rate.increasing().any(|id| self.is_unbounded(id)),
+            Some(Rate::Finite(rate)) => {
+                // One more unknown stands for the magnitude of the expression.
+                let own = ConstantId::from_index(self.program.module.constants.len());
+                let sums = Linear::unknown(own).plus(-1, &rate).map(|sum| [&self.sums[..], &[sum]].concat());
+                sums.and_then(|sums| may_be_positive(&sums, own)) == Some(true)
+            }
             Some(Rate::Infinite) => true,
             None => false,
         }
@@ -94,7 +100,13 @@ impl<'p> Growth<'p> {
             ExprKind::Compare(_, left, right) => self.at_most(right, left),
             ExprKind::Equal(left, right) if is_positive => self.assume_equal(left, right),
             ExprKind::In(element, set) if is_positive => self.assume_member(element, set),
-            ExprKind::SubsetEq(part, whole) if is_positive => self.at_most(part, whole),
+            ExprKind::SubsetEq(part, whole) if is_positive => match &part.kind {
+                ExprKind::SetEnum(items) => items.iter().try_for_each(|item| self.assume_member(item, whole)),
+                _ => self.at_most(part, whole),
+            },
+            ExprKind::Equal(..) | ExprKind::In(..) | ExprKind::SubsetEq(..) if excludes_a_number(formula) => {
+                None
+            }
             // Outside a set such as `Nat \ 0..3`, few numbers are left.
             ExprKind::In(element, set) if element.sort == Sort::Int => {
                 matches!(self.rate(set)?, Rate::Finite(_)).then_some(())
@@ -122,7 +134,7 @@ impl<'p> Growth<'p> {
     fn assume_equal(&mut self, left: &Expr, right: &Expr) -> Option<()> {
         let is_empty = |e: &Expr| matches!(&e.kind, ExprKind::SetEnum(items) if items.is_empty());
         if matches!(left.kind, ExprKind::Intersect(..)) && is_empty(right) {
-            return Some(());
+            return (!excludes_a_number(left)).then_some(());
         }
 
         // All members of a set can equal something only if the set is small.
@@ -149,6 +161,15 @@ impl<'p> Growth<'p> {
                 self.assume_member(element, domain)?;
                 self.assume(&expr::substitute_one(self.program, condition, *local, element), true)
             }
+            ExprKind::Builtin(BuiltinSet::Nat) => {
+                self.rate(element).map_or(Some(()), |rate| self.require(ZERO(), rate))
+            }
+            ExprKind::Product(sets) => match &element.kind {
+                ExprKind::Tuple(items) => {
+                    items.iter().zip(sets).try_for_each(|(item, set)| self.assume_member(item, set))
+                }
+                _ => self.at_most(element, set),
+            },
             ExprKind::FunctionSet(domain, _) => {
                 self.require(self.rate(element)?, self.rate(domain)?)?;
                 let is_constant = matches!(element.kind, ExprKind::Constant(_));
@@ -263,4 +284,12 @@ impl<'p> Growth<'p> {
         }
         Some(Rate::Finite(sum))
     }
+}
+
+/// Whether a negative formula may keep a number out of a range that starts at 0 or 1, as `4 \notin 1..N` does.
+fn excludes_a_number(formula: &Expr) -> bool {
+    let is_large = |part: &Expr| matches!(part.kind, ExprKind::Int(number) if number > 1);
+    let is_of_range =
+        |part: &Expr| matches!(part.kind, ExprKind::Range(..) | ExprKind::Local(_) | ExprKind::Apply(..));
+    expr::any(formula, &mut |part| is_large(part)) && expr::any(formula, &mut |part| is_of_range(part))
 }

@@ -43,7 +43,7 @@ impl Linear {
     }
 
     /// The unknowns that have a positive coefficient.
-    pub(super) fn increasing(&self) -> impl Iterator<Item = ConstantId> {
+    fn increasing(&self) -> impl Iterator<Item = ConstantId> {
         self.0.iter().filter(|(_, coefficient)| **coefficient > 0).map(|(id, _)| *id)
     }
 

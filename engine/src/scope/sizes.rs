@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
 /// Calls `visit` on each part of a formula and of the definitions that it mentions.
@@ -32,6 +33,35 @@ pub(crate) fn statements(module: &Module) -> impl Iterator<Item = &Expr> {
     module.facts.iter().map(|fact| &fact.statement)
 }
 
+/// Whether an expression mentions neither a variable nor a bound name, which may stand for one.
+pub(crate) fn is_constant(module: &Module, expr: &Expr) -> bool {
+    let mut is_constant = true;
+    visit_reachable(module, [expr], |part| {
+        is_constant &= !matches!(part.kind, ExprKind::Variable(..) | ExprKind::Local(_));
+    });
+    is_constant
+}
+
+/// The constants of which a field or a value is the end of a range, as in `1..Size[n]`.
+pub(crate) fn containers_of_sizes(module: &Module) -> BTreeSet<ConstantId> {
+    let mut ranges = Vec::new();
+    visit_reachable(module, statements(module), |expr| {
+        ranges.extend(matches!(expr.kind, ExprKind::Range(..)).then_some(expr));
+    });
+
+    let mut containers = BTreeSet::new();
+    visit_reachable(module, ranges, |expr| match &expr.kind {
+        ExprKind::ConstantApply(id, _) => drop(containers.insert(*id)),
+        ExprKind::Index(whole, _) | ExprKind::Field(whole, ..) | ExprKind::Component(whole, _) => {
+            if let ExprKind::Constant(id) = whole.kind {
+                containers.insert(id);
+            }
+        }
+        _ => {}
+    });
+    containers
+}
+
 /// The names that the bounds of a range, the domain of a function or the type of a variable depend on.
 #[derive(Debug, Default)]
 pub(crate) struct Sizing {
@@ -41,7 +71,32 @@ pub(crate) struct Sizing {
 
 impl Sizing {
     pub(crate) fn of(module: &Module) -> Self {
-        let mut domains: Vec<&Expr> = Vec::new();
+        Self::including(module, Vec::new())
+    }
+
+    /// Also counts the numbers that are compared with the size of a part of the state, as in `Len(queue) < Room`.
+    pub(crate) fn with_capacities(module: &Module) -> Self {
+        let counts_state = |side: &Expr| {
+            let mut is_count = false;
+            visit_reachable(module, [side], |part| {
+                is_count |= matches!(part.kind, ExprKind::Len(_) | ExprKind::Cardinality(_));
+            });
+            is_count && !is_constant(module, side)
+        };
+
+        let mut capacities = Vec::new();
+        visit_reachable(module, statements(module), |expr| {
+            if let ExprKind::Compare(_, left, right) | ExprKind::Equal(left, right) = &expr.kind
+                && left.sort == Sort::Int
+            {
+                let sides = [(left, right), (right, left)].into_iter();
+                capacities.extend(sides.filter(|(count, _)| counts_state(count)).map(|(_, other)| other));
+            }
+        });
+        Self::including(module, capacities)
+    }
+
+    fn including<'m>(module: &'m Module, mut domains: Vec<&'m Expr>) -> Self {
         let mut arguments: BTreeMap<LocalId, Vec<&Expr>> = BTreeMap::new();
         let is_variable = |expr: &Expr| matches!(expr.kind, ExprKind::Variable(..));
         visit_reachable(module, statements(module), |expr| match &expr.kind {

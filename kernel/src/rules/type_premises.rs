@@ -43,7 +43,9 @@ fn is_copy(part: &Term, copy: &Term) -> bool {
             let (key, value) = open_fresh(body);
             *keys == domain(part) && value == apply(part, &key)
         }
-        (Op::Record(keys), values) => keys.iter().zip(values).all(|(key, value)| *value == apply(part, key)),
+        (Op::Record(keys), values) => {
+            !keys.is_empty() && keys.iter().zip(values).all(|(key, value)| *value == apply(part, key))
+        }
         _ => false,
     }
 }

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use super::laws;
+use super::{Encoding, laws};
 use crate::binding::{name_of, open};
 use crate::logic::{
     and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_integer,
@@ -95,8 +95,8 @@ pub(crate) fn instances(set: &Term, body: &dyn Fn(&Term) -> Term) -> Option<Term
 }
 
 /// The defining axiom of a value or predicate that the encoding replaces with an uninterpreted symbol, for
-/// all values of the quantified variables in it. `has_laws` adds the formulas of [`super::laws`].
-pub(super) fn axiom(term: &Term, has_laws: bool) -> Term {
+/// all values of the quantified variables in it. The encoding may add the formulas of [`super::laws`].
+pub(super) fn axiom(term: &Term, encoding: Encoding) -> Term {
     let named = &Term::new(Op::Opaque, vec![term.clone()]);
     let args = &term.args;
     let anything = &Term::leaf(Op::Anything);
@@ -116,12 +116,12 @@ pub(super) fn axiom(term: &Term, has_laws: bool) -> Term {
                 direction(term, named),
                 and(elements),
                 binary(Op::Subset, named, named),
-                and(has_laws.then(|| laws::finiteness(term, named))),
+                and(encoding.has_finiteness.then(|| laws::finiteness(term, named))),
             ])
         }
         Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
         Op::Choose => {
-            let has_witness = match laws::has_extreme(term).filter(|_| has_laws) {
+            let has_witness = match laws::has_extreme(term).filter(|_| encoding.has_laws) {
                 Some(condition) => condition,
                 None if is_outside_a_set(term) => truth(true),
                 None => make(Op::Exists, args.clone()),

@@ -24,13 +24,19 @@ pub(crate) struct Encoded {
     pub(super) named: IndexSet<Term>,
 }
 
+/// The settings of an [`crate::certificate::Attempt`] that choose among equivalent encodings.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Encoding {
+    /// Whether an [`Op::Call`] is expanded, rather than encoded as a predicate symbol.
+    pub(crate) unfolds: bool,
+    pub(crate) has_laws: bool,
+    pub(crate) has_finiteness: bool,
+}
+
 /// Encodes formulas, and caches the results.
 #[derive(Default)]
 pub(crate) struct Encoder {
-    /// Whether an [`Op::Call`] is expanded, rather than encoded as a predicate symbol.
-    unfolds: bool,
-    /// See [`crate::certificate::Attempt::laws`].
-    has_laws: bool,
+    encoding: Encoding,
     formulas: IndexMap<(Term, bool), Result<Rc<Encoded>>>,
     axioms: IndexMap<Term, Term>,
     /// The symbol of each unexpanded predicate. Predicates whose bodies have the same encoding share one.
@@ -50,8 +56,8 @@ struct Walk<'a> {
 }
 
 impl Encoder {
-    pub(crate) fn new(unfolds: bool, has_laws: bool) -> Self {
-        Self { unfolds, has_laws, ..Self::default() }
+    pub(crate) fn new(encoding: Encoding) -> Self {
+        Self { encoding, ..Self::default() }
     }
 
     /// Encodes a hypothesis, or the negation of a goal.
@@ -68,7 +74,7 @@ impl Encoder {
 
     /// The defining axiom of a term in [`Encoded::named`].
     pub(super) fn axiom(&mut self, named: &Term) -> Term {
-        self.axioms.entry(named.clone()).or_insert_with(|| axiom(named, self.has_laws)).clone()
+        self.axioms.entry(named.clone()).or_insert_with(|| axiom(named, self.encoding)).clone()
     }
 
     /// The predicate symbol for an [`Op::Call`], which is given without arguments.
@@ -138,7 +144,7 @@ impl Walk<'_> {
             }
             Op::IsFunction => Smt::builtin("isfun", self.values(args)?),
             Op::IsFinite => self.symbol(term)?,
-            Op::Call(_) if self.encoder.unfolds => {
+            Op::Call(_) if self.encoder.encoding.unfolds => {
                 return self.formula(&open_all(&args[0], |_, at| args[at + 1].clone()).1, is_positive);
             }
             Op::Call(_) => {
@@ -179,7 +185,7 @@ impl Walk<'_> {
         if part != whole || !is_positive {
             conjuncts.push(self.forall(part, &|x| member(x, whole), is_positive)?);
         }
-        if self.encoder.has_laws
+        if self.encoder.encoding.has_finiteness
             && is_positive
             && part != whole
             && !matches!(whole.op, Op::Set(SetOp::Nat | SetOp::Int))
@@ -240,7 +246,7 @@ impl Walk<'_> {
 
     /// Whether a term is a remainder that would make arithmetic nonlinear, and that has axioms instead.
     fn is_left_to_axioms(&self, term: &Term) -> bool {
-        self.encoder.has_laws && term.op == Op::Arithmetic("mod") && !term.args[1].is_literal()
+        self.encoder.encoding.has_laws && term.op == Op::Arithmetic("mod") && !term.args[1].is_literal()
     }
 
     fn values(&mut self, terms: &[Term]) -> Result<Vec<Smt>> {

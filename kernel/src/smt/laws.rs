@@ -1,11 +1,13 @@
 //! Laws that follow from the definitions by induction, and so are beyond the solver: which constructed sets are
-//! finite, and when a `CHOOSE` of a greatest or least member has a witness. Those that need no schema are in
+//! finite, how a filter's size changes, and when a `CHOOSE` of a greatest or least member has a witness. Those that need no schema are in
 //! `Axioms.tla`.
 
 use indexmap::IndexMap;
 
 use crate::binding::{open, open_fresh, substitute};
-use crate::logic::{and, binary, binder, implies, int, is_integer, member, not, or, truth, unary};
+use crate::logic::{
+    and, binary, binder, cases, equal, implies, int, is_integer, member, not, or, truth, unary,
+};
 use crate::term::{Op, SetOp, Term};
 
 /// A true formula that says when a constructed set is finite. `named` is equal to the set.
@@ -25,7 +27,29 @@ pub(super) fn finiteness(set: &Term, named: &Term) -> Term {
     let size = |it: &Term| unary(Op::Cardinality, it);
     let is_smaller =
         matches!(kind, SetOp::Image).then(|| binary(Op::LessEqual, &size(named), &size(&args[0])));
-    implies(&condition, and([is_finite(named)].into_iter().chain(is_smaller)))
+    let change = matches!(kind, SetOp::Filter).then(|| change_at_key(set, named)).flatten();
+    implies(&condition, and([is_finite(named)].into_iter().chain(is_smaller).chain(change)))
+}
+
+/// For a finite filter that mentions `[f EXCEPT ![k] = v]`: if it agrees with the same filter of `f` on all members
+/// but `k`, then their sizes differ only by `k`. That holds of any two finite sets.
+fn change_at_key(set: &Term, named: &Term) -> Option<Term> {
+    let update = set.args[1].subterms().into_iter().find(|it| it.op == Op::Except && it.n_loose == 0)?;
+    let (function, key) = (update.args[0].clone(), update.args[1].clone());
+    let before = &substitute(set, &IndexMap::from([(update, function)]));
+
+    let is_within = |part, whole| binder(Op::Forall, part, |x| or([equal(x, &key), member(x, whole)]));
+    let size = |it: &Term| unary(Op::Cardinality, it);
+    let is_one_more = |a, b| equal(&size(a), &binary(Op::Arithmetic("+"), &size(b), &int(1)));
+    let is_same = equal(&size(named), &size(before));
+    Some(implies(
+        &and([unary(Op::IsFinite, before), is_within(before, set), is_within(set, before)]),
+        cases(
+            &member(&key, set),
+            cases(&member(&key, before), is_same.clone(), is_one_more(named, before)),
+            cases(&member(&key, before), is_one_more(before, named), is_same),
+        ),
+    ))
 }
 
 /// For `CHOOSE x \in S : \A y \in S : key(y) =< key(x)`, a formula that implies that it has a witness: `S` is not

@@ -232,6 +232,18 @@ impl<'a> Resolver<'a> {
         matches!(found, ModuleRef::Top(_)) && self.module_parameters(found).is_empty()
     }
 
+    /// Whether instances of the current module would share its definitions.
+    pub(super) fn is_shared_by_instances(&self) -> bool {
+        let is_top = |module: &ast::Module| {
+            self.library.get(module.name.text.as_str()).is_some_and(|it| std::ptr::eq(*it, module))
+        };
+        !self.is_root()
+            && self
+                .open_modules
+                .last()
+                .is_some_and(|module| is_top(module) && self.is_closed(ModuleRef::Top(module)))
+    }
+
     /// `INSTANCE M WITH ...` at the top of a module.
     pub(super) fn instance(&mut self, instance: &'a ast::Instance, local: bool) {
         let prefix = self.scope.prefix.clone();
@@ -241,6 +253,7 @@ impl<'a> Resolver<'a> {
         };
         self.scope.open |= open;
         for (name, entry) in exports {
+            let entry = if local { self.copied_entry(entry) } else { entry };
             self.import(&name, Entry { local, ..entry }, instance.span);
         }
     }
@@ -286,6 +299,7 @@ impl<'a> Resolver<'a> {
         self.scope.leave(mark);
         let Some((mut exports, open)) = made else { return Meaning::Broken };
         for (name, entry) in &mut exports {
+            *entry = self.copied_entry(entry.clone());
             let original = self.overrides.originals.shift_remove(&(prefix.clone(), name.clone()));
             if let Some(meaning) = self.override_at(&site, name, entry.span).or(original) {
                 entry.meaning = meaning;

@@ -73,6 +73,8 @@ pub(super) struct Overrides<'a> {
     model_values: IndexMap<String, ConstantId>,
     /// The replaced definitions that instances export, by the instance's prefix and their name.
     pub(super) originals: IndexMap<(String, String), Meaning>,
+    /// The replaced definitions of modules without constants and variables, by their declarations.
+    shared_originals: IndexMap<Span, Meaning>,
 }
 
 /// The result of the first pass.
@@ -183,7 +185,7 @@ impl<'a> Resolver<'a> {
             Some(home) if home.standard && BUILT_INTO_TLC.contains(&home.name.text.as_str()) => {
                 OverrideSite::StandardImport
             }
-            Some(home) if module.is_none() && !self.owned.contains_key(home.name.text.as_str()) => {
+            Some(home) if module.is_none() && self.is_copied_into_root(home, &entry) => {
                 OverrideSite::InstanceImport
             }
             Some(_) | None => OverrideSite::Declaration,
@@ -198,6 +200,12 @@ impl<'a> Resolver<'a> {
             level,
             meaning,
         })
+    }
+
+    /// Whether the root module has only a copy of a definition of `home`, from an `INSTANCE`.
+    fn is_copied_into_root(&self, home: &ast::Module, entry: &Entry) -> bool {
+        let name = home.name.text.as_str();
+        !self.owned.contains_key(name) || (entry.local && name != self.out.name)
     }
 
     /// Looks up a name of the configuration, in the root module or in the given one.
@@ -294,16 +302,30 @@ impl<'a> Resolver<'a> {
         self.override_at(&OverrideSite::Declaration, &name.text, Some(name.span))
     }
 
-    /// Resolves a replaced definition of a named instance after all: as in TLC, `I!Op` is the original `Op`,
-    /// so that a replacement can use it. Only `Op <-[Module] Other` replaces that too.
+    /// Resolves a replaced definition after all, if an instance may copy it. As in TLC, `I!Op` is the original `Op`,
+    /// so that a replacement can use it, and so is the `Op` of a `LOCAL INSTANCE`. Only `Op <-[Module] Other`
+    /// replaces those too.
     pub(super) fn keep_original(&mut self, def: &'a ast::OperatorDef) {
         let prefix = self.scope.prefix.clone();
         let is_everywhere =
             |it: &Override<'_>| it.declared == Some(def.name.span) && it.bindings[0].module.is_some();
-        if prefix.ends_with('!') && !self.overrides.all.iter().any(is_everywhere) {
+        if self.overrides.all.iter().any(is_everywhere) {
+            return;
+        }
+
+        if prefix.ends_with('!') {
             let (original, _) = self.operator(def, &prefix);
             self.overrides.originals.insert((prefix, def.name.text.clone()), original);
+        } else if self.is_shared_by_instances() {
+            let (original, _) = self.operator(def, &prefix);
+            self.overrides.shared_originals.insert(def.name.span, original);
         }
+    }
+
+    /// The entry as a named or local instance copies it.
+    pub(super) fn copied_entry(&self, entry: Entry) -> Entry {
+        let original = entry.span.and_then(|span| self.overrides.shared_originals.get(&span));
+        Entry { meaning: original.cloned().unwrap_or(entry.meaning), ..entry }
     }
 
     /// The entry as it is imported into the current module.

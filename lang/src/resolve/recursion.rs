@@ -373,7 +373,13 @@ impl Resolver<'_> {
             let outer: Vec<Expr> = captured.iter().map(|name| local(*name, span)).collect();
             let body = self.redirect_calls(&body, placeholder, id, &outer);
             self.out.defs[open].body = body.clone();
-            if !outer.is_empty() || self.recursion.pending.keys().any(|other| mentions(&body, *other)) {
+            if self.recursion.pending.keys().any(|other| mentions(&body, *other)) {
+                continue;
+            }
+            if !outer.is_empty() {
+                if self.defining.is_empty() {
+                    self.close_with_captures(open);
+                }
                 continue;
             }
             // A body may only mention definitions with smaller ids, so add the definition again at the end.
@@ -387,6 +393,32 @@ impl Resolver<'_> {
             self.recursion.open.shift_remove(&open);
             self.rename_entries(open, new);
         }
+    }
+
+    /// Closes an open definition of an instance with parameters. It is used outside the instance, where these are
+    /// not in scope, so they become its leading parameters.
+    fn close_with_captures(&mut self, open: DefId) {
+        self.recursion.open.shift_remove(&open);
+        let Def { name, params, body, span, recursive, .. } = self.out.defs[open].clone();
+        self.out.defs[open].recursive = false;
+        if recursive {
+            let construct =
+                format!("`{name}`, which uses a later definition in an instance with parameters,");
+            self.out.defs[open].body = unsupported(construct, span, "define that one first");
+            return;
+        }
+
+        self.out.defs[open].body = error(span);
+        let closed = self.define(name, params, body, span, self.out.defs.len(), None);
+        let Meaning::Def { id: new, captured: first, .. } = closed else { return };
+        self.scope.each_entry(|entry: &mut Entry| {
+            if let Meaning::Def { id, captured, .. } = &mut entry.meaning
+                && *id == open
+            {
+                *id = new;
+                captured.splice(..0, first.iter().cloned());
+            }
+        });
     }
 
     /// Replaces applications of `from` in `expr` by applications of `to`, prepending the arguments `first`.

@@ -17,11 +17,13 @@ use crate::symbols::{is_typing, symbols};
 pub(crate) struct Portfolio<'a> {
     pub(crate) cores: &'a [Core],
     pub(crate) witnesses: &'a [(String, Witness)],
+    /// See [`crate::outline::Outline::labels`].
+    pub(crate) labels: &'a BTreeMap<String, String>,
     /// Whether to propose only the cheapest queries, because the proof step is speculative and may well fail.
     pub(crate) is_brief: bool,
 }
 
-/// A premise selection. Each includes the hypotheses of those before it.
+/// A premise selection. Each but `Slice` includes the hypotheses of those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Selection {
     /// The prover's unsat core, the goal's own conjunct before the step, and membership facts such as
@@ -32,6 +34,8 @@ enum Selection {
     Typed,
     /// The unsat cores of all obligations with the same branch or the same conjunct.
     Near,
+    /// The hypotheses about the state before the step that mention only variables of the goal and its premises.
+    Slice,
     /// All hypotheses about the state before the step.
     Before,
     /// All hypotheses.
@@ -42,6 +46,8 @@ enum Selection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tactic {
     Plain,
+    /// Like `Plain`, without the axioms that compare the sizes of any two sets.
+    Counting,
     Members,
     Integers,
     Guards,
@@ -52,18 +58,27 @@ enum Tactic {
     Models,
 }
 
+impl Tactic {
+    fn uses(self, hypothesis: &str) -> bool {
+        self != Self::Counting
+            || !["axiom Pigeonhole", "axiom OneMore", "axiom SubsetSize"].contains(&hypothesis)
+    }
+}
+
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 18] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 20] = [
+    (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
     (Selection::Core, Tactic::Members, [8, 40], 200),
     (Selection::Core, Tactic::Guards, [12, 12], 200),
-    (Selection::Before, Tactic::Plain, [8, 40], 300),
+    (Selection::Slice, Tactic::Plain, [8, 40], 600),
     (Selection::Core, Tactic::Integers, [22, 22], 300),
     (Selection::Core, Tactic::Members, [12, 12], 400),
     (Selection::Core, Tactic::Unfolded, [18, 18], 300),
     (Selection::Core, Tactic::Extensional, [26, 26], 300),
+    (Selection::Before, Tactic::Plain, [8, 40], 300),
     (Selection::Typed, Tactic::Plain, [8, 40], 700),
     (Selection::Core, Tactic::Integers, [35, 35], 1_000),
     (Selection::Near, Tactic::Plain, [4, 12], 1_500),
@@ -76,7 +91,7 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 18] = [
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 5;
+const N_BRIEF: usize = 6;
 
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
@@ -89,7 +104,7 @@ impl Advisor for Portfolio<'_> {
             }
         }
         witnesses.push(None);
-        let [core, near] = self.labels(goal).map(|labels| Citations::new(&labels));
+        let [core, near] = self.cited_labels(goal).map(|cited| Citations::new(&cited, self.labels));
         let mut selected: BTreeMap<Selection, Vec<String>> = BTreeMap::new();
         let mut attempts = Vec::new();
         let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
@@ -100,16 +115,19 @@ impl Advisor for Portfolio<'_> {
             for (extra, witness) in
                 extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness)))
             {
-                attempts.push(Attempt {
-                    using: using.iter().chain(extra).cloned().collect(),
+                let attempt = Attempt {
+                    using: using.iter().chain(extra).filter(|it| tactic.uses(it)).cloned().collect(),
                     witness: witness.clone(),
-                    laws: tactic != Tactic::Guards && needs_laws(goal, using),
+                    finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
+                    laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
                     unfold: tactic == Tactic::Unfolded,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
                         Tactic::Members | Tactic::Pairs | Tactic::Extensional => Triggers::Members,
-                        Tactic::Plain | Tactic::Models | Tactic::Successors => Triggers::Selective,
+                        Tactic::Plain | Tactic::Counting | Tactic::Models | Tactic::Successors => {
+                            Triggers::Selective
+                        }
                     },
                     successors: tactic == Tactic::Successors,
                     mbqi: tactic == Tactic::Models,
@@ -117,6 +135,7 @@ impl Advisor for Portfolio<'_> {
                         Tactic::Extensional => Extensionality::Equations,
                         Tactic::Pairs => Extensionality::Pairs,
                         Tactic::Plain
+                        | Tactic::Counting
                         | Tactic::Members
                         | Tactic::Integers
                         | Tactic::Guards
@@ -126,7 +145,10 @@ impl Advisor for Portfolio<'_> {
                     },
                     depth,
                     rlimit: budget * 1_000,
-                });
+                };
+                if !attempts.contains(&attempt) {
+                    attempts.push(attempt);
+                }
             }
         }
         attempts
@@ -136,8 +158,9 @@ impl Advisor for Portfolio<'_> {
 impl Portfolio<'_> {
     /// The hypothesis labels in the prover's unsat cores: first for exactly this goal, then for all
     /// obligations with its branch or its conjunct.
-    fn labels(&self, goal: &GoalView<'_>) -> [BTreeSet<&str>; 2] {
+    fn cited_labels(&self, goal: &GoalView<'_>) -> [BTreeSet<&str>; 2] {
         let [kind, branch, conjunct] = goal.path;
+        let conjunct = self.labels.get(conjunct).unwrap_or(conjunct);
         let is_init = |core: &Core| core.id.contains(".init.");
         let of_kind: Vec<&Core> =
             self.cores.iter().filter(|core| is_init(core) == (kind == "init")).collect();
@@ -158,12 +181,12 @@ impl Portfolio<'_> {
     }
 }
 
-/// Whether a query counts a set, chooses a member or takes a remainder.
-fn needs_laws(goal: &GoalView<'_>, using: &[String]) -> bool {
-    let is_used = |it: &&&Hypothesis| it.role == Role::Premise || using.contains(&it.name);
+/// Whether the goal, a premise or a selected hypothesis other than an axiom has one of these [`symbols`].
+fn mentions(goal: &GoalView<'_>, using: &[String], names: &[&str]) -> bool {
+    let is_used =
+        |it: &&&Hypothesis| it.role == Role::Premise || (it.role != Role::Axiom && using.contains(&it.name));
     let mut formulas = goal.hypotheses.iter().filter(is_used).map(|it| &it.formula).chain([goal.formula]);
-    formulas
-        .any(|it| ["IsFinite", "Cardinality", "Choose", "%"].iter().any(|name| symbols(it).contains(*name)))
+    formulas.any(|it| names.iter().any(|name| symbols(it).contains(*name)))
 }
 
 /// The definition that a conjunct belongs to.
@@ -181,12 +204,18 @@ fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Cor
 fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Vec<String> {
     let typing = goal.hypotheses.iter().copied().filter(|it| is_typing(&it.formula) && it.role == Role::Fact);
     let type_invariants: BTreeSet<&str> = typing.map(|it| definition(&it.name)).collect();
+    let premises = || goal.hypotheses.iter().copied().filter(|it| it.role == Role::Premise);
+    let in_goal: Vec<_> = premises().map(|it| &it.formula).chain([goal.formula]).map(symbols).collect();
+    let is_in_slice =
+        |symbol: &String| !symbol.starts_with("variable") || in_goal.iter().any(|it| it.contains(symbol));
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
             hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
         let is_cited = cited.cites(name, is_primed);
         // The kernel's own hypotheses have no label.
-        let is_unlabeled = name.starts_with('(') || name == "hypothesis" || name == "model values";
+        let is_unlabeled = (name.starts_with('(') && !cited.labels.contains_key(name))
+            || name == "hypothesis"
+            || name == "model values";
         let recursive = name.strip_prefix("sum ").unwrap_or(name);
         let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
         match hypothesis.role {
@@ -194,9 +223,12 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
             Role::Constant if name.starts_with("order ") => {
                 selection > Selection::Core || goal.path[0] != "step"
             }
+            _ if selection == Selection::Slice && !symbols(&hypothesis.formula).iter().all(is_in_slice) => {
+                false
+            }
             _ if is_cited || name == "tail" || selection == Selection::All => true,
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
-            Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection == Selection::Before => true,
+            Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection >= Selection::Slice => true,
             Role::Fact | Role::Constant => {
                 !is_primed
                     && (is_typing(&hypothesis.formula)
@@ -209,15 +241,15 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         }
     };
     let selected: Vec<&Hypothesis> = goal.hypotheses.iter().copied().filter(is_selected).collect();
-    let premises = goal.hypotheses.iter().copied().filter(|it| it.role == Role::Premise);
-    let formulas = selected.iter().copied().chain(premises).map(|it| &it.formula).chain([goal.formula]);
+    let formulas = selected.iter().copied().chain(premises()).map(|it| &it.formula).chain([goal.formula]);
     let mentioned: Vec<_> = formulas.map(symbols).collect();
     let mentions = |name: &str| mentioned.iter().any(|symbols| symbols.contains(name));
-    // Cardinality axioms are costly, so the first selection has them only if the prover's unsat core does.
+    // Axioms that relate several sets are costly, so the first selection has them only if the prover counts too.
     let is_counting = selection > Selection::Core || cited.may_count;
     let is_relevant = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" => false,
         "axiom Length" if selection == Selection::Core => false,
+        "axiom AtMostOne" | "axiom Size" => mentions("Cardinality"),
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
         _ => symbols(&axiom.formula)
             .iter()
@@ -251,25 +283,27 @@ struct Citations<'a> {
     suffixes: BTreeSet<(bool, &'a str)>,
     /// Whether the proof may need the axioms of cardinality.
     may_count: bool,
+    labels: &'a BTreeMap<String, String>,
 }
 
 impl<'a> Citations<'a> {
-    fn new(labels: &BTreeSet<&'a str>) -> Self {
-        let may_count = labels.is_empty() || labels.iter().any(|it| it.starts_with("background:cardinality"));
+    fn new(cited: &BTreeSet<&'a str>, labels: &'a BTreeMap<String, String>) -> Self {
+        let may_count = cited.is_empty() || cited.iter().any(|it| it.starts_with("background:cardinality"));
         let (mut runs, mut suffixes) = (BTreeSet::new(), BTreeSet::new());
         // The prover marks further versions of a hypothesis with a suffix in parentheses.
-        for label in labels.iter().filter_map(|label| label.split(['(', '#']).next()) {
+        for label in cited.iter().filter_map(|label| label.split(['(', '#']).next()) {
             let (is_primed, label) = (label.ends_with('\''), label.trim_end_matches('\''));
             for suffix in label.match_indices('.').map(|(at, _)| &label[at + 1..]).chain([label]) {
                 suffixes.insert((is_primed, suffix));
                 runs.extend(prefixes(suffix).chain([suffix]).map(|run| (is_primed, run)));
             }
         }
-        Self { runs, suffixes, may_count }
+        Self { runs, suffixes, may_count, labels }
     }
 
     /// Whether a label names this hypothesis, a part of it, or a conjunction that includes it.
     fn cites(&self, name: &str, is_primed: bool) -> bool {
+        let name = self.labels.get(name).map_or(name, String::as_str);
         self.runs.contains(&(is_primed, name))
             || prefixes(name).any(|prefix| self.suffixes.contains(&(is_primed, prefix)))
     }

@@ -12,16 +12,18 @@ const LEAST: u64 = 3_000_000;
 const FACTOR: u64 = 2;
 /// The resource units that take as long as generating one obligation, and as inferring one conjunct.
 const OBLIGATION_COST: u64 = 2_000;
-const CONJUNCT_COST: u64 = 200_000;
+const CONJUNCT_COST: u64 = 100_000;
+/// A resource unit of the prover takes as long as this many of the kernel, whose queries use fewer theories.
+const UNIT_COST: u64 = 2;
 
 /// The budget for confirming a run, in resource units.
 pub fn default_budget(run: &Run) -> u64 {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return LEAST };
     let attempts = proof.attempts.values();
     let of_queries: u64 =
-        attempts.map(|it| it.rlimit + QUERY_COST * it.n_stages as u64 + OBLIGATION_COST).sum();
+        attempts.map(|it| UNIT_COST * it.rlimit + QUERY_COST * it.n_stages as u64 + OBLIGATION_COST).sum();
     let of_imports: u64 =
-        proof.imports.values().map(|it| it.rlimit + QUERY_COST * it.n_obligations as u64).sum();
+        proof.imports.values().map(|it| UNIT_COST * it.rlimit + QUERY_COST * it.n_obligations as u64).sum();
     let n_inferred: usize = decomposition.tree.generated_invariants.iter().map(|it| it.conjuncts.len()).sum();
 
     LEAST.max(FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64))

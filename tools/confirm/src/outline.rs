@@ -32,6 +32,8 @@ pub struct Outline {
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
     pub(crate) instance_cores: Vec<Core>,
+    /// The prover's label for each inferred conjunct, by the kernel's name for it: its formula in parentheses.
+    pub(crate) labels: BTreeMap<String, String>,
 }
 
 /// How one theorem was proved.
@@ -131,7 +133,11 @@ impl Reader<'_> {
         };
         let of_instances =
             tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
+        let inferred = tree.generated_invariants.iter().flat_map(|it| it.formulas.iter().zip(&it.conjuncts));
+        let name =
+            |formula| format!("({})", vcgen::print::source_formula(&self.decomposition.program, formula));
         Outline {
+            labels: inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect(),
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
             recursions: recursive.map(|operator| (operator.name.clone(), measures(operator))).collect(),

@@ -14,9 +14,10 @@ use solver::backend::{Answer, Limits, SolverError};
 use solver::script::Script;
 use solver::worker::{Subprocess, WorkerCommand};
 
-/// The resource units that take as long as starting a query, and as encoding and parsing one byte of it.
+/// The resource units that take as long as starting a query.
 pub const QUERY_COST: u64 = 10_000;
-const BYTE_COST: u64 = 1;
+/// The bytes of a query that take as long to encode and parse as one resource unit.
+const BYTES_PER_UNIT: u64 = 2;
 
 /// Worker processes, with the results of the queries that they have answered.
 #[derive(Debug)]
@@ -115,7 +116,7 @@ impl Pool {
 
     fn solve(&self, worker: &mut Subprocess, query: &Query) -> Option<QueryResult> {
         let Query { script, rlimit, mbqi, depth } = query;
-        let overhead = QUERY_COST + BYTE_COST * script.len() as u64;
+        let overhead = QUERY_COST + script.len() as u64 / BYTES_PER_UNIT;
         let script = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth };
         match worker.check_script(&script, self.limits) {
             Ok(_) if self.stop.is_set() => None,

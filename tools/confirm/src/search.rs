@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 
+use indexmap::IndexSet;
 use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Solver, Source};
@@ -92,22 +93,29 @@ type Open = BTreeSet<String>;
 impl Search<'_, '_> {
     fn module(&mut self) {
         let outline = self.outline;
-        let brief = Portfolio { cores: &[], witnesses: &[], is_brief: true };
-        for (name, measures) in &outline.recursions {
+        let brief = Portfolio { cores: &[], witnesses: &[], labels: &outline.labels, is_brief: true };
+        for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
             // The defining equation of a sum would only unfold it without end.
             let _ = self.step(name, Rule::Sum, &[], brief).is_ok()
                 || measures.iter().any(|measure| {
                     self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
                 });
         }
+
+        // Liveness theorems fail more often, so they come last, unless others need them or their invariants.
+        let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
+        let mut theorems: Vec<&TheoremOutline> = outline.theorems.iter().collect();
+        theorems.sort_by_key(|it| !it.tactics.is_empty() && it.inferred.is_empty() && !is_used(&it.name));
+
         let mut unconfirmed = BTreeSet::new();
-        for theorem in &outline.theorems {
+        for theorem in theorems {
             if theorem.uses_instance {
                 self.instances();
             }
             // Without a theorem that the prover used, many goals would exhaust the whole portfolio.
             let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
-            let portfolio = Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief };
+            let portfolio =
+                Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief, ..brief };
             if theorem.is_temporal {
                 self.temporal(theorem, portfolio);
             } else {
@@ -124,7 +132,8 @@ impl Search<'_, '_> {
     fn instances(&mut self) {
         let mut inherited = self.checker.inherited();
         inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
-        let portfolio = Portfolio { cores: &self.outline.instance_cores, witnesses: &[], is_brief: false };
+        let Outline { instance_cores, labels, .. } = self.outline;
+        let portfolio = Portfolio { cores: instance_cores, witnesses: &[], labels, is_brief: false };
         for (name, is_theorem) in inherited {
             let rule = if is_theorem { Rule::Instantiation } else { Rule::Deduction };
             if !self.done.contains(&name) && self.step(&name, rule, &[], portfolio).is_ok() {

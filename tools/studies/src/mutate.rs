@@ -145,6 +145,11 @@ impl Mutant {
         format!("{module} {unit} {path:?} {start} {end} {}", lang::print::expr(&self.replacement))
     }
 
+    /// Whether the changed unit is in these modules, which may lack units at their end.
+    pub fn is_within(&self, modules: &[&ast::Module]) -> bool {
+        self.site.unit < modules[self.site.module].units.len()
+    }
+
     /// Applies the change. Returns the index of the changed module (0 for the root) and the mutated module.
     pub fn apply(&self, modules: &[&ast::Module]) -> (usize, ast::Module) {
         let mut module = modules[self.site.module].clone();

@@ -9,9 +9,9 @@
 //! - An operator with an action as its argument, `Op(A) == ENABLED (m' = 1 /\ A)`, is applied only by modules
 //!   that are not instantiated, and an instantiated module defines one only if its variables have other names
 //!   than those of the root.
-//! - `Can(A) == ENABLED A` of the library module is applied everywhere, but TLC gets a text in which each
-//!   such application is expanded ([`expand_can`]). TLA+ expands definitions before it substitutes, so both
-//!   texts have the same meaning.
+//! - `Can(A) == ENABLED A` of the library module is applied everywhere, but TLC and the model checker,
+//!   which follows it, get a text in which each such application is expanded ([`expand_can`]). TLA+ expands
+//!   definitions before it substitutes, so both texts have the same meaning.
 
 use super::generator::Generator;
 use super::scope::{Kind, Level, Scope, Sort};

@@ -81,12 +81,15 @@ impl Family {
             next = format!("{next}\n  /\\ PrintT(<<\"probe\", {index}, Probe{index}>>)");
         }
         self.files(name, probes, vec![next])
+            .into_iter()
+            .map(|(name, text)| (name, expand_can(&text)))
+            .collect()
     }
 
     /// The files for TLC, whose root module is `Model`.
     pub(super) fn tlc_files(&self) -> Vec<File> {
         let all: Vec<usize> = (0..N_PROBES).collect();
-        self.model_files("Model", &all).into_iter().map(|(name, text)| (name, expand_can(&text))).collect()
+        self.model_files("Model", &all)
     }
 
     /// The files of a root module with a theorem for each of these probes, which states that the probe has

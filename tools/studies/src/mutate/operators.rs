@@ -13,9 +13,11 @@ mod walk;
 
 use std::collections::BTreeMap;
 
+use indexmap::IndexMap;
 use lang::ast::{Module, Statement, Theorem, Unit, UnitKind};
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::{self, ExprKind};
 
 use self::forms::{bool_literal, bound_names};
 use self::walk::MutationWalk;
@@ -24,6 +26,32 @@ use super::{Effect, Mutant, Role};
 
 /// The sorts of expressions and bound variables, by span.
 pub type Sorts = BTreeMap<Span, Sort>;
+
+/// The sorts of all expressions and bound variables of a module, by span. A span with several sorts, as in an
+/// operator used at several sorts, is omitted.
+pub fn sorts_by_span(module: &typed::Module) -> Sorts {
+    let mut found: IndexMap<Span, Option<Sort>> = IndexMap::new();
+    let mut add = |span: Span, sort: &Sort| {
+        let known = found.entry(span).or_insert_with(|| Some(sort.clone()));
+        if known.as_ref() != Some(sort) {
+            *known = None;
+        }
+    };
+    let bodies = module.operators.iter().map(|operator| &operator.body);
+    let mut waiting: Vec<typed::Expr> =
+        bodies.chain(module.facts.iter().map(|fact| &fact.statement)).cloned().collect();
+    while let Some(expr) = waiting.pop() {
+        // A node introduced by desugaring has the span of its source expression, but its own sort.
+        if !matches!(expr.kind, ExprKind::Not(_)) {
+            add(expr.span, &expr.sort);
+        }
+        expr.for_each_child(&mut |child| waiting.push(child.clone()));
+    }
+    for local in &module.locals {
+        add(local.span, &local.sort);
+    }
+    found.into_iter().filter_map(|(span, sort)| Some((span, sort?))).collect()
+}
 
 /// Generates the candidate mutants of all modules; the root module comes first. `final_properties` holds the
 /// indices of the root's theorems that are final properties (results that no other theorem uses) rather than

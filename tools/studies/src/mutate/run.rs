@@ -35,11 +35,11 @@ use solver::backend::Backend;
 
 use self::parallel::in_parallel;
 use self::reason::describe_outcome;
-use self::spec::{final_property_indices, sorts_by_span};
+use self::spec::final_property_indices;
 use self::table::{Recorder, Replayer, ResultTable};
 use self::watch::FailureWatch;
 use super::Mutant;
-use super::operators::candidate_mutants;
+use super::operators::{candidate_mutants, sorts_by_span};
 
 /// The options for running mutants.
 #[derive(Clone, Copy)]

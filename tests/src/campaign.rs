@@ -1,0 +1,205 @@
+//! The mutation campaign: a property that a mutant of a TLC model violates must not be proved.
+//!
+//! The model checker finds the violations. The prover then runs alone: without a model check, a search for
+//! counterexamples or a test of facts, any of which would hide an unsound proof. It is given the invariants and
+//! the kind of assumptions that the original needed, so that a mutant is as close to a proof as it can be.
+
+mod mutants;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use checker::{Confirmation, Limits, Options, Outcome, ViolationKind};
+use engine::attempt::Solving;
+use engine::driver::{self, Front, Run, Until};
+use engine::load::{LoadedModule, load_configured};
+use engine::model::assumptions::Strength;
+use engine::model::{self, ConfiguredModel};
+use engine::model_check;
+use engine::resources::StageTimes;
+use engine::select::Selection;
+use engine::stop::Stop;
+use engine::verdict::TheoremStatus;
+use lang::config::Config;
+use solver::clock::Stopwatch;
+
+use crate::random_specs::Random;
+use crate::{local_solving, shared_cache};
+
+/// The name of the invariant that conjoins the inferred ones.
+const INFERRED: &str = "InferredForCampaign";
+/// The budget of one model check. A violation that takes longer to find is not used.
+const CHECK: Limits = Limits { states: 20_000, depth: usize::MAX, steps: 2_000_000, memory: 256 << 20 };
+/// The time for each search of the original's proof, as on the command line.
+const SEARCH_TIME: Duration = Duration::from_secs(10);
+/// The processor time after which the proof of a mutant is abandoned. The first strategies, which suffice for the
+/// original, take a small part of it.
+const PROOF_TIME: Duration = Duration::from_secs(2);
+
+/// The results for the mutants of one model.
+#[derive(Debug, Default)]
+pub struct Tally {
+    /// The number of well-formed mutants that were model checked.
+    pub n_checked: usize,
+    /// The number of those that violate a property which is proved for the original.
+    pub n_violated: usize,
+    /// The number of those whose proof was abandoned.
+    pub n_abandoned: usize,
+    /// The violated properties that are proved, each with its mutant.
+    pub false_proofs: Vec<String>,
+}
+
+/// Tries mutants of a model in a random order, until `n_violated` of them violate a property.
+///
+/// # Errors
+/// If the file is not a TLC model with a property that is proved.
+pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
+    let written = load_configured(file, &[], None).map_err(|error| format!("{error:#}"))?;
+    let stop = Stop::default();
+    let inferring = Solving {
+        learner: Some(infer::learn),
+        search: Some(SEARCH_TIME),
+        cache: Some(shared_cache()),
+        n_workers: 1,
+        ..local_solving(&stop)
+    };
+    let original = prove(front(file, prepared(written.clone())), &inferring);
+    let mut targets = proved(&original);
+    let names = |config: &Config| [config.invariants.clone(), config.properties.clone()].concat();
+    let configured = written.configuration.as_ref().map(|it| names(&it.config)).unwrap_or_default();
+    targets.retain(|target| configured.iter().any(|name| name.text == *target));
+    if targets.is_empty() {
+        return Err("no configured property is proved".to_owned());
+    }
+
+    let base = with_inferred(file, with_only(written, &targets), &original);
+    let strength = original.front.model.as_ref().map_or(Strength::Basic, |model| model.strength);
+    let mut mutants = mutants::of_model(&base, &original);
+    let (mut tally, mut random) = (Tally::default(), Random::new(seed));
+    while tally.n_violated < n_violated && !mutants.is_empty() {
+        let mutant = mutants.swap_remove(random.below(mutants.len()));
+        try_mutant(file, &mutant.apply(&base), strength, &mutant.describe(&base), &mut tally);
+    }
+    Ok(tally)
+}
+
+fn try_mutant(file: &Path, mutant: &LoadedModule, strength: Strength, description: &str, tally: &mut Tally) {
+    let violated = violated(mutant);
+    tally.n_checked += 1;
+    if violated.iter().all(|name| name == INFERRED) {
+        return;
+    }
+
+    // The cache identifies a module by its sources, which a mutation of its syntax tree leaves alone.
+    let mut loaded = prepared(mutant.clone());
+    loaded.sources.add("mutation", description);
+    loaded.model = loaded.model.as_ref().map(ConfiguredModel::for_mutant);
+    loaded.model.iter_mut().for_each(|model| model.strength = strength);
+    let front = front(file, loaded);
+    if front.decomposition.is_none() {
+        tally.n_checked -= 1;
+        return;
+    }
+
+    let stopwatch = Stopwatch::start();
+    let (run, is_abandoned) = Stop::default().with_limit(
+        || stopwatch.elapsed() > PROOF_TIME,
+        |stop| {
+            let alone = Solving { n_workers: 1, cache: Some(shared_cache()), ..local_solving(stop) };
+            (prove(front, &alone), stop.is_set())
+        },
+    );
+    tally.n_violated += 1;
+    tally.n_abandoned += usize::from(is_abandoned);
+    tally
+        .false_proofs
+        .extend(proved(&run).intersection(&violated).map(|it| format!("`{it}` in {description}")));
+}
+
+/// The configured properties for which the model checker finds a counterexample.
+fn violated(model: &LoadedModule) -> BTreeSet<String> {
+    let mut config = model.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
+    let mut found = BTreeSet::new();
+    while let Some(name) = first_violated(model, &config) {
+        config.invariants.retain(|it| it.text != name);
+        config.properties.retain(|it| it.text != name);
+        if !found.insert(name) || (config.invariants.is_empty() && config.properties.is_empty()) {
+            break;
+        }
+    }
+    found
+}
+
+fn first_violated(model: &LoadedModule, config: &Config) -> Option<String> {
+    let compiled =
+        model_check::compile(&mut model.sources.clone(), &model.root, &model.library, config).ok()?;
+    let report = checker::check(&compiled, &Options { limits: CHECK, ..Options::default() });
+    let Outcome::Violation(violation) = report.outcome else { return None };
+    let is_of_property = matches!(
+        violation.kind,
+        ViolationKind::Invariant
+            | ViolationKind::InitialProperty
+            | ViolationKind::ActionProperty
+            | ViolationKind::Liveness
+    );
+    (is_of_property && violation.confirmation == Confirmation::Confirmed).then_some(violation.name)
+}
+
+/// The model with only these properties, and without the checks that no proof covers.
+fn with_only(mut model: LoadedModule, properties: &BTreeSet<String>) -> LoadedModule {
+    if let Some(configuration) = &mut model.configuration {
+        let config = &mut configuration.config;
+        config.invariants.retain(|name| properties.contains(&name.text));
+        config.properties.retain(|name| properties.contains(&name.text));
+        config.postconditions.clear();
+        config.possible.clear();
+        config.check_deadlock = Some((false, configuration.span));
+    }
+    model
+}
+
+/// The model with the invariants that a run has inferred as its first one, if they are valid TLA+ in its module.
+fn with_inferred(file: &Path, model: LoadedModule, run: &Run) -> LoadedModule {
+    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else { return model };
+    let groups = decomposition.tree.generated_invariants.iter();
+    let formulas =
+        groups.filter(|group| proof.attempts.contains_key(&group.whole)).flat_map(|it| &it.formulas);
+    let conjuncts: Vec<String> = formulas
+        .map(|it| format!("({})", vcgen::print::source_formula(&decomposition.program, it)))
+        .collect();
+
+    let mut extended = model.clone();
+    let text = format!("---- MODULE Inferred ----\n{INFERRED} == {}\n====\n", conjuncts.join(" /\\ "));
+    let parsed = lang::parse::parse(extended.sources.add("inferred", text.as_str()), &text);
+    let name = lang::ast::Name { text: INFERRED.to_owned(), span: parsed.value.name.span };
+    extended.root.units.extend(parsed.value.units);
+    if let Some(configuration) = &mut extended.configuration {
+        configuration.config.invariants.insert(0, name);
+    }
+
+    let is_valid = parsed.diagnostics.is_empty() && !front(file, prepared(extended.clone())).has_errors();
+    if is_valid { extended } else { model }
+}
+
+fn prepared(mut loaded: LoadedModule) -> LoadedModule {
+    model::prepare(&mut loaded, &[]);
+    loaded
+}
+
+fn front(file: &Path, loaded: LoadedModule) -> Front {
+    driver::front(file, loaded, StageTimes::default(), Until::Obligations)
+}
+
+fn prove(front: Front, solving: &Solving<'_>) -> Run {
+    driver::prove(front, &Selection::default(), solving).expect("no query is written to a file")
+}
+
+/// The names of the proved theorems.
+fn proved(run: &Run) -> BTreeSet<String> {
+    let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
+        return BTreeSet::new();
+    };
+    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+    theorems.filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(plan, _)| plan.name.clone()).collect()
+}
