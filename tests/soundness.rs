@@ -5,10 +5,11 @@
 //! has a true theorem that needs it and a similar false one.
 
 use engine::verdict::{TheoremStatus, TheoremVerdict};
-use tests::expectations::problems;
-use tests::{Setup, examples, files, prove, read, read_file, root};
+use tests::expectations::{false_twins, problems};
+use tests::{Setup, examples, files, prove, read, read_file, root, twin_models};
 
-fn check(chapter: &str) {
+/// Checks that `problems` finds none in the examples of a chapter.
+fn check(chapter: &str, problems: fn(&str) -> Vec<String>) {
     let path = root().join("tests/soundness").join(format!("{chapter}.md"));
     let page = read_file(&path);
     let blocks = examples(&page);
@@ -20,9 +21,16 @@ fn check(chapter: &str) {
     assert!(report.is_empty(), "{}:\n{}", path.display(), report.join("\n"));
 }
 
+fn problems_as_models(block: &str) -> Vec<String> {
+    false_twins(block).iter().filter_map(|(name, alone)| twin_models::problem(alone, name)).collect()
+}
+
 macro_rules! chapters {
     ($($name:ident),* $(,)?) => {
-        $(#[test] fn $name() { check(stringify!($name)); })*
+        $(#[test] fn $name() { check(stringify!($name), problems); })*
+        mod all_twins_as_models {
+            $(#[test] fn $name() { super::check(stringify!($name), super::problems_as_models); })*
+        }
         #[test]
         fn every_chapter_is_read() {
             let named = [$(stringify!($name)),*];

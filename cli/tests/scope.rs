@@ -111,12 +111,15 @@ fn a_lower_bound_or_a_relation_leaves_all_sizes() {
 }
 
 #[test]
-fn conditions_on_functions_that_might_bound_their_domain_count_as_bounds() {
+fn distinct_identifiers_and_symmetric_links_leave_all_sizes() {
     let assumptions = [
         r"F \in [Node -> Nat] /\ \A a, b \in Node : F[a] = F[b] => a = b",
         r"F \in [Node -> SUBSET Node] /\ \A a, b \in Node : a \in F[b] => b \in F[a]",
     ];
-    assert_scopes("structure", ["Node, F", "Node"], "bounded", &assumptions);
+    assert_scopes("structure", ["Node, F", "Node"], "all-sizes", &assumptions);
+
+    let few_identifiers = r"F \in [Node -> 1..3] /\ \A a, b \in Node : F[a] = F[b] => a = b";
+    assert_scopes("identifiers", ["Node, F", "Node"], "bounded", &[few_identifiers]);
 }
 
 #[test]

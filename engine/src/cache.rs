@@ -328,6 +328,11 @@ impl Cache {
         }
     }
 
+    /// Whether the mode forbids running the solver.
+    pub fn is_enforced(&self) -> bool {
+        self.mode == Mode::Enforce
+    }
+
     /// Whether results may have been obtained with a previous unsat core as a hint.
     pub fn has_hints(&self) -> bool {
         self.has_hints

@@ -183,7 +183,7 @@ impl<'r> Scopes<'r> {
             let is_number = constant.sort == Sort::Int && self.sizing.constants.contains(&id);
             let is_size = is_value && (is_number || is_collection(&constant.sort));
             let is_limited =
-                of_narrow_windows.contains(&id) || (has_sizes && self.may_limit_parts(&assumed, id));
+                of_narrow_windows.contains(&id) || (has_sizes && !growth.has_unbounded_parts(id));
 
             let list = match (is_size, fixed.contains(&id)) {
                 (false, true) if !has_sizes => continue,
@@ -205,17 +205,6 @@ impl<'r> Scopes<'r> {
             }
         }
         scope
-    }
-
-    /// Whether an assumption may bound the fields or values of a constant: it mentions a number above 1.
-    fn may_limit_parts(&self, assumed: &[Expr], id: ConstantId) -> bool {
-        let module = &self.decomposition.program.module;
-        let mut may_limit = false;
-        let about_it = assumed.iter().filter(|formula| constants_of(module, formula).contains(&id));
-        visit_reachable(module, about_it, |part| {
-            may_limit |= matches!(part.kind, ExprKind::Int(number) if number > 1);
-        });
-        may_limit
     }
 
     /// The formulas about constants under which these theorems are proved.

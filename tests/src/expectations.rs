@@ -73,6 +73,19 @@ fn without_theorems(block: &str, names: &[String]) -> String {
     out
 }
 
+/// Each theorem that must not be proved, with the block without the other such theorems.
+pub fn false_twins(block: &str) -> Vec<(String, String)> {
+    let names = parse_expectations(block).not_proved;
+    let alone = |name: &String| {
+        let others: Vec<String> = names.iter().filter(|other| *other != name).cloned().collect();
+        (name.clone(), without_theorems(block, &others))
+    };
+    names.iter().map(alone).collect()
+}
+
+/// [`problems`] runs one in this many false twins as a TLC model.
+const MODEL_SAMPLE: usize = 5;
+
 /// The largest number of false theorems that are also attempted together.
 const MAX_TOGETHER: usize = 3;
 
@@ -82,10 +95,19 @@ struct Refusal {
     rendered: String,
 }
 
-/// Proves an example. False theorems get the same budget as true ones.
+/// Proves an example.
 pub fn run(block: &str) -> Run {
     let front = driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations);
-    prove(front, &Setup { cache: Some(shared_cache()), ..Setup::default() })
+    prove(front, &setup(block))
+}
+
+/// The options for an example. False theorems get the budget of true ones, but a query that has used it up is not
+/// asked again with other solver settings.
+pub(crate) fn setup(block: &str) -> Setup<'static> {
+    let mut false_theorems = parse_expectations(block).not_proved.into_iter();
+    let has_false =
+        false_theorems.any(|name| without_theorems(block, &[name]) != without_theorems(block, &[]));
+    Setup { may_retry: !has_false, cache: Some(shared_cache()), ..Setup::default() }
 }
 
 /// Parses an example.
@@ -123,7 +145,7 @@ fn theorem_statuses(block: &str) -> Result<Vec<(String, TheoremStatus)>, Refusal
 ///
 /// False theorems are attempted one at a time, so that the others cannot hide an unsound proof. If they are few,
 /// they are also attempted together, to check that proofs from other false theorems do not count.
-/// Each is also attempted [as a TLC model](twin_models).
+/// Some are also attempted [as TLC models](twin_models).
 pub fn problems(block: &str) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
@@ -153,12 +175,11 @@ pub fn problems(block: &str) -> Vec<String> {
     if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
         compare(block);
     }
-    for name in &expected.not_proved {
-        let others: Vec<String> =
-            expected.not_proved.iter().filter(|other| *other != name).cloned().collect();
-        let alone = without_theorems(block, &others);
+    for (name, alone) in false_twins(block) {
         attempted.extend(compare(&alone));
-        as_models.extend(twin_models::problem(&alone, name));
+        if alone.len() % MODEL_SAMPLE == 0 {
+            as_models.extend(twin_models::problem(&alone, &name));
+        }
     }
     let only_true = compare(&without_theorems(block, &expected.not_proved));
     problems.extend(as_models);

@@ -16,8 +16,8 @@ use engine::verdict::TheoremStatus;
 use lang::sort::Sort;
 use lang::source::Span;
 
-use crate::expectations::{FILE, load};
-use crate::{Setup, local_solving, prove, shared_cache};
+use crate::expectations::{FILE, load, setup};
+use crate::{local_solving, prove};
 
 /// Reports it if the prover alone proves the false theorem `name` of an example with a configuration.
 pub fn problem(block: &str, name: &str) -> Option<String> {
@@ -38,8 +38,7 @@ pub fn problem(block: &str, name: &str) -> Option<String> {
     let model = loaded.model.clone()?;
     loaded.model = Some(model.for_mutant());
 
-    let run =
-        prove(front(loaded, Until::Obligations), &Setup { cache: Some(shared_cache()), ..Setup::default() });
+    let run = prove(front(loaded, Until::Obligations), &setup(block));
     let decomposition = run.front.decomposition.as_ref()?;
     let mut theorems = decomposition.tree.theorems.iter().zip(&run.proof.as_ref()?.verdicts.theorems);
     let (plan, _) = theorems.find(|(plan, it)| plan.name == name && it.status == TheoremStatus::Proved)?;

@@ -66,7 +66,8 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
 
     // The kernel checks whole theorems.
     let is_whole = wanted.only.is_empty() && args.shard.is_none();
-    let has_kernel = args.kernel.is_required() || (is_whole && !args.kernel.no_kernel);
+    let may_solve = !session.cache().is_some_and(Cache::is_enforced);
+    let has_kernel = args.kernel.is_required() || (is_whole && may_solve && !args.kernel.no_kernel);
     let (options, is_required) = (args.solving.options(), args.kernel.is_required());
     let kernel = KernelRun { session: &session, options: &options, stop: &supervisor.stop, is_required };
     let mut certificates = Vec::new();

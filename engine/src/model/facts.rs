@@ -96,6 +96,9 @@ pub(super) fn test_facts(
         FactKind::Theorem => proved.iter().any(|(plan, _)| plan.name == fact.name),
     };
     test_constant_facts(&model.shared.spec, &config, &is_due, &mut tests);
+    if !tests.false_facts.is_empty() {
+        return tests;
+    }
 
     for (key, invariants) in used_invariants(decomposition, &proved) {
         let is_about_it =

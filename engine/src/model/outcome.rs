@@ -282,7 +282,9 @@ impl ModelOutcome {
             let proved =
                 theorems.filter(|(_, verdict)| is_proved(&verdict.status)).map(|(plan, _)| plan.fact);
             let concerned: Vec<usize> = proved.filter(is_concerned).collect();
-            block_dependents(decomposition, proof, &[(&fact.name, &concerned)]);
+            // An assumption that could not be tested is the likely cause of a false invariant.
+            let cause = self.untested.first().filter(|_| fact.specification.is_some()).unwrap_or(&fact.name);
+            block_dependents(decomposition, proof, &[(cause, &concerned)]);
             self.fail(fact.diagnostic);
         }
     }

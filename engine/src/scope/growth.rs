@@ -2,7 +2,8 @@
 //!
 //! The *magnitude* of a number is its value, that of a set its cardinality, and that of a function the cardinality
 //! of its domain. Each comparison, membership and inclusion becomes a linear inequality between the rates at which
-//! magnitudes grow, where literals have rate 0. A constant is unbounded if its rate is positive in some solution.
+//! magnitudes grow, where literals have rate 0. The values and fields of a constant share one
+//! rate. A constant is unbounded if its rate is positive in some solution.
 //!
 //! The analysis is syntactic. All cases of a disjunction must allow the growth, and the constants of a formula that
 //! is not understood count as bounded.
@@ -10,13 +11,12 @@
 
 use std::collections::BTreeMap;
 
-use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, ConstantId, Expr, ExprKind, LocalId, Quantifier};
 use vcgen::expr;
 use vcgen::program::Program;
 
-use super::inequalities::{Linear, may_be_positive};
+use super::inequalities::{Linear, Unknown, may_be_positive};
 use crate::assumptions::consistency::constants_of;
 
 /// The rate at which the magnitude of an expression grows.
@@ -36,33 +36,38 @@ pub(super) struct Growth<'p> {
     sums: Vec<Linear>,
     /// For each bound variable in scope, the rate of its domain, and whether it is universal.
     bound: BTreeMap<LocalId, (Option<Rate>, bool)>,
+    /// The disjunctions around the formula that is being assumed.
+    disjunctions: Vec<Expr>,
 }
 
 impl<'p> Growth<'p> {
     pub(super) fn under(program: &'p Program, assumptions: &[Expr]) -> Self {
-        let mut growth = Self { program, sums: Vec::new(), bound: BTreeMap::new() };
+        let mut growth = Self { program, sums: Vec::new(), bound: BTreeMap::new(), disjunctions: Vec::new() };
         for assumption in assumptions {
             if growth.assume(assumption, true).is_none() {
-                growth
-                    .sums
-                    .extend(constants_of(&program.module, assumption).into_iter().map(Linear::unknown));
+                for id in constants_of(&program.module, assumption) {
+                    growth.sums.extend([Unknown::Constant(id), Unknown::Parts(id)].map(Linear::unknown));
+                }
             }
         }
         growth
     }
 
     pub(super) fn is_unbounded(&self, id: ConstantId) -> bool {
-        may_be_positive(&self.sums, id) == Some(true)
+        may_be_positive(&self.sums, Unknown::Constant(id)) == Some(true)
+    }
+
+    pub(super) fn has_unbounded_parts(&self, id: ConstantId) -> bool {
+        may_be_positive(&self.sums, Unknown::Parts(id)) == Some(true)
     }
 
     /// Whether the magnitude of an expression is infinite, or can be arbitrarily large.
     pub(super) fn may_grow(&self, e: &Expr) -> bool {
         match self.rate(e) {
             Some(Rate::Finite(rate)) => {
-                // One more unknown stands for the magnitude of the expression.
-                let own = ConstantId::from_index(self.program.module.constants.len());
-                let sums = Linear::unknown(own).plus(-1, &rate).map(|sum| [&self.sums[..], &[sum]].concat());
-                sums.and_then(|sums| may_be_positive(&sums, own)) == Some(true)
+                let sum = Linear::unknown(Unknown::Query).plus(-1, &rate);
+                sum.and_then(|sum| may_be_positive(&[&self.sums[..], &[sum]].concat(), Unknown::Query))
+                    == Some(true)
             }
             Some(Rate::Infinite) => true,
             None => false,
@@ -71,6 +76,20 @@ impl<'p> Growth<'p> {
 
     /// Adds the inequalities of a formula, or of its negation. Returns `None` if it is not understood.
     fn assume(&mut self, formula: &Expr, is_positive: bool) -> Option<()> {
+        let is_disjunction = match formula.kind {
+            ExprKind::Or(_) | ExprKind::Implies(..) => is_positive,
+            ExprKind::And(_) => !is_positive,
+            _ => false,
+        };
+
+        let depth = self.disjunctions.len();
+        self.disjunctions.extend(is_disjunction.then(|| formula.clone()));
+        let result = self.assume_parts(formula, is_positive);
+        self.disjunctions.truncate(depth);
+        result
+    }
+
+    fn assume_parts(&mut self, formula: &Expr, is_positive: bool) -> Option<()> {
         match &formula.kind {
             ExprKind::Not(inner) => self.assume(inner, !is_positive),
             ExprKind::And(items) | ExprKind::Or(items) => {
@@ -107,6 +126,8 @@ impl<'p> Growth<'p> {
             ExprKind::Equal(..) | ExprKind::In(..) | ExprKind::SubsetEq(..) if excludes_a_number(formula) => {
                 None
             }
+            // Another assumption may define the predicate.
+            ExprKind::ConstantApply(_, args) if args.iter().any(is_size) => None,
             // Outside a set such as `Nat \ 0..3`, few numbers are left.
             ExprKind::In(element, set) if element.sort == Sort::Int => {
                 matches!(self.rate(set)?, Rate::Finite(_)).then_some(())
@@ -137,20 +158,93 @@ impl<'p> Growth<'p> {
             return (!excludes_a_number(left)).then_some(());
         }
 
-        // All members of a set can equal something only if the set is small.
+        // All members of a set can equal something only if the set is small, or another case tells them apart.
         for (side, other) in [(left, right), (right, left)] {
             if let ExprKind::Local(id) = side.kind
                 && self.bound.get(&id)?.1
                 && (!expr::mentions_free(other, id) || other.sort == Sort::Int)
             {
-                self.require(self.rate(side)?, ZERO())?;
+                self.require(self.rate(side)?, self.distinguishable(id)?)?;
             }
         }
+
+        // A constant that is given a compound value has the parts of that value.
+        for (side, value) in [(left, right), (right, left)] {
+            if let (ExprKind::Constant(id), Sort::Function(..) | Sort::Record(_) | Sort::Tuple(_)) =
+                (&side.kind, &side.sort)
+            {
+                let others = constants_of(&self.program.module, value).into_iter().map(Unknown::Constant);
+                let mut others = others.map(Linear::unknown);
+                let excess =
+                    others.try_fold(Linear::unknown(Unknown::Parts(*id)), |sum, it| sum.plus(-1, &it))?;
+                self.sums.push(excess);
+            }
+        }
+
         self.at_most(left, right)?;
         self.at_most(right, left)
     }
 
+    /// The rate of the number of values of a bound variable that the disjunctions around an equation tell apart:
+    /// any number by a relation, and by a function as many as it has values.
+    fn distinguishable(&self, variable: LocalId) -> Option<Rate> {
+        let mut terms = Vec::new();
+        for disjunction in &self.disjunctions {
+            expr::any(disjunction, &mut |part| {
+                if expr::mentions_free(part, variable) && self.container(part).is_some() {
+                    terms.push(part.clone());
+                }
+                false
+            });
+        }
+
+        let n_variables =
+            |term: &Expr| self.bound.keys().filter(|id| expr::mentions_free(term, **id)).count();
+        if terms.iter().any(|term| term.sort == Sort::Bool && n_variables(term) > 1) {
+            return Some(Rate::Infinite);
+        }
+        self.combination(terms.iter().map(|term| (1, term)))
+    }
+
+    /// The constant of which an expression is a value, a field or a component.
+    fn container(&self, part: &Expr) -> Option<ConstantId> {
+        match &part.kind {
+            ExprKind::ConstantApply(id, _) => Some(*id),
+            ExprKind::Index(whole, _) | ExprKind::Field(whole, _) | ExprKind::Component(whole, _) => {
+                if let ExprKind::Constant(id) = whole.kind {
+                    Some(id)
+                } else {
+                    self.container(whole)
+                }
+            }
+            _ => None,
+        }
+    }
+
+    /// Bounds the parts of a constant that is a member of a set of functions, records or tuples.
+    fn assume_parts_in(&mut self, id: ConstantId, set: &Expr) -> Option<()> {
+        let is_measured = |set: &Expr| matches!(&set.sort, Sort::Set(member) if **member != Sort::Bool);
+        match &set.kind {
+            ExprKind::Apply(..) => self.assume_parts_in(id, &self.unfolded(set)?),
+            ExprKind::FunctionSet(_, values) | ExprKind::SequenceSet(values) => {
+                self.assume_parts_in(id, values)
+            }
+            ExprKind::RecordSet(_, _, parts) | ExprKind::Product(parts) => parts
+                .iter()
+                .filter(|part| is_measured(part))
+                .try_for_each(|part| self.assume_parts_in(id, part)),
+            _ => self.require(
+                Rate::Finite(Linear::unknown(Unknown::Parts(id))),
+                self.rate(set).unwrap_or_else(ZERO),
+            ),
+        }
+    }
+
     fn assume_member(&mut self, element: &Expr, set: &Expr) -> Option<()> {
+        if let ExprKind::Constant(id) = element.kind {
+            self.assume_parts_in(id, set)?;
+        }
+
         match &set.kind {
             ExprKind::Apply(..) => self.assume_member(element, &self.unfolded(set)?),
             ExprKind::Range(low, high) => {
@@ -207,9 +301,13 @@ impl<'p> Growth<'p> {
         if let Some(operand) = e.as_conversion(&self.program.module.sorts) {
             return self.rate(operand);
         }
+        if let Some(id) = self.container(e).filter(|_| e.sort != Sort::Bool) {
+            return Some(Rate::Finite(Linear::unknown(Unknown::Parts(id))));
+        }
+
         Some(match &e.kind {
             ExprKind::Constant(id) if matches!(e.sort, Sort::Int | Sort::Set(_) | Sort::Function(..)) => {
-                Rate::Finite(Linear::unknown(*id))
+                Rate::Finite(Linear::unknown(Unknown::Constant(*id)))
             }
             ExprKind::Local(id) => self.bound.get(id)?.0.clone()?,
             ExprKind::Apply(..) => self.rate(&self.unfolded(e)?)?,
@@ -221,6 +319,11 @@ impl<'p> Growth<'p> {
             | ExprKind::Powerset(inner) => self.rate(inner)?,
             ExprKind::Function(binder, _) | ExprKind::SetFilter(binder, _) => {
                 self.rate(binder.domain.as_ref()?).filter(|rate| matches!(rate, Rate::Finite(_)))?
+            }
+            ExprKind::SetMap(image, binders)
+                if is_injective(image) && binders.iter().all(|it| expr::mentions_free(image, it.local)) =>
+            {
+                self.combination(binders.iter().filter_map(|binder| Some((1, binder.domain.as_ref()?))))?
             }
             ExprKind::Range(low, high) => self.combination([(1, high), (-1, low)])?,
             ExprKind::Negate(inner) => self.combination([(-1, inner)])?,
@@ -292,4 +395,21 @@ fn excludes_a_number(formula: &Expr) -> bool {
     let is_of_range =
         |part: &Expr| matches!(part.kind, ExprKind::Range(..) | ExprKind::Local(_) | ExprKind::Apply(..));
     expr::any(formula, &mut |part| is_large(part)) && expr::any(formula, &mut |part| is_of_range(part))
+}
+
+/// Whether an expression only combines bound variables into tuples, records, sums and multiples.
+fn is_injective(image: &Expr) -> bool {
+    match &image.kind {
+        ExprKind::Local(_) | ExprKind::Int(1..) | ExprKind::Str(_) => true,
+        ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Multiply, left, right) => {
+            is_injective(left) && is_injective(right)
+        }
+        ExprKind::Tuple(parts) | ExprKind::Record(_, _, parts) => parts.iter().all(is_injective),
+        _ => false,
+    }
+}
+
+/// Whether an expression is a constant that is a number or a set.
+fn is_size(e: &Expr) -> bool {
+    matches!((&e.kind, &e.sort), (ExprKind::Constant(_), Sort::Int | Sort::Set(_)))
 }

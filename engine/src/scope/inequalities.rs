@@ -4,18 +4,28 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::typed::ConstantId;
 
+/// The rate at which something grows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Unknown {
+    Constant(ConstantId),
+    /// All values, fields and components of a constant.
+    Parts(ConstantId),
+    /// The expression that is asked about.
+    Query,
+}
+
 /// With more inequalities than this, the elimination gives up.
 const MAX_INEQUALITIES: usize = 2_000;
 
-/// A sum of multiples of unknowns, one for each constant. No coefficient is zero.
+/// A sum of multiples of unknowns. No coefficient is zero.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Linear(BTreeMap<ConstantId, i128>);
+pub(super) struct Linear(BTreeMap<Unknown, i128>);
 
 impl Linear {
     /// The coefficient of a single unknown. It has many divisors, so that most quotients are exact.
     const UNIT: i128 = 5_040;
 
-    pub(super) fn unknown(id: ConstantId) -> Self {
+    pub(super) fn unknown(id: Unknown) -> Self {
         Self([(id, Self::UNIT)].into())
     }
 
@@ -36,18 +46,18 @@ impl Linear {
 
     /// `self / divisor`, if that is exact.
     pub(super) fn divided(&self, divisor: i128) -> Option<Self> {
-        let quotient = |(id, coefficient): (&ConstantId, &i128)| {
+        let quotient = |(id, coefficient): (&Unknown, &i128)| {
             (coefficient.checked_rem(divisor)? == 0).then(|| (*id, coefficient / divisor))
         };
         self.0.iter().map(quotient).collect::<Option<_>>().map(Self)
     }
 
     /// The unknowns that have a positive coefficient.
-    fn increasing(&self) -> impl Iterator<Item = ConstantId> {
+    fn increasing(&self) -> impl Iterator<Item = Unknown> {
         self.0.iter().filter(|(_, coefficient)| **coefficient > 0).map(|(id, _)| *id)
     }
 
-    fn coefficient(&self, id: ConstantId) -> i128 {
+    fn coefficient(&self, id: Unknown) -> i128 {
         self.0.get(&id).copied().unwrap_or(0)
     }
 
@@ -64,9 +74,9 @@ impl Linear {
 }
 
 /// Whether `wanted` is positive in some solution of `sum =< 0` for all `sums`; `None` if that is too hard.
-pub(super) fn may_be_positive(sums: &[Linear], wanted: ConstantId) -> Option<bool> {
+pub(super) fn may_be_positive(sums: &[Linear], wanted: Unknown) -> Option<bool> {
     let mut sums: BTreeSet<Linear> = sums.iter().map(Linear::reduced).collect();
-    let others: BTreeSet<ConstantId> = sums.iter().flat_map(|sum| sum.0.keys().copied()).collect();
+    let others: BTreeSet<Unknown> = sums.iter().flat_map(|sum| sum.0.keys().copied()).collect();
     for id in others.into_iter().filter(|id| *id != wanted) {
         sums.insert(Linear([(id, -1)].into()));
         let with_sign = |sign| sums.iter().filter(move |sum| sum.coefficient(id).signum() == sign);

@@ -42,15 +42,17 @@ pub(crate) fn is_constant(module: &Module, expr: &Expr) -> bool {
     is_constant
 }
 
-/// The constants of which a field or a value is the end of a range, as in `1..Size[n]`.
+/// The constants of which a field or a value is a set or the end of a range, as in `1..Size[n]`.
 pub(crate) fn containers_of_sizes(module: &Module) -> BTreeSet<ConstantId> {
-    let mut ranges = Vec::new();
+    let mut sets = Vec::new();
     visit_reachable(module, statements(module), |expr| {
-        ranges.extend(matches!(expr.kind, ExprKind::Range(..)).then_some(expr));
+        let is_set_part =
+            matches!((&expr.kind, &expr.sort), (ExprKind::Field(..) | ExprKind::Component(..), Sort::Set(_)));
+        sets.extend((is_set_part || matches!(expr.kind, ExprKind::Range(..))).then_some(expr));
     });
 
     let mut containers = BTreeSet::new();
-    visit_reachable(module, ranges, |expr| match &expr.kind {
+    visit_reachable(module, sets, |expr| match &expr.kind {
         ExprKind::ConstantApply(id, _) => drop(containers.insert(*id)),
         ExprKind::Index(whole, _) | ExprKind::Field(whole, ..) | ExprKind::Component(whole, _) => {
             if let ExprKind::Constant(id) = whole.kind {
