@@ -181,7 +181,7 @@ Free == owner \in Server => owner # Nil";
     let cache = folder.join("cache");
     let cached = ["--cache", "rw", "--cache-dir", cache.to_str().unwrap()];
     for _ in 0..2 {
-        assert_outcome(&folder, module, &cached, 0, r"added `ASSUME Nil \notin Server`");
+        assert_outcome(&folder, module, &cached, 0, r"with `Nil \notin Server`");
         assert_outcome(
             &folder,
             module,
@@ -220,9 +220,12 @@ fn every_format_shows_added_assumptions() {
         assert!(shows(module, &["--format", format]), "{format}");
         assert!(!shows(&stated, &["--format", format]), "{format}");
     }
-    let quiet = "note: added `ASSUME Count \\in Int` for `T`\nPROVED: 1 theorem; 1 assumption added\n";
-    assert_eq!(prove(&folder, module, &["-q"]), (0, quiet.to_owned()));
-    assert_eq!(prove(&folder, &stated, &["-q"]), (0, "PROVED: 1 theorem\n".to_owned()));
+    let quiet = "note: added `ASSUME Count \\in Int` for `T`\nPROVED: 1 theorem for any `Count`; 1 assumption added\n";
+    assert_eq!(prove(&folder, module, &["-q", "--no-kernel"]), (0, quiet.to_owned()));
+    assert_eq!(
+        prove(&folder, &stated, &["-q", "--no-kernel"]),
+        (0, "PROVED: 1 theorem for any `Count`\n".to_owned())
+    );
     let (file, page) = (write_module(&folder, "Example", module), folder.join("page.html"));
     assert_eq!(run(&["report", file.to_str().unwrap(), "--html", page.to_str().unwrap()]).0, 0);
     let page = std::fs::read_to_string(page).unwrap();

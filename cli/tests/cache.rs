@@ -276,8 +276,8 @@ fn cached_cores_are_tried_first_after_an_edit() {
 #[test]
 fn merged_shards_equal_an_unsharded_run() {
     let fixture = Fixture::new("shards");
-    let whole = fixture.prove(&["--cache", "off"]);
-    let json = fixture.prove(&["--cache", "off", "--format", "json"]);
+    let whole = fixture.prove(&["--cache", "off", "--no-kernel"]);
+    let json = fixture.prove(&["--cache", "off", "--no-kernel", "--format", "json"]);
     for index in 1..=4 {
         let run = fixture.prove(&[
             "--cache",
@@ -331,7 +331,7 @@ fn json_without_measurements(text: &str) -> serde_json::Value {
 fn merge_reports_an_unproved_obligation_of_one_shard() {
     let fixture = Fixture::new("failing-shard");
     fixture.write_module(&SOUND.replace("N + 1 > 5", "N + 1 > 500"));
-    let whole = fixture.prove(&["--cache", "off"]);
+    let whole = fixture.prove(&["--cache", "off", "--no-kernel"]);
     let mut codes = Vec::new();
     for index in 1..=3 {
         let run = fixture.prove(&[

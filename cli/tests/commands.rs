@@ -17,7 +17,7 @@ fn run_on_module(name: &str, text: &str, args: &[&str]) -> (i32, String) {
 fn only_a_complete_run_is_reported_as_proved() {
     let (code, text) = run_on_module("whole", SOUND, &[]);
     assert_eq!(code, 0, "{text}");
-    assert!(text.ends_with("\nPROVED: 2 theorems\n"), "{text}");
+    assert!(text.ends_with("\nPROVED: 2 theorems for any `N`; confirmed by the kernel\n"), "{text}");
     let (code, text) = run_on_module("part", SOUND, &["--only", "Apart*"]);
     assert_eq!(code, 0, "{text}");
     assert!(text.contains("\nPARTIAL: "), "{text}");

@@ -56,7 +56,7 @@ fn the_github_step_summary_is_appended() {
     std::fs::write(&summary, "before\n").expect("a file");
     let file = module("step", SOUND);
     for _ in 0..2 {
-        let mut command = program::command(&[&file, "--format", "github"]);
+        let mut command = program::command(&[&file, "--format", "github", "--no-kernel"]);
         let output = command.env("GITHUB_STEP_SUMMARY", &summary).output().expect("the program runs");
         assert_eq!(output.status.code(), Some(0));
         assert!(output.stdout.is_empty());
@@ -65,13 +65,16 @@ fn the_github_step_summary_is_appended() {
     assert!(text.starts_with("before\n### paxprove\n"), "{text}");
     let rows: Vec<&str> = text.lines().filter(|line| line.starts_with("| Example ")).collect();
     assert_eq!(rows.len(), 2);
-    assert!(rows[0].starts_with("| Example | PROVED: 2 theorems | 2 of 2 proved | 2 Z3 | rlimit "), "{text}");
+    assert!(
+        rows[0].starts_with("| Example | PROVED: 2 theorems for any `N` | 2 of 2 proved | 2 Z3 | rlimit "),
+        "{text}"
+    );
     let cells = rows[0].split(" | ").count();
     assert_eq!(cells, 7, "{text}");
     // Other formats ignore the summary file. With `github`, an unwritable one is an error.
     let mut command = program::command(&[&file]);
     command.env("GITHUB_STEP_SUMMARY", "/no/such/file").output().expect("the program runs");
-    let mut command = program::command(&[&file, "--format", "github"]);
+    let mut command = program::command(&[&file, "--format", "github", "--no-kernel"]);
     let output = command.env("GITHUB_STEP_SUMMARY", "/no/such/file").output().expect("the program runs");
     assert_eq!(output.status.code(), Some(2));
 }

@@ -57,7 +57,7 @@ fn relations_are_derived_from_the_model() {
         "member",
         member,
         ["Node = {a, b} Boss = a", "Node = {a, b} Boss = c"],
-        "for any `Node`, with `Boss \\in Node`",
+        "for all sizes of `Node`, with `Boss \\in Node`",
     );
     let quorums = "CONSTANTS Node, Quorum\nVARIABLE yes\nInit == yes = {}\nNext == yes' \\in SUBSET Node\n\
                    Inv == ~ \\E P, Q \\in Quorum : P \\subseteq yes /\\ Q \\cap yes = {}";
@@ -85,7 +85,7 @@ fn the_weakest_bound_is_listed() {
         "bound",
         body,
         ["N = 5", "N = 1"],
-        "for any `N`, with `N \\in Int`, `N >= 2`\n",
+        "for all sizes of `N`, with `N \\in Int`, `N >= 2`;",
     );
 }
 

@@ -58,7 +58,7 @@ fn one_unreadable_file_stops_no_other() {
     std::fs::write(&paths[1], b"\x7fELF\0\0").unwrap();
     std::fs::write(&paths[2], "---- MODULE Good ----\nTHEOREM TRUE\n====\n").unwrap();
     for format in ["human", "short", "json", "jsonl", "github", "github-summary", "sarif", "junit"] {
-        let (code, text) = run(&[&paths[0], &paths[1], &paths[2], "--format", format]);
+        let (code, text) = run(&[&paths[0], &paths[1], &paths[2], "--format", format, "--no-kernel"]);
         assert_eq!(code, 2, "{format}: {text}");
         assert!(["Missing", "Binary"].iter().all(|name| text.contains(name)), "{format}: {text}");
         // These two formats list only findings, so they omit a proved module.
@@ -114,8 +114,8 @@ fn configured_constants_yield_implicit_assumptions() {
     };
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("added `ASSUME Nil \\notin Server` for `Free`"), "{text}");
-    assert!(!text.contains("ASSUME N \\in"), "{text}");
+    assert!(text.contains("with `Nil \\notin Server`"), "{text}");
+    assert!(!text.contains("`N \\in"), "{text}");
     assert_eq!(configured("Nil = s1 Server = {s1, s2} N = 3", "Free").0, 1);
     // No domain depends on `N`, so it may keep its value.
     assert!(configured("Nil = Nil Server = {s1, s2} N = 3", "Three").1.ends_with("`N = 3`\n"));

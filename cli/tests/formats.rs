@@ -262,8 +262,9 @@ fn sarif_matches_the_standard_schema() {
         assert_eq!(run["invocations"][0]["executionSuccessful"], case.code != 2, "{}", case.name);
         let results = run["results"].as_array().expect("a list");
         let notes = run["invocations"][0]["toolExecutionNotifications"].as_array().expect("a list");
-        // There are results or notifications exactly if the run is unsuccessful.
-        assert_eq!(results.is_empty() && notes.is_empty(), case.code == 0, "{}: {results:?}", case.name);
+        // Apart from the kernel's notes, there are results or notifications exactly if the run is unsuccessful.
+        let has_findings = results.iter().any(|result| result["ruleId"] != "not-confirmed");
+        assert_eq!(!has_findings && notes.is_empty(), case.code == 0, "{}: {results:?}", case.name);
         let rules = run["tool"]["driver"]["rules"].as_array().expect("a list");
         for result in results {
             let rule = &rules[usize::try_from(result["ruleIndex"].as_u64().expect("a rule")).expect("small")];
@@ -450,10 +451,12 @@ fn parse_workflow_command(line: &str) -> (String, BTreeMap<String, String>, Stri
 fn annotations_are_read_back() {
     for case in &*CASES {
         let text = &case.reports["github"];
-        assert_eq!(text.is_empty(), case.code == 0, "{}:\n{text}", case.name);
+        let is_of_kernel =
+            |line: &&str| line.starts_with("::debug::") || line.contains("title=not-confirmed");
+        assert_eq!(text.lines().all(|line| is_of_kernel(&line)), case.code == 0, "{}:\n{text}", case.name);
         let whole = json(&case.reports["json"]);
         let diagnostics = whole["modules"][0]["diagnostics"].as_array().expect("a list");
-        let mut lines = text.lines();
+        let mut lines = text.lines().filter(|line| !is_of_kernel(line));
         for (message, line) in diagnostics.iter().zip(&mut lines) {
             let (command, properties, data) = parse_workflow_command(line);
             assert_eq!(message["severity"], command.as_str());

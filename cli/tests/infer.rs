@@ -42,7 +42,11 @@ fn write_produces_a_proved_module_and_a_backup() {
         let file = write_lock_module(name, &text);
         let (code, output) = run(&["infer", &file, "--write"]);
         assert_eq!(code, 0, "{output}");
-        assert!(output.contains(MISSING) && output.ends_with("PROVED: with 1 more conjunct\n"), "{output}");
+        assert!(
+            output.contains(MISSING)
+                && output.ends_with("PROVED: with 1 more conjunct, for all sizes of `Proc`\n"),
+            "{output}"
+        );
         assert_eq!(fs::read_to_string(format!("{file}.orig")).expect("a copy"), text);
         let written = fs::read_to_string(&file).expect("the module");
         assert!(written.contains(MISSING));
@@ -68,7 +72,11 @@ Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
     assert_eq!(code, 0, "{output}");
     assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));
     let (code, output) = run(&[&file]);
-    assert_eq!((code, output.lines().last()), (0, Some("PROVED: 3 theorems")), "{output}");
+    assert_eq!(
+        (code, output.lines().last()),
+        (0, Some("PROVED: 3 theorems for all sizes of `Proc`; confirmed by the kernel")),
+        "{output}"
+    );
 }
 
 #[test]
@@ -102,7 +110,12 @@ fn json_and_short_formats_report_the_conjuncts() {
     assert_eq!(report["change"]["before_line"], LOCK.lines().count());
     Schema::strict("infer").assert_valid("infer", &report);
     let (_, short) = run(&["infer", &file, "--format", "short"]);
-    assert_eq!(short, format!("{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct\n"));
+    assert_eq!(
+        short,
+        format!(
+            "{file}: conjunct: {MISSING}\n{file}: PROVED: with 1 more conjunct, for all sizes of `Proc`\n"
+        )
+    );
 }
 
 #[test]

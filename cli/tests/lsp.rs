@@ -372,7 +372,7 @@ fn keystrokes_get_diagnostics_and_saving_proves_again() {
     let caching = ["--cache-dir", cache.to_str().unwrap()];
     let mut editor = Editor::open_at(&format!("file://{}", path.display()), &text, &caching);
     let first = editor.wait_for("$/progress", is_end);
-    assert_eq!(first["value"]["message"], "10 of 10 theorems proved");
+    assert_eq!(first["value"]["message"], "5 of 5 theorems proved");
 
     editor.progress.clear();
     for n in 0..11 {

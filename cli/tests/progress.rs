@@ -207,5 +207,5 @@ fn solver_processes_survive_sigusr1() {
     let rest: Vec<String> = lines.collect();
     let output = child.wait_with_output().expect("the process exits");
     assert_eq!(output.status.code(), Some(0), "{rest:#?}");
-    assert_eq!(String::from_utf8_lossy(&output.stdout), "PROVED: 8 theorems\n");
+    assert!(String::from_utf8_lossy(&output.stdout).starts_with("PROVED: 8 theorems for all sizes"));
 }

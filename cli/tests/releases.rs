@@ -65,7 +65,7 @@ fn saved_runs_are_merged() {
     for release in RELEASES {
         for runs in [&["voting.run"][..], &["voting-1-of-2.run", "voting-2-of-2.run"]] {
             let report = succeed(release, &[&["merge", "--require-complete"], runs].concat());
-            assert!(report.contains("\nPROVED: 9 theorems\n"), "{release}: {report}");
+            assert!(report.contains("\nPROVED: 9 theorems for all sizes"), "{release}: {report}");
         }
     }
 }

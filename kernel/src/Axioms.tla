@@ -85,18 +85,18 @@ Least(S) ==
             /\ IsFiniteSet(S) \/ S \subseteq Nat \/ \E n \in Int : \A x \in S : n =< x
             => \E m \in S : \A x \in S : m =< x]
 
-Remainder(i, n) ==
-  [on |-> <<i % n>>,
-   fact |-> i \in Int /\ n \in Nat /\ n > 0 =>
-              /\ i % n \in 0..(n - 1)
-              /\ -n =< i /\ i < 0 => i % n = i + n
-              /\ 0 =< i /\ i < n => i % n = i
-              /\ n =< i /\ i < n + n => i % n = i - n]
+Remainder(i, d) ==
+  [on |-> <<i % d>>,
+   fact |-> i \in Int /\ d \in Nat /\ d > 0 =>
+              /\ i % d \in 0..(d - 1)
+              /\ -d =< i /\ i < 0 => i % d = i + d
+              /\ 0 =< i /\ i < d => i % d = i
+              /\ d =< i /\ i < d + d => i % d = i - d]
 
-NearRemainders(i, j, n) ==
-  [on |-> <<i % n, j % n>>,
-   fact |-> i \in Int /\ j \in Int /\ n \in Nat /\ n > 0 /\ i =< j /\ j =< i + n =>
-              (j % n) - (i % n) \in {j - i, j - i - n}]
+NearRemainders(i, j, d) ==
+  [on |-> <<i % d, j % d>>,
+   fact |-> i \in Int /\ j \in Int /\ d \in Nat /\ d > 0 /\ i =< j /\ j =< i + d =>
+              (j % d) - (i % d) \in {j - i, j - i - d}]
 
 Power(a, n) ==
   [on |-> <<a ^ n>>,

@@ -314,7 +314,8 @@ fn case_is_if_where_guards_exclude_each_other() {
 fn case_leaves_open_which_of_two_arms_is_taken() {
     typed(
         "VARIABLE x\nLEMMA L == (CASE x > 1 -> 2 [] x > 2 -> 3) > 0",
-        &["0 < (CHOOSE case : (1 < x /\\ case = 2) \\/ (2 < x /\\ case = 3))"],
+        &["0 < (CHOOSE case : (1 < x /\\ case = 2) \\/ (2 < x /\\ (~(1 < x) \\/ \
+           (CHOOSE reading \\in {-2, -1} : TRUE) = -1) /\\ case = 3))"],
     );
 }
 

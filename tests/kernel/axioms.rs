@@ -13,7 +13,7 @@ fn values(parameter: &str) -> &'static str {
     match parameter {
         "S" | "T" | "W" | "X" => "SUBSET {-1, 0, 2}",
         "s" => "{<<>>, <<7>>, <<7, 8, 9>>}",
-        "a" => "1..3",
+        "a" | "d" => "1..3",
         "n" => "0..3",
         "i" | "j" => "-4..7",
         _ => "-1..3",
@@ -64,8 +64,8 @@ fn every_axiom_is_true_and_a_weakened_premise_is_noticed() {
 fn a_slip_in_an_axiom_about_counting_or_remainders_is_noticed() {
     let slipped = kernel::AXIOMS
         .replace("~Part(S, T) => Cardinality(T)", "Part(S, T) => Cardinality(T)")
-        .replace("i < n + n =>", "i =< n + n =>")
-        .replace("j =< i + n =>", "j =< i + n + 1 =>");
+        .replace("i < d + d =>", "i =< d + d =>")
+        .replace("j =< i + d =>", "j =< i + d + 1 =>");
     let false_ones = evaluate(&slipped).into_iter().filter(|(_, value)| *value == Some(Value::Bool(false)));
     assert_eq!(
         false_ones.map(|(name, _)| name).collect::<Vec<_>>(),

@@ -138,7 +138,7 @@ fn every_shape_is_read() {
 
 #[test]
 fn ten_megabytes_are_read() {
-    let declarations = SPEC[SPEC.find("VARIABLE").unwrap()..SPEC.rfind("\n====").unwrap()].repeat(1000);
+    let declarations = SPEC[SPEC.find("VARIABLE").unwrap()..SPEC.rfind("\n====").unwrap()].repeat(1300);
     let text = shapes::module(&declarations);
     assert!(text.len() > 8_000_000, "{}", text.len());
     let found = module(&text);
