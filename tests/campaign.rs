@@ -12,7 +12,6 @@ const OWN_MODELS: [&str; 3] = [
 const N_MUTANTS: usize = 6;
 
 #[test]
-#[expect(clippy::print_stdout, reason = "`cargo xtask campaign` shows the counts")]
 fn violated_mutants_are_not_proved() {
     // The number of mutants for each model, the seed and the models, one on each line.
     let request = std::env::var("PAXPROVE_CAMPAIGN").unwrap_or_default();

@@ -221,9 +221,7 @@ fn exit_code(name: &str, [extended, definitions, binding]: [&str; 3], invariant:
     for (module, body) in LIBRARY {
         write_module(Path::new(&file).parent().expect("a folder"), module, body);
     }
-    let (code, text) = prove(&file, &[]);
-    println!("{invariant}: {text}");
-    code
+    prove(&file, &[]).0
 }
 
 /// Under `ENABLED`, the next value of `c` is independent of that of `x`, although `x` is substituted for it.

@@ -17,6 +17,7 @@ use self::growth::Growth;
 use self::sizes::{Sizing, containers_of_sizes, is_constant, visit_reachable};
 use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
 use crate::driver::Run;
+use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
@@ -73,7 +74,7 @@ impl Scope {
         let phrase =
             |words: &str, names: &[String]| (!names.is_empty()).then(|| format!("{words} {}", listed(names)));
         let joined =
-            |phrases: [Option<String>; 2]| Vec::from_iter(phrases.into_iter().flatten()).join(" and ");
+            |phrases: [Option<String>; 2]| phrases.into_iter().flatten().collect::<Vec<_>>().join(" and ");
         match self.kind() {
             ScopeKind::Model => "for this model".to_owned(),
             ScopeKind::AllSizes => {
@@ -125,7 +126,7 @@ impl<'r> Scopes<'r> {
         let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
         Some(Self {
             decomposition,
-            family: run.front.model.as_ref().map(|model| model.family()),
+            family: run.front.model.as_ref().map(ConfiguredModel::family),
             written,
             sizing: Sizing::with_capacities(module),
             containers: containers_of_sizes(module),

@@ -40,8 +40,8 @@ fn follows(
         let is_it = |fact: &&Fact| fact.kind == FactKind::Assumption && fact.name == assumption.statement;
         program.module.facts.iter().find(is_it)
     };
-    let hypothesis = |fact: &Fact| Hypothesis::local(&fact.name, rewrite_closed(program, &fact.statement));
-    let hypotheses: Vec<Hypothesis> = others.iter().filter_map(|it| fact(it)).map(hypothesis).collect();
+    let assume = |fact: &Fact| Hypothesis::local(&fact.name, rewrite_closed(program, &fact.statement));
+    let hypotheses: Vec<Hypothesis> = others.iter().filter_map(|it| fact(it)).map(assume).collect();
     let (Some(goal), Some(plan), false) = (fact(assumption), tree.theorems.first(), hypotheses.is_empty())
     else {
         return false;

@@ -24,8 +24,8 @@ pub(super) fn find_assertion(spec: &ParsedSpec, config: &Config) -> Option<Span>
         &config.action_constraints,
         &config.possible,
     ];
-    let named = single.into_iter().flatten().chain(lists.into_iter().flatten());
-    let mut names: Vec<&str> = named.map(|name| name.text.as_str()).collect();
+    let configured = single.into_iter().flatten().chain(lists.into_iter().flatten());
+    let mut names: Vec<&str> = configured.map(|name| name.text.as_str()).collect();
     if !names.is_empty() && config.specification.is_none() && config.next.is_none() {
         names.extend(if module.names.contains_key("Spec") { &["Spec"][..] } else { &["Init", "Next"] });
     }

@@ -127,7 +127,8 @@ fn true_and_needed(model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<C
     };
     let all: Vec<Coincidence> = candidates.iter().filter_map(coincidence).collect();
     let weaker = candidates.iter().filter(|it| it.strength < Strength::Bounds);
-    let needed = coincidences::select_needed(model, &all, &Vec::from_iter(weaker.map(|it| it.text.clone())));
+    let assumed: Vec<String> = weaker.map(|it| it.text.clone()).collect();
+    let needed = coincidences::select_needed(model, &all, &assumed);
     candidates.retain(|it| it.other.is_none() || needed.contains(&it.text));
     candidates
 }

@@ -89,9 +89,9 @@ fn neighbors(model: &ConfiguredModel, coincidences: &[Coincidence], assumed: &[S
 
     let formulas: Vec<String> = coincidences.iter().map(|it| &it.text).chain(assumed).cloned().collect();
     let neighbor = |(_, name, value): (u64, &String, Value)| {
-        let mut changed: BTreeMap<String, Value> = values.clone();
-        changed.insert(name.clone(), value.clone());
-        let truths = backend::evaluate_formulas(&changed, &formulas);
+        let mut constants: BTreeMap<String, Value> = values.clone();
+        constants.insert(name.clone(), value.clone());
+        let truths = backend::evaluate_formulas(&constants, &formulas);
         let mut is_excluded: Vec<bool> = truths.into_iter().map(|truth| truth == Some(false)).collect();
         let is_outside = is_excluded.split_off(coincidences.len()).contains(&true);
         (!is_outside && is_excluded.contains(&true))

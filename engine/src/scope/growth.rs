@@ -191,7 +191,7 @@ impl<'p> Growth<'p> {
         let mut terms = Vec::new();
         for disjunction in &self.disjunctions {
             expr::any(disjunction, &mut |part| {
-                if expr::mentions_free(part, variable) && self.container(part).is_some() {
+                if expr::mentions_free(part, variable) && container(part).is_some() {
                     terms.push(part.clone());
                 }
                 false
@@ -204,21 +204,6 @@ impl<'p> Growth<'p> {
             return Some(Rate::Infinite);
         }
         self.combination(terms.iter().map(|term| (1, term)))
-    }
-
-    /// The constant of which an expression is a value, a field or a component.
-    fn container(&self, part: &Expr) -> Option<ConstantId> {
-        match &part.kind {
-            ExprKind::ConstantApply(id, _) => Some(*id),
-            ExprKind::Index(whole, _) | ExprKind::Field(whole, _) | ExprKind::Component(whole, _) => {
-                if let ExprKind::Constant(id) = whole.kind {
-                    Some(id)
-                } else {
-                    self.container(whole)
-                }
-            }
-            _ => None,
-        }
     }
 
     /// Bounds the parts of a constant that is a member of a set of functions, records or tuples.
@@ -301,7 +286,7 @@ impl<'p> Growth<'p> {
         if let Some(operand) = e.as_conversion(&self.program.module.sorts) {
             return self.rate(operand);
         }
-        if let Some(id) = self.container(e).filter(|_| e.sort != Sort::Bool) {
+        if let Some(id) = container(e).filter(|_| e.sort != Sort::Bool) {
             return Some(Rate::Finite(Linear::unknown(Unknown::Parts(id))));
         }
 
@@ -412,4 +397,19 @@ fn is_injective(image: &Expr) -> bool {
 /// Whether an expression is a constant that is a number or a set.
 fn is_size(e: &Expr) -> bool {
     matches!((&e.kind, &e.sort), (ExprKind::Constant(_), Sort::Int | Sort::Set(_)))
+}
+
+/// The constant of which an expression is a value, a field or a component.
+fn container(part: &Expr) -> Option<ConstantId> {
+    match &part.kind {
+        ExprKind::ConstantApply(id, _) => Some(*id),
+        ExprKind::Index(whole, _) | ExprKind::Field(whole, _) | ExprKind::Component(whole, _) => {
+            if let ExprKind::Constant(id) = whole.kind {
+                Some(id)
+            } else {
+                container(whole)
+            }
+        }
+        _ => None,
+    }
 }

@@ -410,7 +410,7 @@ impl<'a> Resolver<'a> {
     pub(super) fn note_action_argument(&mut self, scope: usize) {
         let ResolutionRole::Instance(callee) = &self.scope_of(scope).role else { return };
         let is_own =
-            matches!(&self.scope.role, ResolutionRole::Instance(caller) if Rc::ptr_eq(caller, callee));
+            matches!(&self.scope.role, ResolutionRole::Instance(current) if Rc::ptr_eq(current, callee));
         if !is_own && self.outer_actions == OuterActions::None {
             self.outer_actions = OuterActions::Found;
         }
