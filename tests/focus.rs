@@ -1,7 +1,7 @@
 //! The focused form of a verification condition, which the solver gets when the original exhausts its budget: it
 //! is smaller, it keeps the hypotheses that a proof needs, and it proves no false twin.
 
-use solver::backend::{Answer, Limits};
+use solver::backend::Answer;
 use tests::{read, z3};
 use vcgen::lower::{focus, lower};
 use vcgen::vc::{Term, Vc};
@@ -21,7 +21,7 @@ fn focused(units: &str, goal: &str) -> Vc {
 
 fn is_proved(vc: &Vc) -> bool {
     let stage = vc.widest_stage().expect("a stage");
-    let check = z3().check(vc, stage, Limits::default()).expect("an answer");
+    let check = z3().check(vc, stage, tests::local_limits()).expect("an answer");
     matches!(check.answer, Answer::Unsat { .. })
 }
 

@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
-use std::time::Duration;
 
 use engine::attempt::{Finding, attempt_from_result, verification_condition};
 use engine::driver::{Front, Until, front};
@@ -12,7 +11,6 @@ use engine::load::load_text;
 use engine::resources::StageTimes;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind};
-use solver::backend::Limits;
 use solver::discharge::{Hooks, Job, discharge};
 use tests::{examples, files, read_file, root, z3};
 use vcgen::alpha::{Key, key};
@@ -148,7 +146,7 @@ fn check_equations(
         Job::new(&equation.id, verification_condition(&with_trails.program, equation, Some(rlimit)))
     };
     let jobs: Vec<Job> = equations.iter().map(job).collect();
-    let limits = Limits { timeout: Duration::from_secs(600), ..Limits::default() };
+    let limits = tests::local_limits();
     let results = discharge(&jobs, 2, limits, &|_| z3(), &AtomicBool::new(false), Hooks::NONE);
     let mut outcome = EquationResults::default();
     for ((job, result), (text, equation)) in jobs.iter().zip(results).zip(equations) {

@@ -55,9 +55,7 @@ fn sarif_marks_each_theorem() {
         {"module": "Example", "theorem": "Hard", "confirmed": false},
     ]);
     assert_eq!(sarif["runs"][0]["properties"]["theorems"], expected);
-    let results = sarif["runs"][0]["results"].as_array().expect("results");
-    let findings: Vec<Value> = results.iter().map(|it| json!([it["ruleId"], it["level"]])).collect();
-    assert_eq!(findings, [json!(["not-confirmed", "note"])]);
+    assert_eq!(sarif["runs"][0]["results"], json!([]));
 }
 
 #[test]

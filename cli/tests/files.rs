@@ -61,8 +61,8 @@ fn one_unreadable_file_stops_no_other() {
         let (code, text) = run(&[&paths[0], &paths[1], &paths[2], "--format", format, "--no-kernel"]);
         assert_eq!(code, 2, "{format}: {text}");
         assert!(["Missing", "Binary"].iter().all(|name| text.contains(name)), "{format}: {text}");
-        // These two formats list only findings, so they omit a proved module.
-        assert_eq!(text.contains("Good"), !matches!(format, "github" | "sarif"), "{format}: {text}");
+        // This format lists only findings, so it omits a proved module.
+        assert_eq!(text.contains("Good"), format != "github", "{format}: {text}");
     }
 }
 
@@ -118,7 +118,7 @@ fn configured_constants_yield_implicit_assumptions() {
     assert!(!text.contains("`N \\in"), "{text}");
     assert_eq!(configured("Nil = s1 Server = {s1, s2} N = 3", "Free").0, 1);
     // No domain depends on `N`, so it may keep its value.
-    assert!(configured("Nil = Nil Server = {s1, s2} N = 3", "Three").1.ends_with("`N = 3`\n"));
+    assert!(configured("Nil = Nil Server = {s1, s2} N = 3", "Three").1.contains("`N = 3`; confirmed"));
     // The module's own theorems are proved for the same family.
     let claimed = module.replace("====", "THEOREM Own == Spec => []Free\n====");
     std::fs::write(&file, claimed).unwrap();

@@ -262,9 +262,8 @@ fn sarif_matches_the_standard_schema() {
         assert_eq!(run["invocations"][0]["executionSuccessful"], case.code != 2, "{}", case.name);
         let results = run["results"].as_array().expect("a list");
         let notes = run["invocations"][0]["toolExecutionNotifications"].as_array().expect("a list");
-        // Apart from the kernel's notes, there are results or notifications exactly if the run is unsuccessful.
-        let has_findings = results.iter().any(|result| result["ruleId"] != "not-confirmed");
-        assert_eq!(!has_findings && notes.is_empty(), case.code == 0, "{}: {results:?}", case.name);
+        // There are results or notifications exactly if the run is unsuccessful.
+        assert_eq!(results.is_empty() && notes.is_empty(), case.code == 0, "{}: {results:?}", case.name);
         let rules = run["tool"]["driver"]["rules"].as_array().expect("a list");
         for result in results {
             let rule = &rules[usize::try_from(result["ruleIndex"].as_u64().expect("a rule")).expect("small")];

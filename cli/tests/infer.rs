@@ -53,7 +53,11 @@ fn write_produces_a_proved_module_and_a_backup() {
         assert_eq!(written.matches('\n').count(), written.lines().count());
         assert_eq!(written.contains('\r'), text.contains('\r'));
         let (code, output) = run(&[&file]);
-        assert_eq!((code, output.lines().last()), (0, Some("PROVED: 2 theorems")), "{output}");
+        assert_eq!(
+            (code, output.lines().last()),
+            (0, Some("PROVED: 2 theorems for all sizes of `Proc`; confirmed by the kernel")),
+            "{output}"
+        );
         // A second run infers nothing and leaves the module unchanged.
         assert_eq!(run(&["infer", &file, "--write"]).0, 0);
         assert_eq!(fs::read_to_string(&file).expect("the module"), written);

@@ -3,7 +3,7 @@
 
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, GoalView, Query, Role, Solver};
-use solver::backend::{Answer, Limits};
+use solver::backend::Answer;
 use solver::script::Script;
 
 /// Z3 in this process.
@@ -14,7 +14,7 @@ impl Solver for InProcess {
     fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
         let is_unsat = |Query { script, rlimit, mbqi, depth }: &Query| {
             let check = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth }
-                .check(Limits::default());
+                .check(crate::local_limits());
             matches!(
                 check.unwrap_or_else(|error| panic!("{error} in\n{script}")).answer,
                 Answer::Unsat { .. }

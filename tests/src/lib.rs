@@ -95,10 +95,14 @@ pub fn z3() -> Box<dyn Backend + Send> {
     Box::new(DepthBoundedZ3::new().expect("the pinned Z3"))
 }
 
-/// Default solver settings: two in-process workers, and a timeout so long that only budgets decide results.
+/// Limits under which only budgets decide results. Z3 would apply a memory limit to all tests of this process together.
+pub fn local_limits() -> Limits {
+    Limits { timeout: Duration::from_secs(600), memory_mb: 0, ..Limits::default() }
+}
+
+/// Default solver settings, with two workers in this process.
 pub fn local_solving(stop: &Stop) -> Solving<'_> {
-    let limits = Limits { timeout: Duration::from_secs(600), ..Limits::default() };
-    Solving { n_workers: 2, limits, ..Solving::new(&|_: usize| z3(), stop) }
+    Solving { n_workers: 2, limits: local_limits(), ..Solving::new(&|_: usize| z3(), stop) }
 }
 
 /// The root of the workspace.

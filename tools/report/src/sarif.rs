@@ -37,7 +37,15 @@ const LINE_HASH: &str = "primaryLocationLineHash";
 
 /// Renders the log of all runs.
 pub fn render(runs: &[driver::Run], request: &Request) -> serde_json::Result<String> {
-    let findings: Vec<Vec<Finding>> = runs.iter().map(|run| findings::all_findings(run, request)).collect();
+    let mut findings: Vec<Vec<Finding>> =
+        runs.iter().map(|run| findings::all_findings(run, request)).collect();
+    // Each result becomes an alert, so the kernel's default run only marks the theorems.
+    for (run, found) in runs.iter().zip(&mut findings) {
+        if crate::kernel::of(run).is_some_and(|it| !it.is_required) {
+            found.retain(|finding| finding.diagnostic.code.0 != "not-confirmed");
+        }
+    }
+
     let rules = rules();
     let mut seen = BTreeMap::new();
     let mut results = Vec::new();
