@@ -27,8 +27,8 @@ use self::family::{Family, N_PROBES};
 use crate::{Problem, build_program, print_message, target};
 
 /// The seeds whose answers are in the repository: the first ones, and later ones that have exposed faults in
-/// `ENABLED` (20, 27, 38, 91) and in overrides (93, 124). Each takes about one processor second.
-const RECORDED_SEEDS: [u64; 16] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 20, 27, 38, 91, 93, 124];
+/// `ENABLED` (20, 27, 38, 91, 285) and in overrides (93, 124). Each takes about one processor second.
+const RECORDED_SEEDS: [u64; 17] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 20, 27, 38, 91, 93, 124, 285];
 
 /// Runs `cargo xtask resolver` with these arguments.
 pub(crate) fn resolver(args: &[&str]) -> Result<(), Problem> {

@@ -377,6 +377,7 @@ impl CandidateGenerator<'_> {
             if left.number().is_some() {
                 self.propose_coincidence([left, right], not(&member));
                 self.propose_coincidence([left, right], member);
+                self.propose_coincidence([right, left], self.subset(&right.expr, &self.range(1, &left.expr)));
                 self.propose_coincidence([right, left], equal(&right.expr, &self.range(1, &left.expr)));
             } else {
                 let strength = if left.is_model_value() { Strength::Basic } else { Strength::Bounds };

@@ -50,7 +50,12 @@ pub(super) fn select_needed(
     let is_wrong =
         |it: &&Neighbor| matches!(it.check.end, CheckEnd::Violated(_) | CheckEnd::EvaluationError(_));
     let n_correct_excluded = |idx: &usize| {
-        neighbors.iter().filter(|it| it.is_excluded[*idx] && it.check.end == CheckEnd::Complete).count()
+        neighbors
+            .iter()
+            .filter(|it| {
+                it.is_excluded[*idx] && matches!(it.check.end, CheckEnd::Complete | CheckEnd::Stopped)
+            })
+            .count()
     };
 
     let mut needed: Vec<usize> = Vec::new();

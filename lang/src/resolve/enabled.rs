@@ -7,6 +7,8 @@
 //! third operand.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms prime their operands")]
 
+use std::collections::BTreeSet;
+
 use indexmap::IndexMap;
 
 use super::Resolver;
@@ -31,7 +33,31 @@ struct Elimination<'m> {
     depth: usize,
 }
 
+/// The error for an `ENABLED` at a place where the variables of its instance are not marked.
+pub(super) fn inexpressible_enabled(span: Span) -> Expr {
+    let construct = "`ENABLED` in an instance, inside a nested module or a higher-order operator";
+    unsupported(construct, span, "move it to an ordinary definition of the instantiated module")
+}
+
 impl Resolver<'_> {
+    /// Whether passing arguments to a definition may put them under an `ENABLED` that cannot be expressed here.
+    pub(super) fn brings_inexpressible_enabled(&self, id: DefId) -> bool {
+        if self.can_express_enabled() {
+            return false;
+        }
+
+        let (mut pending, mut seen) = (vec![&self.out.defs[id].body], BTreeSet::from([id]));
+        while let Some(expr) = pending.pop() {
+            match &expr.kind {
+                K::Temporal("ENABLED" | "WF" | "SF", _) => return true,
+                K::Apply(callee, ..) if seen.insert(*callee) => pending.push(&self.out.defs[*callee].body),
+                _ => {}
+            }
+            expr.kind.for_each_child(|child| pending.push(child));
+        }
+        false
+    }
+
     /// `(ENABLED A)'`, as the primed application of a new definition.
     pub(super) fn primed_enabled(&mut self, enabled: &Expr) -> Expr {
         let name = format!("{}.Enabled", self.defining.last().map_or("", String::as_str));

@@ -4,6 +4,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use super::enabled::inexpressible_enabled;
 use super::errors::ResolveError;
 use super::extract::MAX_TERMS;
 use super::modules::Primitive;
@@ -163,7 +164,7 @@ impl<'a> Resolver<'a> {
 
     /// Whether the variables that `ENABLED` quantifies over are known here: they are variables of the root
     /// module, or their substitutes are wrapped in the marker operators that `enabled.rs` eliminates.
-    fn can_express_enabled(&self) -> bool {
+    pub(super) fn can_express_enabled(&self) -> bool {
         self.scope.plain
             || self.is_model_checking()
             || !self.with_substituted_variables(Vec::new()).is_empty()
@@ -320,14 +321,7 @@ impl<'a> Resolver<'a> {
             _ if self.can_express_enabled() => {
                 ExprKind::Temporal("ENABLED", self.with_substituted_variables(vec![operand]))
             }
-            _ => {
-                let construct = "`ENABLED` in an instance, inside a nested module or a higher-order operator";
-                return unsupported(
-                    construct,
-                    span,
-                    "move it to an ordinary definition of the instantiated module",
-                );
-            }
+            _ => return inexpressible_enabled(span),
         };
         self.make(kind, span)
     }

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use indexmap::IndexMap;
 
 use super::Resolver;
+use super::enabled::inexpressible_enabled;
 use super::errors::ResolveError;
 use super::scope::Meaning;
 use crate::ids::Id;
@@ -152,6 +153,10 @@ impl Resolver<'_> {
             return unrolled;
         }
         let def = &self.out.defs[id];
+        if def.primed.contains(&true) && self.brings_inexpressible_enabled(id) {
+            return inexpressible_enabled(span);
+        }
+
         for (arg, _) in args.iter_mut().zip(&def.unused).filter(|(_, unused)| **unused) {
             *arg = Expr::new(ExprKind::Bool(true), Level::Constant, arg.span);
         }

@@ -11,6 +11,7 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 
 use super::Resolver;
+use super::enabled::inexpressible_enabled;
 use super::errors::ResolveError;
 use super::expr::language_operator;
 use super::prime::{error, meaning_of, unsupported};
@@ -284,6 +285,10 @@ impl<'a> Resolver<'a> {
                 _ => error(span),
             };
         };
+        if self.brings_inexpressible_enabled(id) {
+            return inexpressible_enabled(span);
+        }
+
         all = all.iter().map(|arg| self.substitute(arg, values)).collect();
         for operator in operators {
             if let Meaning::Def { captured, .. } = operator {
