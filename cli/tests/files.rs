@@ -124,7 +124,7 @@ fn configured_constants_yield_implicit_assumptions() {
     std::fs::write(&file, claimed).unwrap();
     let (code, text) = configured("Nil = Nil Server = {s1, s2} N = 3", "Free");
     assert_eq!(code, 0, "{text}");
-    assert!(text.contains("added `ASSUME Nil \\notin Server` for `Own`, `Free`"), "{text}");
+    assert!(text.contains("2 theorems for all sizes of `Server`, with `Nil \\notin Server`"), "{text}");
     std::fs::remove_file(folder.join("Lock.cfg")).unwrap();
     assert_eq!(run(&[file.to_str().unwrap()]).0, 1);
 }

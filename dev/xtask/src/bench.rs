@@ -29,7 +29,9 @@ pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
     for spec in SPECS {
         let file = format!("specs/{spec}.pax");
         let reports: Vec<Value> = (0..N_RUNS)
-            .map(|_| run_for_json(&program, root, &[&file, "--format", "json", "--cache", "off"]))
+            .map(|_| {
+                run_for_json(&program, root, &[&file, "--format", "json", "--cache", "off", "--no-kernel"])
+            })
             .collect::<Result<_, _>>()?;
         let mut row = row(spec, &reports)?;
         row.push(warm(&program, root, &file, &cache_dir)?);

@@ -89,9 +89,9 @@ fn sizes(wanted: &[&str]) -> Result<Vec<(String, Size)>, Problem> {
 
 fn row(program: &Path, file: &Path, title: String) -> Result<Vec<String>, Problem> {
     let (list, _) = run(program, &["list"], file)?;
-    let (text, _) = run(program, &["prove"], file)?;
-    let (json, report) = run(program, &["prove", "--format", "json"], file)?;
-    let (short, _) = run(program, &["prove", "--format", "short"], file)?;
+    let (text, _) = run(program, &["prove", "--no-kernel"], file)?;
+    let (json, report) = run(program, &["prove", "--no-kernel", "--format", "json"], file)?;
+    let (short, _) = run(program, &["prove", "--no-kernel", "--format", "short"], file)?;
     let report: Value = serde_json::from_slice(&report)
         .map_err(|error| format!("{title}: the report is not JSON: {error}"))?;
     if report["verified"] != Value::Bool(true) {

@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::family::{Family, File, N_PROBES, parse_printed, write_files};
 use crate::Problem;
 
-const PROVER_OPTIONS: [&str; 6] = ["--cache", "off", "--search", "0", "--rlimit", "100000"];
+const PROVER_OPTIONS: [&str; 7] = ["--no-kernel", "--cache", "off", "--search", "0", "--rlimit", "100000"];
 
 /// The exit codes for an answer, a diagnostic or a limit. Any other is a crash.
 const ORDINARY_EXIT_CODES: [i32; 6] = [0, 1, 2, 3, 4, 7];
