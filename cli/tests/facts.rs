@@ -89,20 +89,24 @@ THEOREM Safe == Spec => [](s \in 0..3)"
 
 #[test]
 fn a_fair_action_that_next_lacks_makes_only_liveness_vacuous() {
-    // The second lacks it in some states only.
-    for next in ["Go", r"Go \/ (s = 1 /\ Finish)"] {
-        let file = with_next("missing", next);
-        let (code, text) = run(&[&file, "--search", "0", "--no-kernel"]);
-        assert_eq!(code, 7, "{text}");
-        assert!(
-            text.contains("`Ends` is vacuous: the next-state action lacks the fair action `Finish`"),
-            "{text}"
-        );
-        assert!(
-            text.ends_with("VACUOUS: the next-state action lacks a fair action; 1 of 2 theorems proved\n"),
-            "{text}"
-        );
-    }
+    let (code, text) = run(&[&with_next("missing", "Go"), "--search", "0", "--no-kernel"]);
+    assert_eq!(code, 7, "{text}");
+    assert!(
+        text.contains("`Ends` is vacuous: the next-state action lacks the fair action `Finish`"),
+        "{text}"
+    );
+    assert!(
+        text.ends_with("VACUOUS: the next-state action lacks a fair action; 1 of 2 theorems proved\n"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_missing_fair_action_that_leaves_some_behaviors_is_a_warning() {
+    let file = with_next("partly-missing", r"Go \/ (s = 1 /\ Finish)");
+    let (code, text) = run(&[&file, "--search", "0", "--no-kernel"]);
+    assert_eq!(code, 0, "{text}");
+    assert!(text.contains("warning[vacuous]: `Ends` may hold only vacuously"), "{text}");
 }
 
 #[test]

@@ -397,12 +397,14 @@ fn prove_theorems(
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
     let Results { attempts, withdrawn, imports: others, evidence, mut verdicts, .. } = results;
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
+    let mut warnings = Vec::new();
     timed(&mut times.search, || {
         model::lassos::refute_on_small_instances(&front, &mut decomposition, &mut verdicts, solving);
         if front.model.as_ref().is_none_or(ConfiguredModel::is_original) {
-            model::fairness::mark_vacuous(&front, &mut decomposition, &mut verdicts, solving.stop);
+            warnings = model::fairness::mark_vacuous(&front, &mut decomposition, &mut verdicts, solving.stop);
         }
     });
+    front.diagnostics.extend(warnings);
     front.times = times;
     front.typed = Some(module);
     if let Some(sources) = sources {

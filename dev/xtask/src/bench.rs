@@ -47,7 +47,10 @@ fn warm(program: &Path, root: &Path, file: &str, cache_dir: &Path) -> Result<Str
     for _ in 0..=N_RUNS {
         let start = Instant::now();
         let mut command = Command::new(program);
-        command.args([file, "-q", "--cache", "rw", "--cache-dir"]).arg(cache_dir).current_dir(root);
+        command
+            .args([file, "-q", "--no-kernel", "--cache", "rw", "--cache-dir"])
+            .arg(cache_dir)
+            .current_dir(root);
         command.output().map_err(|error| format!("cannot run `{}`: {error}", program.display()))?;
         times.push(start.elapsed().as_secs_f64() * 1000.0);
     }

@@ -1,13 +1,13 @@
 //! Finds liveness theorems that hold only because a fair action is missing from the next-state action.
 //!
 //! Such a fairness condition removes the behaviors in which the action stays enabled, instead of making it happen.
-//! A theorem is vacuous if, in a finite model, the action is enabled where no step takes it, and either no step
-//! ever takes it or no fair behavior passes through such a state.
+//! An action is missing if, in a finite model, it is enabled where no step takes it, and either no step ever takes
+//! it or no fair behavior passes through such a state. If no fair behavior is left at all, the theorem is vacuous.
 
 use checker::{Deadlock, FairAction, Model, Named, Outcome, Task, Violation, ViolationKind};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
-use lang::resolved::Expr;
+use lang::resolved::{Expr, ExprKind, Level};
 use lang::source::Span;
 use vcgen::decompose::Decomposition;
 
@@ -21,14 +21,15 @@ use crate::verdict::{TheoremStatus, Verdicts};
 /// The number of small instances that are tried for a module without a configuration.
 const MAX_INSTANCES: usize = 2;
 
-/// Marks the proved liveness theorems with a missing fair action as vacuous, with the reason in their diagnostic
-/// (`rejection`).
+/// Marks the proved liveness theorems without a fair behavior as vacuous, with the missing action in their diagnostic
+/// (`rejection`). Returns warnings for the missing actions that leave some behaviors.
 pub(crate) fn mark_vacuous(
     front: &Front,
     decomposition: &mut Decomposition,
     verdicts: &mut Verdicts,
     stop: &Stop,
-) {
+) -> Vec<Diagnostic> {
+    let mut warnings = Vec::new();
     // The configured properties share their specification.
     let mut of_configuration = None;
     let Decomposition { program, tree, .. } = decomposition;
@@ -55,18 +56,23 @@ pub(crate) fn mark_vacuous(
                 models.take(MAX_INSTANCES).find_map(|model| find(&model.spec, &model.config))
             }
         };
-        if let Some(MissingAction { span, trace }) = missing {
-            let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
-            let message =
-                format!("`{}` is vacuous: the next-state action lacks the fair action `{action}`", plan.name);
-            let error = Diagnostic::error(Code("vacuous"), message, span, "enabled where no step takes it")
-                .note("so its fairness condition only rules out the behaviors in which it stays enabled")
-                .note(format!("it is enabled at the end of this trace\n{trace}"));
-            plan.rejection =
-                Some(error.help("add it to the next-state action, or remove its fairness condition"));
+        let Some(MissingAction { span, trace, has_behaviors }) = missing else { continue };
+        let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
+        let finding = if has_behaviors { "may hold only vacuously" } else { "is vacuous" };
+        let message =
+            format!("`{}` {finding}: the next-state action lacks the fair action `{action}`", plan.name);
+        let error = Diagnostic::error(Code("vacuous"), message, span, "enabled where no step takes it")
+            .note("so its fairness condition only rules out the behaviors in which it stays enabled")
+            .note(format!("it is enabled at the end of this trace\n{trace}"))
+            .help("add it to the next-state action, or remove its fairness condition");
+        if has_behaviors {
+            warnings.push(error.warning());
+        } else {
+            plan.rejection = Some(error);
             verdict.status = TheoremStatus::Vacuous;
         }
     }
+    warnings
 }
 
 /// A fair action that the next-state action lacks.
@@ -75,6 +81,8 @@ struct MissingAction {
     span: Span,
     /// A trace to a state in which it is enabled.
     trace: String,
+    /// Whether the specification has a fair behavior nevertheless.
+    has_behaviors: bool,
 }
 
 fn find_missing_action(mut spec: ParsedSpec, config: &Config, stop: &Stop) -> Option<MissingAction> {
@@ -110,7 +118,11 @@ fn find_missing_action(mut spec: ParsedSpec, config: &Config, stop: &Stop) -> Op
             matches!(avoided, Outcome::Complete)
         };
         if !stop.is_set() && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided()) {
+            let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, action.span));
+            let has_none = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, action.span);
+            let (_, behaviors) = check(Task { liveness: vec![named(&has_none)], ..base.clone() });
             return Some(MissingAction {
+                has_behaviors: matches!(behaviors, Outcome::Violation(_)),
                 span: action.span,
                 trace: trace.render(&model).trim_end().to_owned(),
             });

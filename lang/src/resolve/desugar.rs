@@ -224,13 +224,13 @@ impl<'a> Resolver<'a> {
 
     /// `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, with `OTHER` guarded by the negation of all guards.
     fn case_by_choice(&mut self, written: &[(Expr, Expr)], other: Option<Expr>, span: Span) -> Expr {
-        let has_other = other.is_some();
+        let uncovered = other.is_none().then(|| self.no_guard(written, span));
         let mut arms = self.arms_of_both_readings(written, span);
         if let Some(other) = other {
             arms.push((self.no_guard(written, other.span), other));
         }
         if arms.iter().any(|(_, value)| value.level > Level::State && self.is_formula(value)) {
-            return self.case_of_actions(&arms, has_other, span);
+            return self.case_of_actions(&arms, uncovered, span);
         }
         let local = self.fresh(&ast::Name { text: "case".to_owned(), span }, false);
         let mut cases = Vec::new();
@@ -316,15 +316,16 @@ impl<'a> Resolver<'a> {
     /// A `CASE` of actions, as a disjunction. The last arm is `OTHER` if `has_other`.
     ///
     /// The choice `CHOOSE v : (p /\ v = A) \/ (q /\ v = B)` is among Booleans. It is true if some arm whose
-    /// guard holds is true, and either all such arms are, or `CHOOSE v \in BOOLEAN : TRUE` is.
-    fn case_of_actions(&mut self, arms: &[(Expr, Expr)], has_other: bool, span: Span) -> Expr {
+    /// guard holds is true, and either all such arms are, or `CHOOSE v \in BOOLEAN : TRUE` is. Without an
+    /// `OTHER` arm, `uncovered` is the formula that no guard holds.
+    fn case_of_actions(&mut self, arms: &[(Expr, Expr)], uncovered: Option<Expr>, span: Span) -> Expr {
         let local = self.fresh(&ast::Name { text: "tie".to_owned(), span }, false);
         let constant = |kind| Expr::new(kind, Level::Constant, span);
         let binder =
             Binder { local, domain: Some(constant(ExprKind::Builtin(BuiltinSet::Boolean))), arity: None };
         let tie_is_false =
             constant(ExprKind::Not(constant(ExprKind::Choose(binder, constant(ExprKind::Bool(true))))));
-        let written = &arms[..arms.len() - usize::from(has_other)];
+        let written = &arms[..arms.len() - usize::from(uncovered.is_none())];
         let mut cases = Vec::new();
         for (position, (guard, action)) in arms.iter().enumerate() {
             let mut parts = vec![guard.clone(), action.clone()];
@@ -338,8 +339,8 @@ impl<'a> Resolver<'a> {
             }
             cases.push(self.junction(true, parts, guard.span.to(action.span)));
         }
-        if !has_other {
-            let parts = vec![self.no_guard(arms, span), self.unspecified(span)];
+        if let Some(uncovered) = uncovered {
+            let parts = vec![uncovered, self.unspecified(span)];
             cases.push(self.junction(true, parts, span));
         }
         self.junction(false, cases, span)
