@@ -9,6 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
+use crate::assumptions::consistency::any_reachable;
+
 /// Calls `visit` on each part of a formula and of the definitions that it mentions.
 pub fn visit_reachable<'m>(
     module: &'m Module,
@@ -35,11 +37,7 @@ pub(crate) fn statements(module: &Module) -> impl Iterator<Item = &Expr> {
 
 /// Whether an expression mentions neither a variable nor a bound name, which may stand for one.
 pub(crate) fn is_constant(module: &Module, expr: &Expr) -> bool {
-    let mut is_constant = true;
-    visit_reachable(module, [expr], |part| {
-        is_constant &= !matches!(part.kind, ExprKind::Variable(..) | ExprKind::Local(_));
-    });
-    is_constant
+    !any_reachable(module, expr, &mut |part| matches!(part.kind, ExprKind::Variable(..) | ExprKind::Local(_)))
 }
 
 /// The constants of which a field or a value is a set or the end of a range, as in `1..Size[n]`.
@@ -78,13 +76,9 @@ impl Sizing {
 
     /// Also counts the numbers that are compared with the size of a part of the state, as in `Len(queue) < Room`.
     pub(crate) fn with_capacities(module: &Module) -> Self {
-        let counts_state = |side: &Expr| {
-            let mut is_count = false;
-            visit_reachable(module, [side], |part| {
-                is_count |= matches!(part.kind, ExprKind::Len(_) | ExprKind::Cardinality(_));
-            });
-            is_count && !is_constant(module, side)
-        };
+        let mut is_count = |part: &Expr| matches!(part.kind, ExprKind::Len(_) | ExprKind::Cardinality(_));
+        let mut counts_state =
+            |side: &Expr| any_reachable(module, side, &mut is_count) && !is_constant(module, side);
 
         let mut capacities = Vec::new();
         visit_reachable(module, statements(module), |expr| {
