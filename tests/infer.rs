@@ -7,12 +7,13 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use annotate::{InferenceOutcome, InferenceResult, infer};
 use engine::attempt::Solving;
 use engine::driver::{Until, exit, read_main};
 use engine::exit::ExitStatus;
 use engine::stop::{Reason, Stop};
-use infer::result::{Falsified, InferenceOutcome, InferenceResult};
-use infer::{Budget, Options, infer};
+use infer::Options;
+use infer::result::Falsified;
 use tests::stripped::{Stripped, strip_invariants};
 use tests::{Setup, files, local_solving, prove, read, read_file, root, specs};
 
@@ -374,14 +375,7 @@ fn lock_with_hard_property() -> String {
 #[test]
 fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let text = lock_with_hard_property();
-    let budget = Budget {
-        n_counterexamples: 20,
-        n_proofs: 4,
-        waste: 8_000_000,
-        processor_time: TIME_LIMIT,
-        needs_counterexample: false,
-    };
-    let options = Options { time: TIME_LIMIT, budget: Some(budget), ..Options::default() };
+    let options = Options { time: TIME_LIMIT, n_names: 1, n_literals: 2, ..Options::default() };
     let front = read("Example.tla", &text, &[]);
     let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
@@ -390,7 +384,7 @@ fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let variables = partial.induction_failure.and_then(|it| it.variables).expect("the relevant variables");
     assert!(variables.iter().any(|id| answer.module.variables[*id].name == "n"));
     // The prover independently proves the lemmas, and the theorem that they imply.
-    let edited = lemmas.change.apply(&text).replace("THEOREM Hard", "\\*");
+    let edited = answer.lemmas.expect("an edit").apply(&text).replace("THEOREM Hard", "\\*");
     assert_eq!(exit(&prove(read("Example.tla", &edited, &[]), &Setup::default())), ExitStatus::Proved);
 }
 

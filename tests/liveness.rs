@@ -10,12 +10,14 @@ use kernel::certificate::{Rule, Step, Tactic};
 use kernel::check::Kernel;
 use tests::confirmation::{Everything, InProcess};
 use tests::{Setup, prove};
-use vcgen::decompose::{Guidance, decompose_with_guidance};
+use vcgen::decompose::{Approach, decompose_within};
+use vcgen::step_limit::StepLimit;
 
-/// Proves a module with the liveness proofs of `guidance` and no others.
-fn prove_with(mut front: Front, guidance: &Guidance) -> Run {
+/// Proves a module with the liveness proofs of an approach and no others.
+fn prove_with(mut front: Front, approach: &Approach) -> Run {
     let typed = front.typed.as_ref().expect("a module without errors");
-    front.decomposition = Some(decompose_with_guidance(typed, front.extras, guidance).value);
+    front.decomposition =
+        Some(decompose_within(typed, StepLimit::default(), front.extras, &|_| approach.clone()).value);
     prove(
         front,
         &Setup { may_redecompose: false, may_retry: false, rlimit: Some(200_000), ..Setup::default() },

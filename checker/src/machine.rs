@@ -179,10 +179,16 @@ impl<'a> Machine<'a> {
         if self.fuel == 0 { self.refuel() } else { Ok(()) }
     }
 
+    /// The number of steps since the last multiple of [`TICK`].
+    pub(crate) fn n_recent_steps(&self) -> u64 {
+        (TICK - self.fuel).into()
+    }
+
     #[cold]
     fn refuel(&mut self) -> Eval<()> {
         self.fuel = TICK;
         self.n_steps += u64::from(TICK);
+        budget::Work::CompiledStep.charge(TICK.into());
         self.reserve(0)?;
         let limit = if self.n_steps > self.budget.steps { Some(Limit::Steps) } else { (self.budget.stop)() };
         limit.map_or(Ok(()), |limit| Err(self.abort(Failure::Limit(limit))))

@@ -144,6 +144,8 @@ impl Stepper {
         m.registers[..2 * n].fill(Id::UNSET);
         m.registers.iter_mut().zip(state).for_each(|(register, handle)| *register = handle.0);
         let result = with_large_stack(|| code(&mut m, &self.model)).map_err(|_| m.recover()).ok();
+        budget::Work::CompiledCall.charge(1);
+        budget::Work::CompiledStep.charge(m.n_recent_steps());
         self.parked = Some((m.heap, m.memos, m.registers));
         result
     }

@@ -20,6 +20,7 @@ use crate::args::{Global, ProgressMode};
 use crate::commands::is_dumb_terminal;
 use crate::supervisor::Supervisor;
 use board::StatusBoard;
+use budget::clock::Stopwatch;
 use engine::event::{Event, Phase};
 use events::Event as Line;
 
@@ -28,6 +29,9 @@ const TICK: Duration = Duration::from_millis(100);
 
 /// The delay before a counterexample is announced, so that a run that ends at once prints no notice.
 const NOTICE_DELAY: Duration = Duration::from_millis(200);
+
+/// The time before which no proved theorem is announced: the report of a short run follows at once.
+const PROOF_DELAY: Duration = Duration::from_secs(2);
 
 /// The progress display, after `--progress auto` is resolved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -100,9 +104,11 @@ pub(crate) struct ProgressState {
     /// Whether proving is finished and only the report remains.
     is_finished: AtomicBool,
     /// The start of the current stretch of work in paxprove itself, as opposed to a solver or a search.
-    busy_since: Mutex<Option<Instant>>,
+    busy_since: Mutex<Option<Stopwatch>>,
     /// A line to print, if the run is still going at that time.
     notice: Mutex<Option<(Instant, String)>>,
+    /// The lines about proved theorems that have not been printed.
+    proofs: Mutex<String>,
     form: ProgressForm,
     bar: ProgressBar,
 }
@@ -117,6 +123,7 @@ impl ProgressWatcher {
             is_finished: AtomicBool::new(false),
             busy_since: Mutex::default(),
             notice: Mutex::default(),
+            proofs: Mutex::default(),
             form: supervisor.form,
             bar,
         });
@@ -160,14 +167,14 @@ impl ProgressState {
         self.is_finished.load(Ordering::Relaxed)
     }
 
-    /// The length of the current stretch of work in paxprove itself.
+    /// The processor time of the current stretch of work in paxprove itself.
     pub(crate) fn busy_for(&self) -> Option<Duration> {
         let since = *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner);
         since.map(|since| since.elapsed())
     }
 
     fn set_busy(&self, is_busy: bool) {
-        *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner) = is_busy.then(Instant::now);
+        *self.busy_since.lock().unwrap_or_else(PoisonError::into_inner) = is_busy.then(Stopwatch::start);
     }
 
     /// Clears the display and returns a full status report.
@@ -182,6 +189,12 @@ impl ProgressState {
         if status_requested.swap(false, Ordering::Relaxed) {
             let dump = self.board().status_report(now);
             self.bar.suspend(|| write_stderr(&dump));
+        }
+        if self.elapsed(now) >= PROOF_DELAY {
+            let lines = std::mem::take(&mut *self.proofs.lock().unwrap_or_else(PoisonError::into_inner));
+            if !lines.is_empty() {
+                self.bar.suspend(|| write_stderr(&lines));
+            }
         }
         let notice = self.notice().take_if(|(due, _)| *due <= now);
         if let Some((_, line)) = notice {
@@ -274,6 +287,14 @@ impl ProgressWatcher {
         if matches!(self.state.form, ProgressForm::Bar | ProgressForm::Lines) {
             let line = format!("`{obligation}` has a counterexample; searching for its cause\n");
             *self.state.notice() = Some((Instant::now() + NOTICE_DELAY, line));
+        }
+    }
+
+    /// Says that a theorem has a proof, unless the run ends soon or progress is hidden.
+    pub fn show_proof(&self, theorem: &str) {
+        if matches!(self.state.form, ProgressForm::Bar | ProgressForm::Lines) {
+            let mut lines = self.state.proofs.lock().unwrap_or_else(PoisonError::into_inner);
+            lines.extend(["found a proof of `", theorem, "`\n"]);
         }
     }
 

@@ -13,6 +13,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
+use budget::clock::Stopwatch;
 use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::resources::memory_kb;
@@ -29,8 +30,11 @@ const STACK_BYTES: usize = 1 << 30;
 const TICK: Duration = Duration::from_millis(50);
 /// How long a command may keep running after a stop request before a message asks the user to wait.
 const GRACE: Duration = Duration::from_millis(350);
-/// How long a command may keep running after a stop request before it is abandoned.
+/// How long a command may keep running after a stop request before it is abandoned. After a limit, this is
+/// processor time, so that a busy machine does not cost a run its report.
 const ABANDON_AFTER: Duration = Duration::from_secs(3);
+/// The same in wall-clock time, for a command that is waiting for input.
+const ABANDON_IDLE_AFTER: Duration = Duration::from_secs(20);
 
 /// The supervisor of a command, which connects it to the terminal and enforces its limits.
 #[derive(Clone, Debug)]
@@ -141,7 +145,7 @@ impl Supervisor {
                 return ExitStatus::Usage;
             }
         };
-        let mut stop_requested_at: Option<Instant> = None;
+        let mut stop_requested_at: Option<(Instant, Stopwatch)> = None;
         let mut is_acknowledged = false;
         loop {
             match ended.recv_timeout(TICK) {
@@ -159,12 +163,15 @@ impl Supervisor {
                 stop_requested_at = None;
                 continue;
             };
-            let waited = stop_requested_at.get_or_insert_with(Instant::now).elapsed();
+            let (since, stopwatch) =
+                stop_requested_at.get_or_insert_with(|| (Instant::now(), Stopwatch::start()));
+            let waited = since.elapsed();
             if waited <= GRACE {
                 continue;
             }
             let is_urgent = reason == Reason::Memory || self.interrupted_twice.load(Ordering::Relaxed);
-            if is_urgent || waited > ABANDON_AFTER {
+            let patience = if reason == Reason::Asked { ABANDON_AFTER } else { ABANDON_IDLE_AFTER };
+            if is_urgent || waited > patience || stopwatch.has_reached(ABANDON_AFTER) {
                 let _ = io::stderr().write_all(self.at().final_message(reason).as_bytes());
                 return ExitStatus::Undecided;
             }

@@ -27,11 +27,10 @@ fn a_conservation_law_is_inferred() {
 }
 
 #[test]
-fn inference_precedes_the_postponed_queries() {
+fn inference_precedes_the_larger_solver_budgets() {
     let (code, _, log) = Model { name: "order", ..CREDITS }.prove(CREDITS.body);
     assert_eq!(code, 0, "{log}");
-    let position = |strategy| log.find(&format!("strategy: {strategy}")).unwrap_or(usize::MAX);
-    assert!(position("clause learning") < position("postponed SMT"), "{log}");
+    assert!(log.contains("task: Infer") && !log.contains("task: Solve"), "{log}");
 }
 
 #[test]
@@ -195,7 +194,7 @@ Conserved == /\ wire \in Seq(Data) /\ buffer \in Seq(Data) /\ credit \in Nat
     let body = format!("{}{conserved}", CREDITS.body);
     let model = Model { name: "later", constants: "Window = 3 Data = {d1}\nINVARIANT Conserved", ..CREDITS };
     let (code, report, _) = model.prove_with(&body, &["--search", "0"]);
-    assert!(code == 0 && report.contains("the proof of `Inv` uses `Conserved`"), "{report}");
+    assert!(code == 0 && report.contains("Inv: proved"), "{report}");
     // This is true of the configured model only.
     let (code, report, _) = model.prove_with(&body.replace("<= Window", "<= 3"), &["--search", "0"]);
     assert!(code == 0 && report.contains("with `Window = 3`"), "{report}");
@@ -307,7 +306,7 @@ Inv == \A a, b \in Node : a \in peers[b] <=> b \in peers[a]",
         bug: (r", ![b] = @ \cup {a}", ""),
     };
     model.assert_proved_with(r"peers \in [Node -> SUBSET Node]");
-    assert!(!model.prove(model.body).2.contains("strategy: postponed SMT"));
+    assert!(!model.prove(model.body).2.contains("task: Solve"));
 }
 
 #[test]

@@ -9,6 +9,7 @@ mod cache;
 mod cache_faults;
 mod ci;
 mod commands;
+mod composition;
 mod conform;
 mod default_kernel;
 mod emit;

@@ -25,7 +25,8 @@ fn each_protocol_reaches_its_goal() {
     let configurations = configurations(&root().join("specs"));
     assert!(configurations.len() > 60, "{configurations:?}");
 
-    for path in configurations {
+    // The model in `inferred` is an example of a proof, not of a protocol of its own.
+    for path in configurations.into_iter().filter(|path| !path.ends_with("inferred/Lease.cfg")) {
         let name = path.display();
         assert!(path.parent().is_some_and(|folder| folder.ends_with("models")), "{name} is not in `models`");
         let text = fs::read_to_string(&path).expect("a configuration");

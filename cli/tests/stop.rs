@@ -50,7 +50,10 @@ fn spawn_and_await_progress(args: &[&str]) -> Child {
 fn assert_stopped_before_proving(output: &Output) {
     let (report, log) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert_eq!(output.status.code(), Some(3), "{report}{log}");
-    assert!(matches!(&*report, "" | "NOT PROVED: stopped before any proof was attempted\n"), "{report}");
+    assert!(
+        report.lines().last().is_none_or(|line| line.starts_with("NOT PROVED") && line.contains("stopped")),
+        "{report}"
+    );
     assert!(!log.contains("\"expect\""), "{log}");
 }
 

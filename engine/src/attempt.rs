@@ -15,9 +15,10 @@ use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
+use budget::Work;
 use solver::backend::{Limits, SolverError, UnknownReason};
 use solver::discharge::{
-    CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, Waste, discharge,
+    CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, discharge,
 };
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
@@ -30,7 +31,6 @@ use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
-use crate::learning::Learner;
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -39,9 +39,6 @@ use crate::vacuity::witness;
 /// The total size, in expression nodes, of the obligations that are lowered at once. Their verification
 /// conditions take a few hundred megabytes.
 const MAX_PARTS_AT_A_TIME: u64 = 2_000_000;
-
-/// The number of obligations in the first batch, if a theorem is given up or postponed at its first failure.
-const FIRST_QUICK_BATCH: usize = 8;
 
 /// The budget of the vacuity check of a branch. Usually there is no contradiction, and the whole budget is
 /// spent; real ones are found early.
@@ -81,8 +78,24 @@ impl Attempt {
         matches!(&self.finding, Finding::Unknown(UnknownReason::Incomplete(why)) if why == POSTPONED)
     }
 
+    /// Whether the obligation follows from its hypotheses.
+    pub fn is_proved(&self) -> bool {
+        matches!(self.finding, Finding::Proved { .. })
+    }
+
+    /// Whether the run was canceled before the solver had answered.
+    pub(crate) fn is_interrupted(&self) -> bool {
+        matches!(self.finding, Finding::Unknown(UnknownReason::Interrupted))
+    }
+
+    /// The attempt for an obligation that a canceled run has left out.
+    pub(crate) fn interrupted() -> Self {
+        let finding = Finding::Unknown(UnknownReason::Interrupted);
+        Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
+    }
+
     /// The attempt for an obligation that was skipped for the given reason.
-    fn skipped(why: String) -> Self {
+    pub(crate) fn skipped(why: String) -> Self {
         let finding = Finding::Unknown(UnknownReason::Incomplete(why));
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
@@ -127,8 +140,8 @@ pub struct Solving<'a> {
     pub stop: &'a Stop,
     /// The time limit of each counterexample search; `None` disables the search.
     pub search: Option<Duration>,
-    /// Whether the strategies that decompose the module again are enabled, such as Houdini and written
-    /// proofs.
+    /// Whether a theorem may get other derivations than the one from the theorems before it: from auxiliary
+    /// invariants, written proofs or liveness rules.
     pub may_redecompose: bool,
     /// Whether obligations that hit the resource limit are retried with other solver settings.
     pub may_retry: bool,
@@ -136,8 +149,8 @@ pub struct Solving<'a> {
     pub is_strict: bool,
     /// Whether invariants that are not inductive are strengthened by inference.
     pub may_infer: bool,
-    /// Learns candidates for inference from sample states, if available.
-    pub learner: Option<Learner>,
+    /// The scale of the work that the search for invariants may do; `None` if none are learned from samples.
+    pub learning: Option<Duration>,
     /// Whether an action that is never enabled is a warning instead of an error.
     pub allows_dead_actions: bool,
     /// The folder to which queries are written as SMT-LIB, if any.
@@ -146,16 +159,16 @@ pub struct Solving<'a> {
     pub cache: Option<&'a Cache>,
     /// The solver calls of this run, which are not repeated.
     pub calls: Option<&'a CallCache>,
-    /// Whether queries get only the cheap round for now. The scheduler sets this.
-    pub postpones: bool,
+    /// The last solver round. A query that it leaves open is postponed.
+    pub last_round: Round,
     /// Whether a theorem is given up at its first unproved obligations, by a caller that has other candidates.
     pub stops_at_failure: bool,
-    /// The resource units that this run has spent in vain, if they are limited.
-    pub waste: Option<&'a Waste>,
     /// Receives progress events.
     pub on_event: Tell<'a>,
     /// Receives each counterexample as soon as it is confirmed.
     pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
+    /// Receives the name of each theorem as soon as it has a proof.
+    pub on_proof: &'a (dyn Fn(&str) + Sync),
 }
 
 /// Given the ids of the obligations that are open after a solver round, returns the positions of those to
@@ -195,16 +208,16 @@ impl<'a> Solving<'a> {
             may_retry: true,
             is_strict: false,
             may_infer: true,
-            learner: None,
+            learning: None,
             allows_dead_actions: false,
             dump_smt: None,
             cache: None,
             calls: None,
-            postpones: false,
+            last_round: Round::Full,
             stops_at_failure: false,
-            waste: None,
             on_event: &unwatched,
             on_counterexample: &|_| {},
+            on_proof: &|_| {},
         }
     }
 
@@ -236,9 +249,8 @@ impl<'a> Solving<'a> {
             on_start: &on_start,
             on_done: &on_done,
             triage,
-            waste: self.waste,
             calls: self.calls,
-            postpones: self.postpones,
+            last_round: self.last_round,
         };
         discharge(jobs, self.n_workers, self.limits, &make_backend, self.stop.flag(), hooks)
     }
@@ -307,47 +319,11 @@ pub fn attempt(
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
-    if solving.postpones || solving.stops_at_failure {
-        return attempt_until_failure(decomposition, open, withdrawn, context, attempts, times);
-    }
     if batch_size(tree, &open) < open.len() {
         // Easy obligations in later batches should not wait for hard ones in earlier batches.
         open = attempt_in_batches(decomposition, &open, withdrawn, context, Pass::First, attempts, times)?;
     }
     attempt_in_batches(decomposition, &open, withdrawn, context, Pass::Last, attempts, times)?;
-    Ok(())
-}
-
-/// Attempts obligations in batches of doubling size. Once one that a theorem needs is not proved, the others of
-/// that theorem are postponed without being lowered.
-fn attempt_until_failure(
-    decomposition: &Decomposition,
-    mut open: Vec<ObligationIdx>,
-    withdrawn: &Withdrawn,
-    context: AttemptContext<'_>,
-    attempts: &mut BTreeMap<ObligationIdx, Attempt>,
-    times: &mut StageTimes,
-) -> Result<()> {
-    let tree = &decomposition.tree;
-    let is_needed = |idx: ObligationIdx| {
-        let obligation = &tree.obligations[idx];
-        !is_failure_final(obligation) && !matches!(obligation.kind, ObligationKind::Continuity { .. })
-    };
-    open.sort_by_key(|idx| (!is_needed(*idx), tree.obligations[*idx].undefined.is_some()));
-    let mut size = FIRST_QUICK_BATCH;
-    while !open.is_empty() {
-        let batch: Vec<ObligationIdx> = open.drain(..size.min(open.len())).collect();
-        attempt_in_batches(decomposition, &batch, withdrawn, context, Pass::Last, attempts, times)?;
-        let failed = batch.into_iter().filter(|idx| {
-            is_needed(*idx)
-                && attempts.get(idx).is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
-        });
-        let failed: BTreeSet<&str> = failed.map(|idx| theorem_name(tree, idx)).collect();
-        let postponed =
-            open.extract_if(.., |idx| is_needed(*idx) && failed.contains(theorem_name(tree, *idx)));
-        attempts.extend(postponed.map(|idx| (idx, Attempt::skipped(POSTPONED.to_owned()))));
-        size = if failed.is_empty() { 2 * size } else { FIRST_QUICK_BATCH };
-    }
     Ok(())
 }
 
@@ -407,10 +383,11 @@ fn attempt_batch(
     (solving.on_event)(Event::Phase(Phase::Lower));
     let lowered = timed(&mut times.lower, || {
         let open: Vec<_> = open.iter().map(offered).collect();
+        Work::Lowering.charge(open.iter().map(|obligation| obligation.n_nodes()).sum());
         lower_all(&decomposition.program, &open, solving)
     });
     let Some(mut jobs) = lowered else {
-        attempts.extend(open.iter().map(|idx| (*idx, attempt_from_result(&Vc::default(), None))));
+        attempts.extend(open.iter().map(|idx| (*idx, Attempt::interrupted())));
         return Ok(Vec::new());
     };
     if let Some(folder) = solving.dump_smt {
@@ -581,10 +558,7 @@ fn solver_job(program: &Program, obligation: &Obligation, solving: &Solving<'_>)
 
 /// Converts a solver result to an attempt.
 pub fn attempt_from_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
-    let Some(discharged) = result else {
-        let finding = Finding::Unknown(UnknownReason::Interrupted);
-        return Attempt { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None };
-    };
+    let Some(discharged) = result else { return Attempt::interrupted() };
     let finding = match discharged.outcome {
         Outcome::Proved { core } => Finding::Proved { means: ClosingMethod::Z3, core },
         Outcome::NotProved(NotProved::Satisfiable(model)) => {

@@ -5,7 +5,7 @@
 //! A *fact* is an assumption, axiom or theorem of the module. An *implicit assumption* is one that the prover
 //! adds, such as that a set is finite.
 
-mod backstop;
+mod cached_proof;
 mod strict;
 mod unbounded;
 
@@ -15,17 +15,17 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
+use budget::clock::Stopwatch;
 use lang::ast;
 use lang::check::{PartiallyChecked, RejectedFact};
-use lang::diag::{Code, Diagnostic, Severity};
+use lang::diag::{Checked, Code, Diagnostic, Severity};
 use lang::source::SourceMap;
 use lang::typed::{self, FactKind};
 use lang::{check, resolve, resolved};
-use solver::clock::Stopwatch;
-use vcgen::budget::Budget;
-use vcgen::decompose::{Decomposition, Extras, Guidance, decompose_within};
+use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
 use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
+use vcgen::step_limit::StepLimit;
 
 use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
@@ -41,18 +41,19 @@ use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
-use crate::options::ProofRequest;
+use crate::options::{DEFAULT_SEARCH, ProofRequest};
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
-use crate::scheduler::{self, ProofState, Results};
+use crate::search::stored::StoredProof;
+use crate::search::{self, Conclusion, Problem, Results};
 use crate::select::Selection;
-use crate::stop::Stop;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Verdicts};
-pub use backstop::decompose_for_proof;
 use strict::prove_strictly;
 
-/// The share of the time until the backstop, in percent, that the proof without bounding overrides may take.
+/// The processor time after which the proof of a TLC model gives up, as a multiple of `--search`.
+const TIME_LIMIT_FACTOR: u32 = 4;
+/// The share of that time, in percent, that the proof without bounding overrides may take.
 const UNBOUNDED_PERCENT: u32 = 75;
 
 /// The output of the front end: a module and its obligations, as far as it had no errors.
@@ -70,10 +71,12 @@ pub struct Front {
     pub typed: Option<typed::Module>,
     /// The model of its TLC configuration, if it has one.
     pub model: Option<ConfiguredModel>,
-    /// Its obligations, unless there is an error.
+    /// Its obligations, if they were requested or a proof has made them, and there is no error.
     pub decomposition: Option<Decomposition>,
     /// The optional outputs of decomposition that were requested.
     pub extras: Extras,
+    /// The proof that a run starts from; by default, the last one in the cache.
+    pub stored: Option<StoredProof>,
     /// The errors and warnings, in display order.
     pub diagnostics: Vec<Diagnostic>,
     /// How long each stage took.
@@ -82,7 +85,8 @@ pub struct Front {
 
 impl Front {
     /// A copy without the obligations.
-    pub(crate) fn without_obligations(&self) -> Self {
+    #[must_use]
+    pub fn without_obligations(&self) -> Self {
         Self {
             file: self.file.clone(),
             sources: self.sources.clone(),
@@ -92,9 +96,31 @@ impl Front {
             model: self.model.clone(),
             decomposition: None,
             extras: self.extras,
+            stored: self.stored.clone(),
             diagnostics: self.diagnostics.clone(),
             times: self.times,
         }
+    }
+
+    /// The names of the module's `INSTANCE` definitions that have no parameters.
+    pub fn instance_names(&self) -> Vec<String> {
+        let definitions = self.ast.units.iter().filter_map(|unit| {
+            if let ast::UnitKind::InstanceDef(definition) = &unit.kind { Some(definition) } else { None }
+        });
+        definitions.filter(|it| it.params.is_empty()).map(|it| it.name.text.clone()).collect()
+    }
+
+    fn add_diagnostics(&mut self, diagnostics: impl IntoIterator<Item = Diagnostic>) {
+        self.diagnostics.extend(diagnostics);
+        self.diagnostics.sort_by_key(Diagnostic::sort_key);
+        self.diagnostics.dedup();
+    }
+
+    /// Keeps a decomposition, unless it has found an error.
+    fn set_decomposition(&mut self, Checked { mut value, diagnostics }: Checked<Decomposition>) {
+        value.tree.notes.extend(origin_note(&self.ast, &self.sources));
+        self.decomposition = (!has_errors(&diagnostics)).then_some(value);
+        self.add_diagnostics(diagnostics);
     }
 
     /// Whether there is an error. If it concerns only some theorems, the others still have obligations.
@@ -129,6 +155,8 @@ pub struct Proof {
     pub withdrawn: Withdrawn,
     /// The results for the imported modules whose theorems are used.
     pub imports: ImportedModules,
+    /// The derivations of the proved theorems, for a later run.
+    pub stored: StoredProof,
     /// The implicit assumptions that theorems need and that were not added.
     pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
@@ -278,30 +306,17 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         typed,
         decomposition: None,
         extras: until.extras(),
+        stored: None,
         diagnostics,
         times,
     };
-    if until != Until::Typed {
-        decompose(&mut front, until.extras(), &Stop::default());
+    if let Some(typed) = front.typed.as_ref().filter(|_| until != Until::Typed) {
+        let decompose =
+            || decompose_within(typed, StepLimit::default(), until.extras(), &|_| Approach::default());
+        let decomposed = timed(&mut front.times.decompose, decompose);
+        front.set_decomposition(decomposed);
     }
     front
-}
-
-/// Takes a module that has sorts as far as its obligations. It gets none if this finds an error or is canceled.
-pub(crate) fn decompose(front: &mut Front, extras: Extras, stop: &Stop) {
-    let Some(typed) = &front.typed else { return };
-    let budget = Budget::new(Arc::clone(stop.flag()));
-    let mut decomposed =
-        timed(&mut front.times.decompose, || decompose_within(typed, budget, extras, &Guidance::default()));
-    if stop.is_set() {
-        return;
-    }
-    decomposed.value.tree.notes.extend(origin_note(&front.ast, &front.sources));
-    front.extras = extras;
-    front.decomposition = (!has_errors(&decomposed.diagnostics)).then_some(decomposed.value);
-    front.diagnostics.extend(decomposed.diagnostics);
-    front.diagnostics.sort_by_key(Diagnostic::sort_key);
-    front.diagnostics.dedup();
 }
 
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that
@@ -318,28 +333,28 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 /// [`prove`], accepting every implicit assumption that is not false of the configured model.
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let run = check_model(front, solving);
-    let (allowed, stopwatch) = (backstop::time_for_proof(&run.front, solving), Stopwatch::start());
+    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
+    let (allowed, stopwatch) = (search * TIME_LIMIT_FACTOR, Stopwatch::start());
     let first_share = allowed * UNBOUNDED_PERCENT / 100;
-    match unbounded::prove(&run, selection, solving, first_share)? {
-        Some(run) => Ok(run),
-        None => prove_checked(
-            run,
-            selection,
-            solving,
-            allowed.saturating_sub(stopwatch.elapsed().min(first_share)),
-        ),
+
+    let mut unbounded = unbounded::prove(&run, selection, solving, first_share)?;
+    if let Some(run) = unbounded.take_if(|run| exit(run) == ExitStatus::Proved || solving.stop.is_set()) {
+        return Ok(run);
     }
+    let bounded =
+        prove_checked(run, selection, solving, allowed.saturating_sub(stopwatch.elapsed().min(first_share)))?;
+    Ok(unbounded.filter(|it| unbounded::is_better(it, &bounded)).unwrap_or(bounded))
 }
 
-/// Proves a module whose model has been checked. The proof of a TLC model gives up at the `backstop`.
+/// Proves a module whose model has been checked. The proof of a TLC model gives up at the time limit.
 fn prove_checked(
     mut run: Run,
     selection: &Selection,
     solving: &Solving<'_>,
-    backstop: Duration,
+    time_limit: Duration,
 ) -> Result<Run> {
     let Some(mut outcome) = run.model.take() else {
-        return prove_theorems(run.front, selection, solving, None);
+        return prove_theorems(run.front, selection, solving, time_limit);
     };
     // A selection asks about particular obligations, whatever the model does.
     let is_settled = selection.is_everything()
@@ -351,7 +366,7 @@ fn prove_checked(
                 .zip(run.front.model.as_ref())
                 .is_some_and(|(typed, model)| outcome.rejects_all_theorems(typed, model)));
     if !is_settled {
-        run = prove_theorems(run.front, selection, solving, Some(backstop))?;
+        run = prove_theorems(run.front, selection, solving, time_limit)?;
     }
     if let Some(proof) = &mut run.proof {
         outcome.conclude(&mut run.front, proof, solving);
@@ -369,7 +384,7 @@ pub fn check_model(mut front: Front, solving: &Solving<'_>) -> Run {
 }
 
 /// The note that names the files from which theorems were added to a module.
-fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
+pub(crate) fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
     let added = root
         .units
         .iter()
@@ -379,19 +394,32 @@ fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
     (!names.is_empty()).then(|| format!("the properties come from {}", crate::wording::listed(&names)))
 }
 
-/// Runs the scheduler, explains contradictions, and collects internal errors.
+/// Searches for the proofs, explains contradictions, and collects internal errors.
 fn prove_theorems(
     mut front: Front,
     selection: &Selection,
     solving: &Solving<'_>,
-    backstop: Option<Duration>,
+    time_limit: Duration,
 ) -> Result<Run> {
+    // The properties of a TLC model are derived on demand, in the same way for every command.
+    front.decomposition.take_if(|it| front.model.is_some() || it.derivations().is_empty());
+    if let (Some(typed), None, false) = (&front.typed, &front.decomposition, solving.stop.is_set()) {
+        let limit = StepLimit::new(Arc::clone(solving.stop.flag()));
+        let prepared = timed(&mut front.times.decompose, || Decomposition::new(typed, limit, front.extras));
+        front.set_decomposition(prepared);
+        front.decomposition.take_if(|_| solving.stop.is_set());
+    }
     let Some((decomposition, module)) = front.decomposition.take().zip(front.typed.clone()) else {
         return Ok(Run { front, proof: None, model: None });
     };
-    let mut times = front.times;
-    let ProofState { module, strength, sources, mut decomposition, mut results } =
-        scheduler::prove(&front, module, decomposition, selection, solving, backstop, &mut times)?;
+
+    let start = &cached_proof::starting_point(&front, selection, solving);
+    let problem = Problem { front: &front, module, decomposition, selection, stored: start, time_limit };
+    let Conclusion { module, strength, mut decomposition, mut results, stored, warnings, mut times } =
+        search::prove(problem, solving)?;
+    cached_proof::store(&front, selection, solving, &stored);
+    front.add_diagnostics(warnings);
+
     let contradictions =
         contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
@@ -407,9 +435,6 @@ fn prove_theorems(
     front.diagnostics.extend(warnings);
     front.times = times;
     front.typed = Some(module);
-    if let Some(sources) = sources {
-        front.sources = sources;
-    }
     if solving.allows_dead_actions {
         let checks = decomposition.tree.vacuity.iter().enumerate();
         let dead = checks.filter(|(_, check)| {
@@ -434,6 +459,7 @@ fn prove_theorems(
         contradictions,
         withdrawn,
         imports: others,
+        stored,
         withheld: Vec::new(),
         recheck: None,
         kernel: None,

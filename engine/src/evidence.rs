@@ -1,7 +1,7 @@
 //! Counterexamples to obligations that the solver did not prove: the results of search and replay.
 
 pub mod cross_check;
-mod large_instances;
+pub(crate) mod large_instances;
 mod reachability;
 pub mod search;
 

@@ -16,10 +16,10 @@ use lang::ast::UnitKind;
 use lang::sort::RecordSort;
 use lang::source::Span;
 use lang::typed::{self, FactKind};
-use vcgen::decompose::{Decomposition, Extras};
+use vcgen::decompose::Decomposition;
+use vcgen::expr::any_reachable;
 use vcgen::obligation::{ObligationIdx, Source};
 
-use crate::assumptions::consistency::any_reachable;
 use crate::attempt::{Attempt, Finding, Solving};
 use crate::driver::{self, Front, Until};
 use crate::load::LoadedModule;
@@ -55,17 +55,16 @@ type RecordShapes = Vec<Vec<String>>;
 /// The results of imported modules, by module name.
 pub type ImportedModules = BTreeMap<String, ImportedModule>;
 
-/// Proves the modules whose theorems the proofs so far use, except those that already have a result.
-pub fn prove_imported_modules(
+/// Proves the modules of the imported theorems at these positions, except those that already have a result.
+pub(crate) fn prove_imported_modules(
     front: &Front,
-    decomposition: &Decomposition,
-    attempts: &BTreeMap<ObligationIdx, Attempt>,
+    typed::Module { inherited, .. }: &typed::Module,
+    positions: &BTreeSet<usize>,
     solving: &Solving<'_>,
     imported_modules: &mut ImportedModules,
 ) -> Result<()> {
-    let inherited = &decomposition.program.module.inherited;
     let mut used: BTreeMap<&String, Vec<Span>> = BTreeMap::new();
-    for position in used_theorems(decomposition, attempts) {
+    for position in positions.iter().copied() {
         used.entry(&inherited[position].module).or_default().push(inherited[position].span);
     }
     for (module, spans) in used {
@@ -86,7 +85,7 @@ pub fn used_theorems(
     for (obligation_idx, attempt) in attempts {
         let Finding::Proved { core, .. } = &attempt.finding else { continue };
         let obligation = &decomposition.tree.obligations[*obligation_idx];
-        let in_core = obligation.hypotheses.iter().filter(|hypothesis| core.contains(&hypothesis.label));
+        let in_core = core.iter().flat_map(|label| obligation.hypotheses_named(label));
         let sources = in_core.flat_map(|hypothesis| &hypothesis.sources).chain(&obligation.dependencies);
         used.extend(sources.filter_map(|source| match source {
             Source::Inherited(position) => Some(*position),
@@ -133,8 +132,8 @@ fn prove_imported_module(
         Some(shorter) if has_same_sorts(&shorter, &imported_front) => imported_front = shorter,
         _ => omitted.clear(),
     }
-    driver::decompose(&mut imported_front, Extras::default(), solving.stop);
-    let solving = Solving { search: None, dump_smt: None, stops_at_failure: false, ..*solving };
+    let solving =
+        Solving { search: None, dump_smt: None, stops_at_failure: false, on_proof: &|_| {}, ..*solving };
     let run = driver::prove(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
         (&run.proof, &run.front.typed, &run.front.decomposition)
@@ -204,7 +203,7 @@ type Conversions = BTreeSet<(Span, bool)>;
 fn conversions(module: &typed::Module, formula: &typed::Expr) -> Conversions {
     let mut found = Conversions::new();
     if module.sorts.union().is_some() {
-        any_reachable(module, formula, &mut |node| {
+        any_reachable(module, [formula], |node| {
             let operand = node.as_conversion(&module.sorts);
             found.extend(operand.map(|operand| (node.span, module.sorts.is_union(&operand.sort))));
             false

@@ -38,6 +38,7 @@ use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::Configuration;
 use crate::load::LoadedModule;
+use crate::stop::Stop;
 use crate::wording::{counted, grouped};
 
 /// A configured model; cheap to clone. Clones share the model check and the evaluated assumptions.
@@ -50,6 +51,8 @@ pub struct ConfiguredModel {
     /// Whether the module still has the behaviors of the model; a mutant (a copy changed by mutation
     /// analysis) does not.
     is_original: bool,
+    /// Cancels the checks of its neighbors.
+    stop: Stop,
 }
 
 #[derive(Debug)]
@@ -184,6 +187,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             family,
             strength: Strength::Basic,
             is_original: true,
+            stop: Stop::default(),
         });
     }
     match config::theorems(&config, &loaded.root, &loaded.library) {
@@ -245,6 +249,11 @@ impl ConfiguredModel {
     #[must_use]
     pub fn for_mutant(&self) -> Self {
         Self { is_original: false, ..self.clone() }
+    }
+
+    /// The same model, whose neighbors are checked only until a flag is set.
+    pub(crate) fn stopped_by(&self, stop: &Stop) -> Self {
+        Self { stop: stop.clone(), ..self.clone() }
     }
 
     /// Whether the module is the one that the model was made from.

@@ -17,6 +17,7 @@ use crate::cache::entry::{self, Entry};
 use crate::driver::{Run, load_main};
 use crate::identity;
 use crate::options::{Options, ProofRequest};
+use crate::search::stored::StoredProof;
 use crate::shard::{Shard, Shards};
 
 /// A saved run, or one shard of it.
@@ -29,6 +30,29 @@ pub struct SavedRun {
     pub shard: Shard,
     /// All solver results.
     pub answers: Vec<Entry>,
+    /// The proofs that a search has found.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub proofs: Vec<SavedProof>,
+}
+
+/// The stored proof of one module of a run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedProof {
+    /// The file, as the user named it.
+    pub file: PathBuf,
+    /// The name of the module.
+    pub module: String,
+    /// The proof.
+    pub proof: StoredProof,
+}
+
+impl SavedProof {
+    /// The proof of a run, if it has needed a search.
+    pub fn of(Run { front, proof, .. }: &Run) -> Option<Self> {
+        let proof = proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty())?;
+        Some(Self { file: front.file.clone(), module: front.ast.name.text.clone(), proof })
+    }
 }
 
 /// The inputs and options of a run, with the versions of the program and the solver.
@@ -188,6 +212,8 @@ pub struct MergedRuns {
     pub shards: Option<Shards>,
     /// All their solver results.
     pub results: BTreeMap<Key, Entry>,
+    /// The proofs that a search has found. Only a run without shards has any.
+    pub proofs: Vec<SavedProof>,
 }
 
 /// Merges saved runs. Returns an error unless they are distinct shards of the same proof.
@@ -218,7 +244,7 @@ pub fn merge_runs(runs: Vec<(PathBuf, SavedRun)>) -> Result<MergedRuns> {
     }
     let is_whole = u32::try_from(taken.len()) == Ok(count);
     let shards = (!is_whole).then_some(Shards { count, indices: taken });
-    Ok(MergedRuns { parameters: first.asked, shards, results: answers })
+    Ok(MergedRuns { parameters: first.asked, shards, results: answers, proofs: first.proofs })
 }
 
 /// Describes the first parameter in which two runs differ, if any.
@@ -267,7 +293,7 @@ mod tests {
         };
         let key = Key::of(&Vc::default(), 0);
         let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();
-        (PathBuf::from(shard), SavedRun { asked, shard: shard.parse().unwrap(), answers })
+        (PathBuf::from(shard), SavedRun { asked, shard: shard.parse().unwrap(), answers, proofs: Vec::new() })
     }
 
     fn problem(runs: Vec<(PathBuf, SavedRun)>) -> String {

@@ -14,13 +14,14 @@ use lang::typed::{ConstantId, Expr, ExprKind, Fact, FactKind, OperatorId};
 use vcgen::decompose::Decomposition;
 
 use self::growth::Growth;
-use self::sizes::{Sizing, containers_of_sizes, is_constant, visit_reachable};
+use self::sizes::{Sizing, containers_of_sizes, is_constant};
 use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
 use crate::driver::Run;
 use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
+use vcgen::expr::visit_reachable;
 
 /// The three kinds of scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -24,6 +24,13 @@ impl Selection {
         Ok(Self { globs, ..Self::default() })
     }
 
+    /// The selection that leaves nothing out.
+    pub fn everything() -> &'static Self {
+        static EVERYTHING: Selection =
+            Selection { globs: Vec::new(), shards: None, shard_ids: BTreeSet::new() };
+        &EVERYTHING
+    }
+
     /// Restricts the selection to some shards.
     #[must_use]
     pub fn in_shards(self, shards: Option<Shards>) -> Self {

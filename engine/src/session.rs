@@ -12,13 +12,13 @@
 use std::path::Path;
 
 use anyhow::Result;
+use solver::discharge::Round;
 use solver::worker::WorkerCommand;
 
 use crate::attempt::Solving;
 use crate::cache::Cache;
 use crate::driver::{self, Front, Run, Until};
 use crate::event::Tell;
-use crate::learning::Learner;
 use crate::load::load_from;
 use crate::options::Options;
 use crate::resources::{StageTimes, timed};
@@ -34,20 +34,13 @@ pub struct Session {
     options: Options,
     solvers: SolverPool,
     cache: Option<Cache>,
-    learner: Option<Learner>,
 }
 
 impl Session {
     /// Creates a session without starting any process. `worker` is the command for a solver process: a
     /// program that calls [`solver::worker::serve`] on its standard input and output.
     pub fn new(options: Options, worker: WorkerCommand, answers: Option<Cache>) -> Self {
-        Self { options, solvers: SolverPool::new(worker), cache: answers, learner: None }
-    }
-
-    /// Lets inference learn conjuncts from sample states, besides taking them from the module's definitions.
-    #[must_use]
-    pub fn with_learner(self, learner: Learner) -> Self {
-        Self { learner: Some(learner), ..self }
+        Self { options, solvers: SolverPool::new(worker), cache: answers }
     }
 
     /// Runs the front end on a module up to `until`, without a solver. Problems in the module become
@@ -83,16 +76,16 @@ impl Session {
             may_retry: self.options.rlimit.is_none(),
             is_strict: self.options.is_strict,
             may_infer: self.options.may_infer,
-            learner: self.learner,
+            learning: self.options.search_time(),
             allows_dead_actions: self.options.allows_dead_actions,
             dump_smt: self.options.dump_smt.as_deref(),
             cache: self.cache.as_ref(),
             calls: None,
-            postpones: false,
+            last_round: Round::Full,
             stops_at_failure: false,
-            waste: None,
             on_event: event_sink,
             on_counterexample: &|_| {},
+            on_proof: &|_| {},
         }
     }
 

@@ -192,13 +192,11 @@ pub fn next_candidate(
 /// also includes the theorem's helper lemmas that the selection names. Otherwise helper lemmas, which belong
 /// to no alternative, are attempted only where they are used.
 pub fn selected_obligations(
-    decomposition: &Decomposition,
+    tree: &ProofTree,
     selection: &Selection,
-    theorem_idx: usize,
+    plan: &TheoremPlan,
     chosen: &ChosenAlternative,
 ) -> BTreeSet<ObligationIdx> {
-    let tree = &decomposition.tree;
-    let plan = &tree.theorems[theorem_idx];
     let Some(alternative) = plan.alternatives.get(chosen.alternative) else {
         return BTreeSet::new();
     };
@@ -221,6 +219,34 @@ pub fn selected_obligations(
     selected
 }
 
+/// Whether all obligations of a theorem's chosen alternative are selected.
+fn is_fully_selected(
+    tree: &ProofTree,
+    selection: &Selection,
+    plan: &TheoremPlan,
+    chosen: &ChosenAlternative,
+) -> bool {
+    let is_selected = |idx: ObligationIdx| selection.selects(&tree.obligations[idx].id, Some(&plan.name));
+    plan.alternatives
+        .get(chosen.alternative)
+        .is_none_or(|it| it.obligations_with(&chosen.candidates).all(is_selected))
+}
+
+/// The obligations that the chosen alternative requires. Continuity lemmas count only where a proof uses them,
+/// unless individual obligations were selected, in which case all selected ones count.
+pub(crate) fn required_obligations(
+    tree: &ProofTree,
+    selection: &Selection,
+    plan: &TheoremPlan,
+    chosen: &ChosenAlternative,
+) -> BTreeSet<ObligationIdx> {
+    let mut required = selected_obligations(tree, selection, plan, chosen);
+    if is_fully_selected(tree, selection, plan, chosen) {
+        required.retain(|idx| !matches!(tree.obligations[*idx].kind, ObligationKind::Continuity { .. }));
+    }
+    required
+}
+
 /// Whether an obligation that a proof uses may be attempted, because it or its whole theorem is selected.
 /// Continuity lemmas, termination lemmas and auxiliary invariants are conjectured by the prover and may be false,
 /// so they are always attempted when used.
@@ -230,6 +256,18 @@ pub fn is_selected_with_owner(
     obligation_idx: ObligationIdx,
 ) -> bool {
     let tree = &decomposition.tree;
+    let root = root_node(tree, tree.obligations[obligation_idx].node);
+    let owner = tree.theorems.iter().find(|plan| root_node(tree, plan.node) == root);
+    is_selected_in(tree, selection, owner, obligation_idx)
+}
+
+/// Like [`is_selected_with_owner`], given the plan that the obligation belongs to.
+pub(crate) fn is_selected_in(
+    tree: &ProofTree,
+    selection: &Selection,
+    owner: Option<&TheoremPlan>,
+    obligation_idx: ObligationIdx,
+) -> bool {
     let obligation = &tree.obligations[obligation_idx];
     let is_auxiliary = tree.generated_invariants.iter().any(|found| {
         found.whole == obligation_idx
@@ -240,8 +278,6 @@ pub fn is_selected_with_owner(
     {
         return true;
     }
-    let owner =
-        tree.theorems.iter().find(|plan| root_node(tree, plan.node) == root_node(tree, obligation.node));
     // The well-definedness of an assumption belongs to every theorem that uses the assumption.
     if owner.is_none() && obligation.undefined.is_some() {
         return true;
@@ -270,14 +306,13 @@ pub fn selected_vacuity(decomposition: &Decomposition, selection: &Selection) ->
     let tree = &decomposition.tree;
     // Computed once per theorem, not once per check.
     let taken: LazyCell<BTreeSet<&str>, _> = LazyCell::new(|| {
-        let is_taken = |(theorem_idx, plan): &(usize, &TheoremPlan)| {
+        let is_taken = |plan: &&TheoremPlan| {
             (0..plan.alternatives.len()).any(|alternative| {
                 let chosen = ChosenAlternative::first_candidates(tree, selection, plan, alternative);
-                !selected_obligations(decomposition, selection, *theorem_idx, &chosen).is_empty()
+                !selected_obligations(tree, selection, plan, &chosen).is_empty()
             })
         };
-        let theorems = tree.theorems.iter().enumerate().filter(is_taken);
-        theorems.map(|(_, plan)| plan.name.as_str()).collect()
+        tree.theorems.iter().filter(is_taken).map(|plan| plan.name.as_str()).collect()
     });
     let is_selected = |(_, check): &(usize, &VacuityCheck)| {
         selection.selects(&tree.obligations[check.obligation].id, None)
@@ -367,13 +402,11 @@ impl VerdictBuilder<'_> {
     /// The dependencies of the hypothesis with this label.
     fn claims_of(&mut self, obligation_idx: ObligationIdx, label: &str) -> Vec<ProofNode> {
         let obligation = &self.decomposition.tree.obligations[obligation_idx];
-        let label = vcgen::lower::hypothesis_of(label);
-        // Labels are unique. If two were equal, the proof would conservatively depend on both hypotheses.
-        let named: Vec<&Hypothesis> =
-            obligation.hypotheses.iter().filter(|hypothesis| hypothesis.label == label).collect();
+        let named: Vec<&Hypothesis> = obligation.hypotheses_named(label).collect();
         if !named.is_empty() {
             return named.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(claim_of).collect();
         }
+        let label = vcgen::lower::hypothesis_of(label);
         if label != GOAL && !GENERATED_LABELS.iter().any(|prefix| label.starts_with(prefix)) {
             self.internal.insert(format!(
                 "the proof of `{}` uses `{label}`, which is not one of its hypotheses",
@@ -384,40 +417,18 @@ impl VerdictBuilder<'_> {
     }
 
     fn selected(&self, theorem_idx: usize) -> BTreeSet<ObligationIdx> {
-        selected_obligations(self.decomposition, self.selection, theorem_idx, &self.choice[theorem_idx])
+        let tree = &self.decomposition.tree;
+        selected_obligations(tree, self.selection, &tree.theorems[theorem_idx], &self.choice[theorem_idx])
     }
 
-    /// Whether all obligations of the chosen alternative are selected.
     fn is_fully_selected(&self, theorem_idx: usize) -> bool {
-        let plan = &self.decomposition.tree.theorems[theorem_idx];
-        let selected = self.selected(theorem_idx);
-        let chosen = &self.choice[theorem_idx];
-        plan.alternatives.get(chosen.alternative).is_none_or(|alternative| {
-            alternative.obligations_with(&chosen.candidates).all(|idx| selected.contains(&idx))
-        })
+        let tree = &self.decomposition.tree;
+        is_fully_selected(tree, self.selection, &tree.theorems[theorem_idx], &self.choice[theorem_idx])
     }
 
-    /// The obligations that the chosen alternative requires. Continuity lemmas count only where a proof uses
-    /// them, unless individual obligations were selected, in which case all selected ones count.
     fn required(&self, theorem_idx: usize) -> BTreeSet<ObligationIdx> {
-        let mut required = self.selected(theorem_idx);
-        if self.is_fully_selected(theorem_idx) {
-            required.retain(|obligation_idx| !self.is_helper(*obligation_idx));
-        }
-        required
-    }
-
-    fn is_helper(&self, obligation_idx: ObligationIdx) -> bool {
-        match self.decomposition.tree.obligations[obligation_idx].kind {
-            ObligationKind::Continuity { .. } => true,
-            ObligationKind::Initiation
-            | ObligationKind::Consecution { .. }
-            | ObligationKind::Simulation { .. }
-            | ObligationKind::Implication
-            | ObligationKind::Induction
-            | ObligationKind::Termination { .. }
-            | ObligationKind::Vacuity => false,
-        }
+        let tree = &self.decomposition.tree;
+        required_obligations(tree, self.selection, &tree.theorems[theorem_idx], &self.choice[theorem_idx])
     }
 
     fn has_proof(&self, obligation_idx: ObligationIdx) -> bool {

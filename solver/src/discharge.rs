@@ -12,7 +12,6 @@
 mod call_cache;
 mod rounds;
 mod tactics;
-mod waste;
 
 use std::time::Duration;
 
@@ -25,7 +24,6 @@ use crate::model::Model;
 pub use call_cache::CallCache;
 pub use rounds::{Hooks, POSTPONED, Round, Triage, discharge, is_skipped};
 pub use tactics::CHEAP_BUDGET;
-pub use waste::Waste;
 
 /// One verification condition to discharge.
 #[derive(Clone, Debug, PartialEq)]

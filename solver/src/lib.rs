@@ -7,7 +7,6 @@
 
 pub mod backend;
 pub mod canonical;
-pub mod clock;
 pub mod cvc5;
 pub mod depth;
 pub mod discharge;

@@ -17,11 +17,11 @@ use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use budget::clock::{add_worker_time, process_time, time_of_process};
 use serde::{Deserialize, Serialize};
 use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
-use crate::clock::{add_worker_time, process_time};
 use crate::depth::DepthBoundedZ3;
 use crate::script::Script;
 
@@ -39,8 +39,8 @@ const ADDRESS_SLACK_MB: u64 = 1536;
 const ALLOCATOR_TUNING: &str = "glibc.malloc.trim_threshold=134217728:glibc.malloc.mmap_threshold=33554432:\
                                 glibc.malloc.top_pad=16777216:glibc.malloc.arena_max=1:\
                                 glibc.malloc.tcache_count=1000:glibc.malloc.hugetlb=1";
-/// How much longer than the solver's own time limit a worker may take before it is killed.
-const GRACE: Duration = Duration::from_secs(1);
+/// The time limit of a check is processor time. A worker that gets none is killed after this multiple of it.
+const WALL_CLOCK_FACTOR: u32 = 20;
 /// How often the waiting parent checks its stop flag.
 const POLL: Duration = Duration::from_millis(20);
 
@@ -94,6 +94,9 @@ fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
         .map_err(|error| SolverError::Internal(format!("the worker cannot decode the request: {error}")))?;
     let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
     bound_address_space(limits.memory_mb)?;
+
+    // The solver measures wall-clock time, so the parent enforces the limit.
+    let limits = Limits { timeout: limits.timeout.saturating_mul(2 * WALL_CLOCK_FACTOR), ..limits };
     match request {
         Request::Condition(vc, stage, _) => DepthBoundedZ3::new()?.check(&vc, &stage, limits),
         Request::Script(script, _) => script.check(limits),
@@ -221,10 +224,11 @@ impl Subprocess {
         let wanted = fingerprint(&bytes);
         let stop = Arc::clone(&self.stop);
         let running = self.running()?;
+        let timer = WorkerTimer::start(&running.child, limits.timeout);
         let reply = if running.requests.send(bytes).is_err() {
             Err(NoReply::Closed)
         } else {
-            await_reply(&running.replies, wanted, start + limits.timeout + GRACE, &stop)
+            await_reply(&running.replies, wanted, timer, &stop)
         };
         let reason = match reply {
             Ok(result) => {
@@ -237,7 +241,6 @@ impl Subprocess {
             }
             Err(NoReply::TimedOut) => {
                 self.kill_worker();
-                add_worker_time(limits.timeout);
                 UnknownReason::Timeout
             }
             Err(NoReply::Stopped) => {
@@ -293,24 +296,52 @@ fn start(command: &WorkerCommand) -> Result<RunningWorker, SolverError> {
     Ok(RunningWorker { child, requests, replies })
 }
 
+/// Measures the processor time of a request while the worker handles it.
+struct WorkerTimer {
+    process: u32,
+    start: Instant,
+    first_time: Option<Duration>,
+    /// The time that has been added to the clock of the run.
+    recorded: Duration,
+    limit: Duration,
+}
+
+impl WorkerTimer {
+    fn start(worker: &Child, limit: Duration) -> Self {
+        let (process, recorded) = (worker.id(), Duration::ZERO);
+        Self { process, start: Instant::now(), first_time: time_of_process(process), recorded, limit }
+    }
+
+    /// Records that the request has taken this long so far.
+    fn record(&mut self, time: Duration) {
+        add_worker_time(time.saturating_sub(self.recorded));
+        self.recorded = self.recorded.max(time);
+    }
+
+    fn is_over(&mut self) -> bool {
+        let times = time_of_process(self.process).zip(self.first_time);
+        self.record(times.map_or_else(|| self.start.elapsed(), |(now, first)| now.saturating_sub(first)));
+        self.recorded >= self.limit || self.start.elapsed() >= self.limit.saturating_mul(WALL_CLOCK_FACTOR)
+    }
+}
+
 fn await_reply(
     replies: &Receiver<io::Result<Option<Vec<u8>>>>,
     wanted: u64,
-    deadline: Instant,
+    mut timer: WorkerTimer,
     stop: &AtomicBool,
 ) -> Result<Result<Check, SolverError>, NoReply> {
     let bytes = loop {
         if stop.load(Ordering::Relaxed) {
             return Err(NoReply::Stopped);
         }
-        let left = deadline.saturating_duration_since(Instant::now());
-        match replies.recv_timeout(left.min(POLL)) {
+        match replies.recv_timeout(POLL) {
             Ok(Ok(Some(bytes))) => break bytes,
             Ok(Err(error)) if error.kind() == io::ErrorKind::InvalidData => {
                 return Err(NoReply::Malformed(error.to_string()));
             }
             Ok(Ok(None) | Err(_)) | Err(RecvTimeoutError::Disconnected) => return Err(NoReply::Closed),
-            Err(RecvTimeoutError::Timeout) if left.is_zero() => return Err(NoReply::TimedOut),
+            Err(RecvTimeoutError::Timeout) if timer.is_over() => return Err(NoReply::TimedOut),
             Err(RecvTimeoutError::Timeout) => {}
         }
     };
@@ -319,7 +350,7 @@ fn await_reply(
     if !rest.is_empty() || reply.fingerprint != wanted {
         return Err(NoReply::Malformed("it belongs to a different request".to_owned()));
     }
-    add_worker_time(reply.time);
+    timer.record(reply.time);
     Ok(reply.result)
 }
 

@@ -7,6 +7,7 @@ use checker::{Options, Outcome};
 use engine::verdict::TheoremStatus;
 use tests::random_specs::Random;
 use tests::{Setup, prove, read};
+use vcgen::decompose::Approach;
 
 use super::{is_confirmed, prove_with, status};
 
@@ -155,12 +156,12 @@ fn check(seed: u64, tally: &mut Tally) {
     tally.confirmed += u64::from(is_proved && is_confirmed(&run, "A"));
     let Some(decomposition) = run.front.decomposition.as_ref().filter(|_| variant.is_some()) else { return };
     assert_ne!(status(&run, "B"), TheoremStatus::Proved, "seed {seed}: `B` has a lasso:\n{text}");
-    let mut guidance = decomposition.guidance.clone();
-    let facts: Vec<usize> = decomposition.tree.theorems.iter().map(|plan| plan.fact).collect();
-    let of_original = guidance.liveness_proofs.iter().filter(|(id, _)| id.0 == facts[0]);
-    guidance.liveness_proofs = of_original.map(|(id, proof)| ((facts[1], id.1), proof.clone())).collect();
+    let of_original =
+        decomposition.tree.liveness.iter().filter(|goal| goal.id.0 == decomposition.tree.theorems[0].fact);
+    let liveness = of_original.filter_map(|goal| Some((goal.id.1, goal.proof.clone()?))).collect();
     tally.transplanted += u64::from(is_proved);
-    let transplanted = prove_with(read("Random.tla", &text, &[]), &guidance);
+    let transplanted =
+        prove_with(read("Random.tla", &text, &[]), &Approach { liveness, ..Approach::default() });
     assert_ne!(
         status(&transplanted, "B"),
         TheoremStatus::Proved,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use engine::verdict::TheoremStatus;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Time};
 use tests::read;
-use vcgen::decompose::Guidance;
+use vcgen::decompose::Approach;
 use vcgen::decompose::liveness::{
     Argument, ConditionArgument, ConditionUse, Direction, Order, Proof, Rank, Rule,
 };
@@ -82,8 +82,8 @@ fn proves(body: &str, build: &dyn Fn(&Terms<'_>) -> Argument) -> bool {
     let [goal] = first.tree.liveness.as_slice() else { panic!("not one goal in\n{body}") };
     let fixed = goal.violation.fixed.iter().map(|binder| binder.local).collect();
     let proof = Proof { locals: first.program.all_locals(), fixed, argument };
-    let guidance = Guidance { liveness_proofs: [(goal.id, Arc::new(proof))].into(), ..Guidance::default() };
-    let run = prove_with(front, &guidance);
+    let approach = Approach { liveness: [(goal.id.1, Arc::new(proof))].into(), ..Approach::default() };
+    let run = prove_with(front, &approach);
     let is_proved = status(&run, "T") == TheoremStatus::Proved;
     assert_eq!(is_confirmed(&run, "T"), is_proved, "the kernel disagrees on\n{body}");
     is_proved

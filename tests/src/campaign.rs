@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
+use budget::clock::Stopwatch;
 use checker::{Confirmation, Limits, Options, Outcome, ViolationKind};
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Run, Until};
@@ -22,7 +23,6 @@ use engine::select::Selection;
 use engine::stop::Stop;
 use engine::verdict::TheoremStatus;
 use lang::config::Config;
-use solver::clock::Stopwatch;
 
 use crate::random_specs::Random;
 use crate::{local_solving, shared_cache};
@@ -58,7 +58,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let written = load_configured(file, &[], None).map_err(|error| format!("{error:#}"))?;
     let stop = Stop::default();
     let inferring = Solving {
-        learner: Some(infer::learn),
+        learning: Some(Duration::ZERO),
         search: Some(SEARCH_TIME),
         cache: Some(shared_cache()),
         n_workers: 1,

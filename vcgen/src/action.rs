@@ -38,6 +38,8 @@ pub struct Branch {
     pub span: Span,
     /// Its disjuncts and `IF` arms, if it combines those of several conjuncts; otherwise empty.
     pub combined: Vec<Span>,
+    /// Whether it is the step that `[A]_v` allows besides `A`.
+    pub is_stuttering_step: bool,
 }
 
 impl Branch {
@@ -314,6 +316,7 @@ fn solve_assignments(program: &Program, mut partial: PartialBranch) -> Branch {
         if partial.segments.is_empty() { UNNAMED_BRANCH.to_owned() } else { partial.segments.join(".") };
     let combined = if partial.is_combination { partial.cases } else { Vec::new() };
     Branch {
+        is_stuttering_step: false,
         name,
         params: partial.params,
         guards: partial.guards,

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Quantifier, Time, VariableId};
+use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId};
 
 use crate::program::Program;
 
@@ -391,4 +391,38 @@ pub fn unchanged(program: &Program, of: &Expr) -> Expr {
         }
         _ => equal(&prime(program, of), of),
     }
+}
+
+/// Whether a predicate holds of some node of these formulas, or of the definitions that they reach. Each
+/// definition is visited once.
+pub fn any_reachable<'e>(
+    module: &'e Module,
+    formulas: impl IntoIterator<Item = &'e Expr>,
+    mut predicate: impl FnMut(&'e Expr) -> bool,
+) -> bool {
+    let (mut pending, mut seen) = (formulas.into_iter().collect::<Vec<_>>(), BTreeSet::new());
+    while let Some(node) = pending.pop() {
+        if predicate(node) {
+            return true;
+        }
+        if let ExprKind::Apply(operator, ..) = node.kind
+            && seen.insert(operator)
+        {
+            pending.push(&module.operators[operator].body);
+        }
+        node.for_each_child(&mut |child| pending.push(child));
+    }
+    false
+}
+
+/// Visits each node of these formulas, and of the definitions that they reach.
+pub fn visit_reachable<'e>(
+    module: &'e Module,
+    formulas: impl IntoIterator<Item = &'e Expr>,
+    mut visit: impl FnMut(&'e Expr),
+) {
+    any_reachable(module, formulas, |node| {
+        visit(node);
+        false
+    });
 }

@@ -8,7 +8,6 @@
 
 pub mod action;
 pub mod alpha;
-pub mod budget;
 pub mod decompose;
 pub mod enabled;
 mod equivalence;
@@ -25,6 +24,7 @@ pub mod rewrite;
 mod size_test;
 pub mod spelling;
 mod stack;
+pub mod step_limit;
 pub mod trail;
 pub mod vc;
 mod well_definedness;

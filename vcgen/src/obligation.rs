@@ -15,9 +15,9 @@ use lang::typed::{Expr, LocalId};
 
 use crate::action::Branch;
 use crate::alpha::Key;
-use crate::budget::TooLarge;
 use crate::decompose::{SpecPosition, liveness};
 use crate::program::Program;
+use crate::step_limit::TooLarge;
 use crate::trail::Trail;
 
 define_id! {
@@ -556,6 +556,13 @@ pub enum Role {
 }
 
 impl Obligation {
+    /// The hypotheses that a label of an unsat core stands for. Labels are unique; if two were equal, a proof would
+    /// depend on both.
+    pub fn hypotheses_named<'o>(&'o self, label: &'o str) -> impl Iterator<Item = &'o Hypothesis> {
+        let label = crate::lower::hypothesis_of(label);
+        self.hypotheses.iter().filter(move |hypothesis| hypothesis.label == label)
+    }
+
     /// The total number of nodes in its goal and hypotheses.
     pub fn n_nodes(&self) -> u64 {
         let formulas = self.hypotheses.iter().map(|hypothesis| &hypothesis.formula).chain([&self.goal]);
@@ -592,4 +599,11 @@ pub enum Source {
     Inherited(usize),
     /// A definition of the module.
     Definition(String),
+}
+
+impl Source {
+    /// The obligation, if it is one.
+    pub fn obligation(&self) -> Option<ObligationIdx> {
+        if let Self::Obligation(idx) = self { Some(*idx) } else { None }
+    }
 }

@@ -17,6 +17,7 @@
 //! unfolds it (`decompose/structured_proof/masks.rs`).
 
 mod conjunctions;
+mod import;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,14 +31,15 @@ use lang::typed::{
     VariableId,
 };
 
-use crate::budget::Budget;
 use crate::decompose::{Descent, SumDefinition};
 use crate::enabled::expand_enabled;
 use crate::expr;
 use crate::growth::{UnfoldedSize, UnfoldedSizes};
 use crate::lower::Templates;
 use crate::obligation::Source;
+use crate::step_limit::StepLimit;
 use crate::trail::Move;
+pub use import::Importer;
 
 /// A module with lifted operators, and the tables that decomposition needs.
 #[derive(Clone, Debug)]
@@ -69,7 +71,7 @@ pub struct Program {
     has_trails: bool,
     /// The log of rewriting, while it is being recorded.
     rewrite_log: RefCell<Option<Vec<Move>>>,
-    budget: Arc<Budget>,
+    budget: Arc<StepLimit>,
 }
 
 /// `\A binders : guard => left = right`.
@@ -123,11 +125,11 @@ impl Program {
 
     /// Prepares a module.
     pub fn new(module: &Module) -> Self {
-        Self::with_budget(module, Budget::default())
+        Self::with_step_limit(module, StepLimit::default())
     }
 
     /// Prepares a module with the given rewriting budget.
-    pub fn with_budget(module: &Module, budget: Budget) -> Self {
+    pub fn with_step_limit(module: &Module, budget: StepLimit) -> Self {
         let mut program = Self {
             module: Module { operators: IdVec::new(), ..module.clone() },
             locals: RefCell::new(module.locals.iter().cloned().map(Arc::new).collect()),
@@ -188,8 +190,23 @@ impl Program {
     }
 
     /// The rewriting budget of the current obligation.
-    pub(crate) fn budget(&self) -> &Arc<Budget> {
+    pub(crate) fn budget(&self) -> &Arc<StepLimit> {
         &self.budget
+    }
+
+    /// Replaces the limit on rewriting.
+    pub(crate) fn set_step_limit(&mut self, limit: StepLimit) {
+        self.budget = Arc::new(limit);
+    }
+
+    /// Changes the dependencies of the equations of each recursive operator.
+    pub(crate) fn map_recursion_sources(&mut self, change: impl Fn(&mut [Source])) {
+        self.recursion.values_mut().for_each(|recursion| change(&mut recursion.sources));
+    }
+
+    /// The module with all locals, in which the formulas of obligations can be evaluated.
+    pub fn module_with_locals(&self) -> Module {
+        Module { locals: self.all_locals(), ..self.module.clone() }
     }
 
     /// Turns on the recording of trails.
@@ -408,11 +425,15 @@ impl Program {
         let recursive: Vec<OperatorId> =
             self.module.operators.ids().filter(|id| self.is_recursive(*id)).collect();
         for id in recursive {
-            let reads = self.support(id, Time::Now).clone();
-            let operator = self.module.operators[id].clone();
-            let twins = [(); 2].map(|()| self.add_recursive(operator.clone(), Some(reads.clone())));
-            self.twins.insert(id, twins);
+            self.add_twins_of(id);
         }
+    }
+
+    fn add_twins_of(&mut self, id: OperatorId) {
+        let reads = self.support(id, Time::Now).clone();
+        let operator = self.module.operators[id].clone();
+        let twins = [(); 2].map(|()| self.add_recursive(operator.clone(), Some(reads.clone())));
+        self.twins.insert(id, twins);
     }
 
     fn add(&mut self, operator: Operator, is_grouping: bool) -> OperatorId {

@@ -11,9 +11,9 @@ use lang::parse::parse;
 use lang::resolve::resolve;
 use lang::source::SourceMap;
 use lang::typed::Module;
-use vcgen::budget::Budget;
-use vcgen::decompose::{Extras, Guidance, decompose, decompose_within};
+use vcgen::decompose::{Approach, Extras, decompose, decompose_within};
 use vcgen::lower::lower;
+use vcgen::step_limit::StepLimit;
 
 const LIBRARY: [&str; 2] =
     [include_str!("../../stdlib/Naturals.pax"), include_str!("../../stdlib/Integers.pax")];
@@ -183,8 +183,8 @@ fn too_large_a_theorem() {
         set("a"),
         set("b")
     ));
-    let budget = Budget::default().with_max_steps(1_000);
-    let decomposition = decompose_within(&module, budget, Extras::default(), &Guidance::default()).value;
+    let budget = StepLimit::default().with_max_steps(1_000);
+    let decomposition = decompose_within(&module, budget, Extras::default(), &|_| Approach::default()).value;
     let reported: Vec<(&str, String)> = decomposition
         .tree
         .too_large
@@ -202,8 +202,8 @@ fn stopped() {
     let steps = list(40, "\n", |i| format!("THEOREM T{i} == \\A x \\in Int : x + {i} > x - 1"));
     let stop = Arc::new(AtomicBool::new(true));
     let module = checked(&steps);
-    let budget = Budget::new(stop);
-    let decomposed = decompose_within(&module, budget, Extras::default(), &Guidance::default()).value;
+    let budget = StepLimit::new(stop);
+    let decomposed = decompose_within(&module, budget, Extras::default(), &|_| Approach::default()).value;
     assert!(decomposed.tree.obligations.is_empty());
     assert_eq!(decompose(&module).value.tree.theorems.len(), 40);
 }

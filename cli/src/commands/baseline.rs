@@ -8,9 +8,10 @@ use anyhow::{Result, bail};
 use engine::attempt::Solving;
 use engine::cache::Cache;
 use engine::driver::{self, exit};
-use engine::driver::{Run, Until};
+use engine::driver::{Front, Run, Until};
 use engine::event::Event;
 use engine::exit::ExitStatus;
+use engine::search::stored::StoredProof;
 use engine::select::Selection;
 use report::Request;
 use report::baseline::{
@@ -43,7 +44,15 @@ fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervi
     let mut out = String::new();
     let request = request(options, style);
     for_each_module(options, style, supervisor, &mut |path, prove| {
-        let (run, solving) = prove.run(options.rlimit)?;
+        let last =
+            file::read(path).map(|old| StoredProof { is_outdated: true, ..old.proof }).unwrap_or_default();
+        let (mut run, solving) = prove.run(options.rlimit, last)?;
+        // `check` replays the proof without the attempts that have led to it, so that is what is measured.
+        let found = run.proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty());
+        if let Some(found) = found.filter(|_| exit(&run) == ExitStatus::Proved) {
+            (run, _) = prove.run(options.rlimit, found)?;
+        }
+
         let ended = exit(&run);
         let measured =
             if ended == ExitStatus::Proved { measure_baseline(&run, &solving) } else { Err(ended) };
@@ -92,7 +101,7 @@ fn check_baselines(
                 return Ok(());
             }
         };
-        let (run, solving) = prove.run(options.rlimit.or(old.rlimit))?;
+        let (run, solving) = prove.run(options.rlimit.or(old.rlimit), old.proof.clone())?;
         if let Some(recorded) =
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {
@@ -141,14 +150,14 @@ fn compare_run(
 /// Callbacks that prove one module with a given budget.
 struct ModuleProver<'a> {
     file: &'a Path,
-    run: &'a dyn Fn(Option<u32>) -> Result<Run>,
+    run: &'a dyn Fn(Option<u32>, StoredProof) -> Result<Run>,
     solving: &'a dyn Fn(Option<u32>) -> Solving<'a>,
 }
 
 impl<'a> ModuleProver<'a> {
-    /// Proves the module with this budget.
-    fn run(&self, rlimit: Option<u32>) -> Result<(Run, Solving<'a>)> {
-        Ok(((self.run)(rlimit)?, (self.solving)(rlimit)))
+    /// Proves the module with this budget, starting from a stored proof.
+    fn run(&self, rlimit: Option<u32>, stored: StoredProof) -> Result<(Run, Solving<'a>)> {
+        Ok(((self.run)(rlimit, stored)?, (self.solving)(rlimit)))
     }
 }
 
@@ -171,13 +180,13 @@ fn for_each_module(
     for file in &input.files {
         let solving =
             |rlimit: Option<u32>| Solving { rlimit, ..session.solving(&supervisor.stop, &on_event) };
-        let run = |rlimit: Option<u32>| {
+        let run = |rlimit: Option<u32>, stored: StoredProof| {
             if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
                 session.warm_up();
             }
-            let front = driver::read_main(file, &input.wanted(&[]), Until::Obligations)?;
+            let front = driver::read_main(file, &input.wanted(&[]), Until::Typed)?;
             super::note_ignored_modules(file, &front.sources, &front.ast)?;
-            driver::prove(front, &Selection::default(), &solving(rlimit))
+            driver::prove(Front { stored: Some(stored), ..front }, &Selection::default(), &solving(rlimit))
         };
         // Each configuration of a module has its own baseline.
         let usual =

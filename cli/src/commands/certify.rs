@@ -33,7 +33,7 @@ pub fn run(args: &Certify, style: Style, supervisor: &Supervisor) -> Result<Outp
     let cvc5 = Cvc5::new(find_cvc5(args.cvc5.clone()), Duration::from_secs(args.timeout.into()));
     let version = version(&cvc5)?;
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
-    let session = session(supervisor, Options { jobs: args.jobs, search: 0, ..Options::default() }, None)?;
+    let session = session(supervisor, Options { jobs: args.jobs, ..Options::default() }, None)?;
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     let solving = session.solving(&supervisor.stop, &on_event);

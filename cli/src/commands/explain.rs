@@ -105,10 +105,7 @@ fn find_and_explain(
         return Ok(Output { text, status: ExitStatus::NothingSelected });
     };
     let options = args.solving.options();
-    let mut session = session(supervisor, options.clone(), None)?;
-    if obligation_idx.is_none() {
-        session = session.with_learner(infer::learn);
-    }
+    let session = session(supervisor, options.clone(), None)?;
     session.warm_up();
     let solving = session.solving(&supervisor.stop, &unwatched);
     let request = Request {
@@ -147,16 +144,18 @@ pub fn explain_obligation(
     format: ExplanationFormat,
     style: Style,
 ) -> Result<Output> {
-    let id = front.decomposition.as_ref().map(|it| it.tree.obligations[obligation_idx].id.clone());
-    let selection = Selection::new(&[glob_of(&id.unwrap_or_default())])?;
-    explain_in_run(
-        &driver::prove(front, &selection, solving)?,
-        obligation_idx,
-        solving,
-        request,
-        format,
-        style,
-    )
+    let id = front
+        .decomposition
+        .as_ref()
+        .map(|it| it.tree.obligations[obligation_idx].id.clone())
+        .unwrap_or_default();
+    let run = driver::prove(front, &Selection::new(&[glob_of(&id)])?, solving)?;
+
+    // The proof has numbered the obligations anew.
+    let mut all = run.front.decomposition.iter().flat_map(|it| it.tree.obligations.iter_enumerated());
+    let (obligation_idx, _) =
+        all.find(|(_, it)| it.id == id).with_context(|| format!("the proof has no obligation `{id}`"))?;
+    explain_in_run(&run, obligation_idx, solving, request, format, style)
 }
 
 /// Renders the explanation of an obligation of a finished run.

@@ -35,8 +35,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
     let mut text = extraction.summary.clone();
     let n_theorems = extraction.n_theorems();
     if n_theorems > 0 || !args.assume_theorems {
-        let session =
-            session(supervisor, args.solving.options(), args.caching.open()?)?.with_learner(infer::learn);
+        let session = session(supervisor, args.solving.options(), args.caching.open()?)?;
         let mut watcher = ProgressWatcher::new(supervisor);
         watcher.start_phase(&format!("proving {}", file.display()));
         let on_event = |event: Event<'_>| watcher.on_event(event);

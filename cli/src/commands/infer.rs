@@ -8,6 +8,8 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use annotate::InferenceOutcome;
+use annotate::edit::ModuleEdit;
 use anyhow::{Context as _, Result, bail};
 use engine::driver::{self, Run, Until, exit};
 use engine::event::Event;
@@ -15,8 +17,6 @@ use engine::exit::ExitStatus;
 use engine::model::assumptions::Strength;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
-use infer::edit::ModuleEdit;
-use infer::result::InferenceOutcome;
 use report::infer::{InferenceReport, render_json, render_short, render_text, status};
 use report::text::{Style, render_diagnostics};
 
@@ -64,7 +64,7 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         n_names: args.names.into(),
         n_literals: args.literals.into(),
         seed: args.seed,
-        budget: None,
+        ..infer::Options::default()
     };
     let solving = session.solving(&supervisor.stop, &on_event);
     let checked = driver::check_model(front, &solving);
@@ -75,14 +75,14 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         return report_model(args, &checked, style);
     }
     let mut front = checked.front;
-    let mut answer = infer::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
+    let mut answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
     // The invariant may hold for the configured constants but not for others, so retry with stronger
     // assumptions about the constants.
     for strength in [Strength::Bounds, Strength::Values] {
         if matches!(answer.outcome, InferenceOutcome::Violation(_))
             && driver::assume_configured(&mut front, strength)
         {
-            let narrower = infer::infer(&front, &solving, search, &|phase| watcher.start_phase(phase));
+            let narrower = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase));
             answer = narrower
                 .ok()
                 .filter(|it| !matches!(it.outcome, InferenceOutcome::Partial(_)))
@@ -92,9 +92,7 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     watcher.finish();
     let change = match &answer.outcome {
         InferenceOutcome::Invariant(found) => Some(&found.change),
-        InferenceOutcome::Partial(found) => {
-            found.lemmas.as_ref().filter(|_| args.partial).map(|it| &it.change)
-        }
+        InferenceOutcome::Partial(_) => answer.lemmas.as_ref().filter(|_| args.partial),
         InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Violation(_) => None,
     };
     let original = &front.sources.files[front.ast.span.file].text;

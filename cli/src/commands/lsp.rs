@@ -13,7 +13,7 @@ use crate::prover::worker_command;
 /// Serves requests until the editor shuts the server down.
 pub fn run(args: &Lsp) -> Result<Output> {
     let options = Options { jobs: args.jobs, search: args.search, ..Options::default() };
-    let session = Session::new(options, worker_command()?, args.caching.open()?).with_learner(infer::learn);
+    let session = Session::new(options, worker_command()?, args.caching.open()?);
     let (connection, threads) = Connection::stdio();
     let ending = server::serve(&connection, session, args.include.clone())?;
     // The I/O threads exit once the connection is dropped.

@@ -23,11 +23,11 @@ use crate::supervisor::Supervisor;
 pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let read = |path: &std::path::PathBuf| Ok((path.clone(), SavedRun::read(path)?));
     let runs = args.runs.iter().map(read).collect::<Result<Vec<_>>>()?;
-    let MergedRuns { parameters: asked, shards, results: answers } = merge_runs(runs)?;
+    let MergedRuns { parameters: asked, shards, results: answers, proofs } = merge_runs(runs)?;
     asked.ensure_same_sources()?;
     let (wanted, options) = asked.to_request(args.jobs);
     let session = session(supervisor, options.clone(), Some(Cache::off().with_runs(answers)))?;
-    let settings = ProveSettings { shards: shards.clone(), ..ProveSettings::default() };
+    let settings = ProveSettings { shards: shards.clone(), proofs: &proofs, ..ProveSettings::default() };
     let runs = prove_files(&session, &wanted, &settings, supervisor)?;
     let cache_summary =
         session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();

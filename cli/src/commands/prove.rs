@@ -17,7 +17,7 @@ use engine::exit::ExitStatus;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
 use engine::resources::peak_memory;
-use engine::saved::{RunParameters, SavedRun};
+use engine::saved::{RunParameters, SavedProof, SavedRun};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::shard::{Shard, Shards};
@@ -47,12 +47,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if args.save.is_some() {
         cache = Some(cache.unwrap_or_else(Cache::off).recording());
     }
-    let mut session = session(supervisor, args.solving.options(), cache)?;
-    // `merge` replays only solver results, so a saved run cannot depend on invariant inference by clause
-    // learning.
-    if args.save.is_none() {
-        session = session.with_learner(infer::learn);
-    }
+    let session = session(supervisor, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
     let request = report_request(&wanted, &args.solving.options(), style.detail > 1);
     let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
@@ -60,6 +55,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
+        proofs: &[],
         stream: is_streamed.then_some(&stream),
     };
     let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
@@ -91,7 +87,8 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if let (Some(path), Some(cache)) = (&args.save, trusted_cache) {
         let asked = RunParameters::new(&runs, &wanted, &args.solving.options());
         let answers = cache.take_record().into_values().collect();
-        let saved = SavedRun { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers };
+        let proofs = runs.iter().filter_map(SavedProof::of).collect();
+        let saved = SavedRun { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers, proofs };
         status = status.and(emit::report_error(saved.write(path)));
     }
     if let Some(cache) = session.cache() {
@@ -179,6 +176,8 @@ pub struct ProveSettings<'a> {
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
+    /// The proofs to start from.
+    pub proofs: &'a [SavedProof],
     /// Prints results as they are found, if they are wanted before the report.
     pub stream: Option<&'a ReportStream<'a>>,
 }
@@ -195,7 +194,7 @@ pub fn prove_cached(
     caching: &CacheOptions,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let session = session(supervisor, options.clone(), caching.open()?)?.with_learner(infer::learn);
+    let session = session(supervisor, options.clone(), caching.open()?)?;
     let runs = prove_files(&session, wanted, &ProveSettings::default(), supervisor)?;
     if let Some(cache) = session.cache() {
         io::stderr().write_all(cache.render_summary(false).as_bytes())?;
@@ -210,7 +209,7 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, stream } = settings;
+    let ProveSettings { shards, is_rechecked, proofs, stream } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -219,6 +218,7 @@ pub fn prove_files(
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
     };
+    let on_proof = |theorem: &str| watcher.show_proof(theorem);
     let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
@@ -226,16 +226,21 @@ pub fn prove_files(
         }
         watcher.start_phase(&format!("proving {}", file.display()));
         let stop = supervisor.next_file_stop();
-        let solving = Solving { on_counterexample: &on_counterexample, ..session.solving(&stop, &on_event) };
+        let solving = Solving {
+            on_counterexample: &on_counterexample,
+            on_proof: &on_proof,
+            ..session.solving(&stop, &on_event)
+        };
         let mut file_runs = Vec::new();
         for front in driver::read_all(file, wanted, Until::Typed)? {
-            // Decomposition may be slow, so the result of the model check is printed first.
+            // The proof may be slow, so the result of the model check is printed first.
             let Run { mut front, model, .. } = driver::check_model(front, &solving);
             if let Some((stream, outcome)) = stream.zip(model) {
                 stream.print_model(&front, &outcome, &watcher);
             }
             // After an interrupt, the remaining files get no obligations and are reported as not tried.
-            driver::decompose_for_proof(&mut front, until.extras(), &solving);
+            let saved = proofs.iter().find(|it| it.file == front.file && it.module == front.ast.name.text);
+            (front.extras, front.stored) = (until.extras(), saved.map(|it| it.proof.clone()));
             let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;

@@ -3,7 +3,6 @@
 use std::fmt::Write as _;
 
 use anyhow::{Context, Result};
-use engine::attempt::Solving;
 use engine::driver::{self, exit};
 use engine::driver::{Run, Until};
 use engine::event::Event;
@@ -32,7 +31,7 @@ pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output>
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = Solving { search: None, ..session.solving(&supervisor.stop, &on_event) };
+    let solving = session.solving(&supervisor.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

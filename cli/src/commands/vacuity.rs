@@ -2,7 +2,6 @@
 //! contradictory assumptions or actions that are never enabled.
 
 use anyhow::{Context, Result};
-use engine::attempt::Solving;
 use engine::driver::{self, Until};
 use engine::event::Event;
 use engine::exit::ExitStatus;
@@ -24,8 +23,7 @@ pub fn run(args: &Vacuity, style: Style, supervisor: &Supervisor) -> Result<Outp
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    // Counterexample search is left to `prove`.
-    let solving = Solving { search: None, ..session.solving(&supervisor.stop, &on_event) };
+    let solving = session.solving(&supervisor.stop, &on_event);
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

@@ -15,6 +15,7 @@ const SLOW_TESTS: &[&str] = &[
     "campaign::",
     "cache::shared",
     "cache_faults::",
+    "composition::",
     "constructs::the_table",
     "determinism::",
     "differential::",
@@ -164,7 +165,10 @@ fn proved_specs(folder: &Path) -> Result<Vec<PathBuf>, Problem> {
         let path = folder.join(entry.file_name());
         if entry.path().is_dir() && entry.file_name() != "broken" {
             specs.append(&mut proved_specs(&path)?);
-        } else if path.extension().is_some_and(|it| it == "pax") {
+        } else if path
+            .extension()
+            .is_some_and(|it| it == "pax" || (it == "tla" && folder.ends_with("inferred")))
+        {
             specs.push(path);
         }
     }

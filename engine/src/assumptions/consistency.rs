@@ -19,7 +19,7 @@ use lang::typed::{
     BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind,
     Module, OperatorId, Proof, mentions_variables,
 };
-use vcgen::expr;
+use vcgen::expr::any_reachable;
 
 /// The largest size of the instances that are tried.
 const MAX_SIZE: u32 = 5;
@@ -103,33 +103,10 @@ pub(crate) fn collect_premises(module: &Module, theorem: &Expr, into: &mut Vec<E
     }
 }
 
-/// Whether a formula, or a definition that it uses, has a subexpression that satisfies `predicate`.
-pub(crate) fn any_reachable(
-    module: &Module,
-    formula: &Expr,
-    predicate: &mut dyn FnMut(&Expr) -> bool,
-) -> bool {
-    let (mut pending, mut seen) = (vec![formula], BTreeSet::new());
-    while let Some(body) = pending.pop() {
-        let is_found = expr::any(body, &mut |node| {
-            if let ExprKind::Apply(operator, ..) = node.kind
-                && seen.insert(operator)
-            {
-                pending.push(&module.operators[operator].body);
-            }
-            predicate(node)
-        });
-        if is_found {
-            return true;
-        }
-    }
-    false
-}
-
 /// The constants that a formula mentions, through definitions.
 pub(crate) fn constants_of(module: &Module, formula: &Expr) -> BTreeSet<ConstantId> {
     let mut constants = BTreeSet::new();
-    any_reachable(module, formula, &mut |node| {
+    any_reachable(module, [formula], |node| {
         if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = node.kind {
             constants.insert(id);
         }
@@ -177,7 +154,7 @@ impl LargeSetScan<'_> {
     /// Whether an expression mentions an infinite set, binds a variable, recurses, or tests finiteness. Sets
     /// of records count too, since they may be recursive: `[next : S] \subseteq S`.
     fn has_large_part(&self, expr: &Expr) -> bool {
-        any_reachable(self.module, expr, &mut |node| match &node.kind {
+        any_reachable(self.module, [expr], |node| match &node.kind {
             ExprKind::Builtin(BuiltinSet::Nat | BuiltinSet::Int | BuiltinSet::String)
             | ExprKind::SequenceSet(_)
             | ExprKind::RecordSet(..)

@@ -102,7 +102,8 @@ fn record_results(
         if let Some(record) = &cache.record {
             locked(record).insert(entry.key, entry.clone());
         }
-        if answered.is_cached || !cache.writes() || discharged.is_cut_short() {
+        if answered.is_cached || !cache.writes() || cache.is_shared_distrusted() || discharged.is_cut_short()
+        {
             continue;
         }
         if let Some(entry) = entry.into_cacheable(is_failure_final(position)) {

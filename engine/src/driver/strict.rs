@@ -2,13 +2,13 @@
 
 use anyhow::Result;
 use lang::typed::{ImplicitAssumptionKind, Module};
-use vcgen::decompose::{Guidance, with_finiteness};
+use vcgen::decompose::with_finiteness;
 
-use super::{Front, Run, check_and_prove, origin_note, prove};
+use super::{Front, Run, check_and_prove, prove};
 use crate::assumptions;
 use crate::attempt::Solving;
 use crate::model::assumptions::without_model_assumptions;
-use crate::scheduler::{decompose, has_open_theorem};
+use crate::search::has_open_theorem;
 use crate::select::Selection;
 
 /// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which
@@ -21,15 +21,22 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
     };
     if let Some(typed) = original.as_ref().filter(is_configured) {
         let typed = without_model_assumptions(typed, |_| true);
-        front = if front.decomposition.is_some() { with_module(&front, typed, solving) } else { front };
+        front = with_module(&front, typed);
     }
     let mut run = check_and_prove(front, selection, solving)?;
     let is_open = run.proof.as_ref().is_some_and(|proof| has_open_theorem(&proof.verdicts));
     assumptions::withhold_all(&mut run);
     let may_help = |typed: &Module| run.front.model.is_some() || with_finiteness(typed).is_some();
     if let Some(typed) = original.filter(|typed| is_open && !solving.stop.is_set() && may_help(typed)) {
-        let lenient = Solving { is_strict: false, search: None, learner: None, dump_smt: None, ..*solving };
-        let front = with_module(&run.front, typed, &lenient);
+        let lenient = Solving {
+            is_strict: false,
+            search: None,
+            learning: None,
+            dump_smt: None,
+            on_proof: &|_| {},
+            ..*solving
+        };
+        let front = with_module(&run.front, typed);
         let second = prove(front, selection, &lenient)?;
         run.front.times = second.front.times;
         assumptions::suggest_assumptions(&mut run, &second);
@@ -37,12 +44,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
     Ok(run)
 }
 
-/// A copy of `front` with another typed module and its obligations; it has none if the run was stopped.
-fn with_module(front: &Front, typed: Module, solving: &Solving<'_>) -> Front {
-    let mut times = front.times;
-    let mut decomposition = decompose(&typed, front.extras, &Guidance::default(), solving, &mut times);
-    if let Some(decomposition) = &mut decomposition {
-        decomposition.tree.notes.extend(origin_note(&front.ast, &front.sources));
-    }
-    Front { typed: Some(typed), decomposition, times, ..front.without_obligations() }
+/// A copy of `front` with another typed module.
+fn with_module(front: &Front, typed: Module) -> Front {
+    Front { typed: Some(typed), ..front.without_obligations() }
 }

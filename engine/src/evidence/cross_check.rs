@@ -45,6 +45,15 @@ pub fn find_disagreements(
         }
         seen.push(counterexample);
         let evaluator = Evaluator::new(&module, &counterexample.instance, Bounds::Strict);
+        // It may have been found before the proofs of other theorems added their assumptions.
+        let mut implicit = module
+            .facts
+            .iter()
+            .filter(|it| module.implicit_assumptions.iter().any(|known| known.statement == it.name));
+        if implicit.any(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(false)) {
+            continue;
+        }
+
         for ProvedClaim { claim, ids } in &proved {
             let step = claim.branch.as_ref().map(|branch| branch.formula(program));
             let goal = claim.formula(program);

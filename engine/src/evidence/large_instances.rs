@@ -3,28 +3,25 @@
 //!
 //! Soundness: the evaluator confirms the assumptions and the whole trace.
 
-use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
+use budget::Budget;
 use eval::instance::Instance;
 use eval::search::{Confirmation, Predicate, SearchTask, Swarm, confirm_trace, conjuncts};
 use eval::specification::{SafetySpec, invariance_claim};
 use eval::successors::SpecPlan;
 use lang::typed::Module;
-use refute::Deadline;
 
 use super::ViolatingTrace;
-use super::reachability::record_violation;
-use super::search::{Refuter, SearchLimits, Searches, Target, unproved_targets};
-use crate::verdict::Verdicts;
+use super::search::SearchLimits;
+use crate::model::ConfiguredModel;
 
 /// The size of the largest sets, and the largest increase of a number.
 const LARGEST: u8 = 12;
 /// The number of states that the walks visit in one instance.
 const N_STATES: usize = 600;
-/// As a backstop, the processor time of `--search` is divided by these: for one instance, and for all theorems.
+/// The work on one instance is `--search` divided by this.
 const INSTANCE_DIVISOR: u32 = 50;
-const TOTAL_DIVISOR: u32 = 10;
 
 /// The ways to enlarge an instance. Numbers come last, because a proof can fix them but not the sets.
 const ENLARGEMENTS: [fn(&Instance, u8) -> Instance; 2] = [
@@ -32,44 +29,26 @@ const ENLARGEMENTS: [fn(&Instance, u8) -> Instance; 2] = [
     |instance, size| instance.with_larger_numbers(size.into()),
 ];
 
-impl Refuter<'_> {
-    /// Refutes the unproved invariants that walks on large instances violate.
-    pub(crate) fn refute_on_large_instances(&self, searches: &mut Searches, verdicts: &Verdicts) {
-        let module = self.module;
-        let Some(configured) = self.front.model.as_ref().and_then(|model| model.similar_instance(module))
-        else {
-            return;
+/// A trace that violates an invariant, on the smallest enlargement where the walks find one.
+pub(crate) fn find_violation(
+    module: &Module,
+    model: &ConfiguredModel,
+    fact: usize,
+    limits: SearchLimits<'_>,
+) -> Option<ViolatingTrace> {
+    let (configured, theorem) = (model.similar_instance(module)?, &module.facts[fact]);
+    let claim = invariance_claim(module, theorem)?;
+    let parts = claim.invariants.iter().flat_map(|formula| conjuncts(module, &theorem.name, formula));
+    let predicates: Vec<Predicate> = parts.collect();
+
+    ENLARGEMENTS.iter().find_map(|enlarge| {
+        let search = |size| {
+            let instance = Some(enlarge(&configured, size)).filter(|it| *it != configured)?;
+            walk(module, &claim.spec, instance, &predicates, limits)
         };
-        let targets = unproved_targets(self.decomposition, verdicts);
-        let deadline = Deadline::after(self.limits.time / TOTAL_DIVISOR);
-        for fact in targets.iter().map(|it| it.fact).collect::<BTreeSet<_>>() {
-            let own: Vec<&Target<'_>> = targets.iter().filter(|it| it.fact == fact).collect();
-            let is_refuted =
-                own.iter().any(|it| searches.refutation(it.claim).is_some_and(|it| it.refutes_theorem));
-            let theorem = &module.facts[fact];
-            let Some(claim) =
-                invariance_claim(module, theorem).filter(|_| !is_refuted && !deadline.is_past())
-            else {
-                continue;
-            };
-            let parts = claim.invariants.iter().flat_map(|formula| conjuncts(module, &theorem.name, formula));
-            let predicates: Vec<Predicate> = parts.collect();
-            let violation = ENLARGEMENTS.iter().find_map(|enlarge| {
-                let search = |size| {
-                    let instance = Some(enlarge(&configured, size)).filter(|it| *it != configured)?;
-                    walk(module, &claim.spec, instance, &predicates, self.limits)
-                };
-                let large = search(LARGEST)?;
-                (1..LARGEST).find_map(search).or(Some(large))
-            });
-            if let Some(violation) = violation {
-                tracing::debug!(theorem = theorem.name, "violated on a large instance");
-                searches.has_large_violation = true;
-                record_violation(self, searches, &own, &violation);
-                self.announce(searches, &own);
-            }
-        }
-    }
+        let large = search(LARGEST)?;
+        (1..LARGEST).find_map(search).or(Some(large))
+    })
 }
 
 /// A confirmed trace to a state that falsifies a predicate, if the walks find one.
@@ -80,8 +59,8 @@ fn walk(
     predicates: &[Predicate],
     limits: SearchLimits<'_>,
 ) -> Option<ViolatingTrace> {
-    let deadline = Deadline::after(limits.time / INSTANCE_DIVISOR);
-    let is_over = || deadline.is_past() || limits.stop.load(Ordering::Relaxed);
+    let budget = Budget::new(limits.time / INSTANCE_DIVISOR);
+    let is_over = || budget.is_exhausted() || limits.stop.load(Ordering::Relaxed);
     instance.satisfies_assumptions(module, &is_over).filter(|holds| *holds)?;
     let steps = SpecPlan::new(module, spec);
     let task = SearchTask { steps: &steps, instance: &instance, predicates };

@@ -13,6 +13,7 @@ use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Instance, Sizes, instances_until};
 use eval::replay::{Counterexample, Subject};
@@ -24,14 +25,13 @@ use eval::search::{
 use eval::specification::{self, Refinement, SafetySpec};
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
-use refute::Deadline;
 
 use super::search::{Refuter, SearchEffort, Searches, Target};
 use super::{Reachability, Refutation, SearchFinding, ViolatingTrace};
 
 /// The number of states of each turn. Each level of `SearchEffort` adds one turn.
 const TURNS: [usize; 3] = [3_000, 20_000, 100_000];
-/// The processor time of a search of the last turn, as a backstop; earlier turns get their share.
+/// The work of a search of the last turn; earlier turns get their share.
 const MAX_TIME: Duration = Duration::from_secs(3);
 const MIN_TIME: Duration = Duration::from_millis(500);
 /// The number of counterexamples of one theorem that take part in the later turns.
@@ -95,8 +95,8 @@ pub(super) fn find_traces(
 /// taken wins.
 fn default_instance(typed: &Module, spec: &SafetySpec, stop: &AtomicBool) -> Option<Instance> {
     let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
-    let deadline = Deadline::after(MAX_TIME);
-    let is_over = || deadline.is_past() || stop.load(Ordering::Relaxed);
+    let budget = Budget::new(MAX_TIME);
+    let is_over = || budget.is_exhausted() || stop.load(Ordering::Relaxed);
     let steps = SpecPlan::new(typed, spec);
     let n_live_actions = |instance: &Instance| {
         let mut swarm = Swarm::new(SearchTask::unchecked(&steps, instance), 0);
@@ -260,9 +260,9 @@ impl Tracer<'_> {
     /// The limit of a search that starts now: whether it should end after the given number of states.
     fn limit(&self) -> impl Fn(usize) -> bool + Sync + use<'_> {
         let share = u32::try_from(TURNS[TURNS.len() - 1] / self.n_states).unwrap_or(u32::MAX);
-        let deadline = Deadline::after((MAX_TIME / share).max(MIN_TIME));
+        let budget = Budget::new((MAX_TIME / share).max(MIN_TIME));
         let (max_states, stop) = (self.n_states, self.stop);
-        move |n_states| n_states > max_states || deadline.is_past() || stop.load(Ordering::Relaxed)
+        move |n_states| n_states > max_states || budget.is_exhausted() || stop.load(Ordering::Relaxed)
     }
 
     /// Model-checks the predicates on an instance.

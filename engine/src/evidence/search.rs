@@ -18,9 +18,13 @@ use lang::typed::{Expr, FactKind, Module};
 use refute::{CounterexampleQuery, SearchBudget, SearchOutcome, refute};
 use solver::backend::UnknownReason;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{self, Alternative, Effort, Obligation, ObligationIdx, ObligationKind};
+use vcgen::obligation::{
+    self, Alternative, Effort, Obligation, ObligationIdx, ObligationKind, ProofTree, TheoremPlan,
+};
 
-use super::{CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart, reachability};
+use super::{
+    CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart, ViolatingTrace, reachability,
+};
 use crate::driver::Front;
 use crate::event::EarlyCounterexample;
 use crate::verdict::{ObligationVerdict, Verdicts};
@@ -56,7 +60,7 @@ impl SearchEffort {
         }
     }
 
-    /// The budget in instance sizes and conflicts. Its processor time is only a backstop.
+    /// The budget in instance sizes, conflicts and work.
     fn budget(self, limits: SearchLimits<'_>) -> SearchBudget<'_> {
         let full = SearchBudget::new(limits.time, limits.stop);
         let (n_sizes, conflicts, share) = match self {
@@ -108,8 +112,8 @@ pub struct Searches {
     /// The obligations that were dropped because of some counterexample, and that need no search of their
     /// own.
     pub skipped: BTreeSet<ObligationIdx>,
-    /// Whether a theorem is violated on a large instance, which no other search would find again.
-    pub(crate) has_large_violation: bool,
+    /// The searches for counterexamples to goals that are no part of a theorem's statement, by address.
+    conjectures: BTreeMap<usize, (SearchEffort, Option<Counterexample>)>,
 }
 
 fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
@@ -122,7 +126,17 @@ impl Searches {
         obligation.original.as_ref().is_some_and(|claim| self.refutation(claim).is_some())
     }
 
-    pub(super) fn refutation(&self, claim: &Arc<obligation::OriginalFormula>) -> Option<&Refutation> {
+    /// Whether nothing has been searched for.
+    pub(crate) fn is_empty(&self) -> bool {
+        self.by_goal.is_empty()
+    }
+
+    /// Lets the searches between solver rounds start afresh.
+    pub(crate) fn forget_fruitless(&mut self) {
+        self.n_fruitless.clear();
+    }
+
+    pub(crate) fn refutation(&self, claim: &Arc<obligation::OriginalFormula>) -> Option<&Refutation> {
         match &self.by_goal.get(&address(claim))?.search.finding {
             SearchFinding::Refuted(refutation) => Some(refutation),
             SearchFinding::Possible { .. } | SearchFinding::NotFound => None,
@@ -159,7 +173,9 @@ impl Searches {
         if self.by_goal.is_empty() {
             return evidence;
         }
-        for target in unproved_targets(decomposition, verdicts) {
+        let needed: BTreeSet<&ObligationIdx> = verdicts.theorems.iter().flat_map(|it| &it.needed).collect();
+        let is_failed = |idx| needed.contains(&idx) && verdicts.obligations.get(&idx).is_some_and(has_failed);
+        for target in targets(&decomposition.tree, &decomposition.tree.theorems, is_failed) {
             let Some(entry) = self.by_goal.get(&address(target.claim)) else { continue };
             let mut search = entry.search.clone();
             // The counterexample may violate an assumption that was ignored, and then says nothing about the
@@ -175,10 +191,12 @@ impl Searches {
 
 /// The counterexample search for one decomposition.
 pub struct Refuter<'a> {
-    /// The module that was decomposed.
+    /// The module that was decomposed, with the implicit assumptions that counterexamples must satisfy.
     pub module: &'a Module,
     /// Its obligations.
     pub decomposition: &'a Decomposition,
+    /// The derivations that are searched.
+    pub plans: Vec<&'a TheoremPlan>,
     /// The user's limits.
     pub limits: SearchLimits<'a>,
     /// Whether every goal gets the full effort, even if its theorem already has a counterexample.
@@ -194,7 +212,7 @@ pub struct Refuter<'a> {
 impl Refuter<'_> {
     /// Searches for counterexamples to obligations that are still being solved.
     pub fn refute_suspects(&self, searches: &mut Searches, suspects: &[ObligationIdx], effort: SearchEffort) {
-        let mut targets = targets(self.decomposition, |_, idx| suspects.contains(&idx));
+        let mut targets = self.targets(|idx| suspects.contains(&idx));
         targets.retain(|target| searches.is_due(target, effort));
         for batch in targets.chunks(SUSPECTS_AT_ONCE) {
             if searches.n_fruitless.get(&effort).is_some_and(|n| *n >= MAX_FRUITLESS) {
@@ -206,6 +224,58 @@ impl Refuter<'_> {
             *searches.n_fruitless.entry(effort).or_default() += n_fruitless;
             batch.retain(|it| self.wants_traces && self.is_decisive(it));
             reachability::find_traces(self, searches, &batch, SearchEffort::Brief);
+        }
+    }
+
+    fn targets(&self, is_wanted: impl Fn(ObligationIdx) -> bool) -> Vec<Target<'_>> {
+        targets(&self.decomposition.tree, self.plans.iter().copied(), is_wanted)
+    }
+
+    /// Refutes the goals that the end of a trace falsifies.
+    pub(crate) fn record_violation(&self, searches: &mut Searches, violation: &ViolatingTrace) {
+        let targets = self.targets(|_| true);
+        let targets: Vec<&Target<'_>> = targets.iter().collect();
+        reachability::record_violation(self, searches, &targets, violation);
+        self.announce(searches, &targets);
+    }
+
+    /// A state or a step that satisfies the hypotheses of an obligation's goal, and falsifies it. It is replayed
+    /// against the goal alone, which need not be part of a theorem.
+    pub(crate) fn counterexample(
+        &self,
+        searches: &mut Searches,
+        idx: ObligationIdx,
+        effort: SearchEffort,
+    ) -> Option<Counterexample> {
+        let claim = self.decomposition.tree.obligations[idx].original.as_ref()?;
+        if let Some(refutation) = searches.refutation(claim) {
+            return Some(refutation.counterexample.clone());
+        }
+
+        let is_due =
+            |(last, found): &(SearchEffort, Option<Counterexample>)| found.is_none() && *last < effort;
+        if searches.conjectures.get(&address(claim)).is_none_or(is_due) {
+            let module = self.decomposed_module();
+            let query = self.query(&module, claim);
+            let found =
+                match refute(&query, &effort.budget(self.limits), &mut |it| refute::replay(&query, it)) {
+                    SearchOutcome::Found { counterexample, .. } => Some(*counterexample),
+                    SearchOutcome::NotFound { .. } | SearchOutcome::GaveUp { .. } => None,
+                };
+            searches.conjectures.insert(address(claim), (effort, found));
+        }
+        searches.conjectures[&address(claim)].1.clone()
+    }
+
+    fn query<'m>(&self, module: &'m Module, claim: &obligation::OriginalFormula) -> CounterexampleQuery<'m> {
+        let program = &self.decomposition.program;
+        let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        CounterexampleQuery {
+            module,
+            assumptions: assumed.map(|fact| fact.statement.clone()).collect(),
+            before: claim.before.to_vec(),
+            step: claim.branch.as_ref().map(|branch| branch.formula(program)),
+            goal: claim.formula(program),
         }
     }
 
@@ -232,8 +302,13 @@ impl Refuter<'_> {
 
     /// Searches for counterexamples to the unproved obligations of the theorems, and for traces that violate
     /// these.
-    pub fn refute_theorems(&self, searches: &mut Searches, verdicts: &Verdicts, effort: SearchEffort) {
-        let mut targets = unproved_targets(self.decomposition, verdicts);
+    pub fn refute_theorems(
+        &self,
+        searches: &mut Searches,
+        failed: &BTreeSet<ObligationIdx>,
+        effort: SearchEffort,
+    ) {
+        let mut targets = self.targets(|idx| failed.contains(&idx));
         let is_refuted = |searches: &Searches, it: &Target<'_>| searches.refutation(it.claim).is_some();
         targets.retain(|it| {
             is_refuted(searches, it) || it.obligations.iter().any(|idx| !searches.skipped.contains(idx))
@@ -256,8 +331,13 @@ impl Refuter<'_> {
     /// The module that the goals are expressed in, which includes the variables that decomposition
     /// introduced.
     pub(super) fn decomposed_module(&self) -> Module {
-        let program = &self.decomposition.program;
-        Module { locals: program.all_locals(), ..program.module.clone() }
+        let mut module = self.decomposition.program.module_with_locals();
+        for (fact, typed) in module.facts.iter_mut().zip(&self.module.facts) {
+            if vcgen::expr::is_bool(&typed.statement, true) {
+                fact.statement = typed.statement.clone();
+            }
+        }
+        module
     }
 
     /// Searches for a counterexample to each goal, in parallel.
@@ -265,28 +345,17 @@ impl Refuter<'_> {
         if targets.is_empty() {
             return;
         }
-        let program = &self.decomposition.program;
         let module = self.decomposed_module();
-        let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-        let assumptions: Vec<Expr> = assumed.map(|fact| fact.statement.clone()).collect();
-        let queries: Vec<CounterexampleQuery<'_>> = targets
-            .iter()
-            .map(|target| CounterexampleQuery {
-                module: &module,
-                assumptions: assumptions.clone(),
-                before: target.claim.before.to_vec(),
-                step: target.claim.branch.as_ref().map(|branch| branch.formula(program)),
-                goal: target.claim.formula(program),
-            })
-            .collect();
+        let queries: Vec<CounterexampleQuery<'_>> =
+            targets.iter().map(|it| self.query(&module, it.claim)).collect();
         let (typed, limits) = (self.module, self.limits);
         let next = AtomicUsize::new(0);
-        let entries = Mutex::new(&mut searches.by_goal);
+        let entries = Mutex::new(Vec::new());
         let work = || loop {
             let position = next.fetch_add(1, Ordering::Relaxed);
             let Some((query, target)) = queries.get(position).zip(targets.get(position)) else { break };
-            let entry = search_one(typed, query, target, effort, limits);
-            entries.lock().unwrap_or_else(PoisonError::into_inner).insert(address(target.claim), entry);
+            let found = budget::measure(|| search_one(typed, query, target, effort, limits));
+            entries.lock().unwrap_or_else(PoisonError::into_inner).push((address(target.claim), found));
         };
         thread::scope(|scope| {
             for _ in 0..limits.n_workers.min(queries.len()) {
@@ -296,6 +365,11 @@ impl Refuter<'_> {
                 }
             }
         });
+        for (address, (entry, work)) in entries.into_inner().unwrap_or_else(PoisonError::into_inner) {
+            budget::charge(work);
+            searches.by_goal.insert(address, entry);
+        }
+
         for target in targets {
             let obligation = &self.decomposition.tree.obligations[target.obligations[0]].id;
             let is_refuted = searches.refutation(target.claim).is_some();
@@ -317,26 +391,17 @@ pub fn has_failed(verdict: &ObligationVerdict) -> bool {
     }
 }
 
-/// The goals of the unproved obligations that the theorems need.
-pub(super) fn unproved_targets<'a>(decomposition: &'a Decomposition, verdicts: &Verdicts) -> Vec<Target<'a>> {
-    targets(decomposition, |theorem_idx, idx| {
-        verdicts.theorems[theorem_idx].needed.contains(&idx)
-            && verdicts.obligations.get(&idx).is_some_and(has_failed)
-    })
-}
-
-/// The goals of the obligations that pass a test, in the order of the tree. The test also gets the theorem's
-/// index.
-fn targets(
-    decomposition: &Decomposition,
-    is_wanted: impl Fn(usize, ObligationIdx) -> bool,
-) -> Vec<Target<'_>> {
-    let tree = &decomposition.tree;
+/// The goals of the obligations of some derivations that pass a test, in the order of the tree.
+fn targets<'a>(
+    tree: &'a ProofTree,
+    plans: impl IntoIterator<Item = &'a TheoremPlan>,
+    is_wanted: impl Fn(ObligationIdx) -> bool,
+) -> Vec<Target<'a>> {
     let mut targets: Vec<Target<'_>> = Vec::new();
     let mut positions: BTreeMap<usize, usize> = BTreeMap::new();
-    for (theorem_idx, plan) in tree.theorems.iter().enumerate() {
+    for plan in plans {
         let all = plan.alternatives.iter().flat_map(Alternative::all_obligations);
-        for obligation_idx in all.filter(|idx| is_wanted(theorem_idx, *idx)).collect::<BTreeSet<_>>() {
+        for obligation_idx in all.filter(|idx| is_wanted(*idx)).collect::<BTreeSet<_>>() {
             let obligation = &tree.obligations[obligation_idx];
             let Some(claim) = &obligation.original else { continue };
             let subject = match obligation.kind {

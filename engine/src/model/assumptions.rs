@@ -29,7 +29,8 @@ use super::ConfiguredModel;
 use super::backend::Value;
 use super::coincidences::{self, Coincidence};
 use super::family::has_model_value;
-use crate::scope::sizes::{Sizing, statements, visit_reachable};
+use crate::scope::sizes::{Sizing, statements};
+use vcgen::expr::visit_reachable;
 
 /// With more model values of one sort than this, a single assumption states that all are distinct.
 const MAX_PAIRWISE: usize = 3;
@@ -113,6 +114,19 @@ pub(crate) fn add_model_assumptions(
     }
     module.may_disable_actions |= !model.family().kept.is_empty() || (has_new && strength > Strength::Basic);
     has_new
+}
+
+/// Keeps inference from assuming that constants are distinct if the configuration says otherwise.
+pub fn drop_false_distinctness(
+    protocol: &mut infer::Protocol,
+    module: &Module,
+    model: Option<&ConfiguredModel>,
+) {
+    if let Some(model) = model.filter(|model| model.family().has_values()) {
+        let is_false =
+            |assumed: &mut Expr| model.evaluate(&[print_typed::expr(module, assumed)]) != [Some(true)];
+        protocol.implicit_assumption.take_if(is_false);
+    }
 }
 
 /// The candidates that are true of the model, without the coincidences that no counterexample needs.

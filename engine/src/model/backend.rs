@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use budget::clock::Stopwatch;
 pub(super) use checker::Value;
 use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Options, Outcome, Report, Task, Violation, ViolationKind,
@@ -17,7 +18,6 @@ use lang::config::{self, Config};
 use lang::diag::Diagnostic;
 use lang::parse;
 use lang::source::{SourceMap, Span};
-use refute::Deadline;
 
 use super::coincidences::NeighborCheck;
 use super::{CheckEnd, ModelCheck, ParsedSpec};
@@ -123,12 +123,12 @@ fn check_end(model: &Model, report: &Report) -> CheckEnd {
 
 /// Checks a model with other constants, within a fraction of the usual budget. If these violate an assumption of
 /// the module, there is no model.
-pub(super) fn check_neighbor(spec: &ParsedSpec, config: &Config) -> NeighborCheck {
+pub(super) fn check_neighbor(spec: &ParsedSpec, config: &Config, stop: &Stop) -> NeighborCheck {
     let no_model = NeighborCheck { end: CheckEnd::NotChecked(String::new()), actions: BTreeSet::new() };
     let Ok(model) = model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config) else {
         return no_model;
     };
-    let report = explore(&model, SHORT_DIVISOR, &Stop::default());
+    let report = explore(&model, SHORT_DIVISOR, stop);
     if matches!(report.outcome, Outcome::Violation(Violation { kind: ViolationKind::Assumption, .. })) {
         return no_model;
     }
@@ -172,9 +172,9 @@ fn search(
 
 /// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
 pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
-    let deadline = Deadline::after(TIME_LIMIT / u32::from(divisor));
+    let (stopwatch, allowed) = (Stopwatch::start(), TIME_LIMIT / u32::from(divisor));
     let limit = || {
-        stop.reason().or(deadline.is_past().then_some(Reason::Time)).map(|reason| match reason {
+        stop.reason().or(stopwatch.has_reached(allowed).then_some(Reason::Time)).map(|reason| match reason {
             Reason::Asked => Limit::Interrupted,
             Reason::Time | Reason::Deadline => Limit::Time,
             Reason::Memory => Limit::Memory,

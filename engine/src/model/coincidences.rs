@@ -152,7 +152,7 @@ fn check(model: &ConfiguredModel, change: Option<(String, Value)>) -> NeighborCh
                 binding.to = Replacement::Value(value);
             }
         }
-        backend::check_neighbor(&model.shared.spec, &config)
+        backend::check_neighbor(&model.shared.spec, &config, &model.stop)
     });
     result.clone()
 }

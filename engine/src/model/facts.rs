@@ -9,12 +9,12 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::time::Duration;
 
+use budget::Budget;
 use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{self, ExprKind, Level};
 use lang::typed::{FactKind, Time};
-use refute::Deadline;
 use vcgen::alpha::Key;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{DerivedInvariant, Source, TheoremPlan};
@@ -243,13 +243,13 @@ impl Sampler {
 
     /// Evaluates each conjunct in the states of the walks, until it is false or has no value.
     fn test(mut self, invariants: &[&DerivedInvariant], stop: &Stop, tests: &mut FactTests) {
-        let deadline = Deadline::after(TIME_LIMIT);
+        let budget = Budget::new(TIME_LIMIT);
         let mut open: BTreeSet<usize> = (0..self.owners.len()).collect();
         let mut seen = BTreeSet::new();
         let mut lengths = WALK_LENGTHS.into_iter().cycle();
         let (mut state, mut depth, mut length) = (None::<Vec<Handle>>, 0, 0);
 
-        for seed in (0..).take(MAX_STEPS).take_while(|_| !stop.is_set() && !deadline.is_past()) {
+        for seed in (0..).take(MAX_STEPS).take_while(|_| !stop.is_set() && !budget.is_exhausted()) {
             if state.is_none() || depth >= length {
                 (state, length) = (None, lengths.next().unwrap_or_default());
             }

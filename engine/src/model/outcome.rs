@@ -22,9 +22,10 @@ use crate::assumptions::is_proved;
 use crate::attempt::Solving;
 use crate::driver::{Front, Proof};
 use crate::exit::ExitStatus;
-use crate::scope::sizes::{statements, visit_reachable};
+use crate::scope::sizes::statements;
 use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
 use crate::wording::listed;
+use vcgen::expr::visit_reachable;
 
 /// The maximum number of the module's unproved theorems that are model checked.
 const MAX_THEOREM_CHECKS: usize = 4;

@@ -9,26 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
-use crate::assumptions::consistency::any_reachable;
-
-/// Calls `visit` on each part of a formula and of the definitions that it mentions.
-pub fn visit_reachable<'m>(
-    module: &'m Module,
-    formulas: impl IntoIterator<Item = &'m Expr>,
-    mut visit: impl FnMut(&'m Expr),
-) {
-    let mut seen: BTreeSet<OperatorId> = BTreeSet::new();
-    let mut pending: Vec<&Expr> = formulas.into_iter().collect();
-    while let Some(expr) = pending.pop() {
-        visit(expr);
-        if let ExprKind::Apply(operator, ..) = &expr.kind
-            && seen.insert(*operator)
-        {
-            pending.push(&module.operators[*operator].body);
-        }
-        expr.for_each_child(&mut |child| pending.push(child));
-    }
-}
+use vcgen::expr::{any_reachable, visit_reachable};
 
 /// The statements of all assumptions and theorems.
 pub(crate) fn statements(module: &Module) -> impl Iterator<Item = &Expr> {
@@ -37,7 +18,7 @@ pub(crate) fn statements(module: &Module) -> impl Iterator<Item = &Expr> {
 
 /// Whether an expression mentions neither a variable nor a bound name, which may stand for one.
 pub(crate) fn is_constant(module: &Module, expr: &Expr) -> bool {
-    !any_reachable(module, expr, &mut |part| matches!(part.kind, ExprKind::Variable(..) | ExprKind::Local(_)))
+    !any_reachable(module, [expr], |part| matches!(part.kind, ExprKind::Variable(..) | ExprKind::Local(_)))
 }
 
 /// The constants of which a field or a value is a set or the end of a range, as in `1..Size[n]`.
@@ -78,7 +59,7 @@ impl Sizing {
     pub(crate) fn with_capacities(module: &Module) -> Self {
         let mut is_count = |part: &Expr| matches!(part.kind, ExprKind::Len(_) | ExprKind::Cardinality(_));
         let mut counts_state =
-            |side: &Expr| any_reachable(module, side, &mut is_count) && !is_constant(module, side);
+            |side: &Expr| any_reachable(module, [side], &mut is_count) && !is_constant(module, side);
 
         let mut capacities = Vec::new();
         visit_reachable(module, statements(module), |expr| {

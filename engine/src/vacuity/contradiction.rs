@@ -22,8 +22,9 @@ use vcgen::rewrite::rewrite_closed;
 use super::conjunct_name;
 use super::instantiation::{self, RenderedInstantiation};
 use super::solve::{MinimizedCore, is_provable_cached, minimize_hypotheses, split_hypothesis};
-use crate::assumptions::consistency::{any_reachable, assumed_conjuncts, constants_of, has_finite_instance};
+use crate::assumptions::consistency::{assumed_conjuncts, constants_of, has_finite_instance};
 use crate::attempt::{Attempt, Finding, Solving};
+use vcgen::expr::any_reachable;
 
 /// Premises that contradict each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -151,9 +152,8 @@ fn find_forced_empty_set(
     if check.subject != VacuitySubject::Assumptions || !is_open || solving.stop.is_set() {
         return None;
     }
-    let has_binder = |module: &Module, formula: &Expr| {
-        any_reachable(module, formula, &mut |node| !node.binders().is_empty())
-    };
+    let has_binder =
+        |module: &Module, formula: &Expr| any_reachable(module, [formula], |node| !node.binders().is_empty());
     let conjuncts = assumed_conjuncts(typed);
     let mut sets: BTreeSet<ConstantId> = conjuncts.iter().flat_map(|it| constants_of(typed, it)).collect();
     let program = &decomposition.program;
@@ -161,7 +161,7 @@ fn find_forced_empty_set(
     // A constant operator has the sort of its results.
     let is_mentioned = |id: ConstantId| {
         let mut is_set = |node: &Expr| matches!(node.kind, ExprKind::Constant(other) if other == id);
-        conjuncts.iter().any(|conjunct| any_reachable(typed, conjunct, &mut is_set))
+        conjuncts.iter().any(|conjunct| any_reachable(typed, [conjunct], &mut is_set))
     };
     sets.retain(|id| matches!(typed.constants[*id].sort, Sort::Set(_)) && is_mentioned(*id));
     if sets.is_empty()

@@ -6,8 +6,9 @@
 //! the branch's bound variables. Checks without a witness go to the solver.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use budget::Budget;
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Sizes, instances_until};
@@ -23,9 +24,9 @@ use crate::stop::Stop;
 
 /// A theorem with fewer checks than this goes directly to the solver.
 const MIN_CHECKS: usize = 32;
-/// The search budget per check, in states and in time. The time is about that of a solver query.
+/// The search budget per check, in states and in work. The work is about that of a solver query.
 const STATES_PER_CHECK: usize = 2;
-const TIME_PER_CHECK: Duration = Duration::from_millis(20);
+const WORK_PER_CHECK: Duration = Duration::from_millis(20);
 
 /// Returns the open checks for which a witness state is found.
 pub(crate) fn witnessed_checks(
@@ -67,8 +68,8 @@ fn witness_theorem_checks(
         .iter()
         .filter_map(|check| Some((check.obligation, witness_formula(decomposition, check)?)))
         .collect();
-    let deadline = Instant::now() + TIME_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX);
-    let is_over = || stop.is_set() || Instant::now() >= deadline;
+    let budget = Budget::new(WORK_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX));
+    let is_over = || stop.is_set() || budget.is_exhausted();
     let steps = SpecPlan::new(module, &spec);
     // With one element per sort, the path to each action is shortest. Some actions need a second element.
     for size in [1, 2] {

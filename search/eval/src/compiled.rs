@@ -76,6 +76,7 @@ pub fn search(
         || if is_symmetric && converter.has_infinite_values() { Some(Limit::Exit) } else { (options.stop)() };
     let fallback = EvaluatorFallback { task, converter, stop: &stop, log: Mutex::default() };
     let mut report = checker::check(&model, &Options { fallback: Some(&fallback), stop: &stop, ..options });
+    budget::Work::State.charge(report.n_states as u64);
     if is_symmetric && converter.has_infinite_values() {
         return search(task, &Symmetry::none(), converter, options);
     }

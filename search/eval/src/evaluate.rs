@@ -260,10 +260,20 @@ impl<'m> Evaluator<'m> {
 
     /// Counts one step against the budget.
     pub(crate) fn charge(&self, span: Span) -> Result<(), Stuck> {
+        budget::Work::Evaluation.charge(1);
         let n_steps = self.n_steps.get() + 1;
         let gives_up = n_steps.is_multiple_of(POLL_INTERVAL) && (self.is_over)();
         self.n_steps.set(if gives_up { n_steps + MAX_STEPS } else { n_steps });
         if self.is_exhausted() { stuck(StuckReason::TooLarge, span) } else { Ok(()) }
+    }
+
+    /// Counts the members of a set that has been listed. A single step may list very many.
+    fn charge_members(&self, n_members: usize, span: Span) -> Result<(), Stuck> {
+        budget::Work::Evaluation.charge(n_members as u64);
+        if n_members >= MANY_MEMBERS && (self.is_over)() {
+            self.n_steps.set(self.n_steps.get() + MAX_STEPS);
+        }
+        self.charge(span)
     }
 
     /// Whether the step budget of the current expression is used up.
@@ -347,6 +357,8 @@ const MAX_CALLS: u32 = 5_000;
 const MAX_STEPS: u64 = 20_000_000;
 /// The number of steps between cancellation checks.
 const POLL_INTERVAL: u64 = 1 << 14;
+/// The size of a listed set after which the limit is polled at once.
+const MANY_MEMBERS: usize = 256;
 /// An operator application that takes more steps than this is memoized.
 const COSTLY_STEPS: u64 = 1_000;
 /// The maximum number of elements of a materialized set.

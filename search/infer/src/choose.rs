@@ -6,10 +6,11 @@
 //!
 //! Invariant: the selection has no known counterexample. Only the prover can establish that it is inductive.
 //!
-//! `Claim` in names means a property to prove.
+//! `Claim` in names means a property to prove. A *helper* is a claim that was not asked for, but that may join the
+//! roots of the graph.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use eval::value::State;
@@ -49,6 +50,12 @@ pub(crate) struct Chooser<'a> {
     sampler: Sampler<'a>,
     /// The goals that need a support for their own sake.
     roots: Vec<Goal>,
+    /// The helpers, among the roots or not.
+    helpers: BTreeSet<usize>,
+    /// The helpers that have been given up.
+    given_up: Vec<usize>,
+    /// The goals that are known to be invariants, and so need no support.
+    proved: BTreeSet<Goal>,
     /// The number of stored steps when each candidate was last considered by [`Self::drop_early`].
     checked_early: BTreeMap<CandidateId, usize>,
     supports: BTreeMap<Goal, Vec<CandidateId>>,
@@ -68,8 +75,6 @@ impl<'a> Chooser<'a> {
         claims: Claims<'a>,
         circuits: Circuits<'a>,
     ) -> Self {
-        // Well-definedness is a goal only if the sampled states suggest that it holds.
-        let defined = (!pool.has_evaluation_error()).then_some(Goal::Defined);
         Self {
             pool,
             explorer,
@@ -77,13 +82,75 @@ impl<'a> Chooser<'a> {
             store: Store::default(),
             circuits,
             sampler: Sampler::new(explorer, claims),
-            roots: (0..claims.len()).map(Goal::Claim).chain(defined).collect(),
+            roots: Vec::new(),
+            helpers: BTreeSet::new(),
+            given_up: Vec::new(),
+            proved: BTreeSet::new(),
             supports: BTreeMap::new(),
             checked_early: BTreeMap::new(),
             are_implied: false,
             may_drop_roots: false,
             open: None,
         }
+    }
+
+    /// Starts a search for the `required` claims. The helpers that are types join at once, because the circuits
+    /// assume them.
+    pub(crate) fn set_claims(&mut self, required: &[usize], helpers: &[usize]) {
+        self.circuits.add_first(&self.pool);
+        self.helpers = helpers.iter().copied().filter(|it| !self.is_proved(Goal::Claim(*it))).collect();
+        (self.are_implied, self.open) = (false, None);
+
+        let types = self.helpers.iter().filter(|claim| self.claims.is_type(**claim));
+        let claims: BTreeSet<usize> = required.iter().chain(types).copied().collect();
+        // Well-definedness is a goal only if the sampled states suggest that it holds.
+        let defined = (!self.pool.has_evaluation_error()).then_some(Goal::Defined);
+        self.roots = claims.into_iter().map(Goal::Claim).chain(defined).collect();
+    }
+
+    pub(crate) fn is_proved(&self, goal: Goal) -> bool {
+        self.proved.contains(&goal)
+    }
+
+    pub(crate) fn mark_proved(&mut self, goals: impl IntoIterator<Item = Goal>) {
+        self.proved.extend(goals);
+    }
+
+    /// Whether no counterexample to the current selection is known or found.
+    pub(crate) fn is_inductive(&mut self) -> bool {
+        !self.proof_graph().1.into_iter().any(|goal| self.is_open(goal)) && !self.has_counterexample(false)
+    }
+
+    /// The claims among the roots that depend on a goal with an open counterexample.
+    pub(crate) fn open_claims(&mut self) -> Vec<usize> {
+        let mut claims = self.claims();
+        claims.retain(|claim| {
+            self.reachable(vec![Goal::Claim(*claim)]).into_iter().any(|goal| self.is_open(goal))
+        });
+        claims
+    }
+
+    /// Gives up the helpers that depend on a goal with an open counterexample. Returns whether there are any.
+    pub(crate) fn give_up_open_helpers(&mut self) -> bool {
+        let open = self.open_claims();
+        self.give_up_helpers(&open)
+    }
+
+    /// Gives up the helpers among these claims. Returns whether there are any.
+    pub(crate) fn give_up_helpers(&mut self, claims: &[usize]) -> bool {
+        let n_given_up = self.given_up.len();
+        for claim in claims {
+            if self.helpers.remove(claim) {
+                self.given_up.push(*claim);
+                self.drop_goal(Goal::Claim(*claim));
+            }
+        }
+        self.given_up.len() > n_given_up
+    }
+
+    /// Takes the helpers that have been given up.
+    pub(crate) fn take_given_up(&mut self) -> Vec<usize> {
+        std::mem::take(&mut self.given_up)
     }
 
     /// Sets whether the candidates must imply the properties, and returns the previous setting.
@@ -129,15 +196,18 @@ impl<'a> Chooser<'a> {
 
     /// The properties that are still goals.
     pub(crate) fn claims(&self) -> Vec<usize> {
-        (0..self.claims.len()).filter(|claim| self.roots.contains(&Goal::Claim(*claim))).collect()
+        let is_goal = |goal| self.roots.contains(&goal) && !self.is_proved(goal);
+        (0..self.claims.len()).filter(|claim| is_goal(Goal::Claim(*claim))).collect()
     }
 
     /// The state properties that hold before each step.
     fn assumed(&self) -> Rc<[usize]> {
         let is_assumed = |claim: &usize| {
-            *claim < self.claims.of_states.len() && (!self.are_implied || self.claims.is_type(*claim))
+            let goal = Goal::Claim(*claim);
+            self.is_proved(goal)
+                || (self.roots.contains(&goal) && (!self.are_implied || self.claims.is_type(*claim)))
         };
-        self.claims().into_iter().filter(is_assumed).collect()
+        (0..self.claims.of_states.len()).filter(is_assumed).collect()
     }
 
     /// Selects a small set of candidates that is inductive together with the properties.
@@ -160,10 +230,22 @@ impl<'a> Chooser<'a> {
         }
     }
 
-    /// The live candidates that the roots transitively depend on, and all goals, in breadth-first order.
+    /// The live candidates that the roots transitively depend on, and all unproved goals, in breadth-first order.
     pub(crate) fn proof_graph(&self) -> (Vec<CandidateId>, Vec<Goal>) {
-        let is_live = |goal: &Goal| !matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(id));
-        let mut goals: Vec<Goal> = self.roots.iter().copied().filter(is_live).collect();
+        let mut goals = self.reachable(self.roots.clone());
+        let candidates = goals.iter().filter_map(|goal| match goal {
+            Goal::Candidate(id) => Some(*id),
+            Goal::Claim(_) | Goal::Defined => None,
+        });
+        let candidates = candidates.collect();
+
+        goals.retain(|goal| !self.is_proved(*goal));
+        (candidates, goals)
+    }
+
+    /// These goals if they are live, and those that they depend on.
+    fn reachable(&self, mut goals: Vec<Goal>) -> Vec<Goal> {
+        goals.retain(|goal| !matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(id)));
         let mut position = 0;
         while let Some(goal) = goals.get(position).copied() {
             position += 1;
@@ -173,28 +255,25 @@ impl<'a> Chooser<'a> {
                 }
             }
         }
-        let candidates = goals.iter().filter_map(|goal| match goal {
-            Goal::Candidate(id) => Some(*id),
-            Goal::Claim(_) | Goal::Defined => None,
-        });
-        (candidates.collect(), goals)
+        goals
     }
 
     /// The live candidates in the support of a goal.
     pub(crate) fn support_of(&self, goal: Goal) -> Vec<CandidateId> {
-        let support = self.supports.get(&goal).into_iter().flatten().copied();
+        let support =
+            self.supports.get(&goal).filter(|_| !self.is_proved(goal)).into_iter().flatten().copied();
         support.filter(|id| self.pool.alive().contains(id)).collect()
     }
 
     /// Whether a goal has a known counterexample that its support does not exclude.
     pub(crate) fn is_open(&mut self, goal: Goal) -> bool {
-        self.known_counterexample(goal, &self.support_of(goal)).is_some()
+        !self.is_proved(goal) && self.known_counterexample(goal, &self.support_of(goal)).is_some()
     }
 
     /// A known counterexample to a goal that satisfies the candidates in `held`.
     pub(crate) fn known_counterexample(&mut self, goal: Goal, held: &[CandidateId]) -> Option<Path> {
         let assumed = self.assumed();
-        let steps = self.store.falsifying(&mut self.pool, goal, &assumed);
+        let steps = self.store.falsifying(&mut self.pool, &mut self.sampler, goal, &assumed);
         let step = steps.into_iter().find(|step| !self.store.is_excluded(&mut self.pool, *step, held))?;
         Some(self.store.path(step, goal))
     }
@@ -272,13 +351,16 @@ impl<'a> Chooser<'a> {
     /// Finds a small support for a goal, preferring candidates in `chosen`, or gives the goal up.
     fn find_support(&mut self, goal: Goal, chosen: &[CandidateId]) -> Result<(), Unsupported> {
         let assumed = self.assumed();
-        let steps = self.store.falsifying(&mut self.pool, goal, &assumed);
+        let steps = self.store.falsifying(&mut self.pool, &mut self.sampler, goal, &assumed);
         let mut support: Vec<CandidateId> =
             chosen.iter().copied().filter(|id| Goal::Candidate(*id) != goal).collect();
         for step in &steps {
             if !self.store.is_excluded(&mut self.pool, *step, &support) {
+                let n_roots = self.roots.len();
                 let found = self.exclude(goal, *step);
-                if matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(&id)) {
+                if self.roots.len() > n_roots
+                    || matches!(goal, Goal::Candidate(id) if !self.pool.alive().contains(&id))
+                {
                     return Ok(());
                 }
                 let Some(candidate) = found else { return self.give_up(goal, *step) };
@@ -303,14 +385,16 @@ impl<'a> Chooser<'a> {
     }
 
     /// Finds a candidate that is false before a step: the cheapest live one that is false in its variations too, or
-    /// else the best clause of the language.
+    /// else the best clause of the language. If a helper is false in all of them, that joins the roots instead.
     fn exclude(&mut self, goal: Goal, step: StepId) -> Option<CandidateId> {
         let mut known: Vec<CandidateId> = self.pool.alive().iter().copied().collect();
         known.retain(|id| {
             Goal::Candidate(*id) != goal && self.store.is_excluded(&mut self.pool, step, &[*id])
         });
-        known.sort_by_key(|id| self.pool.candidate(*id).cost);
-        if self.pool.is_over() || known.first().is_some_and(|id| self.pool.is_computed_fact(*id)) {
+        known.sort_by_key(|id| (!self.is_proved(Goal::Candidate(*id)), self.pool.candidate(*id).cost));
+        let is_best =
+            |id: &CandidateId| self.pool.is_computed_fact(*id) || self.is_proved(Goal::Candidate(*id));
+        if self.pool.is_over() || known.first().is_some_and(is_best) {
             return known.first().copied();
         }
         let path = self.store.path(step, goal);
@@ -327,6 +411,12 @@ impl<'a> Chooser<'a> {
         {
             return Some(*general);
         }
+        if let Some(helper) = self.helper_against(&path, &variations) {
+            tracing::debug!(?goal, "joined by {}", self.claims.of_states[helper].name);
+            self.roots.push(Goal::Claim(helper));
+            return None;
+        }
+
         self.open = Some((goal, step));
         loop {
             let Some(id) = self.pool.learn(path.instance, path.states.last()?, &variations) else {
@@ -341,9 +431,18 @@ impl<'a> Chooser<'a> {
             else {
                 return Some(id);
             };
-            self.pool.presume_reachable(instance, initial);
+            self.pool.presume_reachable(instance, initial, &self.claims());
             self.pool.ban(id);
         }
+    }
+
+    /// A helper outside the roots that is false before the last step of a path, and in its variations.
+    fn helper_against(&mut self, path: &Path, variations: &[State]) -> Option<usize> {
+        let Self { helpers, roots, sampler, pool, are_implied, .. } = self;
+        let states = || path.states.last().into_iter().chain(variations);
+        let mut waiting =
+            helpers.iter().copied().filter(|it| !*are_implied && !roots.contains(&Goal::Claim(*it)));
+        waiting.find(|claim| states().all(|state| !sampler.holds(pool, path.instance, *claim, state)))
     }
 
     /// Runs a function of the sampler on a path, assuming only the types and the path's own goal.
@@ -381,10 +480,16 @@ impl<'a> Chooser<'a> {
             _ if self.pool.is_over() => Some(Unsupported::Budget),
             (Goal::Claim(claim), _) => Some(Unsupported::Claim(claim)),
             (Goal::Candidate(_), Some(after)) => {
-                self.pool.presume_reachable(instance, after).map(Unsupported::Claim)
+                self.pool.presume_reachable(instance, after, &self.claims()).map(Unsupported::Claim)
             }
             (Goal::Candidate(_) | Goal::Defined, _) => None,
         };
+        if let Some(Unsupported::Claim(claim)) = unsupported
+            && self.give_up_helpers(&[claim])
+        {
+            self.pool.forget_presumptions();
+            return Ok(());
+        }
         unsupported.filter(|_| !self.may_drop_roots).map_or(Ok(()), Err)?;
         self.drop_goal(goal);
         Ok(())

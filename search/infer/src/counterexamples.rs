@@ -10,6 +10,7 @@ pub(crate) mod circuit;
 mod mutation;
 pub(crate) mod sampling;
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use eval::search::Predicate;
@@ -17,6 +18,7 @@ use eval::value::State;
 use lang::ids::{Id, IdVec, define_id};
 use lang::typed::Expr;
 
+use self::sampling::Sampler;
 use crate::pool::{CandidateId, Pool};
 use crate::protocol::is_type_constraint;
 use crate::separate::InternedState;
@@ -111,6 +113,8 @@ pub(crate) struct Store {
     steps: IdVec<StepId, Step>,
     /// For each candidate and state, whether the candidate is true, once that is known.
     truths: Vec<Vec<Option<bool>>>,
+    /// The same for each state property.
+    claim_truths: BTreeMap<(usize, usize), bool>,
 }
 
 impl Store {
@@ -155,7 +159,13 @@ impl Store {
     }
 
     /// The steps that falsify a goal from a state that satisfies the `assumed` properties.
-    pub(crate) fn falsifying(&mut self, pool: &mut Pool<'_>, goal: Goal, assumed: &[usize]) -> Vec<StepId> {
+    pub(crate) fn falsifying<'a>(
+        &mut self,
+        pool: &mut Pool<'a>,
+        sampler: &mut Sampler<'a>,
+        goal: Goal,
+        assumed: &[usize],
+    ) -> Vec<StepId> {
         let mut found = Vec::new();
         for id in self.steps.ids() {
             let Step { before, after, falsified, .. } = self.steps[id];
@@ -166,7 +176,13 @@ impl Store {
                 }
                 (Goal::Candidate(_), None) | (Goal::Claim(_) | Goal::Defined, _) => false,
             };
-            if falsifies && assumed.iter().all(|claim| self.steps[id].assumed.contains(claim)) {
+            let InternedState { instance_id, state, .. } = &self.states[before];
+            let mut is_true = |claim: &usize| {
+                let evaluate = || sampler.holds(pool, *instance_id, *claim, state);
+                self.steps[id].assumed.contains(claim)
+                    || *self.claim_truths.entry((*claim, before)).or_insert_with(evaluate)
+            };
+            if falsifies && assumed.iter().all(&mut is_true) {
                 found.push(id);
             }
         }

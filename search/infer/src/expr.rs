@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use engine::scope::sizes::visit_reachable;
 use eval::substitute::substitute;
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Module, Time, VariableId};
+use vcgen::expr::visit_reachable;
 
 /// Builds a reference to a bound variable.
 pub(crate) fn local_expr(module: &Module, local: LocalId) -> Expr {
@@ -75,7 +75,7 @@ pub(crate) fn fresh_for(module: &Module, e: &Expr) -> BTreeSet<VariableId> {
 }
 
 /// Whether an operator name is a plain identifier: not a symbol, and not qualified by a `LET` or an instance.
-pub(crate) fn is_plain_name(name: &str) -> bool {
+pub fn is_plain_name(name: &str) -> bool {
     name.chars().all(|c| c.is_alphanumeric() || c == '_')
 }
 
@@ -92,7 +92,7 @@ pub(crate) fn global_names(module: &Module) -> BTreeSet<String> {
 }
 
 /// A name that is not taken yet, with a number appended if necessary. It is then taken.
-pub(crate) fn fresh_name(taken: &mut BTreeSet<String>, name: &str) -> String {
+pub fn fresh_name(taken: &mut BTreeSet<String>, name: &str) -> String {
     let numbered = (2..).map(|number| format!("{name}{number}"));
     let unused = std::iter::once(name.to_owned()).chain(numbered).find(|name| !taken.contains(name));
     let unused = unused.unwrap_or_else(|| name.to_owned());
@@ -101,7 +101,7 @@ pub(crate) fn fresh_name(taken: &mut BTreeSet<String>, name: &str) -> String {
 }
 
 /// The names that a new definition must avoid.
-pub(crate) fn used_names(module: &Module) -> BTreeSet<String> {
+pub fn used_names(module: &Module) -> BTreeSet<String> {
     global_names(module).into_iter().chain(module.locals.iter().map(|local| local.name.clone())).collect()
 }
 

@@ -7,37 +7,39 @@
 //! - `vocabulary` collects the terms and predicates that conjuncts may use.
 //! - `counterexamples` finds a counterexample to induction, `separate` learns a clause that excludes it but
 //!   no sampled state, and `choose` repeats both until the properties and clauses appear inductive.
-//! - `merge` and `pretty` turn the clauses into readable conjuncts, and `edit` inserts them into the module.
-//! - `proof` runs the prover on the edited module, and `lemmas` on the inductive part of a failed search.
+//! - `merge` and `pretty` turn the clauses into readable conjuncts, which `stage` submits to a [`Judge`].
 //!
-//! Invariant: conjuncts count as an invariant only if the prover proves the edited text. All earlier steps
-//! are heuristics.
+//! A [`Session`] does this for one theorem at a time, and `exhaustive` for all properties at once.
+//!
+//! Invariant: conjuncts count as an invariant only if the judge proves them. All steps here are heuristics.
 
 mod bounded;
 mod candidate;
 mod choose;
 mod counterexamples;
+mod exhaustive;
 mod expr;
+mod judge;
 mod justify;
-mod learner;
 mod lemmas;
 mod merge;
 mod pool;
 mod pretty;
-mod proof;
 mod protocol;
 mod relax;
-mod search;
 mod separate;
+mod session;
 mod stage;
 mod states;
 mod typing;
 mod violation;
 mod vocabulary;
 
-pub mod edit;
 pub mod result;
 
-pub use learner::learn;
-pub use result::{Conjunct, InferenceOutcome, InferenceResult, PartialResult, Violation};
-pub use search::{Budget, Options, infer};
+pub use exhaustive::{ModuleJudge, TimeLimit, infer_all, with_time_limit};
+pub use expr::{fresh_name, is_plain_name, used_names};
+pub use judge::{Effort, Formula, Gaps, InvariantForm, Judge, Proposal, ProverCounterexample};
+pub use protocol::{Demand, Protocol, is_type_constraint};
+pub use session::{Options, Problem, Request, SearchEnd, Session, Storage};
+pub use vocabulary::sums::sum_definition;

@@ -6,9 +6,9 @@
 //! with the states that they have visited.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::Ordering;
 use std::thread;
 
+use budget::Budget;
 use eval::dice::Dice;
 use eval::instance::Instance;
 use eval::search::Swarm;
@@ -19,7 +19,7 @@ use lang::print_typed::expr as print;
 use lang::typed::Expr;
 
 use crate::candidate::Candidate;
-use crate::pretty::print_candidate;
+use crate::pretty::readable_formula;
 use crate::result::Violation;
 use crate::separate::{Clause, InternedState, Language, Separator};
 use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR, STACK_BYTES};
@@ -117,6 +117,17 @@ impl<'a> Pool<'a> {
         self.swarms[id.index()].0.task().instance
     }
 
+    /// The first instance, which shows the most typical behavior.
+    pub(crate) fn main_instance(&self) -> &'a Instance {
+        self.instance(InstanceId::from_index(0))
+    }
+
+    /// The instances that have states, with those that the walks have reached.
+    pub(crate) fn samples(&self) -> Vec<(&Instance, Vec<&State>)> {
+        let swarms = self.swarms.iter().map(|(swarm, _)| swarm).filter(|swarm| swarm.states().len() > 0);
+        swarms.map(|swarm| (swarm.task().instance, swarm.states().collect())).collect()
+    }
+
     /// The instances that have states, each repeated in proportion to its sample size.
     pub(crate) fn weighted_instances(&self) -> Vec<InstanceId> {
         let sampled = self.instance_ids().zip(&self.swarms).filter(|(id, _)| self.n_reached(*id) > 0);
@@ -160,7 +171,7 @@ impl<'a> Pool<'a> {
 
     /// A candidate as TLA+.
     pub(crate) fn text(&self, id: CandidateId) -> String {
-        print_candidate(self.explorer.module, self.separator.vocabulary(), self.candidate(id))
+        readable_formula(self.explorer.module, self.separator.vocabulary(), self.candidate(id)).text
     }
 
     /// Prepares a state for [`Self::holds`].
@@ -194,6 +205,11 @@ impl<'a> Pool<'a> {
     pub(crate) fn set_language(&mut self, language: Language) {
         self.separator.set_language(language);
         self.add_computed_facts();
+    }
+
+    /// Forgets the states that are only presumed reachable, and the bans.
+    pub(crate) fn forget_presumptions(&mut self) {
+        self.set_language(self.separator.language());
     }
 
     pub(crate) fn is_computed_fact(&self, id: CandidateId) -> bool {
@@ -240,11 +256,14 @@ impl<'a> Pool<'a> {
 
     /// Whether the search must end, because it found a violation, used up its budget or was stopped.
     pub(crate) fn is_over(&self) -> bool {
-        let is_spent =
-            self.explorer.options.budget.is_some_and(|it| self.n_counterexamples > it.n_counterexamples);
-        let is_late = self.explorer.is_late.load(Ordering::Relaxed) || self.explorer.stop.is_set();
         let is_paused = self.pause_at.is_some_and(|limit| self.n_counterexamples >= limit);
-        self.violation.is_some() || is_spent || is_late || is_paused
+        self.violation.is_some() || self.separator.is_over() || is_paused
+    }
+
+    /// Limits the work of the search that begins now.
+    pub(crate) fn set_allowance(&mut self, allowance: Budget) {
+        self.separator.set_allowance(allowance);
+        self.pause_at = None;
     }
 
     /// Makes the search end after this many more counterexamples, or lifts that limit.
@@ -286,11 +305,17 @@ impl<'a> Pool<'a> {
     }
 
     /// Presumes a state reachable because no invariant of the current language excludes it; the same then
-    /// holds for its successors. If one of these states falsifies a property, returns its index: this
+    /// holds for its successors. If one of these states falsifies one of the `claims`, returns it: this
     /// language cannot prove it.
-    pub(crate) fn presume_reachable(&mut self, instance_id: InstanceId, state: State) -> Option<usize> {
+    pub(crate) fn presume_reachable(
+        &mut self,
+        instance_id: InstanceId,
+        state: State,
+        claims: &[usize],
+    ) -> Option<usize> {
         let mut swarm = self.swarms[instance_id.index()].0.restarted(state, self.explorer.options.seed);
-        let violated = self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS);
+        let violated =
+            self.explorer.walk(&mut swarm, PRESUMED_SUCCESSORS).filter(|(_, it)| claims.contains(it));
         let n_good = self.separator.n_good();
         swarm.states().for_each(|state| self.separator.add_good_state(instance_id, state, false));
         if violated.is_none() {
@@ -327,7 +352,7 @@ impl<'a> Pool<'a> {
             if self.separator.n_good() < MAX_STATES_TO_DOUBLE {
                 self.grow_to(MAX_STATES.min(2 * self.n_states));
             }
-            if self.alive.len() + 1 >= n_alive {
+            if self.alive.len() + 1 >= n_alive || self.separator.is_over() {
                 break;
             }
         }
@@ -350,17 +375,19 @@ impl<'a> Pool<'a> {
     /// Continues the walks of each instance up to its sample size.
     fn walk_all(&mut self) {
         let (explorer, n_states, n_good) = (self.explorer, self.n_states, self.separator.n_good());
-        let mut swarms: Vec<_> = self.instance_ids().map(|id| (id, self.n_reached(id), None)).collect();
+        let mut swarms: Vec<_> =
+            self.instance_ids().map(|id| (id, self.n_reached(id), Default::default())).collect();
         thread::scope(|scope| {
             for ((swarm, divisor), (_, _, violated)) in self.swarms.iter_mut().zip(&mut swarms) {
-                let walk = move || *violated = explorer.walk(swarm, n_states / *divisor);
+                let walk = move || *violated = budget::measure(|| explorer.walk(swarm, n_states / *divisor));
                 thread::Builder::new()
                     .stack_size(STACK_BYTES)
                     .spawn_scoped(scope, walk)
                     .expect("a thread starts");
             }
         });
-        for (id, n_known, violated) in swarms {
+        for (id, n_known, (violated, work)) in swarms {
+            budget::charge(work);
             let swarm = &self.swarms[id.index()].0;
             if let (Some((state, claim)), None) = (violated, &self.violation) {
                 self.violation = self.explorer.violation_from_walk(swarm, state, claim);

@@ -6,20 +6,22 @@ mod names;
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
+use std::sync::Arc;
 
 use eval::substitute::substitute;
 use indexmap::IndexMap;
 use lang::print_typed::expr as print;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier};
-use vcgen::expr::{conjuncts, map_children, mentions_free};
+use vcgen::expr::{conjuncts, for_all, implies, map_children, mentions_free};
 
 use crate::candidate::Candidate;
 use crate::expr::{formula, is_literal, local_expr};
+use crate::judge::Formula;
 use crate::vocabulary::{Vocabulary, WordKind};
 use names::Namer;
 
-/// Prints a candidate as TLA+.
-pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidate: &Candidate) -> String {
+/// A candidate in the form that reads best, and whose premises come before the terms that need them.
+pub(crate) fn readable_formula(module: &Module, vocabulary: &Vocabulary, candidate: &Candidate) -> Formula {
     let mut module = module.clone();
     let binders = candidate.bound_variables.iter().map(|entry| (entry.local, entry.set.clone())).collect();
     let mut implication = Implication { binders, premises: Vec::new(), conclusions: Vec::new() };
@@ -37,7 +39,9 @@ pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidat
     let binders = std::mem::take(&mut implication.binders);
     let Some(body) = implication.body(&module).or_else(|| Some(formula(K::Bool(false), &binders.last()?.1)))
     else {
-        return "FALSE".to_owned();
+        // The module has the theorem that states a property.
+        let expr = vcgen::expr::bool(false, module.facts[0].span);
+        return Formula { module: Arc::new(module), expr, text: "FALSE".to_owned() };
     };
     let mut namer = Namer::new(&mut module, vocabulary);
     for (local, set) in &binders {
@@ -51,16 +55,41 @@ pub(crate) fn print_candidate(module: &Module, vocabulary: &Vocabulary, candidat
         binders.iter().map(|(local, set)| (*local, namer.name_binders(set))).collect();
     let body = namer.name_binders(&body);
     let guards: Vec<Option<Expr>> = guards.iter().map(|it| Some(namer.name_binders(it.as_ref()?))).collect();
-    // Print `\A x \in S : x \in T` as `S \subseteq T`.
-    if let ([outer @ .., (name, set)], K::In(element, other)) = (&binders[..], &body.kind)
+
+    // Write `\A x \in S : x \in T` as `S \subseteq T`.
+    let (mut binders, mut body) = (&binders[..], body);
+    if let ([outer @ .., (name, set)], K::In(element, other)) = (binders, &body.kind)
         && matches!(element.kind, K::Local(local) if local == *name)
         && !mentions_free(other, *name)
         && guards[outer.len()].is_none()
     {
-        return quantifier_prefix(&module, outer, &guards)
-            + &print(&module, &formula(K::SubsetEq(set.clone(), other.clone()), &body));
+        (binders, body) = (outer, formula(K::SubsetEq(set.clone(), other.clone()), &body));
     }
-    quantifier_prefix(&module, &binders, &guards) + &print(&module, &body)
+
+    let text = quantifier_prefix(&module, binders, &guards) + &print(&module, &body);
+    Formula { expr: quantified(binders, &guards, body), text, module: Arc::new(module) }
+}
+
+/// The number of leading variables that one quantifier can bind.
+fn n_independent(binders: &[(LocalId, Expr)], guards: &[Option<Expr>]) -> usize {
+    let is_free = |at: &usize| {
+        (*at == 0 || guards[*at].is_none())
+            && binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name))
+    };
+    (0..binders.len()).take_while(is_free).count()
+}
+
+/// Quantifies a body, with the guard of each variable before it.
+fn quantified(binders: &[(LocalId, Expr)], guards: &[Option<Expr>], body: Expr) -> Expr {
+    let (outer, inner) = binders.split_at(n_independent(binders, guards));
+    if outer.is_empty() {
+        return body;
+    }
+
+    let bound: Vec<Binder> =
+        outer.iter().map(|(local, set)| Binder { local: *local, domain: Some(set.clone()) }).collect();
+    let rest = for_all(&bound, quantified(inner, &guards[outer.len()..], body));
+    guards[0].as_ref().map_or(rest.clone(), |guard| implies(guard, &rest))
 }
 
 /// A universally quantified implication from a conjunction of premises to a disjunction of conclusions.
@@ -211,11 +240,7 @@ fn negate(e: &Expr) -> Expr {
 /// Prints the quantifier prefix with the guard of each variable, such as
 /// `\A p, q \in Proc : up[p] => \A m \in inbox[p] : `.
 fn quantifier_prefix(module: &Module, binders: &[(LocalId, Expr)], guards: &[Option<Expr>]) -> String {
-    let is_free = |at: &usize| {
-        (*at == 0 || guards[*at].is_none())
-            && binders[..*at].iter().all(|(name, _)| !mentions_free(&binders[*at].1, *name))
-    };
-    let (outer, inner) = binders.split_at((0..binders.len()).take_while(is_free).count());
+    let (outer, inner) = binders.split_at(n_independent(binders, guards));
     if outer.is_empty() {
         return String::new();
     }

@@ -5,12 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::learning::Demand;
 use eval::search::{Predicate, conjuncts};
 use eval::specification::{self, InvarianceClaim, Refinement, SafetySpec};
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
+use lang::source::Span;
 use lang::typed::{
     Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, distinct_constants,
     mentions_variables,
@@ -21,34 +21,51 @@ use crate::expr::unfold_call;
 
 /// A specification with the properties to prove about it.
 #[derive(Clone, Debug)]
-pub(crate) struct Protocol {
-    pub(crate) safety_spec: SafetySpec,
-    pub(crate) init: Expr,
-    pub(crate) next: Expr,
+pub struct Protocol {
+    /// The initial predicate and the steps.
+    pub safety_spec: SafetySpec,
+    /// The initial predicate as one formula.
+    pub init: Expr,
+    /// The next-state action as one formula.
+    pub next: Expr,
     /// The specification as the module names it, such as `Spec`.
-    pub(crate) name: String,
+    pub name: String,
     /// The indices, among the module's facts (assumptions and theorems), of the theorems that state the
     /// properties.
-    pub(crate) theorems: Vec<usize>,
+    pub theorems: Vec<usize>,
     /// The indices of the theorems that are false or not proved, and that the proof must not rely on.
-    pub(crate) abandoned: BTreeSet<usize>,
+    pub abandoned: BTreeSet<usize>,
     /// The top-level conjuncts of the invariants, as written.
-    pub(crate) written: Vec<Expr>,
+    pub written: Vec<Expr>,
     /// The invariants, unfolded and split until none is a conjunction.
-    pub(crate) claims: Vec<Predicate>,
+    pub claims: Vec<Predicate>,
     /// For each refinement, its text and the formula that every step must satisfy: `[Next]_vars` of the
     /// abstract specification.
-    pub(crate) step_claims: Vec<(String, Expr)>,
+    pub step_claims: Vec<(String, Expr)>,
     /// Whether the step properties must also hold of stuttering steps.
-    pub(crate) includes_stuttering: bool,
-    /// For each invariance theorem that is not proved yet, its index among the facts and the indices of its `claims`.
-    pub(crate) claims_of_theorems: Vec<(usize, Vec<usize>)>,
+    pub includes_stuttering: bool,
+    /// For each invariance theorem, its index among the facts and the indices of its `claims`.
+    pub claims_of_theorems: Vec<(usize, Vec<usize>)>,
+    /// The same for each refinement and its `step_claims`.
+    pub steps_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
-    pub(crate) implicit_assumption: Option<Expr>,
+    pub implicit_assumption: Option<Expr>,
     /// The module's state predicates without parameters.
-    pub(crate) predicates: Vec<Expr>,
+    pub predicates: Vec<Expr>,
     /// The refinements as the theorems state them.
-    pub(crate) refinements: Vec<Refinement>,
+    pub refinements: Vec<Refinement>,
+}
+
+/// Formulas that an invariant should imply, although no theorem states them: the premises of the rules in
+/// liveness proofs.
+#[derive(Clone, Debug)]
+pub struct Demand {
+    /// The theorem whose specification they are about.
+    pub theorem: usize,
+    /// The formulas, each about a step or about the state before it.
+    pub premises: Vec<Expr>,
+    /// The theorems that the invariant must not rely on.
+    pub unproved: BTreeSet<usize>,
 }
 
 /// The content of one theorem: a specification with its state and step properties.
@@ -84,56 +101,50 @@ impl TheoremClaims {
     }
 }
 
-/// Collects the properties of the specification in the module's last theorem of the form `Spec => []P` or
-/// `Spec => M!Spec`. A theorem of an extended module counts if the module itself has none. The invariants of
-/// the `implied` and `refuted` theorems are left out.
-pub(crate) fn extract_protocol(
-    module: &Module,
-    implied: &BTreeSet<String>,
-    refuted: &BTreeSet<String>,
-) -> Option<Protocol> {
-    let (own, extended): (Vec<&Fact>, Vec<&Fact>) = module.facts.iter().rev().partition(|fact| fact.root);
-    let (last, claimed) = own
-        .into_iter()
-        .chain(extended)
-        .find_map(|fact| TheoremClaims::from_fact(module, fact).map(|claimed| (fact, claimed)))?;
-    let is_implied = |position: &usize| implied.contains(&module.facts[*position].name);
-    let refuted: BTreeSet<usize> =
-        (0..module.facts.len()).filter(|it| refuted.contains(&module.facts[*it].name)).collect();
-    let is_wanted = |position| !is_implied(&position) && !refuted.contains(&position);
-    let mut protocol = protocol_of(module, claimed.safety_spec, premise(module, last)?, &is_wanted);
-    protocol.abandon(module, refuted);
-    let texts: Vec<String> = protocol.claims.iter().map(|it| print(module, &it.formula)).collect();
-    for position in (0..module.facts.len()).filter(is_implied) {
-        protocol.theorems.push(position);
-        let invariants = TheoremClaims::from_fact(module, &module.facts[position]).map(|it| it.invariants);
-        let parts = invariants.iter().flatten().flat_map(|it| conjuncts(module, "implied", it));
-        let claim_of = |part: Predicate| texts.iter().position(|text| *text == print(module, &part.formula));
-        // A theorem that restates some of the claims is proved as soon as those are.
-        let restated: Option<Vec<usize>> = parts.map(claim_of).collect();
-        protocol.claims_of_theorems.extend(restated.filter(|it| !it.is_empty()).map(|it| (position, it)));
+impl Protocol {
+    /// The properties of the specification in the module's last theorem of the form `Spec => []P` or
+    /// `Spec => M!Spec`. A theorem of an extended module counts if the module itself has none.
+    pub fn of_module(module: &Module) -> Option<Self> {
+        let (own, extended): (Vec<usize>, Vec<usize>) =
+            (0..module.facts.len()).rev().partition(|position| module.facts[*position].root);
+        own.into_iter()
+            .chain(extended)
+            .filter(|position| TheoremClaims::from_fact(module, &module.facts[*position]).is_some())
+            .find_map(|position| Self::of_theorem(module, position, &BTreeSet::new()))
     }
-    Some(protocol)
-}
 
-/// The premises of liveness proofs as step properties, with the invariants that these proofs may use.
-pub(crate) fn demanded_protocol(module: &Module, demand: &Demand) -> Option<Protocol> {
-    let fact = &module.facts[demand.theorem];
-    let safety_spec = specification::parse_spec(module, premise_formula(module, fact)?)?;
-    // The premises must also hold of stuttering steps.
-    let steps = safety_spec.next.iter().cloned().map(|(action, subscript)| {
-        let span = action.span;
-        Expr::new(K::ActionBox(action, subscript), Sort::Bool, span)
-    });
-    let next = and(steps, fact.span);
-    let is_known = |position: usize| {
-        let is_invariant = specification::invariance_claim(module, &module.facts[position]).is_some();
-        is_invariant && position < demand.theorem && !demand.unproved.contains(&position)
-    };
-    let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
-    protocol.abandon(module, demand.unproved.range(..demand.theorem).copied().collect());
-    let step_claims = demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
-    Some(Protocol { next, step_claims, includes_stuttering: true, ..protocol })
+    /// The properties of the specification in a theorem, without those of the `refuted` theorems.
+    pub fn of_theorem(module: &Module, theorem: usize, refuted: &BTreeSet<usize>) -> Option<Self> {
+        let fact = &module.facts[theorem];
+        let stated = TheoremClaims::from_fact(module, fact).map(|claimed| claimed.safety_spec);
+        let safety_spec =
+            stated.or_else(|| specification::parse_spec(module, premise_formula(module, fact)?))?;
+        let is_wanted = |position| !refuted.contains(&position);
+        let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_wanted);
+        protocol.abandon(module, refuted.clone());
+        Some(protocol)
+    }
+
+    /// The premises of liveness proofs as step properties, with the invariants that these proofs may use.
+    pub fn of_demand(module: &Module, demand: &Demand) -> Option<Self> {
+        let fact = &module.facts[demand.theorem];
+        let safety_spec = specification::parse_spec(module, premise_formula(module, fact)?)?;
+        // The premises must also hold of stuttering steps.
+        let steps = safety_spec.next.iter().cloned().map(|(action, subscript)| {
+            let span = action.span;
+            Expr::new(K::ActionBox(action, subscript), Sort::Bool, span)
+        });
+        let next = and(steps, fact.span);
+        let is_known = |position: usize| {
+            let is_invariant = specification::invariance_claim(module, &module.facts[position]).is_some();
+            is_invariant && !demand.unproved.contains(&position)
+        };
+        let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
+        protocol.abandon(module, demand.unproved.clone());
+        let step_claims =
+            demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
+        Some(Self { next, step_claims, includes_stuttering: true, ..protocol })
+    }
 }
 
 /// Collects the properties of the specification called `name`, from the wanted theorems about it or about
@@ -157,6 +168,7 @@ fn protocol_of(
         step_claims: Vec::new(),
         includes_stuttering: false,
         claims_of_theorems: Vec::new(),
+        steps_of_theorems: Vec::new(),
         implicit_assumption: distinctness_assumption(module),
         predicates: state_predicates(module),
         refinements: Vec::new(),
@@ -170,7 +182,9 @@ fn protocol_of(
             continue;
         };
         found.theorems.push(position);
+        let n_steps = found.step_claims.len();
         found.step_claims.extend(claimed.refined);
+        found.steps_of_theorems.push((position, (n_steps..found.step_claims.len()).collect()));
         found.refinements.extend(claimed.refinement);
         let mut own = Vec::new();
         for part in claimed.invariants.iter().flat_map(flatten_conjunction) {
@@ -204,7 +218,7 @@ impl Protocol {
     }
 
     /// The text of each property, for reports.
-    pub(crate) fn claim_texts(&self, module: &Module) -> Vec<String> {
+    pub fn claim_texts(&self, module: &Module) -> Vec<String> {
         let mut texts: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
         texts.extend(self.step_claims.iter().map(|(name, _)| name.clone()));
         texts.dedup();
@@ -230,6 +244,34 @@ impl Protocol {
         self.predicates.iter().any(is_unused)
             || about_states.count() > self.theorems.len()
             || !module.inherited.is_empty()
+    }
+
+    /// The predicates without parameters that are neither properties nor the initial predicate, and that are
+    /// defined before a position.
+    pub(crate) fn other_predicates(&self, module: &Module, before: Option<Span>) -> Vec<Expr> {
+        let stated = self.safety_spec.init.iter().chain(&self.written);
+        let stated: Vec<String> = stated.map(|predicate| print(module, predicate)).collect();
+        let is_other = |predicate: &&Expr| {
+            before.is_none_or(|end| predicate.span.file != end.file || predicate.span.start < end.start)
+                && !stated.contains(&print(module, predicate))
+        };
+        self.predicates.iter().filter(is_other).cloned().collect()
+    }
+
+    /// The theorems that state a claim.
+    pub(crate) fn theorems_with(&self, claim: usize) -> Vec<usize> {
+        self.claims_of_theorems
+            .iter()
+            .filter(|(_, own)| own.contains(&claim))
+            .map(|(fact, _)| *fact)
+            .collect()
+    }
+
+    /// A property as a conjunct. Its name will not do if that is the name of `[]P`.
+    pub(crate) fn conjunct_text(&self, module: &Module, claim: usize) -> String {
+        let Predicate { name, formula, .. } = &self.claims[claim];
+        let is_other = module.operators.iter().any(|it| it.name == *name && !it.body.same_node(formula));
+        if is_other { print(module, formula) } else { self.claim_text(module, claim) }
     }
 
     /// The name of a property, or its formula if it has no name.
@@ -269,7 +311,7 @@ fn state_predicates(module: &Module) -> Vec<Expr> {
 }
 
 /// Whether a formula is a type constraint: `x \in S` or `x \subseteq S` for a variable `x`.
-pub(crate) fn is_type_constraint(formula: &Expr) -> bool {
+pub fn is_type_constraint(formula: &Expr) -> bool {
     matches!(&formula.kind, K::In(element, _) | K::SubsetEq(element, _) if matches!(element.kind, K::Variable(..)))
 }
 

@@ -1,49 +1,22 @@
 //! The result of invariant inference, as data for reports.
 
-use engine::driver::Run;
 use eval::instance::Instance;
 use eval::search::Trace;
 use eval::successors::Label;
 use eval::value::State;
-use lang::typed::{Module, VariableId};
+use lang::typed::VariableId;
 
-use crate::edit::ModuleEdit;
-
-/// The result of invariant inference on one module.
+/// The outcome of a search for an invariant of all properties.
 #[derive(Debug)]
-pub struct InferenceResult {
-    /// The typed module that the states in the result belong to.
-    pub module: Module,
-    /// The properties to prove, as written in the module.
-    pub claims: Vec<String>,
-    /// The outcome of the search.
-    pub outcome: InferenceOutcome,
-    /// The result of model checking the TLC configuration, if the module has one.
-    pub model: Option<engine::model::outcome::ModelOutcome>,
-}
-
-/// The outcome of invariant inference.
-#[derive(Debug)]
-pub enum InferenceOutcome {
+pub enum Outcome {
     /// The module is proved without additional conjuncts.
-    AlreadyProved(Box<Run>),
-    /// The inferred conjuncts make the properties inductive, and the prover proved the module with them.
-    Invariant(Box<Invariant>),
+    AlreadyProved,
+    /// The judge has last accepted these conjuncts, in the order in which they are written.
+    Invariant(Vec<Conjunct>),
     /// A trace from an initial state violates a property.
     Violation(Box<Violation>),
     /// The search found neither a proof nor a violation.
     Partial(Box<PartialResult>),
-}
-
-/// An inferred inductive invariant, with its proof.
-#[derive(Debug)]
-pub struct Invariant {
-    /// The inferred conjuncts, in the order in which they are written.
-    pub conjuncts: Vec<Conjunct>,
-    /// The edit that adds them to the module.
-    pub change: ModuleEdit,
-    /// The prover's run on the edited module.
-    pub run: Run,
 }
 
 /// An inferred conjunct of the invariant.
@@ -88,6 +61,8 @@ pub enum Falsified {
 pub struct Violation {
     /// The violated property.
     pub claim: String,
+    /// The indices of the theorems that state it, among the module's facts.
+    pub theorems: Vec<usize>,
     /// The finite instance.
     pub instance: Instance,
     /// The trace from an initial state.
@@ -97,11 +72,6 @@ pub struct Violation {
 /// The progress of a search that ended without a proof.
 #[derive(Clone, Debug, Default)]
 pub struct PartialResult {
-    /// Whether the search did not begin, because it [needs a counterexample](crate::Budget::needs_counterexample).
-    pub is_inductive: bool,
-    /// Whether the search ended early, because a property seems to be false initially for some values of the
-    /// constants, which stronger assumptions may exclude.
-    pub needs_assumptions: bool,
     /// Conjuncts that the properties depend on in a small instance, but that are not proved.
     pub candidates: Vec<Conjunct>,
     /// The indices of the candidates that were not shown to be preserved even in that instance.
@@ -118,7 +88,7 @@ pub struct PartialResult {
     /// The part of the properties and candidates that the prover has proved.
     pub lemmas: Option<Lemmas>,
     /// Why the search ended early, if it did.
-    pub stopped: Option<engine::stop::Reason>,
+    pub stopped: Option<budget::stop::Reason>,
     /// The number of reachable states that random walks visited.
     pub n_states: usize,
     /// Whether the state space of the first instance was searched exhaustively for violations.
@@ -130,10 +100,6 @@ pub struct PartialResult {
 pub struct Lemmas {
     /// Their TLA+ text.
     pub texts: Vec<String>,
-    /// The edit that adds them to the module as a theorem, from which another search continues.
-    pub change: ModuleEdit,
-    /// The constant sets that their proof assumes to be finite.
-    pub finite_sets: Vec<String>,
     /// The theorems of the module that they imply.
     pub theorems: Vec<String>,
 }

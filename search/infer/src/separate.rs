@@ -20,7 +20,9 @@ mod tables;
 mod terms;
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicBool, Ordering};
 
+use budget::Budget;
 use eval::hash::FastHash;
 use eval::instance::Instance;
 use eval::value::State;
@@ -107,16 +109,34 @@ pub(crate) struct Separator<'m> {
     fact_tables: (Vec<FactTable>, usize),
     banned: Vec<Clause>,
     banned_words: BTreeSet<WordId>,
-    is_over: &'m dyn Fn() -> bool,
+    limit: Limit<'m>,
+}
+
+/// When to stop learning.
+#[derive(Clone, Copy)]
+struct Limit<'m> {
+    allowance: Budget,
+    is_late: &'m AtomicBool,
+    is_stopped: &'m dyn Fn() -> bool,
+}
+
+impl Limit<'_> {
+    fn is_canceled(&self) -> bool {
+        self.is_late.load(Ordering::Relaxed) || (self.is_stopped)()
+    }
+
+    fn is_reached(&self) -> bool {
+        self.allowance.is_exhausted() || self.is_canceled()
+    }
 }
 
 impl<'m> Separator<'m> {
-    /// Creates a separator with no instances and an empty language. It learns no clause once `is_over`, and
+    /// Creates a separator with no instances and an empty language. It learns no clause once `is_late`, and
     /// abandons evaluation once `is_stopped`.
     pub(crate) fn new(
         module: &'m Module,
         vocabulary: &'m Vocabulary,
-        is_over: &'m dyn Fn() -> bool,
+        is_late: &'m AtomicBool,
         is_stopped: &'m dyn Fn() -> bool,
     ) -> Self {
         let grammar = Grammar::new(Terms::new(module, vocabulary));
@@ -134,12 +154,26 @@ impl<'m> Separator<'m> {
             fact_tables,
             banned,
             banned_words,
-            is_over,
+            limit: Limit { allowance: Budget::UNLIMITED, is_late, is_stopped },
         }
     }
 
     pub(crate) fn vocabulary(&self) -> &'m Vocabulary {
         self.grammar.terms.vocabulary
+    }
+
+    pub(crate) fn language(&self) -> Language {
+        self.language
+    }
+
+    /// Limits the work of learning clauses.
+    pub(crate) fn set_allowance(&mut self, allowance: Budget) {
+        self.limit.allowance = allowance;
+    }
+
+    /// Whether no more clauses may be learned.
+    pub(crate) fn is_over(&self) -> bool {
+        self.limit.is_reached()
     }
 
     /// Adds the instance with the next id.
@@ -219,6 +253,13 @@ impl<'m> Separator<'m> {
     /// Switches to another language, and forgets the previous one's bans and the states that it only presumed
     /// reachable.
     pub(crate) fn set_language(&mut self, language: Language) {
+        let is_unchanged = self.banned.is_empty()
+            && self.banned_words.is_empty()
+            && self.good.iter().all(|(_, is_reached)| *is_reached);
+        if language == self.language && is_unchanged {
+            return;
+        }
+
         let mut all: Vec<_> = std::mem::take(&mut self.good).into_iter().map(Some).collect();
         self.good = self
             .order
@@ -309,7 +350,7 @@ impl<'m> Separator<'m> {
                         return Some((clause, candidate));
                     }
                 }
-                if (self.is_over)() {
+                if self.limit.is_reached() {
                     return None;
                 }
             }
@@ -332,7 +373,7 @@ impl<'m> Separator<'m> {
     pub(crate) fn computed_facts(&mut self) -> Vec<(Clause, Candidate)> {
         let (tables, n_observed) = &mut self.fact_tables;
         for (state, _) in &self.good[std::mem::replace(n_observed, self.good.len())..] {
-            if (self.is_over)() {
+            if self.limit.is_canceled() {
                 tables.clear();
             }
             for table in &mut *tables {
@@ -424,7 +465,7 @@ impl<'m> Separator<'m> {
             n_literals: self.language.n_literals,
             is_banned: &is_banned,
         };
-        while *least <= cost && !(self.is_over)() {
+        while *least <= cost && !self.limit.is_reached() {
             match cheapest_cover(rows, allowed, limits) {
                 Err(NoCover::AtAll) => *least = u32::MAX,
                 Err(NoCover::WithinLimits) => *least = cost + 1,

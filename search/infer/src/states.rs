@@ -6,11 +6,10 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
-use std::time::Instant;
 
 use anyhow::{Result, bail};
-use engine::scope::sizes::visit_reachable;
-use engine::stop::Stop;
+use budget::Budget;
+use budget::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance, Sizes, instances_until, random_instance};
 use eval::search::instance_samples::contains_integers;
@@ -21,10 +20,11 @@ use lang::ids::{Id, IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
 use lang::typed::{ConstantId, ExprKind, Module};
+use vcgen::expr::visit_reachable;
 
 use crate::bounded::BoundedClaims;
 use crate::protocol::Protocol;
-use crate::search::Options;
+use crate::session::Options;
 
 /// Sampling the states of one size may take the total time divided by this number.
 const TIME_DIVISOR: u32 = 15;
@@ -105,7 +105,6 @@ pub(crate) struct Explorer<'a> {
     /// Set when no more clauses may be learned, to leave time for proving the inductive ones.
     pub(crate) is_late: &'a AtomicBool,
     pub(crate) stop: &'a Stop,
-    pub(crate) n_workers: usize,
 }
 
 impl<'a> Explorer<'a> {
@@ -228,7 +227,7 @@ impl<'a> Explorer<'a> {
     /// Instances that refute clauses which the typical ones satisfy by accident: one for each sort in which that
     /// has a single element, and some with random constants.
     pub(crate) fn unusual_instances(&self) -> Vec<Instance> {
-        let until = Instant::now() + self.options.time / TIME_DIVISOR / 2;
+        let until = Budget::new(self.options.time / TIME_DIVISOR / 2);
         let n_tries = Cell::new(0);
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(until);
         let singular = self.module.sorts.uninterpreted.ids().filter_map(|sort| {
@@ -250,10 +249,10 @@ impl<'a> Explorer<'a> {
     /// Returns the first instances of a size that have states, each with its score.
     fn probe_instances(&self, sizes: &Sizes, trouble: &mut Option<SuccessorError>) -> Vec<(Instance, usize)> {
         let n_tries = Cell::new(0);
-        let half_way = Instant::now() + self.options.time / TIME_DIVISOR / 2;
+        let half_way = Budget::new(self.options.time / TIME_DIVISOR / 2);
         let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
         let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
-        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let until = Budget::new(self.options.time / TIME_DIVISOR);
         let mut probe = |instance| if self.is_past(until) { None } else { self.probe(instance, trouble) };
         // If constant sets are disjoint, the first instances give all elements to one of them and leave the
         // others empty.
@@ -287,14 +286,14 @@ impl<'a> Explorer<'a> {
 
     /// Whether no assumption is known to be false in an instance.
     fn satisfies_assumptions(&self, instance: &Instance) -> bool {
-        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let until = Budget::new(self.options.time / TIME_DIVISOR);
         let is_over = || self.is_past(until);
         instance.satisfies_assumptions(self.module, &is_over) != Some(false)
     }
 
     /// An instance with a score for its states and actions, if it has states.
     fn probe(&self, instance: Instance, trouble: &mut Option<SuccessorError>) -> Option<(Instance, usize)> {
-        let until = Instant::now() + self.options.time / TIME_DIVISOR;
+        let until = Budget::new(self.options.time / TIME_DIVISOR);
         let mut swarm = Swarm::new(SearchTask::unchecked(self.sampling_steps, &instance), self.options.seed);
         swarm.max_fruitless = PROBE_FRUITLESS_WALKS;
         swarm.grow(PROBE_STATES, &|| self.is_past(until));
@@ -307,15 +306,15 @@ impl<'a> Explorer<'a> {
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the
     /// indices of the state and the property.
     pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
-        self.walk_until(swarm, n, Instant::now() + self.options.time / TIME_DIVISOR)
+        self.walk_until(swarm, n, Budget::new(self.options.time / TIME_DIVISOR))
     }
 
-    /// Like [`Self::walk`], with an explicit deadline.
+    /// Like [`Self::walk`], with an explicit budget.
     pub(crate) fn walk_until(
         &self,
         swarm: &mut Swarm<'_>,
         n: usize,
-        until: Instant,
+        until: Budget,
     ) -> Option<(usize, usize)> {
         let is_over = || self.is_past(until);
         let n_known = swarm.states().len();
@@ -341,8 +340,8 @@ impl<'a> Explorer<'a> {
         new.into_iter().find_map(violation_at).or(Some(some))
     }
 
-    /// Whether `time` has passed or the search was stopped.
-    pub(crate) fn is_past(&self, time: Instant) -> bool {
-        self.stop.is_set() || Instant::now() >= time
+    /// Whether a budget is exhausted, or the search was stopped.
+    pub(crate) fn is_past(&self, budget: Budget) -> bool {
+        self.stop.is_set() || budget.is_exhausted()
     }
 }

@@ -8,20 +8,23 @@ mod guess;
 mod parts;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use engine::scope::sizes::visit_reachable;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::{Predicate, conjuncts};
 use eval::value::State;
 use lang::ids::IdVec;
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
+use lang::source::Span;
 use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
 use vcgen::expr::formula;
+use vcgen::expr::visit_reachable;
 
 use crate::candidate::{BoundVariable, Candidate};
 use crate::expr::{fresh_for, local_expr, may_be_infinite};
-use crate::pretty::print_candidate;
+use crate::judge::Formula;
+use crate::pretty::readable_formula;
 use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
@@ -34,16 +37,40 @@ pub(crate) struct TypeInvariant {
     /// For each variable, a type constraint, `x \in S` or `x \subseteq S`, or formulas about its parts.
     pub(crate) constraints: Vec<Expr>,
     /// The parts that are not among the properties: predicates of the module, and generated constraints.
-    pub(crate) added: Vec<Expr>,
-    /// Their text.
-    pub(crate) texts: Vec<String>,
+    pub(crate) added: Vec<AddedType>,
+}
+
+/// A part of a type invariant that is not a property.
+#[derive(Clone, Debug)]
+pub(crate) struct AddedType {
+    pub(crate) formula: Expr,
+    pub(crate) text: String,
+    /// The form in which it is proved, if that differs.
+    readable: Option<Formula>,
+}
+
+impl AddedType {
+    fn of_formula(module: &Module, formula: Expr) -> Self {
+        Self { text: print(module, &formula), formula, readable: None }
+    }
+
+    fn of_clause(module: &Module, vocabulary: &Vocabulary, clause: &Candidate, span: Span) -> Self {
+        let readable = readable_formula(module, vocabulary, clause);
+        Self { formula: clause.formula(span), text: readable.text.clone(), readable: Some(readable) }
+    }
+
+    /// The form in which it is proved.
+    pub(crate) fn readable(&self, module: &Arc<Module>) -> Formula {
+        let plain =
+            || Formula { module: Arc::clone(module), expr: self.formula.clone(), text: self.text.clone() };
+        self.readable.clone().unwrap_or_else(plain)
+    }
 }
 
 impl TypeInvariant {
-    fn add(&mut self, constraint: Expr, text: String) {
-        self.constraints.push(constraint.clone());
+    fn add(&mut self, constraint: AddedType) {
+        self.constraints.push(constraint.formula.clone());
         self.added.push(constraint);
-        self.texts.push(text);
     }
 }
 
@@ -145,8 +172,7 @@ pub(crate) fn infer_type_invariant(
         {
             let (is_new, now_whole) = take(&parts, &mut invariant);
             is_complete = now_whole;
-            invariant.texts.extend(is_new.then(|| print(module, &predicate)));
-            invariant.added.extend(is_new.then_some(predicate));
+            invariant.added.extend(is_new.then(|| AddedType::of_formula(module, predicate)));
         }
     }
     for id in &missing - &uninterpreted_variables(module, protocol) {
@@ -162,7 +188,7 @@ pub(crate) fn infer_type_invariant(
         let variable = Expr::new(K::Variable(id, Time::Now), module.variables[id].sort.clone(), span);
         let Some(set) = shapes.guess_type(&variable.sort, vocabulary.variables[id], &observed) else {
             for clause in shapes.describe_parts(&variable, vocabulary.variables[id], &observed, &[]) {
-                invariant.add(clause.formula(span), print_candidate(module, vocabulary, &clause));
+                invariant.add(AddedType::of_clause(module, vocabulary, &clause, span));
             }
             continue;
         };
@@ -170,9 +196,7 @@ pub(crate) fn infer_type_invariant(
             K::Powerset(of) => K::SubsetEq(variable, of.clone()),
             _ => K::In(variable, set),
         };
-        let constraint = Expr::new(constraint, Sort::Bool, span);
-        let text = print(module, &constraint);
-        invariant.add(constraint, text);
+        invariant.add(AddedType::of_formula(module, Expr::new(constraint, Sort::Bool, span)));
     }
     // No finite instance has a counterexample that asks for these.
     let mut finite = BTreeSet::new();
@@ -186,9 +210,8 @@ pub(crate) fn infer_type_invariant(
         }
     });
     for clause in finite.into_iter().filter_map(|id| finiteness(module, vocabulary, id)) {
-        invariant.texts.push(print_candidate(module, vocabulary, &clause));
-        invariant.added.push(clause.formula(protocol.next.span));
+        invariant.added.push(AddedType::of_clause(module, vocabulary, &clause, protocol.next.span));
     }
-    tracing::debug!("inferred types: {:#?}", invariant.texts);
+    tracing::debug!("inferred types: {:#?}", invariant.added.iter().map(|it| &it.text).collect::<Vec<_>>());
     invariant
 }

@@ -11,6 +11,7 @@ mod deep;
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
+use budget::Budget;
 use eval::instance::Instance;
 use eval::search::symmetry::Symmetry;
 use eval::search::{
@@ -37,7 +38,8 @@ const SMALLEST: InstanceSize =
 const FEW_STEPS: usize = 8;
 /// The time limit for confirming a trace. Evaluating assumptions about infinite sets may never finish.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(3);
-/// The time limit for finding a shorter trace than that of a random walk.
+/// The limits for finding a shorter trace than that of a random walk.
+const SHORTEN_STATES: usize = 50_000;
 const SHORTEN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The result of a search for a violation.
@@ -71,7 +73,7 @@ impl Explorer<'_> {
         n_states: usize,
         time: Duration,
     ) -> Option<Box<Violation>> {
-        let until = Instant::now() + time;
+        let until = Budget::new(time);
         while swarm.states().len() < n_states && !swarm.is_saturated() && !self.is_past(until) {
             let n_known = swarm.states().len();
             if let Some((state, claim)) = self.walk_until(swarm, n_known + 1, until) {
@@ -129,6 +131,7 @@ impl Explorer<'_> {
     ) -> Box<Violation> {
         Box::new(Violation {
             claim: print(self.module, &refinement.conclusion),
+            theorems: Vec::new(),
             instance: instance.clone(),
             trace,
         })
@@ -144,7 +147,7 @@ impl Explorer<'_> {
     ) -> Option<Box<Violation>> {
         let instance = swarm.task().instance;
         let walked = self.confirm_violation(instance, swarm.trace(state)?, claim)?;
-        match self.search_invariant_violation(instance, usize::MAX, Instant::now() + SHORTEN_TIMEOUT) {
+        match self.search_invariant_violation(instance, SHORTEN_STATES, Budget::new(SHORTEN_TIMEOUT)) {
             ViolationSearch::Violated(shortest) => Some(shortest),
             ViolationSearch::Exhausted | ViolationSearch::Incomplete => Some(walked),
         }
@@ -164,7 +167,7 @@ impl Explorer<'_> {
         n_states: usize,
         time: Duration,
     ) -> ViolationSearch {
-        let until = Instant::now() + time;
+        let until = Budget::new(time);
         let found = self.search_invariant_violation(instance, n_states, until);
         let refinements = &self.protocol.refinements;
         if matches!(found, ViolationSearch::Violated(_)) || refinements.is_empty() {
@@ -184,7 +187,7 @@ impl Explorer<'_> {
         &self,
         instance: &Instance,
         n_states: usize,
-        until: Instant,
+        until: Budget,
     ) -> ViolationSearch {
         let claims = &self.protocol.claims;
         if claims.is_empty() {
@@ -192,12 +195,12 @@ impl Explorer<'_> {
         }
         let task = self.task(instance);
         let stop = || {
-            let is_late = (Instant::now() >= until).then_some(Limit::Time);
+            let is_late = until.is_exhausted().then_some(Limit::Time);
             is_late.or(self.stop.is_set().then_some(Limit::Interrupted))
         };
         let limits = Limits { states: n_states, depth: usize::MAX, stop: &stop };
         let symmetry = Symmetry::of(self.module, instance, &self.formulas());
-        let found = search(task, &symmetry, limits, self.n_workers);
+        let found = search(task, &symmetry, limits, self.options.n_workers);
         let (predicate, trace) = match found.end {
             SearchEnd::Violated { predicate, trace } => (predicate, trace),
             SearchEnd::Exhausted => return ViolationSearch::Exhausted,
@@ -211,11 +214,12 @@ impl Explorer<'_> {
     fn confirm_violation(&self, instance: &Instance, trace: Trace, claim: usize) -> Option<Box<Violation>> {
         let Protocol { claims, safety_spec, .. } = self.protocol;
         let task = self.task(instance);
-        let until = Instant::now() + CONFIRM_TIMEOUT;
+        let until = Budget::new(CONFIRM_TIMEOUT);
         let is_confirmed =
             confirm_trace_until(task, safety_spec, &trace, &claims[claim], &|| self.is_past(until))
                 == Confirmation::Confirmed;
-        let claim = self.protocol.claim_text(self.module, claim);
-        is_confirmed.then(|| Box::new(Violation { claim, instance: instance.clone(), trace }))
+        let (theorems, claim) =
+            (self.protocol.theorems_with(claim), self.protocol.claim_text(self.module, claim));
+        is_confirmed.then(|| Box::new(Violation { claim, theorems, instance: instance.clone(), trace }))
     }
 }

@@ -14,18 +14,17 @@ pub(crate) mod roles;
 mod senders;
 mod sequences;
 pub(crate) mod sums;
-pub(crate) mod unused;
 mod weaken;
 mod windows;
 mod words;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::scope::sizes::visit_reachable;
 use lang::ids::{IdVec, define_id};
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Expr, ExprKind, LocalId, Module, OperatorId, Symbol, VariableId};
 use vcgen::expr::any;
+use vcgen::expr::visit_reachable;
 
 use crate::expr::{fresh_name, used_names};
 use flow::FlowAnalysis;

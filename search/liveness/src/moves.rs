@@ -155,12 +155,17 @@ impl<'a> Board<'a> {
         }
     }
 
+    fn count_step(&self) {
+        budget::Work::SearchStep.charge(1);
+        self.n_steps.set(self.n_steps.get() + 1);
+    }
+
     fn nodes<'t>(&'t self, tail: &'t Tail) -> impl Iterator<Item = usize> + 't {
-        tail.nodes.iter().copied().inspect(|_| self.n_steps.set(self.n_steps.get() + 1))
+        tail.nodes.iter().copied().inspect(|_| self.count_step())
     }
 
     fn edges<'t>(&'t self, tail: &'t Tail) -> impl Iterator<Item = (usize, Edge)> + 't {
-        let edges = tail.edges.iter().inspect(|_| self.n_steps.set(self.n_steps.get() + 1));
+        let edges = tail.edges.iter().inspect(|_| self.count_step());
         edges.map(|position| (*position, self.table.graph.edges[*position]))
     }
 

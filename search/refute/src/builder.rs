@@ -211,6 +211,7 @@ impl<'m> Builder<'m> {
     /// Whether the circuit is too large or time is up. From then on, the results of evaluation are
     /// meaningless.
     pub(crate) fn is_stopped(&mut self) -> bool {
+        budget::Work::Encoding.charge(1);
         self.n_steps += 1;
         if !self.has_stopped
             && (self.circuit.len().max(self.values.len()) > self.max_gates

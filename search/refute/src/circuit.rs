@@ -167,6 +167,7 @@ impl Circuit {
                 inputs.push(lit);
             }
         }
+        budget::Work::GateInput.charge(inputs.len() as u64);
         inputs.sort_unstable();
         inputs.dedup();
         if inputs.windows(2).any(|pair| pair[0] == !pair[1]) {

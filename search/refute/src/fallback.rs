@@ -7,12 +7,12 @@
 
 use std::collections::BTreeSet;
 
+use budget::Budget;
 use eval::replay::Counterexample;
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Module};
 
-use crate::Deadline;
 use crate::builder::{Builder, Literals};
 use crate::evaluate::Polarity;
 use crate::query::{CounterexampleQuery, SearchBudget};
@@ -24,15 +24,15 @@ pub(crate) fn try_default_instances(
     question: &CounterexampleQuery<'_>,
     budget: &SearchBudget<'_>,
     literals: &Literals,
-    deadline: Deadline,
+    allowance: Budget,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
 ) -> Option<(Counterexample, crate::InstanceSize)> {
-    let watch = StopCondition::new(budget.stop, deadline);
+    let watch = StopCondition::new(budget.stop, allowance);
     let is_over = || watch.is_over();
     let sorts = choose_sorts(question);
     for size in budget.sizes.iter().take(2) {
         let mut builder = Builder::new(question.module, size.clone(), literals, &is_over);
-        let mut sat = Sat::new(StopCondition::new(budget.stop, deadline));
+        let mut sat = Sat::new(StopCondition::new(budget.stop, allowance));
         let mut required = vec![builder.make_unknowns(&question.assumptions, &[])];
         for formula in &question.assumptions {
             required.push(builder.formula(formula, Polarity::YES).yes);

@@ -11,7 +11,6 @@ mod builder;
 mod choose;
 mod circuit;
 mod concrete;
-mod deadline;
 mod decode;
 mod evaluate;
 mod fallback;
@@ -36,7 +35,6 @@ mod value;
 mod vary;
 
 pub use builder::InstanceSize;
-pub use deadline::{Deadline, process_time, thread_time};
 pub use one_step::{Gate, StepExample, StepProblem, StepSolver};
 pub use query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
 pub use replay::{rejecting_formula, replay};

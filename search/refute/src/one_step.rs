@@ -6,13 +6,13 @@
 
 use std::sync::atomic::AtomicBool;
 
+use budget::Budget;
 use eval::instance::Instance;
 use eval::value::State;
 use indexmap::IndexMap;
 use lang::ids::IdVec;
 use lang::typed::{Expr, Module};
 
-use crate::Deadline;
 use crate::builder::{Builder, InstanceSize};
 use crate::circuit::{Lit, Truth};
 use crate::evaluate::Polarity;
@@ -89,12 +89,12 @@ impl std::fmt::Debug for StepSolver<'_> {
 }
 
 impl<'a> StepSolver<'a> {
-    /// Builds the circuit. After `deadline`, or once `stop` is set, every query is inconclusive; `is_over`
+    /// Builds the circuit. Once the allowance is exhausted or `stop` is set, every query is inconclusive; `is_over`
     /// reports the same condition during circuit construction.
     pub fn new(
         of: &StepProblem<'a>,
         stop: &'a AtomicBool,
-        deadline: Deadline,
+        allowance: Budget,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let StepProblem { module, instance, typing, next, is_exhaustive, max_gates } = *of;
@@ -121,7 +121,7 @@ impl<'a> StepSolver<'a> {
             settled.push(value.map(|value| builder.compact(value)));
         }
         builder.set_next(settled);
-        let watch = StopCondition::new(stop, deadline);
+        let watch = StopCondition::new(stop, allowance);
         let (sat, n_gates_of_states) = (Sat::new(watch.clone()), builder.circuit.len());
         Self {
             builder,

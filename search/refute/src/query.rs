@@ -30,7 +30,7 @@ pub struct CounterexampleQuery<'m> {
 /// The resource limits of a search.
 #[derive(Clone, Debug)]
 pub struct SearchBudget<'a> {
-    /// The limit on processor time, as a backstop.
+    /// The limit on its work.
     pub time: Duration,
     /// The SAT conflict budget for each size.
     pub conflicts: u64,

@@ -2,16 +2,17 @@
 //! are used (Plaisted-Greenbaum encoding).
 //!
 //! Invariant: once a polarity has been requested, a gate's variable implies (or is implied by) its
-//! definition, so a model of the clauses satisfies every asserted literal. After the deadline, clauses are no
+//! definition, so a model of the clauses satisfies every asserted literal. After the allowance, clauses are no
 //! longer emitted and every query is inconclusive.
 
 use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
 
 use batsat::{Callbacks, Solver, SolverInterface, SolverOpts, lbool};
+use budget::{Budget, Work};
 
-use crate::Deadline;
 use crate::circuit::{Circuit, Gate, Lit};
 
 /// The maximum length of an inlined clause. A longer disjunction gets its own variable.
@@ -32,23 +33,39 @@ pub(crate) enum SatResult {
 #[derive(Clone, Debug)]
 pub(crate) struct StopCondition<'a> {
     stop: &'a AtomicBool,
-    deadline: Deadline,
+    allowance: Budget,
+    /// A limit in wall-clock time, if the user has set one.
+    deadline: Option<Instant>,
     conflicts_left: Cell<i64>,
     n_polls: Cell<u32>,
     is_over: Cell<bool>,
 }
 
 impl<'a> StopCondition<'a> {
-    /// Gives up at `deadline`, or as soon as `stop` is set.
-    pub(crate) fn new(stop: &'a AtomicBool, deadline: impl Into<Deadline>) -> Self {
-        let deadline = deadline.into();
+    /// Gives up once the allowance is exhausted, or as soon as `stop` is set.
+    pub(crate) fn new(stop: &'a AtomicBool, allowance: Budget) -> Self {
         let forever = Cell::new(i64::MAX);
-        Self { stop, deadline, conflicts_left: forever, n_polls: Cell::new(0), is_over: Cell::new(false) }
+        Self {
+            stop,
+            allowance,
+            deadline: None,
+            conflicts_left: forever,
+            n_polls: Cell::new(0),
+            is_over: Cell::new(false),
+        }
     }
 
-    /// Whether time is up.
+    /// Gives up at the deadline, or as soon as `stop` is set.
+    pub(crate) fn until(stop: &'a AtomicBool, deadline: Instant) -> Self {
+        Self { deadline: Some(deadline), ..Self::new(stop, Budget::UNLIMITED) }
+    }
+
+    /// Whether the search must end.
     pub(crate) fn is_over(&self) -> bool {
-        self.is_over.get() || self.stop.load(Ordering::Relaxed) || self.deadline.is_past()
+        self.is_over.get()
+            || self.stop.load(Ordering::Relaxed)
+            || self.allowance.is_exhausted()
+            || self.deadline.is_some_and(|it| Instant::now() >= it)
     }
 
     /// A cheap `is_over` for inner loops, which reads the clock only occasionally. Once it returns true, both
@@ -65,6 +82,7 @@ impl<'a> StopCondition<'a> {
 impl Callbacks for StopCondition<'_> {
     fn on_new_clause(&mut self, _clause: &[batsat::Lit], kind: batsat::ClauseKind) {
         if kind == batsat::ClauseKind::Learnt {
+            Work::Conflict.charge(1);
             self.conflicts_left.set(self.conflicts_left.get() - 1);
         }
     }
@@ -95,9 +113,9 @@ impl<'a> Sat<'a> {
         }
     }
 
-    /// Replaces the deadline, which must not have passed yet.
-    pub(crate) fn set_deadline(&mut self, deadline: Deadline) {
-        self.solver.cb_mut().deadline = deadline;
+    /// Replaces the allowance, which must not be exhausted yet.
+    pub(crate) fn set_allowance(&mut self, allowance: Budget) {
+        self.solver.cb_mut().allowance = allowance;
     }
 
     /// Asserts a clause.
@@ -231,7 +249,10 @@ impl<'a> Sat<'a> {
         if self.solver.cb_mut().is_over() {
             return SatResult::Unknown;
         }
-        match self.solver.solve_limited(&assumed) {
+        let n_propagations = self.solver.num_propagations();
+        let answer = self.solver.solve_limited(&assumed);
+        Work::Propagation.charge(self.solver.num_propagations() - n_propagations);
+        match answer {
             answer if answer == lbool::TRUE => SatResult::Satisfiable,
             answer if answer == lbool::FALSE => SatResult::Unsatisfiable,
             _ => SatResult::Unknown,
@@ -299,7 +320,7 @@ mod tests {
         let inputs: Vec<Lit> = (0..1000).map(|_| circuit.input()).collect();
         let all = circuit.and(inputs.iter().copied());
         let stop = AtomicBool::new(true);
-        let mut sat = Sat::new(StopCondition::new(&stop, Deadline::after(Duration::from_secs(3600))));
+        let mut sat = Sat::new(StopCondition::new(&stop, Budget::new(Duration::from_secs(3600))));
         sat.require_unless(&circuit, &mut Vec::new(), all);
         assert!(sat.solver.num_vars() < 1000, "writing clauses ends early");
         stop.store(false, Ordering::Relaxed);

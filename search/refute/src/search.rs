@@ -8,11 +8,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use budget::Budget;
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind, Module, Time};
 
-use crate::Deadline;
 use crate::builder::{Builder, InstanceSize, Literals};
 use crate::circuit::Lit;
 use crate::evaluate::Polarity;
@@ -62,11 +62,11 @@ pub fn refute(
 ) -> SearchOutcome {
     let query = &normalize_query(query);
     let with_families = families::families_may_matter(query);
-    let last = Deadline::after(budget.time);
+    let last = Budget::new(budget.time);
     let share = if with_families { budget.time / SHARE_FOR_FAMILIES } else { Duration::ZERO };
-    let deadline = Deadline::after(budget.time.saturating_sub(share));
+    let allowance = Budget::new(budget.time.saturating_sub(share));
     let literals = literals(query);
-    let watch = StopCondition::new(budget.stop, deadline);
+    let watch = StopCondition::new(budget.stop, allowance);
     let is_over = || watch.is_over();
     let mut tried: Vec<(usize, InstanceSize)> = Vec::new();
     let mut waiting: Vec<(usize, SizeSearch<'_>)> = Vec::new();
@@ -76,7 +76,7 @@ pub fn refute(
     loop {
         let mut unfinished = Vec::new();
         let started = sizes.by_ref().take(n_due).map(|(position, size)| {
-            (position, SizeSearch::new(query, size, &literals, &is_over, budget, deadline, false))
+            (position, SizeSearch::new(query, size, &literals, &is_over, budget, allowance, false))
         });
         // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
@@ -107,7 +107,7 @@ pub fn refute(
     if query.step.is_none()
         && !reads_states(query)
         && let Some((counterexample, size)) =
-            fallback::try_default_instances(query, budget, &literals, deadline, confirm)
+            fallback::try_default_instances(query, budget, &literals, allowance, confirm)
     {
         return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
@@ -133,10 +133,10 @@ fn search_with_families(
     query: &CounterexampleQuery<'_>,
     literals: &Literals,
     budget: &SearchBudget<'_>,
-    deadline: Deadline,
+    allowance: Budget,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
 ) -> Option<(Counterexample, InstanceSize)> {
-    let watch = StopCondition::new(budget.stop, deadline);
+    let watch = StopCondition::new(budget.stop, allowance);
     let is_over = || watch.is_over();
     // Reject candidates that cannot be evaluated, rather than report them as possible counterexamples:
     // quantifiers over infinite sets are rarely decidable.
@@ -147,7 +147,7 @@ fn search_with_families(
             && confirm(candidate)
     };
     for size in budget.sizes.iter().take(SIZES_WITH_FAMILIES) {
-        let mut search = SizeSearch::new(query, size, literals, &is_over, budget, deadline, true);
+        let mut search = SizeSearch::new(query, size, literals, &is_over, budget, allowance, true);
         if let TurnOutcome::Found(counterexample) = search.run_turn(&mut confirm) {
             return Some((counterexample, size.clone()));
         }
@@ -198,12 +198,12 @@ impl<'a> SizeSearch<'a> {
         literals: &Literals,
         is_over: &'a dyn Fn() -> bool,
         budget: &SearchBudget<'a>,
-        deadline: Deadline,
+        allowance: Budget,
         has_families: bool,
     ) -> Self {
         let mut builder = Builder::new(query.module, size.clone(), literals, is_over);
         builder.has_families = has_families;
-        let mut sat = Sat::new(StopCondition::new(budget.stop, deadline));
+        let mut sat = Sat::new(StopCondition::new(budget.stop, allowance));
         for lit in require(&mut builder, query) {
             sat.require(&builder.circuit, &[lit]);
         }
@@ -248,8 +248,8 @@ impl<'a> SizeSearch<'a> {
             };
             if let Some(candidate) = self.confirm_candidate(&model, confirm) {
                 // Minimization has a budget of its own, so that its result does not depend on the time left.
-                let until = Deadline::after(MINIMIZE_TIME);
-                self.sat.set_deadline(until);
+                let until = Budget::new(MINIMIZE_TIME);
+                self.sat.set_allowance(until);
                 let until = Some(until);
                 let minimising = MinimizeBudget { conflicts: MINIMIZE_CONFLICTS, total: u64::MAX, until };
                 let smallest = minimize(&mut self.builder, &mut self.sat, model, &[], minimising);
@@ -346,8 +346,8 @@ pub(crate) struct MinimizeBudget {
     pub(crate) conflicts: u64,
     /// The conflict budget of all attempts together.
     pub(crate) total: u64,
-    /// The deadline.
-    pub(crate) until: Option<Deadline>,
+    /// The allowance.
+    pub(crate) until: Option<Budget>,
 }
 
 /// Minimizes a model greedily while `kept` holds: first removes elements of sets and entries of functions,
@@ -371,7 +371,7 @@ pub(crate) fn minimize(
             assumed.push(!lit);
             continue;
         }
-        if total == 0 || until.is_some_and(|until| until.is_past()) {
+        if total == 0 || until.is_some_and(Budget::is_exhausted) {
             break;
         }
         assumed.push(!lit);

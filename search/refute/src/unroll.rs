@@ -111,7 +111,7 @@ pub fn unroll(
     bound: &UnrollLimits<'_>,
     confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
 ) -> UnrollResult {
-    let watch = StopCondition::new(bound.stop, bound.deadline);
+    let watch = StopCondition::until(bound.stop, bound.deadline);
     let is_over = || watch.is_over();
     let mut unrolling = Unrolling::new(system, bound, &is_over);
     let mut searched = None;
@@ -166,7 +166,7 @@ impl<'a> Unrolling<'a> {
         };
         let literals = literals_among(module, formulas.iter().copied().chain(&assumed).cloned().collect());
         let mut builder = Builder::new(module, size, &literals, is_over);
-        let mut sat = Sat::new(StopCondition::new(bound.stop, bound.deadline));
+        let mut sat = Sat::new(StopCondition::until(bound.stop, bound.deadline));
         let order = if let InstanceScope::Instance(instance) = on {
             builder.fix_instance(instance);
             neighbors(&interchangeable_classes(module, instance, &formulas))

@@ -1,4 +1,4 @@
-//! An in-memory cache of one run's solver calls. The variants of a module share most of their calls, although
+//! An in-memory cache of one run's solver calls. The derivations of a goal share most of their calls, although
 //! their verification conditions differ in hypotheses that these calls do not assert.
 //!
 //! Invariant: a hit has the answer and the cost that the solver would give, so only time depends on the cache.

@@ -10,12 +10,13 @@
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
+use std::time::Duration;
 
 use super::tactics::{InProgress, Solver};
-use super::{CHEAP_BUDGET, CallCache, Discharged, Job, NotProved, Outcome, Waste};
+use super::{CHEAP_BUDGET, CallCache, Discharged, Job, NotProved, Outcome};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
@@ -40,12 +41,10 @@ pub struct Hooks<'a> {
     pub on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     /// Given some open jobs and the last round that they have had, returns those to drop.
     pub triage: Option<&'a Triage<'a>>,
-    /// Receives the cost of each job, and decides which rounds are still run.
-    pub waste: Option<&'a Waste>,
     /// The solver calls that need not be repeated.
     pub calls: Option<&'a CallCache>,
-    /// Whether jobs with large budgets are given up after the cheap round, for the caller to resume later.
-    pub postpones: bool,
+    /// The last round to run. Jobs that it leaves open are postponed, for the caller to resume later.
+    pub last_round: Round,
 }
 
 /// See [`Hooks::triage`].
@@ -53,18 +52,12 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[usize]) -> Vec<usize> + 'a;
 
 impl Hooks<'_> {
     /// No callbacks.
-    pub const NONE: Hooks<'static> = Hooks {
-        on_start: &|_| {},
-        on_done: &|_, _| {},
-        triage: None,
-        waste: None,
-        calls: None,
-        postpones: false,
-    };
+    pub const NONE: Hooks<'static> =
+        Hooks { on_start: &|_| {}, on_done: &|_, _| {}, triage: None, calls: None, last_round: Round::Full };
 }
 
 /// A round of solver calls.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Round {
     /// E-matching with small budgets, which proves nearly all true conditions.
     Cheap,
@@ -81,13 +74,12 @@ const MAX_PROBED: u32 = 50_000_000;
 /// The reasons why a job is given up.
 const DROPPED: &str = "not tried with the full budget, because a counterexample was found";
 const ABANDONED: &str = "not tried with the full budget, because many other obligations are not proved";
-const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
-/// The reason of a job that is [postponed](Hooks::postpones).
+/// The reason of a job that is [postponed](Hooks::last_round).
 pub const POSTPONED: &str = "not tried with the full budget yet";
 
 /// Whether a reason says that the job was given up before its last stage.
 pub fn is_skipped(reason: &UnknownReason) -> bool {
-    matches!(reason, UnknownReason::Incomplete(why) if [DROPPED, ABANDONED, OUT_OF_TIME, POSTPONED].contains(&why.as_str()))
+    matches!(reason, UnknownReason::Incomplete(why) if [DROPPED, ABANDONED, POSTPONED].contains(&why.as_str()))
 }
 
 /// Whether some stage of a job has a larger budget than the cheap round. The others are speculative
@@ -114,7 +106,8 @@ struct Rounds<'a, J> {
     on_start: &'a (dyn Fn(usize) + Sync),
     on_done: &'a (dyn Fn(usize, &Discharged) + Sync),
     has_started: Vec<AtomicBool>,
-    waste: Option<&'a Waste>,
+    /// The nanoseconds of work that the threads have done, and that the caller has not been charged.
+    work: AtomicU64,
     calls: Option<&'a CallCache>,
 }
 
@@ -133,7 +126,7 @@ pub fn discharge<J: Borrow<Job> + Sync>(
     let states = jobs.iter().map(|_| Mutex::new(JobState::Waiting)).collect();
     let backends = (0..n_workers.clamp(1, jobs.len().max(1))).map(|_| Mutex::new(None)).collect();
     let has_started = jobs.iter().map(|_| AtomicBool::new(false)).collect();
-    let Hooks { on_start, on_done, triage, waste, calls, postpones } = hooks;
+    let Hooks { on_start, on_done, triage, calls, last_round } = hooks;
     calls.inspect(|calls| calls.begin_batch());
     let rounds = Rounds {
         jobs,
@@ -145,22 +138,28 @@ pub fn discharge<J: Borrow<Job> + Sync>(
         on_start,
         on_done,
         has_started,
-        waste,
+        work: AtomicU64::new(0),
         calls,
     };
     let (deferred, first): (Vec<usize>, Vec<usize>) =
         (0..jobs.len()).partition(|job_idx| jobs[*job_idx].borrow().is_deferred);
     let mut open = rounds.run_and_triage(&first, Round::Cheap, triage);
     open.extend(rounds.run_and_triage(&rounds.triage(deferred, None, triage), Round::Cheap, triage));
-    let postponed = open.extract_if(.., |job_idx| postpones && is_large(jobs[*job_idx].borrow()));
+    let postponed =
+        open.extract_if(.., |job_idx| last_round == Round::Cheap && is_large(jobs[*job_idx].borrow()));
     postponed.for_each(|job_idx| rounds.give_up(job_idx, POSTPONED));
     let mut batch_size = FIRST_BATCH_SIZE;
     let mut n_failures: BTreeMap<&str, usize> = BTreeMap::new();
     while !open.is_empty() && !stop.load(Ordering::Relaxed) {
         let batch: Vec<usize> = open.drain(..batch_size.min(open.len())).collect();
-        let hard =
-            rounds.run_and_triage(&rounds.afford(batch.clone(), Round::Moderate), Round::Moderate, triage);
-        rounds.run(&rounds.afford(hard, Round::Full), Round::Full);
+        let hard = rounds.run_and_triage(&batch, Round::Moderate, triage);
+        if last_round == Round::Full {
+            rounds.run(&hard, Round::Full);
+        } else {
+            for job_idx in hard {
+                rounds.give_up(job_idx, POSTPONED);
+            }
+        }
         let failed: Vec<usize> =
             batch.iter().copied().filter(|job_idx| rounds.has_failed(*job_idx)).collect();
         for theorem in failed.iter().filter_map(|job_idx| rounds.theorem(*job_idx)) {
@@ -198,24 +197,6 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         matches!(&*self.state(job_idx), JobState::Done(done) if !matches!(done.outcome, Outcome::Proved { .. }))
     }
 
-    /// Returns the jobs if the run can afford the round, and otherwise gives them up.
-    fn afford(&self, mut wanted: Vec<usize>, round: Round) -> Vec<usize> {
-        if self.waste.is_some_and(|waste| !waste.allows(round)) {
-            wanted.drain(..).for_each(|job_idx| self.give_up(job_idx, ABANDONED));
-        }
-        wanted
-    }
-
-    /// Records the cost of a finished job. Speculative obligations and vacuity checks, which only have small
-    /// budgets, are expected to fail and do not count.
-    fn account(&self, job_idx: usize, begun: &InProgress) {
-        let job = self.jobs[job_idx].borrow();
-        let is_proved = matches!(begun.so_far.outcome, Outcome::Proved { .. });
-        if let Some(waste) = self.waste.filter(|_| is_proved || is_large(job)) {
-            waste.add(begun.rlimit_spent, begun.so_far.time_total, is_proved);
-        }
-    }
-
     /// Runs a round and lets the caller drop jobs. Returns the jobs that are still open.
     fn run_and_triage(&self, wanted: &[usize], round: Round, triage: Option<&Triage<'_>>) -> Vec<usize> {
         self.triage(self.run(wanted, round), Some(round), triage)
@@ -240,10 +221,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
     fn give_up(&self, job_idx: usize, reason: &str) {
         let mut state = self.state(job_idx);
         let mut so_far = match &*state {
-            JobState::InProgress(begun) => {
-                self.account(job_idx, begun);
-                begun.so_far.clone()
-            }
+            JobState::InProgress(begun) => begun.so_far.clone(),
             JobState::Waiting => InProgress::new().so_far,
             JobState::Done(_) => return,
         };
@@ -274,6 +252,8 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 work(0);
             }
         });
+        budget::charge(Duration::from_nanos(self.work.swap(0, Ordering::Relaxed)));
+
         let is_open = |job_idx: &usize| !matches!(*self.state(*job_idx), JobState::Done(_));
         wanted.iter().copied().filter(is_open).collect()
     }
@@ -290,9 +270,6 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
         if round != Round::Full && job.vc.stages.first().is_some_and(|stage| stage.rlimit > MAX_PROBED) {
             return;
         }
-        if round != Round::Cheap && self.waste.is_some_and(Waste::is_out_of_time) {
-            return self.give_up(job_idx, OUT_OF_TIME);
-        }
         let mut state = self.state(job_idx);
         let known = std::mem::replace(&mut *state, JobState::Waiting);
         if round != Round::Cheap {
@@ -305,15 +282,13 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
                 JobState::InProgress(begun) => begun,
                 JobState::Done(_) => return known,
             };
-            begun.advance(
-                job,
-                round,
-                &mut Solver { backend, limits: self.limits, stop: self.stop, calls: self.calls },
-            );
+            let (limits, stop, calls) = (self.limits, self.stop, self.calls);
+            let mut solver = Solver { backend, limits, stop, calls, work: Duration::ZERO };
+            begun.advance(job, round, &mut solver);
+            self.work.fetch_add(u64::try_from(solver.work.as_nanos()).unwrap_or(0), Ordering::Relaxed);
             // A job that the user interrupted has no result.
             let is_through = begun.is_through(job) && !self.stop.load(Ordering::Relaxed);
             if begun.is_settled() || is_through {
-                self.account(job_idx, &begun);
                 JobState::Done(begun.so_far)
             } else {
                 JobState::InProgress(begun)

@@ -12,6 +12,7 @@ use std::borrow::Cow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+use budget::Work;
 use vcgen::lower::{EXTRA, GOAL, focus};
 use vcgen::vc::{LabeledHypothesis, Stage, Vc};
 
@@ -92,8 +93,6 @@ enum End {
 /// A job in progress.
 pub(super) struct InProgress {
     pub(super) so_far: Discharged,
-    /// The resource units of all calls, including discarded probes, except those that an earlier batch made.
-    pub(super) rlimit_spent: u64,
     tried: Vec<(Tactic, End)>,
     is_settled: bool,
 }
@@ -104,23 +103,35 @@ pub(super) struct Solver<'a> {
     pub(super) limits: Limits,
     pub(super) stop: &'a AtomicBool,
     pub(super) calls: Option<&'a CallCache>,
+    /// The work of its calls, including discarded probes, except those that an earlier batch made.
+    pub(super) work: Duration,
 }
 
 impl Solver<'_> {
-    /// Makes a call that asserts all hypotheses of a condition. Also returns the resource units that it counts
-    /// as having spent.
-    fn check(&mut self, vc: &Vc, stage: &Stage) -> Result<(Check, u64), SolverError> {
+    /// Makes a call that asserts all hypotheses of a condition.
+    fn check(&mut self, vc: &Vc, stage: &Stage) -> Result<Check, SolverError> {
         let cached = self.calls.map(|calls| (calls, Key::of_call(vc, stage, self.limits.seed)));
         if let Some(hit) = cached.and_then(|(calls, key)| calls.look_up(key, vc, stage)) {
-            let spent = if hit.is_from_earlier_batch { 0 } else { hit.check.rlimit };
-            return Ok((hit.check, spent));
+            if !hit.is_from_earlier_batch {
+                self.charge(&hit.check);
+            }
+            return Ok(hit.check);
         }
+
         let check = self.backend.check(vc, stage, self.limits)?;
         if let Some((calls, key)) = cached {
             calls.insert(key, vc, stage, &check);
         }
-        let spent = check.rlimit;
-        Ok((check, spent))
+        self.charge(&check);
+        Ok(check)
+    }
+
+    fn charge(&mut self, check: &Check) {
+        self.work += if check.answer == Answer::Unknown(UnknownReason::Timeout) {
+            self.limits.timeout
+        } else {
+            Work::SolverCall.times(1) + Work::ResourceUnit.times(check.rlimit)
+        };
     }
 }
 
@@ -134,7 +145,7 @@ impl InProgress {
             rlimit_total: 0,
             time_total: Duration::ZERO,
         };
-        Self { so_far, rlimit_spent: 0, tried: Vec::new(), is_settled: false }
+        Self { so_far, tried: Vec::new(), is_settled: false }
     }
 
     /// Whether the result is final.
@@ -245,8 +256,7 @@ impl InProgress {
         };
         let mut end = End::Finished;
         match solver.check(&vc, &tactic.stage) {
-            Ok((check, spent)) => {
-                self.rlimit_spent += spent;
+            Ok(check) => {
                 if check.answer == Answer::Unknown(UnknownReason::ResourceLimit) {
                     end = End::Exhausted;
                 }

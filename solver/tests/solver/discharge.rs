@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use solver::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use solver::discharge::{
-    CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, SatResultKind, Waste, discharge,
+    CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, SatResultKind, discharge,
 };
 use solver::model::Model;
 use solver::scripted::Scripted;
@@ -336,7 +336,7 @@ fn a_theorem_of_which_much_fails_is_given_up_and_others_are_not() {
 }
 
 #[test]
-fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
+fn the_caller_is_charged_the_same_work_for_any_number_of_workers() {
     struct Exhausting;
     impl Backend for Exhausting {
         fn check(&mut self, _: &Vc, stage: &Stage, _: Limits) -> Result<Check, SolverError> {
@@ -345,22 +345,13 @@ fn a_run_that_has_wasted_much_skips_the_costly_rounds() {
         }
     }
     let jobs = vec![cheap_then_costly(); 40];
-    let n_tried_fully = |n_workers: usize, waste: Option<&Waste>| {
-        let hooks = Hooks { waste, ..Hooks::NONE };
-        let results =
-            discharge(&jobs, n_workers, limits(), &|_| Box::new(Exhausting), &AtomicBool::new(false), hooks);
-        results.iter().flatten().filter(|done| !done.is_cut_short()).count()
+    let work = |n_workers: usize, last_round: Round| {
+        let (hooks, stop) = (Hooks { last_round, ..Hooks::NONE }, AtomicBool::new(false));
+        budget::measure(|| discharge(&jobs, n_workers, limits(), &|_| Box::new(Exhausting), &stop, hooks)).1
     };
-    assert_eq!(n_tried_fully(1, None), 40);
-    let waste = Waste::new(jobs.len());
-    assert_eq!(n_tried_fully(1, Some(&waste)), 4);
-    assert!(!waste.allows(Round::Moderate));
-    assert_eq!(n_tried_fully(1, Some(&Waste::new(10_000))), 40);
-    assert_eq!(n_tried_fully(3, Some(&Waste::new(jobs.len()))), 4);
-    let with_time = |seconds| Waste::new(10_000).with_backstop(Duration::from_secs(seconds));
-    assert_eq!(n_tried_fully(1, Some(&with_time(3_600))), 40);
-    assert_eq!(n_tried_fully(1, Some(&with_time(0))), 0);
-    assert!(with_time(0).is_excessive() && !with_time(3_600).is_excessive());
+
+    assert_eq!(work(1, Round::Full), work(3, Round::Full));
+    assert!(Duration::ZERO < work(1, Round::Cheap) && work(1, Round::Cheap) < work(1, Round::Full));
 }
 
 #[test]
@@ -389,7 +380,7 @@ fn a_postponed_job_gets_only_the_cheap_round() {
     let exhausted = || Ok(Answer::Unknown(UnknownReason::ResourceLimit));
     let answers = [exhausted(), exhausted(), exhausted(), Ok(unsat())];
     let make = |_| -> Box<dyn Backend + Send> { Box::new(Scripted::in_order(answers.to_vec())) };
-    let hooks = Hooks { postpones: true, ..Hooks::NONE };
+    let hooks = Hooks { last_round: Round::Cheap, ..Hooks::NONE };
     let done =
         discharge(&[cheap_then_costly()], 1, limits(), &make, &AtomicBool::new(false), hooks).remove(0);
     let reason = UnknownReason::Incomplete(POSTPONED.to_owned());

@@ -8,12 +8,14 @@ use engine::attempt::{Finding, Solving};
 use engine::driver::{self, Proof, Run, Until};
 use engine::load::LoadedModule;
 use engine::resources::StageTimes;
+use engine::search::stored::{Method, Step};
 use engine::select::Selection;
 use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
+use vcgen::alpha::Key;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 
@@ -28,7 +30,7 @@ pub struct Outline {
     pub(crate) type_invariants: Vec<String>,
     /// Each recursive definition, with candidate measures.
     pub(crate) recursions: Vec<(String, Vec<String>)>,
-    /// The proved theorems, in order.
+    /// The proved theorems, in the order of their proofs.
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
     pub(crate) instance_cores: Vec<Core>,
@@ -43,11 +45,12 @@ pub(crate) struct TheoremOutline {
     /// The name of the proof rule that the prover used, such as `induction`.
     pub(crate) method: String,
     pub(crate) is_temporal: bool,
+    pub(crate) specification: Option<Key>,
     /// Whether the proof uses a theorem of an instantiated module.
     pub(crate) uses_instance: bool,
     /// The names of the facts that the proof uses directly.
     pub(crate) uses: BTreeSet<String>,
-    /// Groups of auxiliary invariants that the prover inferred for this theorem.
+    /// Groups of auxiliary invariants that its proof may assume.
     pub(crate) inferred: Vec<Vec<String>>,
     /// Candidate measures for an induction.
     pub(crate) measures: Vec<String>,
@@ -92,13 +95,13 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
                     front.library.clone(),
                     None,
                 );
-                let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Obligations);
-                let quiet = Solving { search: None, dump_smt: None, ..*solving };
+                let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Typed);
+                let quiet = Solving { search: None, dump_smt: None, on_proof: &|_| {}, ..*solving };
                 collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
             }
         }
-        root_outline =
-            Reader { proof, decomposition, module: &decomposition.program.module }.outline(root_outline);
+        root_outline = Reader { proof, decomposition, module: &decomposition.program.module_with_locals() }
+            .outline(root_outline);
     }
     all.push(root_outline);
     Ok(())
@@ -115,8 +118,10 @@ impl Reader<'_> {
     fn outline(&self, empty: Outline) -> Outline {
         let tree = &self.decomposition.tree;
         let theorems = tree.theorems.iter().zip(&self.proof.verdicts.theorems);
-        let proved = theorems
-            .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Vacuous));
+        let mut proved: Vec<(&TheoremPlan, &TheoremVerdict)> = theorems
+            .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Vacuous))
+            .collect();
+        proved.sort_by_key(|(plan, _)| self.position_of_proof(plan).unwrap_or(usize::MAX));
         let assumed = self
             .module
             .implicit_assumptions
@@ -141,36 +146,69 @@ impl Reader<'_> {
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
             recursions: recursive.map(|operator| (operator.name.clone(), measures(operator))).collect(),
-            theorems: proved.map(|(plan, verdict)| self.theorem(plan, verdict)).collect(),
+            theorems: proved.into_iter().map(|(plan, verdict)| self.theorem(plan, verdict)).collect(),
             instance_cores: of_instances.map(|(idx, _)| self.core(idx)).collect(),
             ..empty
         }
     }
 
+    /// The position of a theorem's proof among the steps of the search, unless all are proved as written.
+    fn position_of_proof(&self, plan: &TheoremPlan) -> Option<usize> {
+        let is_proof =
+            |step: &Step| step.theorem == plan.name && !matches!(step.method, Method::Invariants { .. });
+        self.proof.stored.steps.iter().position(is_proof)
+    }
+
+    /// The auxiliary invariants of a theorem's specification that were proved before it, and then its conjectures.
+    fn auxiliary_invariants(&self, plan: &TheoremPlan) -> Vec<Vec<String>> {
+        let Decomposition { program, tree, .. } = self.decomposition;
+        let specification = self.decomposition.specification_of(plan.fact);
+        let is_related = |step: &&Step| {
+            let mut owners = tree.theorems.iter().filter(|it| it.name == step.theorem);
+            owners.any(|it| {
+                it.fact == plan.fact
+                    || (specification.is_some()
+                        && self.decomposition.specification_of(it.fact) == specification)
+            })
+        };
+
+        let steps = &self.proof.stored.steps;
+        let mut proved = Vec::new();
+        for step in steps[..self.position_of_proof(plan).unwrap_or(steps.len())].iter().filter(is_related) {
+            if let Method::Invariants { conjuncts, .. } = &step.method {
+                proved.extend(conjuncts.iter().map(|(_, text)| text.clone()));
+            }
+        }
+
+        let own = tree
+            .generated_invariants
+            .iter()
+            .filter(|it| it.about.0 == plan.fact && self.proof.attempts.contains_key(&it.whole));
+        let texts =
+            own.flat_map(|it| &it.formulas).map(|formula| vcgen::print::source_formula(program, formula));
+        let conjectures = texts.filter(|text| !proved.contains(text)).collect();
+        [proved, conjectures].into_iter().filter(|group| !group.is_empty()).collect()
+    }
+
     fn theorem(&self, plan: &TheoremPlan, verdict: &TheoremVerdict) -> TheoremOutline {
-        let tree = &self.decomposition.tree;
         let statement = &self.module.facts[plan.fact].statement;
         let alternative = verdict.alternative.and_then(|position| plan.alternatives.get(position));
         let parts = alternative
             .iter()
             .flat_map(|it| &it.parts)
             .zip(verdict.candidates.iter().copied().chain(std::iter::repeat(0)));
-        let inferred = tree
-            .generated_invariants
-            .iter()
-            .filter(|found| found.about.0 == plan.fact && self.proof.attempts.contains_key(&found.whole));
         let attempts =
             verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
         let is_inherited = matches!(statement.kind, ExprKind::Apply(id, ..) if self.module.inherited.iter().any(|it| it.operator == id));
-        let text = |formula| vcgen::print::source_formula(&self.decomposition.program, formula);
         TheoremOutline {
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
             is_temporal: self.is_temporal(statement),
+            specification: self.decomposition.specification_of(plan.fact),
             uses_instance: is_inherited
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             uses: verdict.uses.clone(),
-            inferred: inferred.map(|found| found.formulas.iter().map(text).collect()).collect(),
+            inferred: self.auxiliary_invariants(plan),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),
             cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),

@@ -8,6 +8,7 @@ use indexmap::IndexSet;
 use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Solver, Source};
+use vcgen::alpha::Key;
 
 use crate::advisor::Portfolio;
 use crate::outline::{Outline, TheoremOutline};
@@ -50,8 +51,15 @@ fn search_without(
     for outline in outlines {
         let mut steps = Vec::new();
         report = kernel.module(&outline.module, &usable(&formulas(outline)), &mut |checker| {
-            let mut search =
-                Search { checker, solver, outline, rejected, steps: Vec::new(), done: BTreeSet::new() };
+            let mut search = Search {
+                checker,
+                solver,
+                outline,
+                rejected,
+                steps: Vec::new(),
+                done: BTreeSet::new(),
+                tried: BTreeSet::new(),
+            };
             search.module();
             steps = search.steps;
         })?;
@@ -85,6 +93,8 @@ struct Search<'a, 'k> {
     steps: Vec<Step>,
     /// The theorems and assumptions of instantiated modules that are confirmed.
     done: BTreeSet<String>,
+    /// The auxiliary invariants that have been tried, with their specifications.
+    tried: BTreeSet<(Option<Key>, String)>,
 }
 
 /// The names of the conjuncts that a failed step left unproved.
@@ -102,10 +112,10 @@ impl Search<'_, '_> {
                 });
         }
 
-        // Liveness theorems fail more often, so they come last, unless others need them or their invariants.
+        // Liveness theorems fail more often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> = outline.theorems.iter().collect();
-        theorems.sort_by_key(|it| !it.tactics.is_empty() && it.inferred.is_empty() && !is_used(&it.name));
+        theorems.sort_by_key(|it| !it.tactics.is_empty() && !is_used(&it.name));
 
         let mut unconfirmed = BTreeSet::new();
         for theorem in theorems {
@@ -163,7 +173,9 @@ impl Search<'_, '_> {
     fn temporal(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) {
         let name = &theorem.name;
         for group in &theorem.inferred {
-            self.houdini(name, Rule::AuxiliaryInduction, self.usable(group), portfolio);
+            let mut group = self.usable(group);
+            group.retain(|formula| self.tried.insert((theorem.specification.clone(), formula.clone())));
+            self.houdini(name, Rule::AuxiliaryInduction, group, portfolio);
         }
         let rule = if matches!(theorem.method.as_str(), "implied" | "composed") {
             Rule::Deduction

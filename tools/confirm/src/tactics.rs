@@ -22,7 +22,7 @@ pub fn tactics(decomposition: &Decomposition, theorem: usize) -> Vec<Tactic> {
     let program = &decomposition.program;
     let mut all = Vec::new();
     for goal in decomposition.tree.liveness.iter().filter(|goal| goal.id.0 == theorem) {
-        let Some(proof) = decomposition.guidance.liveness_proofs.get(&goal.id) else { continue };
+        let Some(proof) = &goal.proof else { continue };
         let fixed =
             goal.violation.fixed.iter().map(|it| (it.local, format!("{}_", program.local(it.local).name)));
         let fixed: Vec<(LocalId, String)> = fixed.collect();

@@ -1,9 +1,9 @@
 //! Checks that the theorems of a module are about the specification that is extracted.
 
 use engine::driver::Front;
-use engine::scope::sizes::visit_reachable;
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module};
+use vcgen::expr::any_reachable;
 
 use crate::spec::{HELP, is_fairness};
 use crate::{Outcome, not_executable};
@@ -60,9 +60,7 @@ fn is_same(module: &Module, left: &Expr, right: &Expr) -> bool {
 }
 
 fn has_always(module: &Module, formula: &Expr) -> bool {
-    let mut is_found = false;
-    visit_reachable(module, [formula], |expr| is_found |= matches!(expr.kind, ExprKind::Always(_)));
-    is_found
+    any_reachable(module, [formula], |expr| matches!(expr.kind, ExprKind::Always(_)))
 }
 
 /// The conjuncts of a specification, except its fairness conditions.

@@ -17,7 +17,7 @@ use eval::successors::{SpecPlan, Stepper, Transition};
 use eval::value::{State, Value};
 use lang::print_typed;
 use lang::source::Span;
-use lang::typed::{Expr, FactKind, LocalId, Module, Time, VariableId};
+use lang::typed::{Expr, Fact, FactKind, LocalId, Module, Time, VariableId};
 use vcgen::expr;
 use vcgen::obligation::Obligation;
 use vcgen::program::Program;
@@ -419,7 +419,11 @@ fn known_hypotheses(
         FactKind::Assumption | FactKind::Axiom => true,
         FactKind::Theorem => false,
     });
-    known.extend(assumed.map(|fact| fact.name.clone()));
+    // The implicit assumptions of other theorems need not hold here, and the unused ones are `TRUE`.
+    let is_made = |fact: &&Fact| {
+        !expr::is_bool(&fact.statement, true) && evaluator.formula(&fact.statement, before) != Ok(false)
+    };
+    known.extend(assumed.filter(is_made).map(|fact| fact.name.clone()));
     known
 }
 

@@ -3,16 +3,14 @@
 
 use std::fmt::Write as _;
 
+use annotate::{InferenceOutcome, InferenceResult, Invariant};
 use engine::driver::Run;
 use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
 use engine::wording::{counted, listed};
 use eval::search::Trace;
 use eval::show::Names;
-use infer::result::{
-    Conjunct, Falsified, InductionFailure, InferenceOutcome, InferenceResult, Invariant, PartialResult,
-    Violation,
-};
+use infer::result::{Conjunct, Falsified, InductionFailure, PartialResult, Violation};
 use lang::typed::Module;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -474,7 +472,7 @@ pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String>
     match &answer.outcome {
         InferenceOutcome::AlreadyProved(_) => {}
         InferenceOutcome::Invariant(found) => {
-            let infer::edit::ModuleEdit { line, text, invariant, .. } = &found.change;
+            let annotate::edit::ModuleEdit { line, text, invariant, .. } = &found.change;
             report.change = Some(Change { before_line: *line, text, invariant });
         }
         InferenceOutcome::Violation(found) => {

@@ -22,6 +22,7 @@ use engine::attempt::Solving;
 use engine::cache::entry::is_deterministic;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
+use engine::search::stored::StoredProof;
 use engine::verdict::ObligationVerdict;
 use lang::typed::{Expr, LocalId, Module};
 use solver::canonical::{ENCODING, solver_build};
@@ -45,6 +46,8 @@ pub struct Baseline {
     pub rlimit: Option<u32>,
     /// The file name of the TLC configuration, if there is one.
     pub configuration: Option<String>,
+    /// The invariants and liveness arguments that the search has found.
+    pub proof: StoredProof,
     /// The theorems that have obligations, in proof tree order, and the auxiliary lemmas outside them.
     pub theorems: Vec<Theorem>,
 }
@@ -181,6 +184,7 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         encoding: ENCODING.to_owned(),
         rlimit: solving.rlimit,
         configuration: configuration_name(run),
+        proof: proof.stored.clone(),
         theorems,
     };
     let jobs = conditions.into_iter().map(|(idx, job)| (tree.obligations[idx].id.clone(), job)).collect();

@@ -27,6 +27,16 @@ use crate::obligation::{
 use crate::program::Program;
 use crate::rewrite::typing;
 
+/// The formulas of an induction over steps.
+#[derive(Clone, Copy)]
+pub(crate) struct Induction<'a> {
+    /// The conjuncts that are proved and assumed.
+    pub(crate) conjuncts: &'a [Leaf],
+    /// The conjuncts of the theorem, if there is one. The steps must be well defined as far as they influence it,
+    /// and must not be vacuous.
+    pub(crate) property: Option<&'a [Leaf]>,
+}
+
 /// Builds the alternative that proves an invariant, given as conjuncts, by initiation and consecution.
 pub(crate) fn prove_by_induction(
     program: &Program,
@@ -35,8 +45,9 @@ pub(crate) fn prove_by_induction(
     index: usize,
     node: NodeId,
     specification: &Specification,
-    leaves: &[Leaf],
+    induction: Induction<'_>,
 ) -> Alternative {
+    let Induction { conjuncts: leaves, property } = induction;
     let fact = &program.module.facts[index];
     let mut pre_state: Vec<Hypothesis> = leaves
         .iter()
@@ -69,11 +80,11 @@ pub(crate) fn prove_by_induction(
         .map(|(action, subscript)| branches_with_stuttering(program, action, subscript))
         .collect();
     let mut read = BTreeSet::new();
-    for leaf in leaves {
+    for leaf in property.unwrap_or_default() {
         expr::reads(program, &leaf.raw, Time::Now, &mut read);
     }
     let conditions = StepConditions::new(program, out, index, specification, &read);
-    let needs_steps = !is_tautology(program, leaves);
+    let needs_steps = property.is_some_and(|property| !is_tautology(program, property));
     let mut of_conditions = Vec::new();
 
     let constants = library.constant_facts(program, |_| tier::FACTS);
@@ -124,7 +135,7 @@ pub(crate) fn prove_by_induction(
                 of_conditions.extend(conditions.step(out, branch_node, &context));
             }
             out.common_dependencies.clear();
-            if branch.name != STUTTER {
+            if !branch.is_stuttering_step && property.is_some() {
                 super::vacuity::check_action(
                     program,
                     out,
@@ -186,7 +197,7 @@ pub(super) fn for_each_initial_branch(
 }
 
 /// The name of the stuttering branch, which leaves the subscript unchanged.
-pub(super) const STUTTER: &str = "stutter";
+const STUTTER: &str = "stutter";
 
 /// Returns the branches of `[action]_subscript`, including stuttering.
 pub(super) fn branches_with_stuttering(program: &Program, action: &Expr, subscript: &Expr) -> Vec<Branch> {
@@ -201,6 +212,7 @@ fn stuttering_branches(program: &Program, subscript: &Expr) -> Vec<Branch> {
     let mut branches = branches(program, &unchanged);
     for branch in &mut branches {
         STUTTER.clone_into(&mut branch.name);
+        branch.is_stuttering_step = true;
     }
     branches
 }

@@ -7,15 +7,15 @@
 //! identifies a formula up to alpha-equivalence. A *tier* is the relevance rank of a hypothesis; the solver
 //! gets the lowest tiers first.
 
-use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, OnceLock};
 
 use lang::typed::{Binder, Expr, ExprKind, FactKind, Form, OperatorId, Proof, Quantifier, Time};
 
 use super::Specification;
 use super::goal::{Leaf, conjunct_keys, split_into_leaves};
 use crate::action::{NextValue, Step};
-use crate::alpha::Key;
+use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::{DerivedInvariant, Hypothesis, Role, Source};
 use crate::program::{Equation, Program};
@@ -33,11 +33,11 @@ const MAX_KNOWN: usize = 64;
 /// The label prefix of hypotheses that are inferred auxiliary invariants.
 pub const FOUND: &str = "found";
 
-/// The facts that precede the current theorem.
+/// The facts that the current derivation may assume.
 #[derive(Debug, Default)]
 pub(crate) struct FactLibrary {
-    formulas: Vec<LibraryFact>,
-    invariants: Vec<KnownInvariant>,
+    formulas: Vec<Arc<LibraryFact>>,
+    invariants: Vec<Arc<KnownInvariant>>,
     /// All invariants that were ever added, including those that were rolled back.
     pub(super) history: Vec<DerivedInvariant>,
     refinements: Vec<KnownRefinement>,
@@ -58,13 +58,13 @@ struct LibraryFact {
     /// The conclusion, not rewritten.
     conclusion: Expr,
     /// The rewritten conclusion and the keys of its conjuncts, computed on first use.
-    concluded: OnceCell<(Expr, Vec<Key>)>,
+    concluded: OnceLock<(Expr, Vec<Key>)>,
     /// The whole fact, rewritten.
     whole: Expr,
     assumed: bool,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct KnownInvariant {
     name: String,
     /// The dependencies of the invariant. For a theorem of this module, only that theorem.
@@ -76,7 +76,7 @@ struct KnownInvariant {
 }
 
 /// A known refinement: one specification implies another.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct KnownRefinement {
     from: Key,
     to: Key,
@@ -86,7 +86,89 @@ struct KnownRefinement {
 /// Maps the key of each available conjunct to its dependencies.
 pub(crate) type AvailableFacts = BTreeMap<Key, Vec<Source>>;
 
+/// The lengths of the lists of a library.
+#[derive(Clone, Copy)]
+pub(super) struct LibrarySize {
+    formulas: usize,
+    invariants: usize,
+    refinements: usize,
+    liveness_lemmas: usize,
+}
+
 impl FactLibrary {
+    pub(super) fn size(&self) -> LibrarySize {
+        LibrarySize {
+            formulas: self.formulas.len(),
+            invariants: self.invariants.len(),
+            refinements: self.refinements.len(),
+            liveness_lemmas: self.liveness_lemmas.len(),
+        }
+    }
+
+    /// Removes and returns everything that was added since the library had this size.
+    pub(super) fn split_off(&mut self, size: LibrarySize) -> Self {
+        Self {
+            formulas: self.formulas.split_off(size.formulas),
+            invariants: self.invariants.split_off(size.invariants),
+            history: Vec::new(),
+            refinements: self.refinements.split_off(size.refinements),
+            liveness_lemmas: self.liveness_lemmas.split_off(size.liveness_lemmas),
+        }
+    }
+
+    /// A library of the facts without temporal operators whose index passes a test.
+    pub(super) fn select_formulas(&self, is_wanted: impl Fn(usize) -> bool) -> Self {
+        let formulas = self.formulas.iter().filter(|formula| is_wanted(formula.fact)).cloned().collect();
+        Self { formulas, ..Self::default() }
+    }
+
+    /// Orders the facts without temporal operators as the module does, after the implicit assumptions.
+    pub(super) fn sort_formulas(&mut self, n_written: usize) {
+        self.formulas.sort_by_key(|formula| (formula.fact < n_written, formula.fact));
+    }
+
+    /// Adds the facts of another library. Two derivations may both have inherited an invariant, or proved an
+    /// auxiliary one; the second copy is left out, since labels must be unique.
+    pub(super) fn extend(&mut self, other: &Self) {
+        self.formulas.extend(other.formulas.iter().cloned());
+        self.refinements.extend(other.refinements.iter().cloned());
+        self.liveness_lemmas.extend(other.liveness_lemmas.iter().cloned());
+
+        let n_known = self.invariants.len();
+        for new in &other.invariants {
+            let is_of_theorem = matches!(new.sources[..], [Source::Fact(_)]);
+            let known = self.invariants[..if is_of_theorem { 0 } else { n_known }].iter();
+            let namesakes = known.filter(|it| it.name == new.name && it.specification == new.specification);
+            let taken: BTreeSet<&str> = namesakes.flat_map(|it| &it.leaves).map(|it| &*it.name).collect();
+
+            let mut new = Arc::clone(new);
+            if new.leaves.iter().any(|leaf| taken.contains(&*leaf.name)) {
+                let rest = Arc::make_mut(&mut new);
+                rest.leaves.retain(|leaf| !taken.contains(&*leaf.name));
+                rest.statement = None;
+            }
+            if !new.leaves.is_empty() {
+                self.invariants.push(new);
+            }
+        }
+    }
+
+    /// Whether each of these conjuncts is a known invariant of the specification, and some is an auxiliary one.
+    pub(super) fn has_auxiliary(&self, specification: &Specification, conjuncts: &[Leaf]) -> bool {
+        let keys = |is_wanted: fn(&&KnownInvariant) -> bool| -> BTreeSet<Key> {
+            let known = self.visible_invariants(specification).filter(is_wanted);
+            known.flat_map(|it| &it.leaves).map(|leaf| key(&leaf.formula)).collect()
+        };
+        let auxiliary = keys(|known| known.statement.is_none());
+        if auxiliary.is_empty() {
+            return false;
+        }
+
+        let nontrivial = conjuncts.iter().filter(|leaf| !expr::is_bool(&leaf.formula, true));
+        let wanted: BTreeSet<Key> = nontrivial.map(|leaf| key(&leaf.formula)).collect();
+        !wanted.is_disjoint(&auxiliary) && wanted.is_subset(&keys(|_| true))
+    }
+
     /// Adds a fact without temporal operators.
     pub(crate) fn add_formula(&mut self, program: &Program, index: usize) {
         let fact = &program.module.facts[index];
@@ -112,24 +194,25 @@ impl FactLibrary {
         let is_constant = is_constant(program, &whole);
         let is_of_step = expr::mentions_next(program, &whole);
         let fact = index;
-        self.formulas.push(LibraryFact {
+        self.formulas.push(Arc::new(LibraryFact {
             fact,
             premise,
             premise_keys,
             is_constant,
             is_action: is_of_step,
             conclusion,
-            concluded: OnceCell::new(),
+            concluded: OnceLock::new(),
             whole,
             assumed,
-        });
+        }));
     }
 
     /// Adds the state constraints `[]P` of a specification as invariants, unless they are already present.
     pub(crate) fn add_state_constraints(&mut self, program: &Program, specification: &Specification) {
         let Some(first) = specification.always.first() else { return };
-        let is_constraint =
-            |known: &KnownInvariant| known.sources.is_empty() && known.specification == specification.key;
+        let is_constraint = |known: &Arc<KnownInvariant>| {
+            known.sources.is_empty() && known.specification == specification.key
+        };
         if !self.invariants.iter().any(is_constraint) {
             let all = expr::and(specification.always.iter().cloned(), first.span);
             self.add_invariant_with_sources(program, ALWAYS, Vec::new(), &specification.key, &all);
@@ -143,13 +226,13 @@ impl FactLibrary {
         }
 
         let name = FOUND.to_owned();
-        self.invariants.push(KnownInvariant {
+        self.invariants.push(Arc::new(KnownInvariant {
             name,
             sources,
             specification: specification.clone(),
             statement: None,
             leaves,
-        });
+        }));
     }
 
     /// Returns a checkpoint in the list of invariants, for [`Self::roll_back`].
@@ -193,13 +276,13 @@ impl FactLibrary {
 
         let leaves = split_into_leaves(program, invariant);
         let (name, specification) = (name.to_owned(), specification.clone());
-        self.invariants.push(KnownInvariant {
+        self.invariants.push(Arc::new(KnownInvariant {
             name,
             sources,
             specification,
             statement: Some(invariant.clone()),
             leaves,
-        });
+        }));
     }
 
     fn record(&mut self, name: &str, formula: &Expr, specification: &Key, sources: &[Source]) {
@@ -268,7 +351,7 @@ impl FactLibrary {
             let is_inherited = unrestricted.as_ref().is_some_and(|keys| keys.contains(&known.specification));
             own.contains(&known.specification) || (is_inherited && !known.sources.is_empty())
         };
-        self.invariants[mark..].iter().filter(is_of_specification)
+        self.invariants[mark..].iter().map(Arc::as_ref).filter(is_of_specification)
     }
 
     /// Returns the invariants of the specification as hypotheses about the current state.
@@ -356,7 +439,7 @@ impl FactLibrary {
                 step.is_some() && formula.is_action && formula.whole.n_nodes() > MAX_ACTION_LEMMA_SIZE;
             !formula.is_constant && !is_long
         };
-        for formula in self.formulas.iter().filter(is_useful) {
+        for formula in self.formulas.iter().map(Arc::as_ref).filter(is_useful) {
             let of_step = step.filter(|_| formula.is_action);
             let (stated, sources) = match (discharge_premises(&formula.premise_keys, &available), of_step) {
                 (_, Some(step)) => {

@@ -11,11 +11,32 @@ use lang::typed::{
 };
 
 use super::counted_sets::counted_constant_sets;
+use super::{Decomposition, Leaf};
 use crate::expr;
 
 /// The module with finiteness assumptions appended to its facts; `None` if there are none.
 pub fn with_finiteness(module: &Module) -> Option<Module> {
     assume_finite(module, counted_constant_sets(module))
+}
+
+impl Decomposition {
+    /// The constant sets whose members would be counted if these formulas were a theorem.
+    pub fn sets_counted_by(&self, conjuncts: &[Leaf]) -> Vec<ConstantId> {
+        let may_count = |node: &Expr| match node.kind {
+            ExprKind::Apply(operator, ..) => self.program.module.operators[operator].recursive,
+            _ => matches!(node.kind, ExprKind::Cardinality(_) | ExprKind::IsFinite(_)),
+        };
+        let formulas = || conjuncts.iter().map(|leaf| &leaf.raw);
+        if !expr::any_reachable(&self.program.module, formulas(), may_count) {
+            return Vec::new();
+        }
+
+        let mut module = self.program.module_with_locals();
+        let theorem = module.facts.iter().find(|fact| fact.kind == FactKind::Theorem).cloned();
+        let stated = |fact: Fact| Fact { statement: expr::and(formulas().cloned(), fact.span), ..fact };
+        module.facts.extend(theorem.map(stated));
+        counted_constant_sets(&module)
+    }
 }
 
 /// The module with the assumption that each of these constants is finite, unless an assumption or theorem

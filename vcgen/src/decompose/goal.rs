@@ -33,17 +33,25 @@ const MAX_GROWTH: i128 = 2;
 
 /// One conjunct of a formula, wrapped in its enclosing quantifiers and premises.
 #[derive(Clone, Debug)]
-pub(crate) struct Leaf {
+pub struct Leaf {
     /// The name of the innermost enclosing operator and the position in it, such as `MsgInv1b.3`.
-    pub(crate) name: String,
+    pub name: String,
     /// The formula, not rewritten.
-    pub(crate) raw: Expr,
+    pub raw: Expr,
     /// The rewritten formula.
-    pub(crate) formula: Expr,
+    pub formula: Expr,
     /// The location of the conjunct itself.
-    pub(crate) span: Span,
+    pub span: Span,
     /// The rewriting steps that were applied to the formula; empty unless derivations (trails) are recorded.
     pub(crate) trail: Vec<Move>,
+}
+
+impl Leaf {
+    /// The same conjunct under another name.
+    #[must_use]
+    pub fn named(self, name: &str) -> Self {
+        Self { name: name.to_owned(), ..self }
+    }
 }
 
 /// Splits a formula into leaves, through definitions, `\A` and `=>`. Names are unique.

@@ -122,38 +122,33 @@ pub(super) fn abstract_hypotheses(
     AbstractInvariants { hypotheses, written }
 }
 
-/// Selects those of `theorems` that state a refinement whose abstract specification has an invariant theorem,
-/// or suggests an invariant.
-pub fn refinements_with_abstract_invariants(
-    decomposition: &Decomposition,
-    theorems: &BTreeSet<usize>,
-) -> BTreeSet<usize> {
-    // Work on a copy, so that fresh variables do not leak into the decomposition.
-    let program = &decomposition.program.clone();
-    let inherited = program.module.inherited.iter().filter(|fact| fact.kind == FactKind::Theorem);
-    let inherited = inherited
-        .filter_map(|fact| classify_theorem(program, &program.unfold(fact.operator, &[], Time::Now)).ok());
-    let known: Vec<Key> = inherited
-        .filter_map(|property| match property {
-            Property::Invariant { specification, .. } => Some(specification.key),
-            _ => None,
-        })
-        .collect();
-    let has_image = |property: &Property| match property {
-        Property::Refinement { conclusion, simulated, .. } => {
-            conclusion.as_ref().is_some_and(|to| known.contains(to))
-                || super::refinement::singletons::at_most_one_member(program, simulated).is_some()
-        }
-        Property::Invariant { .. } | Property::Formula(_) | Property::Liveness(_) | Property::Several(_) => {
-            false
-        }
-    };
-    let is_wanted = |index: &usize| match classify_theorem(program, &program.module.facts[*index].statement) {
-        Ok(Property::Several(claims)) => claims.iter().any(has_image),
-        Ok(property) => has_image(&property),
-        Err(_) => false,
-    };
-    theorems.iter().copied().filter(is_wanted).collect()
+impl Decomposition {
+    /// Whether a theorem states a refinement whose abstract specification has an invariant theorem, or suggests an
+    /// invariant.
+    pub fn has_abstract_invariants(&self, fact: usize) -> bool {
+        let program = &self.program;
+        let inherited = program.module.inherited.iter().filter(|fact| fact.kind == FactKind::Theorem);
+        let inherited = inherited.filter_map(|fact| {
+            classify_theorem(program, &program.unfold(fact.operator, &[], Time::Now)).ok()
+        });
+        let known: Vec<Key> = inherited
+            .filter_map(|property| match property {
+                Property::Invariant { specification, .. } => Some(specification.key),
+                _ => None,
+            })
+            .collect();
+        let has_image = |property: &Property| match property {
+            Property::Refinement { conclusion, simulated, .. } => {
+                conclusion.as_ref().is_some_and(|to| known.contains(to))
+                    || super::refinement::singletons::at_most_one_member(program, simulated).is_some()
+            }
+            Property::Invariant { .. }
+            | Property::Formula(_)
+            | Property::Liveness(_)
+            | Property::Several(_) => false,
+        };
+        super::subject::properties_of(program, fact).iter().any(has_image)
+    }
 }
 
 /// The statement that the specification `from` implies the specification `to`.

@@ -7,7 +7,7 @@
 //!
 //! A *violation* is the set of facts about such a hypothetical behavior. The *premises* of a proof are the
 //! formulas about states or steps that its rules require. Decomposition does not search for proofs. The first
-//! decomposition only lists the [`Goal`]s; the crate `liveness` proposes a proof for each, and [`Guidance`]
+//! decomposition only lists the [`Goal`]s; the crate `liveness` proposes a proof for each, and [`Approach`]
 //! passes it to the next decomposition.
 //!
 //! Invariant: a theorem has an error (its `rejection`), and so is not proved, unless each of its goals has a
@@ -21,6 +21,7 @@ mod violation;
 mod wording;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use lang::diag::Diagnostic;
 use lang::source::Span;
@@ -32,7 +33,7 @@ use super::errors::DecomposeError;
 use super::facts::FactLibrary;
 use super::property::{Property, is_temporal, unfold_temporal};
 use super::tree_builder::TreeBuilder;
-use super::{Guidance, Specification};
+use super::{Approach, Specification};
 use crate::alpha::{Key, key};
 use crate::expr;
 use crate::obligation::{NodeId, ObligationIdx, TheoremPlan};
@@ -64,6 +65,8 @@ pub struct Goal {
     pub constraints: Vec<Expr>,
     /// The invariants that premises may use.
     pub invariants: Vec<Expr>,
+    /// The proof that was proposed for it, if any.
+    pub proof: Option<Arc<Proof>>,
     /// The premises and the wording of its proof, if it has one.
     pub derivation: Option<Derivation>,
     /// The obligations that the specification is well defined as far as the premises depend on it.
@@ -90,7 +93,7 @@ pub(crate) struct Claim {
 }
 
 /// A claim of an earlier theorem.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Lemma {
     fact: usize,
     /// The keys of the conjuncts of its premises.
@@ -147,7 +150,7 @@ pub(super) fn add_to_plan(
     library: &FactLibrary,
     plan: &mut TheoremPlan,
     claims: &[Claim],
-    guidance: &Guidance,
+    approach: &Approach,
 ) {
     let n_before = out.tree.liveness.len();
     for claim in claims {
@@ -180,10 +183,12 @@ pub(super) fn add_to_plan(
                 next,
                 constraints,
                 invariants: library.raw_invariants_of(&claim.specification).collect(),
+                proof: None,
                 derivation: None,
                 common_obligations: Vec::new(),
             };
-            if let Some(proof) = guidance.liveness_proofs.get(&goal.id) {
+            if let Some(proof) = approach.liveness.get(&goal.id.1) {
+                goal.proof = Some(Arc::clone(proof));
                 add_proof(program, out, library, plan.node, &claim.specification, &mut goal, proof);
             }
             out.tree.liveness.push(goal);

@@ -27,7 +27,7 @@ use std::sync::Arc;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Proof, Quantifier, Time};
 
-use super::consecution::{STUTTER, branches_with_stuttering, for_each_initial_branch};
+use super::consecution::{branches_with_stuttering, for_each_initial_branch};
 use super::facts::{FactLibrary, index_available};
 use super::goal::{skolemize, split_into_leaves};
 use super::inheritance::AbstractInvariants;
@@ -138,7 +138,7 @@ pub(crate) fn prove_by_simulation(
             });
         }
         out.common_dependencies.clear();
-        if branch.name != STUTTER && !is_typed {
+        if !branch.is_stuttering_step && !is_typed {
             let (_, guards, _) = branch_context(program, branch, &[]);
             super::vacuity::check_action(program, out, &fact.name, branch, guards, node);
         }

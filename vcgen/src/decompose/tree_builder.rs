@@ -11,12 +11,12 @@ use lang::typed::Expr;
 
 use super::recheck::SplitFormula;
 use super::well_definedness::{DefinedCone, DefinedGuards, VariableTypesCache};
-use crate::budget::{Budget, MAX_PARTS, TooLarge};
 use crate::obligation::{
     Closed, Effort, Hypothesis, Node, NodeId, Obligation, ObligationIdx, ObligationKind, OriginalFormula,
     ProofTree, Source,
 };
 use crate::program::Program;
+use crate::step_limit::{MAX_PARTS, StepLimit, TooLarge};
 use crate::trail::{Move, Trail};
 
 /// Builds the proof tree, and gives every node a unique path.
@@ -26,7 +26,7 @@ pub(crate) struct TreeBuilder {
     /// The formulas that were split into cases; `None` unless rechecks are requested.
     pub(crate) split_formulas: Option<Vec<SplitFormula>>,
     /// The work budget, which limits the size of each obligation.
-    pub(crate) budget: Arc<Budget>,
+    pub(crate) budget: Arc<StepLimit>,
     /// The variable types of each specification.
     pub(super) specifications: VariableTypesCache,
     /// The branches whose guards are proved to be well defined.
@@ -90,6 +90,11 @@ impl TreeBuilder {
                 *known = (*known).max(worth);
             }
         }
+    }
+
+    /// Lets the next derivation use the paths of earlier ones. Only one derivation of a theorem is reported.
+    pub(crate) fn forget_paths(&mut self) {
+        self.paths.clear();
     }
 
     /// Adds a node without a parent.

@@ -51,6 +51,7 @@ pub(crate) use typed_variables::is_error_branch;
 pub(super) use variants::variant_invariants;
 
 /// A theorem whose proof shows that the steps of a specification are well defined within a cone of influence.
+#[derive(Clone, Debug)]
 pub(super) struct DefinedCone {
     specification: Key,
     cone: Cone,

@@ -11,6 +11,7 @@ use std::time::Duration;
 use ::kernel::Solver as _;
 use ::kernel::certificate::Certificate;
 use anyhow::{Context, Result, anyhow, bail};
+use budget::clock::Stopwatch;
 use confirm::budget::default_budget;
 use confirm::outline::outlines;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
@@ -20,7 +21,6 @@ use engine::options::Options;
 use engine::session::Session;
 use engine::stop::{Reason, Stop};
 use engine::verdict::TheoremStatus;
-use solver::clock::Stopwatch;
 
 use crate::commands::confirm::{confirmation, pool};
 

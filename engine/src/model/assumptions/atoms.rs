@@ -13,7 +13,8 @@ use vcgen::expr::{self, is_in, not};
 use super::{CandidateGenerator, GeneralizedConstant, MAX_PAIRWISE, Strength};
 use crate::model::ConfiguredModel;
 use crate::model::backend::Value;
-use crate::scope::sizes::{statements, visit_reachable};
+use crate::scope::sizes::statements;
+use vcgen::expr::visit_reachable;
 
 /// The ways in which TLA+ can say that a value lies outside a variant of the union sort.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,7 +6,8 @@ use lang::typed::{Binder, Expr, ExprKind, Quantifier, mentions_variables};
 use vcgen::expr;
 
 use super::{CandidateGenerator, GeneralizedConstant, Strength};
-use crate::scope::sizes::{statements, visit_reachable};
+use crate::scope::sizes::statements;
+use vcgen::expr::visit_reachable;
 
 impl CandidateGenerator<'_> {
     /// Proposes `\E x \in S : P` for each `CHOOSE x \in S : P` that depends on nothing but constants and the

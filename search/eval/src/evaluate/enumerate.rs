@@ -42,6 +42,9 @@ impl Evaluation<'_> {
     /// All members of a set. It is stuck if they cannot all be enumerated.
     pub(super) fn members(&mut self, set: &LazyValue, span: Span) -> Result<MemberList, Stuck> {
         let tried = self.enumerate(set, span)?;
+        if let MemberList::Vec(listed) = &tried.list {
+            self.evaluator.charge_members(listed.len(), span)?;
+        }
         match tried.missing {
             None => Ok(tried.list),
             Some(why) => stuck(why, span),

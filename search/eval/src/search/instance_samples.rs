@@ -2,8 +2,9 @@
 
 use std::cell::Cell;
 use std::ops::RangeInclusive;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use budget::Budget;
 use lang::sort::Sort;
 use lang::typed::{Expr, Module};
 
@@ -89,8 +90,8 @@ impl InstanceSampler<'_> {
             return None;
         }
         let instance = Instance { integers: MORE_INTEGERS, ..instance.clone() };
-        let until = Instant::now() + self.time;
-        let is_over = || (self.is_over)() || Instant::now() >= until;
+        let until = Budget::new(self.time);
+        let is_over = || (self.is_over)() || until.is_exhausted();
         let task = SearchTask::unchecked(self.steps, &instance);
         let sample = sample_states(task, &self.symmetry(&instance), N_STATES, self.seed, &is_over).ok()?;
         (!sample.states.is_empty()).then_some(SampledInstance { instance, sample })
@@ -98,9 +99,9 @@ impl InstanceSampler<'_> {
 
     /// Samples the instances of the given sizes.
     fn sample_size(&self, sizes: &Sizes, sampled: &mut Vec<SampledInstance>) {
-        let until = Cell::new(Instant::now() + self.time);
+        let until = Cell::new(Budget::new(self.time));
         let mut n_states = N_STATES;
-        let is_over = || (self.is_over)() || Instant::now() >= until.get();
+        let is_over = || (self.is_over)() || until.get().is_exhausted();
         for found in instances_until(self.steps.module(), sizes, &is_over).take(N_INSTANCES) {
             let symmetry = self.symmetry(&found.instance);
             let task = SearchTask::unchecked(self.steps, &found.instance);
@@ -108,7 +109,7 @@ impl InstanceSampler<'_> {
                 Ok(sample) if !sample.states.is_empty() => {
                     if sample.states.len() >= FEW_STATES && n_states == N_STATES {
                         n_states = N_SECONDARY_STATES;
-                        until.set(until.get().min(Instant::now() + SECONDARY_TIME));
+                        until.set(until.get().child(SECONDARY_TIME));
                     }
                     sampled.push(SampledInstance { instance: found.instance, sample });
                 }

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::time::Instant;
 
+use budget::Budget;
 use eval::value::State;
 use lang::typed::Expr;
 use refute::{Gate, StepProblem, StepSolver};
@@ -37,7 +37,8 @@ pub(crate) struct Circuits<'a> {
     explorer: Explorer<'a>,
     typing: &'a [Expr],
     claims: Claims<'a>,
-    deadline: Instant,
+    /// The instances whose circuits are built at the first query: the main one, and a smaller one.
+    pending: [Option<InstanceId>; 2],
     is_over: &'a dyn Fn() -> bool,
 }
 
@@ -47,15 +48,15 @@ impl<'a> Circuits<'a> {
         explorer: Explorer<'a>,
         typing: &'a [Expr],
         claims: Claims<'a>,
-        deadline: Instant,
+        instances: [Option<InstanceId>; 2],
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
-        Self { all: Vec::new(), main: None, explorer, typing, claims, deadline, is_over }
+        Self { all: Vec::new(), main: instances[0], explorer, typing, claims, pending: instances, is_over }
     }
 
     /// Adds the circuit of the main instance, and that of a smaller one unless the first is tiny.
-    pub(crate) fn add_first(&mut self, pool: &Pool<'a>, main: InstanceId, smaller: Option<InstanceId>) {
-        self.main = Some(main);
+    pub(crate) fn add_first(&mut self, pool: &Pool<'a>) {
+        let [Some(main), smaller] = std::mem::take(&mut self.pending) else { return };
         self.add(pool, main);
         if let Some(smaller) = smaller.filter(|_| !self.are_tiny()) {
             self.add(pool, smaller);
@@ -81,7 +82,7 @@ impl<'a> Circuits<'a> {
             is_exhaustive: true,
             max_gates: MAX_GATES,
         };
-        let step = StepSolver::new(&problem, stop.flag(), self.deadline.into(), self.is_over);
+        let step = StepSolver::new(&problem, stop.flag(), Budget::UNLIMITED, self.is_over);
         tracing::debug!(?instance, "{step:?}");
         if !step.is_incomplete() {
             let position = self.all.partition_point(|it| it.step.n_gates() <= step.n_gates());

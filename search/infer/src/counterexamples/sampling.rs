@@ -6,7 +6,9 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
+use budget::Budget;
 use eval::compiled::Generator;
 use eval::dice::Dice;
 use eval::evaluate::{Bounds, Evaluator, Moment, StuckReason};
@@ -30,6 +32,8 @@ const ALL_SUCCESSORS: usize = 48;
 /// A search ends with this many paths, or after this many more states than four times those of its first.
 const MAX_PATHS: usize = 16;
 const STATES_AFTER_FIRST: usize = 1_000;
+/// The average work that a search may do for each state of its budget.
+const MAX_WORK_PER_STATE: Duration = Duration::from_micros(200);
 /// A call of the interpreter counts as this many states.
 const INTERPRETER_COST: usize = 5;
 /// The number of sampled states that supply the values for mutations.
@@ -94,7 +98,12 @@ impl<'a> Sampler<'a> {
     /// Searches all instances for paths, visiting at most `budget` states.
     pub(crate) fn search(&mut self, pool: &mut Pool<'a>, query: Query<'_>, mut budget: usize) -> Vec<Path> {
         let (mut paths, mut spent, instances) = (Vec::new(), 0, pool.weighted_instances());
-        while spent < budget && paths.len() < MAX_PATHS && !self.explorer.stop.is_set() {
+        let work = Budget::new(MAX_WORK_PER_STATE * u32::try_from(budget).unwrap_or(u32::MAX));
+        while spent < budget
+            && paths.len() < MAX_PATHS
+            && !work.is_exhausted()
+            && !self.explorer.stop.is_set()
+        {
             let Some(instance) = self.dice.pick(&instances).copied() else { break };
             let mut trial = self.trial(pool, instance, query);
             let n_interpreted = trial.walker.generator.n_interpreted();
@@ -107,6 +116,18 @@ impl<'a> Sampler<'a> {
         }
         tracing::debug!(n_states = spent, n_paths = paths.len(), "sampled counterexamples");
         paths
+    }
+
+    /// Whether a state property is true in a state.
+    pub(crate) fn holds(
+        &mut self,
+        pool: &mut Pool<'a>,
+        instance: InstanceId,
+        claim: usize,
+        state: &State,
+    ) -> bool {
+        let query = Query { goals: &[], assumed: &[].into(), held: &[] };
+        self.trial(pool, instance, query).false_claim(vec![claim], state).is_none()
     }
 
     /// Answers a query from a given state, and from its successor `after` if that is known. Later searches

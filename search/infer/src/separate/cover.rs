@@ -32,6 +32,7 @@ pub(crate) fn cheapest_cover(
     allowed: &[u64],
     limits: CoverLimits<'_>,
 ) -> Result<Vec<usize>, NoCover> {
+    budget::Work::SearchStep.charge((rows.len() * allowed.len()) as u64);
     let mut counted = Vec::with_capacity(rows.len());
     for row in rows.iter().rev() {
         match row.iter().zip(allowed).map(|(bits, allowed)| (bits & allowed).count_ones()).sum::<u32>() {
@@ -63,6 +64,7 @@ impl CoverSearch<'_> {
         let CoverLimits { costs, n_literals, .. } = self.limits;
         let Some(first) = open.first() else { return self.record_cover(spent) };
         self.n_branches += 1;
+        budget::Work::SearchStep.charge((open.len() + 4 * allowed.len()) as u64);
         let n_affordable = costs.partition_point(|cost| spent + cost < self.cost_bound);
         let allowed = &allowed[..n_affordable.div_ceil(64).min(allowed.len())];
         for (word, bits) in allowed.iter().enumerate() {

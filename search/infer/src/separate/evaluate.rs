@@ -283,6 +283,7 @@ impl StateView<'_, '_> {
 
     #[inline]
     pub(crate) fn value(&mut self, term: Term) -> Val {
+        budget::Work::TermValue.charge(1);
         let CachedValue { stamp, value, depth } = self.evaluator.term_cache[term.index()];
         let now = self.evaluator.stamps[usize::from(depth)];
         if stamp == now {

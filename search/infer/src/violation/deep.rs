@@ -7,9 +7,10 @@
 use std::ops::RangeInclusive;
 use std::panic::resume_unwind;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use engine::stop::Reason;
+use budget::Budget;
+use budget::stop::Reason;
 use eval::instance::{Instance, N_FRESH_IDS, instance_with_fresh_ids, random_instance};
 use eval::search::Swarm;
 use refute::{InstanceScope, InstanceSize};
@@ -88,7 +89,7 @@ impl Explorer<'_> {
         let short = FIRST_ROUND_TIME * round * round;
         let long = short * N_RANDOM_INSTANCES;
         let on_drawn = |number: u32| {
-            let (seed, until) = (self.options.seed.wrapping_add(number.into()), Instant::now() + short);
+            let (seed, until) = (self.options.seed.wrapping_add(number.into()), Budget::new(short));
             let instance = random_instance(self.module, seed, &|| self.is_past(until))
                 .filter(|sampled| sampled.has_distinct_model_values(self.module))?;
             self.search_by_walks(&mut Swarm::new(self.task(&instance), seed), MANY_STATES, short)
@@ -114,7 +115,7 @@ impl Explorer<'_> {
     }
 
     fn instance_with_supply(&self, size: u32) -> Option<Instance> {
-        let until = Instant::now() + FIRST_ROUND_TIME * N_RANDOM_INSTANCES;
+        let until = Budget::new(FIRST_ROUND_TIME * N_RANDOM_INSTANCES);
         instance_with_fresh_ids(self.module, size, &|| self.is_past(until))
     }
 }

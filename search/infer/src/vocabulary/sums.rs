@@ -10,7 +10,7 @@ use vcgen::expr::{bool, equal};
 use crate::expr::{fresh_name, global_names, local_expr};
 
 /// The definition of the operator as TLA+.
-pub(crate) fn sum_definition(module: &Module, name: &str) -> String {
+pub fn sum_definition(module: &Module, name: &str) -> String {
     let mut taken = global_names(module);
     let [f, set, x] = ["f", "S", "x"].map(|name| fresh_name(&mut taken, name));
     format!(

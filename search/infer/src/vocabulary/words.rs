@@ -10,12 +10,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use engine::scope::sizes::visit_reachable;
 use eval::successors::Reads;
 use indexmap::IndexMap;
 use lang::print_typed::{expr as print, expr_naming};
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind as K, LocalId, Module, Quantifier, Symbol, Time};
+use vcgen::expr::visit_reachable;
 use vcgen::expr::{any, conjuncts, free_locals, is_in, map_children, quantifier};
 
 use super::flow::{FlowFacts, MAX_PARTS, Occurrence};

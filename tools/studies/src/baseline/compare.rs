@@ -376,7 +376,14 @@ mod tests {
         let (name, by) = ("T".to_owned(), "direct".to_owned());
         let theorem = Theorem { name, rule: by, is_helper: false, entries: entries.collect() };
         let (solver, encoding) = ("Z3".to_owned(), "e".to_owned());
-        Baseline { solver, encoding, rlimit: None, configuration: None, theorems: vec![theorem] }
+        Baseline {
+            solver,
+            encoding,
+            rlimit: None,
+            configuration: None,
+            proof: engine::search::stored::StoredProof::default(),
+            theorems: vec![theorem],
+        }
     }
 
     /// The findings for a change, and the exit code of the check.

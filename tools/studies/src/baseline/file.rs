@@ -12,6 +12,8 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
 use engine::cache::folder;
+use engine::search::stored::StoredProof;
+use serde::de::DeserializeOwned;
 use thiserror::Error;
 
 use super::{Baseline, Cost, Entry, FormulaKey, ProofMethod, Theorem};
@@ -75,7 +77,7 @@ pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
 
 /// Prints a baseline. All its medians must be known.
 pub fn print(baseline: &Baseline) -> String {
-    let Baseline { solver, encoding, rlimit, configuration, theorems } = baseline;
+    let Baseline { solver, encoding, rlimit, configuration, proof, theorems } = baseline;
     let mut out = format!("{MAGIC} {VERSION}\n{HEADER_COMMENT}solver {solver}\nencoding {encoding}\n");
     if let Some(rlimit) = rlimit {
         let _ = writeln!(out, "rlimit {rlimit}");
@@ -83,6 +85,7 @@ pub fn print(baseline: &Baseline) -> String {
     if let Some(name) = configuration {
         let _ = writeln!(out, "configuration {name}");
     }
+    print_proof(&mut out, proof);
     for Theorem { name, rule: by, is_helper, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
         let mut action_name = "";
@@ -97,6 +100,28 @@ pub fn print(baseline: &Baseline) -> String {
     let _ = writeln!(out, "\n{END}");
     out
 }
+
+/// Prints a line for the settings of a stored proof, and one for each step.
+fn print_proof(out: &mut String, proof: &StoredProof) {
+    if proof.is_empty() {
+        return;
+    }
+
+    let settings = StoredProof { steps: Vec::new(), ..proof.clone() };
+    let _ = writeln!(out, "\n{PROOF} {}", serde_json::to_string(&settings).unwrap_or_default());
+    for step in &proof.steps {
+        let _ = writeln!(out, "{STEP} {}", serde_json::to_string(step).unwrap_or_default());
+    }
+}
+
+fn parse_json<T: DeserializeOwned>((number, text): (usize, &str)) -> Result<T, BaselineSyntaxError> {
+    serde_json::from_str(text)
+        .map_err(|error| syntax_error(number, &format!("the stored proof is malformed: {error}")))
+}
+
+/// The keywords that start a stored proof and each of its steps.
+const PROOF: &str = "proof";
+const STEP: &str = "step";
 
 /// The keywords that start a theorem and an auxiliary lemma.
 const THEOREM: &str = "theorem";
@@ -144,6 +169,7 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         encoding: String::new(),
         rlimit: None,
         configuration: None,
+        proof: StoredProof::default(),
         theorems: Vec::new(),
     };
     let mut field = |name: &str| {
@@ -160,6 +186,13 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         );
     }
     baseline.configuration = field("configuration").map(|(_, name)| name.to_owned());
+    if let Some(settings) = field(PROOF) {
+        baseline.proof = parse_json(settings)?;
+        while let Some(step) = field(STEP) {
+            baseline.proof.steps.push(parse_json(step)?);
+        }
+    }
+
     let mut action_name = String::new();
     let mut ids = BTreeSet::new();
     for (number, line) in lines {
@@ -295,6 +328,7 @@ mod tests {
         };
         Baseline {
             configuration: Some("Small.cfg".to_owned()),
+            proof: StoredProof::default(),
             solver: "Z3 1.2 (own)".to_owned(),
             encoding: "ef01".to_owned(),
             rlimit: Some(7),

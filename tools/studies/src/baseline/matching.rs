@@ -90,7 +90,8 @@ fn match_theorem<'a>(old: &'a Theorem, new: &'a Theorem, ids: &BTreeSet<&str>, o
         let name = common_path(entries);
         let before = unpaired.take_old(|entry| entry.formula_key.as_ref() == Some(*about));
         let Some(successor) = successor else {
-            if old.rule != new.rule && is_proved_by_new_rule(about, &new_groups) {
+            if is_auxiliary(&name, old) || (old.rule != new.rule && is_proved_by_new_rule(about, &new_groups))
+            {
                 out.dropped.extend(before);
             } else {
                 *out.gone.entry(shortest_removed_prefix(&name, ids)).or_default() += entries.len();
@@ -107,6 +108,12 @@ fn match_theorem<'a>(old: &'a Theorem, new: &'a Theorem, ids: &BTreeSet<&str>, o
     }
     out.dropped.append(&mut unpaired.old);
     out.added.append(&mut unpaired.new);
+}
+
+/// Whether a path belongs to auxiliary invariants, which the prover chooses.
+fn is_auxiliary(path: &str, theorem: &Theorem) -> bool {
+    let segment = path.strip_prefix(&theorem.name).and_then(|rest| rest.split('.').nth(1));
+    segment.is_some_and(|it| it.trim_end_matches(|c: char| c.is_ascii_digit()) == vcgen::decompose::FOUND)
 }
 
 /// The obligations that are not yet paired.
@@ -262,6 +269,7 @@ mod tests {
             encoding: String::new(),
             rlimit: None,
             configuration: None,
+            proof: engine::search::stored::StoredProof::default(),
             theorems: vec![theorem],
         }
     }

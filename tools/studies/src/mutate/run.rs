@@ -24,6 +24,7 @@ use engine::exit::ExitStatus;
 use engine::load::LoadedModule;
 use engine::model::ConfiguredModel;
 use engine::resources::StageTimes;
+use engine::search::stored::StoredProof;
 use engine::select::Selection;
 use engine::verdict::ObligationVerdict;
 use indexmap::IndexSet;
@@ -123,6 +124,8 @@ struct MutantInputs {
     table: ResultTable,
     sources: SourceMap,
     model: Option<ConfiguredModel>,
+    /// The invariants and liveness arguments with which the spec is proved.
+    stored: StoredProof,
     /// The root, then the modules that it refers to.
     modules: Vec<ast::Module>,
 }
@@ -142,14 +145,15 @@ pub fn prepare_target(
     options: &MutationOptions<'_>,
 ) -> Result<MutationTarget> {
     let table = ResultTable::default();
-    let inputs = MutantInputs {
+    let mut inputs = MutantInputs {
         file: file.to_owned(),
         table: table.clone(),
         sources: loaded.sources.clone(),
         model: loaded.model.as_ref().map(ConfiguredModel::for_mutant),
+        stored: StoredProof::default(),
         modules: std::iter::once(&loaded.root).chain(&loaded.library).cloned().collect(),
     };
-    let front = driver::front(file, loaded, StageTimes::default(), Until::Obligations);
+    let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
     let record = |worker_idx: usize| -> Box<dyn Backend + Send> {
         Box::new(Recorder { inner: backend(options, worker_idx), table: table.clone() })
     };
@@ -160,7 +164,19 @@ pub fn prepare_target(
         may_retry: false,
         ..options.solving
     };
-    let run = driver::prove(front, &Selection::default(), &solving)?;
+    let prove = |stored: &StoredProof, solving: &Solving<'_>| {
+        let front = Front { stored: Some(stored.clone()), ..front.without_obligations() };
+        driver::prove(front, &Selection::default(), solving)
+    };
+
+    let mut run = prove(&inputs.stored, &solving)?;
+    if exit(&run) == ExitStatus::Undecided {
+        // The mutants get the proof that a search finds for the spec, but no search of their own.
+        let searched = prove(&inputs.stored, &options.solving)?;
+        inputs.stored = searched.proof.map(|proof| proof.stored).unwrap_or_default();
+        run = prove(&inputs.stored, &solving)?;
+    }
+
     let mut subject = MutationTarget { run, mutants: Vec::new(), n_ill_formed: 0, n_duplicates: 0, inputs };
     find_mutants(&mut subject, options);
     Ok(subject)
@@ -210,7 +226,10 @@ fn analyze_mutant(inputs: &MutantInputs, mutant: &Mutant, until: Until) -> Front
     all[user_modules[position]] = changed;
     let root = all.remove(0);
     let loaded = LoadedModule::from_parsed(inputs.sources.clone(), root, all, inputs.model.clone());
-    driver::front(&inputs.file, loaded, StageTimes::default(), until)
+    Front {
+        stored: Some(inputs.stored.clone()),
+        ..driver::front(&inputs.file, loaded, StageTimes::default(), until)
+    }
 }
 
 /// Runs mutants, calling `on_done` from any thread as each finishes. A mutant that was not finished because

@@ -12,7 +12,6 @@
 
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
-use std::rc::Rc;
 use std::sync::Arc;
 
 use lang::typed::{Binder, Expr, LocalId, Time, VariableId};
@@ -31,11 +30,12 @@ use crate::program::Program;
 use crate::well_definedness::{Analysis, Condition, Demand, Shapes, terminations};
 
 /// A proof that the guards of a branch are well defined, which later theorems need not repeat.
+#[derive(Clone, Debug)]
 pub(crate) struct DefinedGuards {
     pub(super) specification: Key,
     branch: String,
     /// The obligations of the proof, and the theorem whose invariant it assumes.
-    pub(super) sources: Vec<Source>,
+    pub(in crate::decompose) sources: Vec<Source>,
 }
 
 /// Generates the well-definedness obligations for the steps of one theorem.
@@ -44,7 +44,7 @@ pub(in crate::decompose) struct StepConditions<'p> {
     /// The index of the theorem.
     index: usize,
     specification: &'p Specification,
-    types: Rc<VariableTypes>,
+    types: Arc<VariableTypes>,
     analysis: Analysis<'p>,
     shapes: OnceCell<Shapes>,
     cone: Cone,

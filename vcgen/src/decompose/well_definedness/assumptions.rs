@@ -13,32 +13,34 @@ use super::open_conditions::OpenConditions;
 use super::prove_open;
 use crate::decompose::facts::FactLibrary;
 use crate::decompose::tree_builder::TreeBuilder;
-use crate::obligation::{ProofTree, Source};
+use crate::obligation::{ObligationIdx, ProofTree, Source};
 use crate::program::Program;
 use crate::rewrite::Known;
 use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
 
 /// The well-definedness obligations of each assumption that has any, by the index of its fact.
+#[derive(Default)]
 pub(crate) struct AssumptionConditions(BTreeMap<usize, Vec<Source>>);
 
 impl AssumptionConditions {
-    /// Adds the obligations. They are tried only if a proof uses their assumption.
-    pub(crate) fn add(program: &Program, out: &mut TreeBuilder) -> Self {
+    /// Adds the obligations of the assumptions from index `first` on. They are tried only if a proof uses their
+    /// assumption.
+    pub(crate) fn add(&mut self, program: &Program, out: &mut TreeBuilder, first: usize) {
         let analysis = Analysis::new(program, BTreeSet::new(), &[]);
         let assumptions =
             program.module.facts.iter().enumerate().filter(|(_, fact)| fact.kind != FactKind::Theorem);
         let (total, partial): (Vec<_>, Vec<_>) = assumptions
             .map(|(index, fact)| (index, analysis.conditions(&fact.statement, Demand::Hypothesis)))
             .partition(|(_, conditions)| conditions.is_empty());
-        let mut sources = BTreeMap::new();
-        if partial.is_empty() {
-            return Self(sources);
+        if partial.iter().all(|(index, _)| *index < first) {
+            return;
         }
+
         let (mut library, shapes) = (FactLibrary::default(), Shapes::of(program));
         for (index, _) in total {
             library.add_formula(program, index);
         }
-        for (index, conditions) in partial {
+        for (index, conditions) in partial.into_iter().filter(|(index, _)| *index >= first) {
             let mut obligations: Vec<_> = terminations(program, &conditions).into_iter().collect();
             let open = OpenConditions::new(program, &shapes, &Known::default(), conditions);
             if !open.is_empty() {
@@ -46,14 +48,18 @@ impl AssumptionConditions {
                 let node = out.add_root(&fact.name, fact.span);
                 obligations.extend(prove_open(program, out, &library, index, node, &open, &[]));
             }
-            sources.insert(index, obligations.into_iter().map(Source::Obligation).collect());
+            self.0.insert(index, obligations.into_iter().map(Source::Obligation).collect());
             library.add_formula(program, index);
         }
-        Self(sources)
     }
 
-    /// Makes every use of an assumption depend on its obligations.
-    pub(crate) fn attach(&self, tree: &mut ProofTree) {
+    /// Whether the assumption with this index has well-definedness conditions.
+    pub(crate) fn has_conditions(&self, index: usize) -> bool {
+        self.0.contains_key(&index)
+    }
+
+    /// Makes every use of an assumption in these obligations depend on its own obligations.
+    pub(crate) fn attach(&self, tree: &mut ProofTree, users: impl Iterator<Item = ObligationIdx>) {
         if self.0.values().all(Vec::is_empty) {
             return;
         }
@@ -63,7 +69,7 @@ impl AssumptionConditions {
             let further: Vec<Source> = sources.iter().filter_map(of_fact).flatten().cloned().collect();
             sources.extend(further);
         };
-        for idx in tree.obligations.ids().collect::<Vec<_>>() {
+        for idx in users {
             let obligation = &mut tree.obligations[idx];
             if obligation.kind != crate::obligation::ObligationKind::Vacuity {
                 extend(&mut obligation.dependencies);

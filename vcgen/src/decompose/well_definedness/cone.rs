@@ -23,7 +23,7 @@ use crate::program::Program;
 use crate::well_definedness::{Analysis, Demand};
 
 /// A set of variables that is closed under influence.
-#[derive(Clone)]
+#[derive(Clone, Debug)]
 pub(crate) struct Cone(pub(super) BTreeSet<VariableId>);
 
 impl Cone {

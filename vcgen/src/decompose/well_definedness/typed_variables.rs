@@ -9,7 +9,7 @@
 //! A *branch* is one disjunct of an action, as guards and next values.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
+use std::sync::Arc;
 
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
@@ -19,7 +19,7 @@ use super::cone::{Cone, with_always};
 use super::{state_conditions, states_tautology};
 use crate::action::{Branch, branches};
 use crate::alpha::Key;
-use crate::decompose::consecution::{STUTTER, branches_with_stuttering};
+use crate::decompose::consecution::branches_with_stuttering;
 use crate::decompose::property::Property;
 use crate::decompose::specification::Specification;
 use crate::expr;
@@ -30,20 +30,35 @@ use crate::well_definedness::{Analysis, BranchWalk, Condition, Demand};
 /// A cache of the variable types of each specification.
 #[derive(Default)]
 pub(crate) struct VariableTypesCache {
-    known: Vec<(Key, Rc<VariableTypes>)>,
+    known: Vec<(Key, Arc<VariableTypes>)>,
     /// Warnings about actions that leave a variable unspecified.
     pub(crate) warnings: Vec<Diagnostic>,
 }
 
 impl VariableTypesCache {
-    pub(super) fn types_of(&mut self, program: &Program, specification: &Specification) -> Rc<VariableTypes> {
+    pub(super) fn types_of(
+        &mut self,
+        program: &Program,
+        specification: &Specification,
+    ) -> Arc<VariableTypes> {
         if let Some((_, types)) = self.known.iter().find(|(key, _)| *key == specification.key) {
-            return Rc::clone(types);
+            return Arc::clone(types);
         }
-        let types = Rc::new(VariableTypes::of(program, specification));
+        let types = Arc::new(VariableTypes::of(program, specification));
         self.warnings.extend(types.warnings(program, specification));
-        self.known.push((specification.key.clone(), Rc::clone(&types)));
+        self.known.push((specification.key.clone(), Arc::clone(&types)));
         types
+    }
+
+    /// The cone of influence of some variables.
+    pub(crate) fn slice(
+        &mut self,
+        program: &Program,
+        specification: &Specification,
+        variables: &BTreeSet<VariableId>,
+    ) -> BTreeSet<VariableId> {
+        let types = self.types_of(program, specification);
+        Cone::of(program, variables, &types.steps().collect::<Vec<_>>()).0
     }
 
     /// Returns an error if a theorem, or a guard that it depends on, needs the sort of an untyped variable.
@@ -113,7 +128,7 @@ impl VariableTypes {
         let mut types = Self { initial: initial.collect(), ..Self::default() };
         for (action, subscript) in &specification.next {
             let name = |branch: &Branch| match (&action.kind, branch.name.as_str()) {
-                (_, STUTTER) => "a stuttering step".to_owned(),
+                _ if branch.is_stuttering_step => "a stuttering step".to_owned(),
                 (ExprKind::Apply(operator, _, _), "next") => {
                     format!("`{}`", program.module.operators[*operator].name)
                 }

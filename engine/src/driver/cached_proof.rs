@@ -1,0 +1,52 @@
+//! Keeps the last [`StoredProof`] of each module in the cache, so that a run after an edit starts from it.
+
+use serde::{Deserialize, Serialize};
+
+use super::Front;
+use crate::attempt::Solving;
+use crate::cache::Cache;
+use crate::saved::hash_sources;
+use crate::search::stored::StoredProof;
+use crate::select::Selection;
+
+#[derive(Serialize, Deserialize)]
+struct CachedProof {
+    /// The hash of the sources that it was found for.
+    sources: String,
+    proof: StoredProof,
+}
+
+/// The cache with the name of a module's proof in it, if the run may depend on earlier ones.
+fn place<'a>(front: &Front, selection: &Selection, solving: &Solving<'a>) -> Option<(&'a Cache, String)> {
+    let is_usual = selection.is_everything()
+        && solving.may_redecompose
+        && solving.may_infer
+        && solving.learning.is_some();
+    let cache = solving.cache.filter(|cache| is_usual && front.stored.is_none() && cache.has_hints())?;
+
+    let files: Vec<&str> = front.sources.files.iter().map(|file| file.name.as_str()).collect();
+    let path = std::path::absolute(&front.file).ok()?;
+    let dropped = front.model.as_ref().map(|model| &model.family().dropped);
+    let identity = format!("proof {:?}", (path, &front.ast.name.text, files, dropped, solving.is_strict));
+    Some((cache, blake3::hash(identity.as_bytes()).to_hex().to_string()))
+}
+
+/// The proof that the caller has given, or else the one in the cache.
+pub(super) fn starting_point(front: &Front, selection: &Selection, solving: &Solving<'_>) -> StoredProof {
+    let cached = || {
+        let (cache, name) = place(front, selection, solving)?;
+        let CachedProof { sources, proof } = serde_json::from_str(&cache.report(&name)?).ok()?;
+        Some(StoredProof { is_outdated: sources != hash_sources(&front.sources), ..proof })
+    };
+    front.stored.clone().or_else(cached).unwrap_or_default()
+}
+
+/// Replaces the proof in the cache, unless the run was canceled or has found none.
+pub(super) fn store(front: &Front, selection: &Selection, solving: &Solving<'_>, proof: &StoredProof) {
+    let is_useful = !solving.stop.is_set() && !proof.is_empty();
+    let Some((cache, name)) = place(front, selection, solving).filter(|_| is_useful) else { return };
+    let cached = CachedProof { sources: hash_sources(&front.sources), proof: proof.clone() };
+    if let Ok(text) = serde_json::to_string(&cached) {
+        cache.store_report(&name, &text);
+    }
+}

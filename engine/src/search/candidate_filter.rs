@@ -1,0 +1,106 @@
+//! Filters candidate invariants on finite instances, before any solver query.
+//!
+//! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state
+//! that satisfies all candidates is in no inductive subset. The solver would drop both anyway, at a higher cost.
+
+use std::time::Duration;
+
+use budget::Budget;
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::instance::Instance;
+use eval::specification::SafetySpec;
+use eval::successors::{SpecPlan, Stepper, formulas};
+use eval::value::State;
+use lang::typed::{Expr, Module};
+use refute::{Gate, StepProblem, StepSolver};
+use vcgen::decompose::{Leaf, Subject};
+
+use crate::stop::Stop;
+
+/// The number of states of each instance in which a candidate is evaluated.
+const N_STATES: usize = 60;
+/// The work of all SAT queries about steps, and the conflict budget of each.
+const WORK_FOR_STEPS: Duration = Duration::from_millis(500);
+const CONFLICTS: u64 = 3_000;
+/// The size limit of the circuit for these queries.
+const MAX_GATES: usize = 300_000;
+
+/// The samples of a specification.
+pub(super) struct Filter<'a> {
+    pub(super) module: &'a Module,
+    pub(super) subject: &'a Subject,
+    /// Instances with reachable states, the most typical first.
+    pub(super) samples: Vec<(&'a Instance, Vec<&'a State>)>,
+    pub(super) stop: &'a Stop,
+}
+
+fn is_false(evaluator: &Evaluator<'_>, candidate: &Leaf, state: &State) -> bool {
+    evaluator.formula(&candidate.raw, Moment { now: Some(state), next: None }) == Ok(false)
+}
+
+impl Filter<'_> {
+    /// Removes and returns the candidates that are false in a sampled state.
+    pub(super) fn drop_false(&self, candidates: &mut Vec<Leaf>) -> Vec<Leaf> {
+        let (mut dropped, is_over) = (Vec::new(), || self.stop.is_set());
+        for (instance, states) in &self.samples {
+            let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded).until(&is_over);
+            let some = || states.iter().step_by(states.len().div_ceil(N_STATES).max(1));
+            dropped
+                .extend(candidates.extract_if(.., |it| some().any(|state| is_false(&evaluator, it, state))));
+        }
+        dropped
+    }
+
+    /// Houdini on one instance: removes and returns the candidates that some step falsifies from a state that
+    /// satisfies the `known` invariants, the `types` and all remaining candidates. The evaluator confirms each
+    /// such step.
+    pub(super) fn drop_not_inductive(
+        &self,
+        candidates: &mut Vec<Leaf>,
+        known: &[Leaf],
+        types: &[Leaf],
+    ) -> Vec<Leaf> {
+        let (mut dropped, Some((instance, _))) = (Vec::new(), self.samples.first()) else {
+            return Vec::new();
+        };
+        let spec = SafetySpec { init: self.subject.init.clone(), next: self.subject.next.clone() };
+        let ((_, next), plan) = (formulas(self.module, &spec), SpecPlan::new(self.module, &spec));
+
+        let allowance = Budget::new(WORK_FOR_STEPS);
+        let is_over = || self.stop.is_set() || allowance.is_exhausted();
+        let typing: Vec<Expr> = types.iter().map(|leaf| leaf.raw.clone()).collect();
+        let problem = StepProblem {
+            module: self.module,
+            instance,
+            typing: &typing,
+            next: &next,
+            is_exhaustive: false,
+            max_gates: MAX_GATES,
+        };
+        let mut step = StepSolver::new(&problem, self.stop.flag(), allowance, &is_over);
+
+        let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
+        let stepper = Stepper::new(&plan, instance);
+        while !candidates.is_empty() && !is_over() {
+            let after: Vec<Gate> = candidates.iter().map(|it| step.after(&it.raw)).collect();
+            let mut assumed = vec![step.is_taken(), !step.all(&after)];
+            assumed.extend(candidates.iter().chain(known).map(|it| step.before(&it.raw)));
+            if step.is_incomplete() || step.is_satisfiable(&assumed, CONFLICTS) != Some(true) {
+                break;
+            }
+
+            let Some((before, after)) = step.states() else { break };
+            if candidates.iter().any(|it| is_false(&evaluator, it, &before))
+                || stepper.step_to(&before, &after).is_none()
+            {
+                break;
+            }
+            let n_dropped = dropped.len();
+            dropped.extend(candidates.extract_if(.., |it| is_false(&evaluator, it, &after)));
+            if dropped.len() == n_dropped {
+                break;
+            }
+        }
+        dropped
+    }
+}

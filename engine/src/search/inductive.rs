@@ -1,0 +1,147 @@
+//! Proves auxiliary invariants in groups, and finds the largest inductive subset of some candidates (Houdini).
+//!
+//! A group assumes only goals that are proved, so it is proved as soon as its derivation is complete.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Result;
+use solver::discharge::Round;
+use vcgen::alpha::{Key, key};
+use vcgen::decompose::{DerivationId, InvariantGroup, Leaf, Premises, Subject};
+use vcgen::expr;
+use vcgen::obligation::ObligationIdx;
+
+use super::Search;
+use super::pool::{Assumptions, GoalId, Origin, Progress};
+use crate::event::{Event, Phase};
+use crate::resources::timed;
+
+/// The goal for which auxiliary invariants are proved.
+#[derive(Clone)]
+pub(super) struct Target {
+    pub(super) goal: GoalId,
+    pub(super) subject: Subject,
+    pub(super) assumptions: Assumptions,
+    pub(super) origin: Origin,
+    /// The name of the group, if it is to have a particular one.
+    pub(super) name: Option<String>,
+}
+
+/// The derivation of a group that may not be proved yet.
+pub(super) struct Trial {
+    pub(super) derivation: DerivationId,
+    name: String,
+    pub(super) conjuncts: Vec<Leaf>,
+}
+
+impl Search<'_, '_> {
+    /// A target for each specification of a goal, under its current assumptions.
+    pub(super) fn targets(&mut self, goal: GoalId, origin: Origin) -> Vec<Target> {
+        let assumptions = self.pool.goals[goal].assumptions.clone();
+        let target = |subject| Target { goal, subject, assumptions: assumptions.clone(), origin, name: None };
+        self.pool.subjects(goal).into_iter().map(target).collect()
+    }
+
+    fn group_premises(&mut self, target: &Target) -> Premises {
+        self.pool.premises(target.goal, &(&target.assumptions | self.assumptions.finiteness()), true)
+    }
+
+    /// The conjuncts that are proved, as far as a target may use them.
+    pub(super) fn proved_conjuncts(&mut self, target: &Target) -> BTreeMap<Key, Leaf> {
+        let premises = self.group_premises(target);
+        self.pool.known_conjuncts(&premises, &target.subject.key)
+    }
+
+    /// Removes the candidates that are proved, trivial or repeated.
+    pub(super) fn retain_new(&mut self, target: &Target, candidates: &mut Vec<Leaf>) {
+        let mut seen: BTreeSet<Key> = self.proved_conjuncts(target).into_keys().collect();
+        candidates.retain(|leaf| !expr::is_bool(&leaf.formula, true) && seen.insert(key(&leaf.formula)));
+    }
+
+    /// Derives that some conjuncts are inductive together. Returns `None` if the search is canceled.
+    pub(super) fn derive_group(&mut self, target: &Target, conjuncts: &[Leaf]) -> Option<Trial> {
+        if self.stop.is_set() {
+            return None;
+        }
+        (self.settings.on_event)(Event::Phase(Phase::Strengthen));
+        let conjuncts: Vec<Leaf> = conjuncts.iter().map(|leaf| self.pool.named(leaf.clone())).collect();
+        let is_free = |name: &String| self.pool.groups.iter().all(|it| it.name != *name);
+        let name = target.name.clone().filter(is_free).unwrap_or_else(|| self.pool.next_group_name());
+
+        self.grant_finiteness(&self.pool.decomposition.sets_counted_by(&conjuncts));
+        let premises = self.group_premises(target);
+        let group = InvariantGroup { about: target.subject.position, name: &name, conjuncts: &conjuncts };
+        let decomposition = &mut self.pool.decomposition;
+        let derivation =
+            timed(&mut self.times.decompose, || decomposition.derive_invariants(&group, premises))?;
+        self.pool.progress.insert(derivation, Progress::default());
+        Some(Trial { derivation, name, conjuncts })
+    }
+
+    /// Solves the derivation of a group, and adds the group to the pool if that succeeds. Otherwise returns the
+    /// positions of the conjuncts that have failed: all of them if it `is_thorough`, and else the first ones.
+    pub(super) fn solve_group(
+        &mut self,
+        target: &Target,
+        trial: &Trial,
+        round: Round,
+        is_thorough: bool,
+    ) -> Result<Option<BTreeSet<usize>>> {
+        let id = trial.derivation;
+        let conjuncts = self.pool.derivation(id).plan.alternatives.iter().flat_map(|it| &it.conjuncts);
+        let obligations: Vec<Vec<ObligationIdx>> = conjuncts.map(|it| it.obligations.clone()).collect();
+        let owners = obligations
+            .iter()
+            .enumerate()
+            .flat_map(|(position, own)| own.iter().map(move |idx| (*idx, position)));
+        let owners: BTreeMap<ObligationIdx, usize> = owners.collect();
+
+        self.pool.progress.entry(id).or_default().round = Some(round);
+        let unit = |idx| owners.get(&idx).copied().filter(|_| is_thorough).unwrap_or(usize::MAX);
+        self.attempt_until_failure(id, &self.required_obligations(id), round, &unit)?;
+        if self.judge(id, round)? {
+            self.pool.add_group(
+                id,
+                trial.name.clone(),
+                target.origin,
+                &target.subject,
+                trial.conjuncts.clone(),
+            );
+            return Ok(None);
+        }
+
+        let mut failed: BTreeSet<usize> =
+            self.failed_obligations(id).iter().filter_map(|idx| owners.get(idx)).copied().collect();
+        if failed.is_empty() {
+            // Some proof needs a termination argument or an imported theorem that is not proved.
+            let is_blocked = |position: &usize| {
+                let used = self.pool.dependencies(obligations[*position].iter().copied());
+                !used.inherited.is_empty() || used.obligations.iter().any(|idx| !self.pool.is_proved(*idx))
+            };
+            failed.extend((0..obligations.len()).filter(is_blocked));
+        }
+        Ok(Some(failed))
+    }
+
+    /// Drops candidates until the rest is proved, unless one of the `required` ones is dropped. Returns those
+    /// that were dropped.
+    pub(super) fn prove_inductive_subset(
+        &mut self,
+        target: &Target,
+        mut candidates: Vec<Leaf>,
+        required: &BTreeSet<Key>,
+        round: Round,
+    ) -> Result<Vec<Leaf>> {
+        let mut dropped: Vec<Leaf> = Vec::new();
+        while dropped.iter().all(|leaf| !required.contains(&key(&leaf.formula))) && !candidates.is_empty() {
+            let Some(trial) = self.derive_group(target, &candidates) else { break };
+            let Some(failed) = self.solve_group(target, &trial, round, true)? else { break };
+            tracing::debug!(failed = ?failed.iter().map(|it| &trial.conjuncts[*it].name).collect::<Vec<_>>(), "not inductive");
+            if failed.is_empty() {
+                break;
+            }
+            dropped.extend(failed.into_iter().rev().map(|position| candidates.remove(position)));
+        }
+        Ok(dropped)
+    }
+}

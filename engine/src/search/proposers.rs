@@ -1,0 +1,8 @@
+//! The proposers: each suggests something that might settle a goal. None is trusted; what it suggests becomes
+//! obligations, or is confirmed by the evaluator.
+
+pub(super) mod assumptions;
+pub(super) mod candidates;
+pub(super) mod counterexamples;
+pub(super) mod invariants;
+pub(super) mod liveness;

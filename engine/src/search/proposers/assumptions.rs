@@ -1,0 +1,373 @@
+//! Proposes assumptions about constants: finiteness, and facts read off the configured model.
+//!
+//! The *family* is the set of models that a proof covers: the configured one, with some constants left free.
+//! Each assumption narrows it. A goal that fails is granted the weak ones. It gets a stronger one only if that
+//! excludes a trace that violates it, or as its last resort.
+//!
+//! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Result;
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::instance::Instance;
+use lang::typed::{ConstantId, ExprKind, ImplicitAssumptionKind, Module};
+use solver::discharge::Round;
+use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
+use vcgen::obligation::ObligationKind;
+
+use crate::model::assumptions::{Strength, add_model_assumptions};
+use crate::search::Search;
+use crate::search::pool::{Assumptions, GoalId, Status};
+use crate::search::solve::Effort;
+
+/// The classes of assumptions that may be added, weakest first.
+pub(in crate::search) const STRENGTHS: [Strength; 3] =
+    [Strength::Relations, Strength::Bounds, Strength::Values];
+/// The maximum number of assumptions whose removal is tried.
+const MAX_TRIALS: usize = 6;
+/// Only a proof of fewer resource units is repeated with weaker assumptions.
+const CHEAP: u64 = 5_000_000;
+
+/// The implicit assumptions that have been generated. Their facts have the same indices as in the decomposition.
+pub(in crate::search) struct Offer {
+    /// The typed module with all of them.
+    module: Module,
+    /// The number of facts before them.
+    n_written: usize,
+    /// Those that the module came with.
+    initial: Assumptions,
+    /// Those that any goal may depend on.
+    granted: Assumptions,
+    /// Those of these that auxiliary invariants have asked for.
+    finiteness: Assumptions,
+    /// All up to each strength.
+    by_strength: BTreeMap<Strength, Assumptions>,
+    /// Whether the initial ones may disable an action.
+    may_disable_actions: bool,
+    modules: BTreeMap<Assumptions, Arc<Module>>,
+    /// The position of the consistency check of each set.
+    checks: BTreeMap<Assumptions, usize>,
+}
+
+impl Offer {
+    pub(in crate::search) fn new(module: Module, decomposition: &Decomposition) -> Self {
+        let initial: Assumptions = decomposition.implicit_facts().collect();
+        let checks =
+            (0..decomposition.consistency_checks().len()).map(|position| (initial.clone(), position));
+        Self {
+            may_disable_actions: module.may_disable_actions,
+            module,
+            n_written: decomposition.implicit_facts().start,
+            granted: initial.clone(),
+            finiteness: Assumptions::new(),
+            by_strength: BTreeMap::new(),
+            modules: BTreeMap::new(),
+            checks: checks.collect(),
+            initial,
+        }
+    }
+
+    pub(in crate::search) fn initial(&self) -> &Assumptions {
+        &self.initial
+    }
+
+    pub(in crate::search) fn granted(&self) -> &Assumptions {
+        &self.granted
+    }
+
+    pub(in crate::search) fn finiteness(&self) -> &Assumptions {
+        &self.finiteness
+    }
+
+    /// Whether some of these assumptions may switch off an action, as the values of a configuration do.
+    pub(in crate::search) fn may_disable_actions(&self, assumptions: &Assumptions) -> bool {
+        let is_value = |fact: &usize| {
+            let mut all = self.module.implicit_assumptions.iter();
+            all.any(|it| {
+                it.about == ImplicitAssumptionKind::Value && it.statement == self.module.facts[*fact].name
+            })
+        };
+        self.may_disable_actions || assumptions.difference(&self.initial).any(is_value)
+    }
+
+    /// The weakest strength that includes these assumptions, if they go beyond the initial ones.
+    pub(in crate::search) fn strength_of(&self, assumptions: &Assumptions) -> Option<Strength> {
+        let offered = self.by_strength.values().next_back()?;
+        let mut including = self.by_strength.iter().filter(|(_, all)| (assumptions & offered).is_subset(all));
+        including.next().map(|(strength, _)| *strength).filter(|_| *assumptions != self.initial)
+    }
+
+    /// The typed module with only these implicit assumptions.
+    pub(in crate::search) fn module(&mut self, assumptions: &Assumptions) -> Arc<Module> {
+        if !self.modules.contains_key(assumptions) {
+            let module = self.restricted(self.module.clone(), assumptions);
+            self.modules.insert(assumptions.clone(), Arc::new(module));
+        }
+        Arc::clone(&self.modules[assumptions])
+    }
+
+    /// Replaces the other implicit assumptions of a module by `TRUE`, so that no index changes.
+    pub(in crate::search) fn restricted(&self, mut module: Module, assumptions: &Assumptions) -> Module {
+        for index in (self.n_written..module.facts.len()).filter(|index| !assumptions.contains(index)) {
+            let fact = &mut module.facts[index];
+            fact.statement = vcgen::expr::bool(true, fact.span);
+            module
+                .implicit_assumptions
+                .iter_mut()
+                .filter(|it| it.statement == fact.name)
+                .for_each(|it| it.theorems.clear());
+        }
+        module.may_disable_actions = self.may_disable_actions(assumptions);
+        module
+    }
+
+    /// Whether one of these assumptions is false in an instance.
+    pub(in crate::search) fn excludes(&self, assumptions: &Assumptions, instance: &Instance) -> bool {
+        let evaluator = Evaluator::new(&self.module, instance, Bounds::Bounded);
+        let mut statements = assumptions.iter().map(|fact| &self.module.facts[*fact].statement);
+        statements.any(|statement| evaluator.formula(statement, Moment::default()) == Ok(false))
+    }
+
+    /// The statements of the assumptions beyond the initial ones.
+    pub(in crate::search) fn statements(&self, assumptions: &Assumptions) -> Vec<String> {
+        assumptions.difference(&self.initial).map(|fact| self.module.facts[*fact].name.clone()).collect()
+    }
+
+    fn find(&self, statement: &str) -> Option<usize> {
+        let is_implicit = self.module.implicit_assumptions.iter().any(|it| it.statement == statement);
+        self.module.facts.iter().rposition(|fact| is_implicit && fact.name == statement)
+    }
+}
+
+impl Search<'_, '_> {
+    fn may_assume(&self) -> bool {
+        !self.settings.is_strict && !self.selection.is_sharded()
+    }
+
+    /// All assumptions up to a strength, unless they are contradictory.
+    pub(in crate::search) fn offer(&mut self, strength: Strength) -> Result<Assumptions> {
+        let mut offered = self.assumptions.initial.clone();
+        for next in
+            STRENGTHS.into_iter().filter(|it| *it <= strength && self.may_assume()).collect::<Vec<_>>()
+        {
+            if !self.assumptions.by_strength.contains_key(&next) {
+                let mut module = self.assumptions.module.clone();
+                if let Some(model) = &self.front.model {
+                    add_model_assumptions(&mut module, &model.stopped_by(&self.stop), next);
+                }
+                let module = with_finiteness(&module).unwrap_or(module);
+
+                let stronger = &offered | &self.adopt(module);
+                self.assumptions.by_strength.insert(next, stronger.clone());
+                if next == Strength::Relations && stronger != offered && self.is_contradictory(&stronger)? {
+                    self.assumptions.by_strength.extend(STRENGTHS.map(|it| (it, offered.clone())));
+                }
+            }
+            offered.clone_from(&self.assumptions.by_strength[&next]);
+        }
+
+        if let Some(relations) = self.assumptions.by_strength.get(&Strength::Relations) {
+            self.assumptions.granted.extend(relations);
+        }
+        Ok(offered)
+    }
+
+    /// The assumptions that these constant sets are finite, as far as the module does not state that.
+    pub(in crate::search) fn offer_finiteness(&mut self, sets: &[ConstantId]) -> Assumptions {
+        if !self.may_assume() {
+            return Assumptions::new();
+        }
+        if let Some(module) = assume_finite(&self.assumptions.module, sets.iter().copied()) {
+            self.adopt(module);
+        }
+
+        let is_about_sets = |fact: &usize| {
+            let ExprKind::IsFinite(set) = &self.assumptions.module.facts[*fact].statement.kind else {
+                return false;
+            };
+            matches!(set.kind, ExprKind::Constant(id) if sets.contains(&id))
+        };
+        self.pool.decomposition.implicit_facts().filter(is_about_sets).collect()
+    }
+
+    /// Lets every goal assume that these constant sets are finite, because an auxiliary invariant counts them.
+    pub(in crate::search) fn grant_finiteness(&mut self, sets: &[ConstantId]) {
+        if !sets.is_empty() {
+            let finite = self.offer_finiteness(sets);
+            self.assumptions.finiteness.extend(&finite - &self.assumptions.granted);
+            self.assumptions.granted.extend(finite);
+            self.sessions.finiteness.clone_from(&self.assumptions.finiteness);
+        }
+    }
+
+    /// The assumptions with these statements, and the initial ones; `None` if some cannot be offered
+    /// up to this strength.
+    pub(in crate::search) fn offer_named(
+        &mut self,
+        statements: &[String],
+        strongest: Strength,
+    ) -> Result<Option<Assumptions>> {
+        let find =
+            |offer: &Offer| statements.iter().map(|it| offer.find(it)).collect::<Option<Assumptions>>();
+        for strength in STRENGTHS.into_iter().filter(|it| *it <= strongest) {
+            if find(&self.assumptions).is_none() {
+                self.offer(strength)?;
+                let constants = self.assumptions.module.constants.iter_enumerated();
+                let finite =
+                    constants.filter(|(_, it)| statements.contains(&format!("IsFiniteSet({})", it.name)));
+                self.offer_finiteness(&finite.map(|(id, _)| id).collect::<Vec<_>>());
+            }
+        }
+        Ok(find(&self.assumptions).map(|found| &found | &self.assumptions.initial))
+    }
+
+    /// Adds the new implicit assumptions of an extension of the module to the decomposition. Returns them.
+    fn adopt(&mut self, module: Module) -> Assumptions {
+        let mut added = Assumptions::new();
+        for fact in &module.facts[self.assumptions.module.facts.len()..] {
+            let assumption = module.implicit_assumptions.iter().rfind(|it| it.statement == fact.name);
+            added.extend(
+                assumption.and_then(|it| self.pool.decomposition.add_assumption(&module, fact, it.clone())),
+            );
+        }
+        self.assumptions.module = module;
+        self.assumptions.modules.clear();
+
+        // The termination obligations have new hypotheses.
+        let all = &self.pool.decomposition.tree.obligations;
+        let may_gain = |idx| !added.is_empty() && matches!(all[idx].kind, ObligationKind::Termination { .. });
+        self.pool.attempts.retain(|idx, attempt| attempt.is_proved() || !may_gain(*idx));
+        self.pool.withdrawn.obligations.retain(|idx| !may_gain(*idx));
+        added
+    }
+
+    /// The position of the vacuity check of a set of assumptions.
+    pub(in crate::search) fn consistency_check(&mut self, assumptions: &Assumptions) -> usize {
+        let check = || self.pool.decomposition.check_consistency(assumptions);
+        *self.assumptions.checks.entry(assumptions.clone()).or_insert_with(check)
+    }
+
+    /// Whether the solver derives `FALSE` from the written assumptions and these.
+    pub(in crate::search) fn is_contradictory(&mut self, assumptions: &Assumptions) -> Result<bool> {
+        let position = self.consistency_check(assumptions);
+        let Decomposition { tree, .. } = &self.pool.decomposition;
+        let checks = &tree.vacuity[self.pool.decomposition.consistency_checks()[position].vacuity.clone()];
+        let obligations = checks.iter().map(|check| check.obligation).collect();
+
+        self.attempt_checks(&obligations)?;
+        Ok(obligations.iter().any(|idx| self.pool.is_proved(*idx)))
+    }
+
+    /// Lets a goal that has failed make the weak assumptions.
+    pub(in crate::search) fn grant_relations(&mut self, goal: GoalId) -> Result<()> {
+        self.offer(Strength::Relations)?;
+        self.pool.goals[goal].assumptions.extend(&self.assumptions.granted);
+        Ok(())
+    }
+
+    /// Gives a goal the weakest assumptions that exclude an instance in which it is violated, or records that it
+    /// is false.
+    pub(in crate::search) fn exclude_violation(
+        &mut self,
+        goal: GoalId,
+        id: DerivationId,
+        instance: &Instance,
+    ) -> Result<()> {
+        if self.assumptions.excludes(&self.pool.goals[goal].assumptions, instance) {
+            return Ok(());
+        }
+
+        let mut satisfied = None;
+        for strength in STRENGTHS
+            .into_iter()
+            .filter(|it| *it == Strength::Relations || self.settings.may_redecompose)
+            .collect::<Vec<_>>()
+        {
+            let offered = self.offer(strength)?;
+            if self.assumptions.excludes(&offered, instance) {
+                let known = &mut self.pool.goals[goal];
+                known.assumptions.extend(offered);
+                (known.next_task, known.is_not_inductive) = (1, false);
+                break;
+            }
+            satisfied = Some(offered);
+        }
+
+        let known = &mut self.pool.goals[goal];
+        known.is_false = !self.assumptions.excludes(&known.assumptions, instance);
+        if let Some(satisfied) = satisfied {
+            known.violated = Some((known.violated.as_ref().map_or(id, |(first, _)| *first), satisfied));
+        }
+        Ok(())
+    }
+
+    /// Derives a goal with all assumptions that are true of the configured model. They exclude degenerate
+    /// instances and make arithmetic linear, which leaves easy queries. Inference may do `allowance` more work.
+    pub(in crate::search) fn prove_for_narrowest_family(
+        &mut self,
+        goal: GoalId,
+        allowance: Duration,
+    ) -> Result<()> {
+        let (own, all) = (self.pool.goals[goal].assumptions.clone(), self.offer(Strength::Values)?);
+        if all.is_subset(&own) {
+            return Ok(());
+        }
+
+        let all = &own | &all;
+        self.pool.goals[goal].assumptions.clone_from(&all);
+        let premises = self.pool.premises(goal, &all, true);
+        let is_new = self.pool.latest(goal).is_none_or(|id| self.may_gain(goal, id, &premises));
+        if let Some(id) = is_new.then(|| self.derive(goal, premises, true)).flatten() {
+            self.solve(&[id], Effort::until_failure(Round::Moderate))?;
+        }
+
+        self.settle()?;
+        if self.is_open(goal) && !allowance.is_zero() {
+            self.infer(goal, allowance, false)?;
+            self.settle()?;
+        }
+        if self.pool.goals[goal].proof.is_none() {
+            self.pool.goals[goal].assumptions = own;
+        }
+        Ok(())
+    }
+
+    /// Tries to drop each strong assumption that the proof of a goal uses, the strongest first, because an unsat
+    /// core need not name the weakest.
+    pub(in crate::search) fn weaken_assumptions(&mut self, goal: GoalId) -> Result<()> {
+        let mut kept = self.assumptions.granted.clone();
+        for _ in 0..MAX_TRIALS {
+            let Some(proof) = self.pool.goals[goal].proof else { break };
+            let (uses, offered) =
+                (&self.pool.progress[&proof].uses, &self.pool.derivation(proof).premises.assumptions);
+            let Some(strongest) = uses.iter().copied().rfind(|fact| !kept.contains(fact)) else { break };
+            let cost: u64 =
+                self.required_obligations(proof).iter().map(|idx| self.pool.attempts[idx].rlimit).sum();
+            if cost >= CHEAP || !self.pool.progress[&proof].approach.liveness.is_empty() {
+                break;
+            }
+
+            // Later assumptions are stronger, so an unused one must not replace the dropped one.
+            let is_weaker = |fact: &usize| *fact < strongest || (*fact > strongest && uses.contains(fact));
+            let weaker: Assumptions = offered.iter().copied().filter(is_weaker).collect();
+            kept.insert(strongest);
+
+            // It must not use a theorem that has been proved with this one.
+            let position = self.pool.proofs.iter().position(|id| *id == proof).unwrap_or_default();
+            let mut premises = self.pool.premises(goal, &weaker, true);
+            premises.derivations.retain(|id| self.pool.proofs[..position].contains(id));
+            let Some(id) = self.derive(goal, premises, true) else { break };
+            self.solve(&[id], Effort::until_failure(Round::Cheap))?;
+
+            if self.pool.status(id) == Status::Complete {
+                self.pool.record_proof(id);
+                self.pool.proofs.swap_remove(position);
+                self.pool.goals[goal].proof = Some(id);
+            }
+        }
+        Ok(())
+    }
+}

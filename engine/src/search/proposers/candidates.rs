@@ -1,0 +1,179 @@
+//! Proposes the invariants that need no search: types, and the module's own state predicates.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use anyhow::Result;
+use solver::discharge::Round;
+use vcgen::alpha::{Key, key};
+use vcgen::decompose::Leaf;
+
+use crate::resources::timed;
+use crate::search::Search;
+use crate::search::candidate_filter::Filter;
+use crate::search::inductive::Target;
+use crate::search::pool::{Assumptions, GoalId, Origin};
+
+/// The candidates that have been dropped, with the last solver round that they had.
+#[derive(Default)]
+pub(in crate::search) struct Tried(BTreeMap<(Origin, Key, Assumptions), BTreeMap<Key, Round>>);
+
+impl Tried {
+    fn of(&mut self, target: &Target) -> &mut BTreeMap<Key, Round> {
+        self.0.entry((target.origin, target.subject.key.clone(), target.assumptions.clone())).or_default()
+    }
+
+    fn contains(&mut self, target: &Target, candidate: &Leaf, round: Round) -> bool {
+        self.of(target).get(&key(&candidate.formula)).is_some_and(|last| *last >= round)
+    }
+}
+
+impl Search<'_, '_> {
+    /// Proves types for the variables that influence a goal: those that are stated or that fit the samples, and
+    /// where these fail, those that the text of the actions suggests.
+    pub(in crate::search) fn prove_types(&mut self, goal: GoalId, round: Round) -> Result<()> {
+        for target in self
+            .targets(goal, Origin::Inferred)
+            .iter()
+            .filter(|_| self.settings.may_infer)
+            .collect::<Vec<_>>()
+        {
+            let mut sampled = self.sampled_types(target)?;
+            if self.pool.goals[goal].assumptions != target.assumptions || !self.is_open(goal) {
+                break;
+            }
+            sampled.retain(|leaf| self.pool.variables(leaf).is_subset(&target.subject.slice));
+            let mut untyped = target.subject.slice.clone();
+            for leaf in &sampled {
+                untyped = &untyped - &self.pool.variables(leaf);
+            }
+
+            let mut new = self.untried(target, sampled, round);
+            let dropped = self.prove_candidates(target, new.clone(), &BTreeSet::new(), round)?;
+            untyped.extend(dropped.iter().flat_map(|leaf| self.pool.variables(leaf)));
+            if untyped.is_empty() {
+                continue;
+            }
+
+            let mut weaker = self.pool.decomposition.type_candidates(target.subject.position);
+            weaker.retain(|leaf| !self.pool.variables(leaf).is_disjoint(&untyped));
+            new = self.untried(target, weaker, round);
+            // A type may have failed only because that of another variable did.
+            if !new.is_empty() {
+                self.prove_candidates(target, [new, dropped].concat(), &BTreeSet::new(), round)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Proves the conjuncts of the module's predicates that are inductive, if those of a goal are among them.
+    pub(in crate::search) fn prove_predicates(&mut self, goal: GoalId, round: Round) -> Result<()> {
+        let fact = self.pool.goals[goal].fact;
+        self.pool.goals[goal].approach.assumes_abstract_invariants =
+            self.pool.decomposition.has_abstract_invariants(fact);
+
+        for target in
+            self.targets(goal, Origin::Stated).iter().filter(|_| self.settings.may_infer).collect::<Vec<_>>()
+        {
+            let mut own = target.subject.conjuncts.clone();
+            self.retain_new(target, &mut own);
+            let is_settled =
+                own.is_empty() && !target.subject.conjuncts.is_empty() && !target.subject.has_step_property;
+            if is_settled && !self.is_definedness_open(goal)
+                || own.iter().any(|it| self.candidates.contains(target, it, round))
+            {
+                continue;
+            }
+
+            let mut others = self.pool.decomposition.stated_candidates(target.subject.position);
+            if self.has_session(goal) {
+                // Inference lets the other theorems join an invariant where they help.
+                let stated = self.theorem_conjuncts();
+                others.retain(|leaf| !stated.contains(&key(&leaf.formula)));
+            } else {
+                others.extend(self.pool.decomposition.type_candidates(target.subject.position));
+            }
+            others.retain(|leaf| !self.pool.variables(leaf).is_disjoint(&target.subject.slice));
+            let others = self.untried(target, others, round);
+            let mut others = self.true_in_samples(target, others);
+
+            let required: BTreeSet<Key> = own.iter().map(|leaf| key(&leaf.formula)).collect();
+            others.retain(|leaf| !required.contains(&key(&leaf.formula)));
+            if !others.is_empty() {
+                let mut all = [self.sampled_types(target)?, others, own].concat();
+                self.retain_new(target, &mut all);
+                self.prove_candidates(target, all, &required, round)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the last derivation of a goal cannot show that a term is well defined.
+    fn is_definedness_open(&self, goal: GoalId) -> bool {
+        let all = &self.pool.decomposition.tree.obligations;
+        self.pool
+            .latest(goal)
+            .is_some_and(|id| self.failed_obligations(id).iter().any(|idx| all[*idx].undefined.is_some()))
+    }
+
+    /// The keys of the conjuncts that theorems state.
+    pub(in crate::search) fn theorem_conjuncts(&mut self) -> BTreeSet<Key> {
+        let subjects = self.pool.goals.ids().flat_map(|goal| self.pool.subjects(goal));
+        subjects.flat_map(|subject| subject.conjuncts).map(|leaf| key(&leaf.formula)).collect()
+    }
+
+    /// The candidates that are neither proved nor have been dropped in this round.
+    fn untried(&mut self, target: &Target, mut candidates: Vec<Leaf>, round: Round) -> Vec<Leaf> {
+        self.retain_new(target, &mut candidates);
+        candidates.retain(|leaf| !self.candidates.contains(target, leaf, round));
+        candidates
+    }
+
+    fn true_in_samples(&mut self, target: &Target, mut candidates: Vec<Leaf>) -> Vec<Leaf> {
+        let dropped = self.with_filter(target, |filter| filter.drop_false(&mut candidates));
+        self.candidates.of(target).extend(dropped.iter().map(|leaf| (key(&leaf.formula), Round::Full)));
+        candidates
+    }
+
+    /// Runs a filter on the samples of a target, if it has any.
+    fn with_filter(&mut self, target: &Target, run: impl FnOnce(&Filter<'_>) -> Vec<Leaf>) -> Vec<Leaf> {
+        let Some(session) = self.sessions.get(target).filter(|_| !target.subject.has_state_constraint) else {
+            return Vec::new();
+        };
+        let module = self.pool.decomposition.program.module_with_locals();
+        let filter = Filter {
+            module: &module,
+            subject: &target.subject,
+            samples: session.samples(),
+            stop: &self.stop,
+        };
+        timed(&mut self.times.search, || run(&filter))
+    }
+
+    /// Proves the inductive subset of some candidates. The samples are asked first, then a circuit, and then the
+    /// solver. Returns the candidates that were dropped.
+    fn prove_candidates(
+        &mut self,
+        target: &Target,
+        mut candidates: Vec<Leaf>,
+        required: &BTreeSet<Key>,
+        round: Round,
+    ) -> Result<Vec<Leaf>> {
+        if candidates.is_empty() {
+            return Ok(Vec::new());
+        }
+        let types = self.sampled_types(target)?;
+        let known: Vec<Leaf> = self.proved_conjuncts(target).into_values().collect();
+        let mut dropped = self.with_filter(target, |filter| {
+            let mut dropped = filter.drop_false(&mut candidates);
+            dropped.extend(filter.drop_not_inductive(&mut candidates, &known, &types));
+            dropped
+        });
+        tracing::debug!(n_left = candidates.len(), n_dropped = dropped.len(), "filtered candidates");
+
+        if dropped.iter().all(|leaf| !required.contains(&key(&leaf.formula))) {
+            dropped.extend(self.prove_inductive_subset(target, candidates, required, round)?);
+        }
+        self.candidates.of(target).extend(dropped.iter().map(|leaf| (key(&leaf.formula), round)));
+        Ok(dropped)
+    }
+}

@@ -1,0 +1,591 @@
+//! Creates derivations, and has the solver work on them: each alternative in turn, with the helper lemmas that its
+//! proofs use.
+//!
+//! A *round* is a pass of the solver over open queries, with a larger budget than the last. Between rounds, a
+//! counterexample search of similar cost may show that a larger budget would be in vain.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use anyhow::Result;
+use lang::typed::ImplicitAssumptionKind;
+use solver::backend::{Limits, UnknownReason};
+use solver::discharge::Round;
+use vcgen::decompose::{DerivationId, Premises};
+use vcgen::lower::budget as rlimits;
+use vcgen::obligation::{Effort as Worth, Hypothesis, ObligationIdx, ObligationKind, Source};
+
+use super::Search;
+use super::alternatives::Alternatives;
+use super::pool::{GoalId, Progress, Status};
+use super::proposers::counterexamples::Triage;
+use crate::attempt::{Attempt, AttemptContext, Finding, Solving, Withdrawn, attempt};
+use crate::cache::memo::{Memo, MemoKey};
+use crate::event::{Event, Phase};
+use crate::evidence::search::SearchEffort;
+use crate::imported;
+use crate::resources::timed;
+use crate::saved::hash_sources;
+use crate::select::Selection;
+use crate::verdict;
+
+/// The number of obligations in the first batch, if a derivation is given up at its first failure.
+const FIRST_BATCH: usize = 8;
+/// The processor time of one solver call in each round of such a derivation. A matching loop is slow to use up
+/// resource units.
+const CALL_TIMES: [Duration; 3] = [Duration::from_secs(2), Duration::from_secs(4), Duration::from_secs(10)];
+
+/// How hard the solver tries.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Effort {
+    /// The last round.
+    pub(super) round: Round,
+    /// Whether an alternative is given up at its first unproved obligation.
+    pub(super) stops_at_failure: bool,
+}
+
+impl Effort {
+    pub(super) fn until_failure(round: Round) -> Self {
+        Self { round, stops_at_failure: true }
+    }
+}
+
+/// Other solver settings, for obligations that all rounds have left undecided.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Tactic {
+    /// Leaves out the module's lemmas. They were written for the steps of a proof, and may cause matching loops.
+    WithoutLemmas,
+    /// Limits the depth of quantifier instantiation, against matching loops.
+    BreadthFirst,
+    /// Doubles the budget.
+    DoubleBudget,
+}
+
+impl Tactic {
+    /// The budget of the last solver call, and the most undecided obligations that a derivation may have.
+    fn limits(self) -> (u32, usize) {
+        match self {
+            Self::WithoutLemmas => (rlimits::TENTATIVE, usize::MAX),
+            Self::BreadthFirst => (4_000_000, 4),
+            Self::DoubleBudget => (8_000_000, 2),
+        }
+    }
+}
+
+impl Search<'_, '_> {
+    /// The derivation of a goal from the theorems before it. It is created if there is none.
+    pub(super) fn derive_written(&mut self, goal: GoalId) -> Option<DerivationId> {
+        if self.pool.goals[goal].written.is_none() {
+            let premises = self.pool.written_premises(goal, self.assumptions.initial().clone());
+            self.pool.goals[goal].written = self.derive(goal, premises, false);
+        }
+        self.pool.goals[goal].written
+    }
+
+    /// Adds a derivation of a goal. Returns `None` if the search is canceled.
+    pub(super) fn derive(
+        &mut self,
+        goal: GoalId,
+        premises: Premises,
+        is_independent: bool,
+    ) -> Option<DerivationId> {
+        if self.stop.is_set() {
+            return None;
+        }
+        let (fact, approach) = (self.pool.goals[goal].fact, self.pool.goals[goal].approach.clone());
+        let decomposition = &mut self.pool.decomposition;
+        decomposition.program.module.may_disable_actions =
+            self.assumptions.may_disable_actions(&premises.assumptions);
+        let id =
+            timed(&mut self.times.decompose, || decomposition.derive_theorem(fact, premises, &approach))?;
+
+        self.pool.goals[goal].derivations.push(id);
+        self.pool.progress.insert(id, Progress { is_independent, approach, ..Progress::default() });
+        Some(id)
+    }
+
+    /// Assigns the obligations of the written derivations to shards.
+    pub(super) fn assign_shards(&mut self) {
+        if self.selection.is_sharded() {
+            let plans = self.pool.goals.iter().filter_map(|goal| goal.written);
+            self.pool.decomposition.tree.theorems =
+                plans.map(|id| self.pool.derivation(id).plan.clone()).collect();
+            self.consistency_check(&self.assumptions.initial().clone());
+            self.selection = self.selection.for_tree(&self.pool.decomposition.tree);
+        }
+    }
+
+    /// The obligations of a derivation that are to be attempted. Auxiliary invariants and liveness proofs are
+    /// conjectures, so all of theirs are.
+    fn selection_for(&self, id: DerivationId) -> &Selection {
+        let is_conjecture =
+            !self.pool.derivation(id).is_theorem || !self.pool.progress[&id].approach.liveness.is_empty();
+        if is_conjecture { Selection::everything() } else { &self.selection }
+    }
+
+    pub(super) fn alternatives(&self, id: DerivationId) -> Alternatives<'_> {
+        let (tree, plan) = (&self.pool.decomposition.tree, &self.pool.derivation(id).plan);
+        Alternatives { tree, plan, selection: self.selection_for(id), attempts: &self.pool.attempts }
+    }
+
+    /// The selected obligations of the chosen alternative, without the helper lemmas that it only offers.
+    pub(super) fn required_obligations(&self, id: DerivationId) -> BTreeSet<ObligationIdx> {
+        let Alternatives { tree, plan, selection, .. } = self.alternatives(id);
+        verdict::required_obligations(tree, selection, plan, &self.pool.progress[&id].choice)
+    }
+
+    /// The attempted obligations of the chosen alternative that are not proved.
+    pub(super) fn failed_obligations(&self, id: DerivationId) -> Vec<ObligationIdx> {
+        if self.pool.progress[&id].round.is_none() {
+            return Vec::new();
+        }
+        let has_failed = |idx: &ObligationIdx| {
+            self.pool.attempts.get(idx).is_some_and(|it| !it.is_proved() && !it.is_interrupted())
+        };
+        self.required_obligations(id).into_iter().filter(has_failed).collect()
+    }
+
+    /// Solves derivations of theorems, as one batch.
+    pub(super) fn solve(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
+        self.solve_with_memo(ids, effort, false)
+    }
+
+    /// Like [`Self::solve`]. If the derivations are those that the sources alone determine, their results may be
+    /// looked up by name.
+    pub(super) fn solve_with_memo(
+        &mut self,
+        ids: &[DerivationId],
+        effort: Effort,
+        may_use_memo: bool,
+    ) -> Result<()> {
+        let memo = may_use_memo.then(|| self.memo()).flatten();
+        let mut active = Vec::new();
+        for id in ids.iter().copied() {
+            let choice = self.alternatives(id).first();
+            let is_selected = !self.alternatives(id).obligations(&choice).is_empty();
+            let progress = self.pool.progress.entry(id).or_default();
+            progress.choice = choice;
+            progress.round = progress.round.max(is_selected.then_some(effort.round));
+            active.push(id);
+        }
+
+        self.pool.searches.forget_fruitless();
+        while !active.is_empty() {
+            self.attempt_choices(&active, effort, memo.as_ref())?;
+            let mut advanced = Vec::new();
+            for id in active {
+                if !self.judge(id, effort.round)? && self.advance(id) {
+                    advanced.push(id);
+                }
+            }
+            active = advanced;
+        }
+
+        if let Some((cache, memo)) = self.settings.cache.zip(memo) {
+            cache.store_memo(&memo);
+        }
+        Ok(())
+    }
+
+    /// The cached results of the module as written, by obligation name.
+    fn memo(&self) -> Option<Memo> {
+        let (cache, module) = (self.settings.cache?, &self.pool.decomposition.program.module);
+        // The same sources have other obligations under other assumptions or overrides.
+        let assumed =
+            module.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Value);
+        let dropped = self.front.model.iter().flat_map(|model| &model.family().dropped);
+        let conditions = assumed.map(|it| &it.statement).chain(dropped);
+        cache.memo(&MemoKey {
+            texts: &conditions.fold(hash_sources(&self.front.sources), |all, it| all + "\n" + it),
+            module: &module.name,
+            rlimit: self.settings.rlimit,
+            seed: self.settings.limits.seed,
+            has_hints: cache.has_hints(),
+        })
+    }
+
+    /// Attempts the chosen alternatives of some derivations.
+    fn attempt_choices(&mut self, ids: &[DerivationId], effort: Effort, memo: Option<&Memo>) -> Result<()> {
+        if effort.stops_at_failure {
+            for id in ids.iter().copied() {
+                let required = self.required_obligations(id);
+                self.attempt_until_failure(id, &required, effort.round, &|_| 0)?;
+            }
+            return Ok(());
+        }
+
+        let mut wanted = BTreeSet::new();
+        for id in ids {
+            wanted.extend(self.alternatives(*id).obligations(&self.pool.progress[id].choice));
+            wanted.extend(self.vacuity_checks(*id));
+        }
+        // These go first, so that a canceled run proves something.
+        wanted.extend(self.pool.terminations(&wanted));
+        self.attempt_with_triage(ids, &wanted, effort.round, memo)?;
+
+        let selection = self.selection_for(ids[0]).clone();
+        self.attempt_dependencies(&wanted, effort.round, &selection, memo)
+    }
+
+    /// Attempts what the proofs of some obligations use, and repeats the proofs that use a failed helper lemma.
+    pub(super) fn attempt_dependencies(
+        &mut self,
+        roots: &BTreeSet<ObligationIdx>,
+        round: Round,
+        selection: &Selection,
+        memo: Option<&Memo>,
+    ) -> Result<()> {
+        while !self.stop.is_set() {
+            let used = self.pool.dependencies(roots.iter().copied()).obligations;
+            let is_due = |idx: &ObligationIdx| self.is_due(*idx, round) && self.is_selected(*idx, selection);
+            let due: BTreeSet<ObligationIdx> = used.iter().copied().filter(is_due).collect();
+            if !due.is_empty() {
+                self.attempt(&due, round, AttemptOptions { memo, ..AttemptOptions::default() })?;
+            } else if !self.pool.withdraw_failed(&used) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether an obligation that a proof uses may be attempted.
+    fn is_selected(&self, idx: ObligationIdx, selection: &Selection) -> bool {
+        if selection.is_everything() {
+            return true;
+        }
+        let owner = self.pool.decomposition.derivations().iter().find(|it| it.extent.contains(idx));
+        let tree = &self.pool.decomposition.tree;
+        verdict::is_selected_in(tree, selection, owner.map(|it| &it.plan), idx)
+    }
+
+    /// Whether an obligation has yet to get a round.
+    pub(super) fn is_due(&self, idx: ObligationIdx, round: Round) -> bool {
+        !self.pool.attempts.contains_key(&idx)
+            || self.pool.postponed.get(&idx).is_some_and(|last| *last < round)
+    }
+
+    /// Attempts obligations in batches of doubling size. Only one that the cheap round leaves open gets the later
+    /// rounds. Once that fails too, no other obligation of the same `unit` is attempted. Returns these units.
+    pub(super) fn attempt_until_failure(
+        &mut self,
+        id: DerivationId,
+        required: &BTreeSet<ObligationIdx>,
+        last_round: Round,
+        unit: &dyn Fn(ObligationIdx) -> usize,
+    ) -> Result<BTreeSet<usize>> {
+        let all = &self.pool.decomposition.tree.obligations;
+        let mut open: Vec<ObligationIdx> =
+            required.iter().copied().filter(|idx| !self.pool.is_proved(*idx)).collect();
+        // An obligation that has failed before is the most likely to fail again.
+        open.sort_by_key(|idx| {
+            (!self.pool.attempts.contains_key(idx), all[*idx].closed.is_none(), all[*idx].undefined.is_some())
+        });
+        let n_known = open
+            .iter()
+            .filter(|idx| self.pool.attempts.contains_key(idx) || all[**idx].closed.is_some())
+            .count();
+
+        // A budget that the user or the caller gives is small, or is meant for each obligation.
+        let first_round = if self.settings.rlimit.is_some() { last_round } else { Round::Cheap };
+        let (mut failed, mut batch_size, mut n_next) = (BTreeSet::new(), FIRST_BATCH, n_known.max(1));
+        while !open.is_empty() && !self.stop.is_set() {
+            let batch: BTreeSet<ObligationIdx> = open.drain(..n_next.min(open.len())).collect();
+            self.attempt(&batch, first_round, AttemptOptions::HURRIED)?;
+
+            let n_failed = failed.len();
+            for idx in batch {
+                if !failed.contains(&unit(idx)) && !self.escalate(id, idx, last_round)? {
+                    failed.insert(unit(idx));
+                }
+            }
+            open.retain(|idx| !failed.contains(&unit(*idx)));
+            n_next = if failed.len() > n_failed { FIRST_BATCH } else { batch_size };
+            batch_size = 2 * n_next;
+        }
+
+        if failed.is_empty() {
+            let selection = self.selection_for(id).clone();
+            self.attempt_dependencies(required, last_round, &selection, None)?;
+            failed.extend(required.iter().filter(|idx| !self.pool.is_proved(**idx)).map(|idx| unit(*idx)));
+        }
+        Ok(failed)
+    }
+
+    /// Gives an obligation one round after another, with a search for a counterexample after each. Returns whether
+    /// it is proved.
+    pub(super) fn escalate(
+        &mut self,
+        id: DerivationId,
+        idx: ObligationIdx,
+        last_round: Round,
+    ) -> Result<bool> {
+        for (effort, round) in [(SearchEffort::Brief, Round::Moderate), (SearchEffort::Moderate, Round::Full)]
+        {
+            let is_wanted = round <= last_round && self.is_due(idx, round);
+            // The counterexample of a theorem explains its failure, even if no round follows.
+            let is_explained = effort == SearchEffort::Brief && self.pool.derivation(id).is_theorem;
+            if self.pool.is_proved(idx) || ((is_wanted || is_explained) && self.is_refuted(id, idx, effort)) {
+                break;
+            }
+            if is_wanted {
+                self.attempt(&[idx].into(), round, AttemptOptions::HURRIED)?;
+            }
+        }
+        Ok(self.pool.is_proved(idx))
+    }
+
+    /// Attempts obligations of some derivations, and searches for counterexamples between the rounds.
+    fn attempt_with_triage(
+        &mut self,
+        ids: &[DerivationId],
+        wanted: &BTreeSet<ObligationIdx>,
+        round: Round,
+        memo: Option<&Memo>,
+    ) -> Result<()> {
+        let module = self.assumptions.module(&self.pool.derivation(ids[0]).premises.assumptions);
+        let (stop, due) = (self.stop.clone(), self.take_due(wanted, round));
+        let solving = Solving { last_round: round, ..self.solving(&stop) };
+        let searches = RefCell::new(std::mem::take(&mut self.pool.searches));
+        let (mut times, mut attempts) = (self.times, BTreeMap::new());
+
+        let triage = Triage::new(self.refuter(&module, ids), &searches, &due);
+        let drop_jobs = |round: Option<Round>, open: &[&str]| triage.jobs_to_drop(round, open);
+        let context = AttemptContext { solving: &solving, memo, triage: Some(&drop_jobs) };
+        let result =
+            attempt(&self.pool.decomposition, &due, &self.pool.withdrawn, context, &mut attempts, &mut times);
+
+        times.solve = times.solve.saturating_sub(triage.time());
+        times.search += triage.time();
+        drop(triage);
+        (self.times, self.pool.searches) = (times, searches.into_inner());
+        self.record(attempts, round);
+        result
+    }
+
+    /// Gives those of some obligations a round that have not had it.
+    pub(super) fn attempt(
+        &mut self,
+        wanted: &BTreeSet<ObligationIdx>,
+        round: Round,
+        options: AttemptOptions<'_>,
+    ) -> Result<()> {
+        let (stop, due) = (self.stop.clone(), self.take_due(wanted, round));
+        let mut solving = Solving { last_round: round, ..self.solving(&stop) };
+        if options.is_hurried && self.is_plain_model {
+            solving.limits =
+                Limits { timeout: solving.limits.timeout.min(CALL_TIMES[round as usize]), ..solving.limits };
+        }
+
+        let mut attempts = BTreeMap::new();
+        let context = AttemptContext { memo: options.memo, ..AttemptContext::plain(&solving) };
+        let result = attempt(
+            &self.pool.decomposition,
+            &due,
+            &self.pool.withdrawn,
+            context,
+            &mut attempts,
+            &mut self.times,
+        );
+        self.record(attempts, round);
+        result
+    }
+
+    fn take_due(&self, wanted: &BTreeSet<ObligationIdx>, round: Round) -> BTreeSet<ObligationIdx> {
+        wanted.iter().copied().filter(|idx| self.is_due(*idx, round)).collect()
+    }
+
+    fn record(&mut self, attempts: BTreeMap<ObligationIdx, Attempt>, round: Round) {
+        for (idx, attempt) in attempts {
+            // An interrupted round leaves the result of the last one.
+            if attempt.is_interrupted() && self.pool.attempts.contains_key(&idx) {
+                continue;
+            }
+            if attempt.is_postponed() {
+                self.pool.postponed.insert(idx, round);
+            } else {
+                self.pool.postponed.remove(&idx);
+            }
+            self.pool.attempts.insert(idx, attempt);
+        }
+    }
+
+    /// Attempts vacuity checks. A contradiction that needs a recursion counts only if that terminates.
+    pub(super) fn attempt_checks(&mut self, checks: &BTreeSet<ObligationIdx>) -> Result<()> {
+        self.attempt(checks, Round::Full, AttemptOptions::default())?;
+        self.attempt_dependencies(checks, Round::Full, &self.selection.clone(), None)
+    }
+
+    /// The selected vacuity checks of a derivation.
+    pub(super) fn vacuity_checks(&self, id: DerivationId) -> Vec<ObligationIdx> {
+        let tree = &self.pool.decomposition.tree;
+        let is_taken = !self.selection.is_sharded() && self.alternatives(id).all().next().is_some();
+        let checks =
+            tree.vacuity[self.pool.derivation(id).extent.vacuity.clone()].iter().map(|it| it.obligation);
+        checks.filter(|idx| is_taken || self.selection.selects(&tree.obligations[*idx].id, None)).collect()
+    }
+
+    /// Updates the status of a derivation. Returns whether it needs no other alternative.
+    pub(super) fn judge(&mut self, id: DerivationId, round: Round) -> Result<bool> {
+        let required = self.required_obligations(id);
+        let derivation = self.pool.derivation(id);
+        let has_rule = !derivation.plan.alternatives.is_empty() && !derivation.plan.omitted;
+        if !has_rule || required.iter().any(|idx| !self.pool.is_proved(*idx)) {
+            return Ok(false);
+        }
+
+        let used = self.pool.dependencies(required);
+        let selection = self.selection_for(id);
+        let is_met = |idx: &ObligationIdx| {
+            self.pool.is_proved(*idx) || (self.is_due(*idx, round) && !self.is_selected(*idx, selection))
+        };
+        let is_complete = used.obligations.iter().all(is_met) && self.are_inherited(&used.inherited)?;
+
+        // A derivation without a proof of its liveness properties is no proof, but needs no other alternative.
+        let is_rejected = self.pool.derivation(id).plan.rejection.is_some();
+        let progress = self.pool.progress.entry(id).or_default();
+        progress.uses = used.facts;
+        progress.status = if is_complete && !is_rejected { Status::Complete } else { Status::Blocked };
+        Ok(is_complete)
+    }
+
+    /// Whether these theorems of instantiated modules are proved there.
+    fn are_inherited(&mut self, positions: &BTreeSet<usize>) -> Result<bool> {
+        if positions.is_empty() {
+            return Ok(true);
+        }
+        let stop = self.stop.clone();
+        let (solving, front) = (self.solving(&stop), self.front);
+        let (module, imports) = (&self.pool.decomposition.program.module, &mut self.pool.imports);
+        timed(&mut self.times.imported, || {
+            imported::prove_imported_modules(front, module, positions, &solving, imports)
+        })?;
+        Ok(imported::unproved_theorems(module, imports).is_disjoint(positions))
+    }
+
+    /// Moves a derivation that has failed to its next choice, or else to its best. Returns whether there is a next.
+    fn advance(&mut self, id: DerivationId) -> bool {
+        let (alternatives, progress) = (self.alternatives(id), &self.pool.progress[&id]);
+        let next = alternatives.next(&progress.choice).filter(|_| !self.stop.is_set());
+        let has_next = next.is_some();
+        let choice = next.unwrap_or_else(|| alternatives.best(&progress.choice));
+
+        self.pool.progress.entry(id).or_default().choice = choice;
+        let is_blocked = self.required_obligations(id).iter().all(|idx| self.pool.is_proved(*idx));
+        let status = if is_blocked && !has_next { Status::Blocked } else { Status::Open };
+        self.pool.progress.entry(id).or_default().status = status;
+        has_next
+    }
+
+    /// Retries the undecided obligations of a goal's last derivation, and goes on with it as long as that helps.
+    pub(super) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
+        // A shard attempts a fixed set of queries, and a budget that the user gave is not raised.
+        let is_allowed = self.settings.may_retry
+            && !self.selection.is_sharded()
+            && (self.settings.rlimit.is_none() || tactic == Tactic::BreadthFirst);
+        let Some(id) = self.pool.latest(goal).filter(|_| is_allowed) else { return Ok(()) };
+
+        while self.pool.progress[&id].round == Some(Round::Full) && self.pool.status(id) < Status::Complete {
+            let lemmas =
+                if tactic == Tactic::WithoutLemmas { self.lemmas_for(goal) } else { BTreeSet::new() };
+            let undecided = self.undecided(id, tactic, &lemmas);
+            if !self.attempt_with(tactic, &undecided, lemmas)? {
+                break;
+            }
+            self.solve(&[id], Effort { round: Round::Full, ..self.first_effort() })?;
+        }
+        Ok(())
+    }
+
+    /// The theorems without temporal operators, if a goal is not one of them.
+    fn lemmas_for(&self, goal: GoalId) -> BTreeSet<usize> {
+        let facts = self.pool.goals.iter().map(|it| it.fact);
+        let lemmas: BTreeSet<usize> =
+            facts.filter(|fact| !self.pool.decomposition.is_temporal(*fact)).collect();
+        if lemmas.contains(&self.pool.goals[goal].fact) { BTreeSet::new() } else { lemmas }
+    }
+
+    /// The obligations that a tactic may help, of the alternative that has the fewest and no counterexample.
+    fn undecided(
+        &self,
+        id: DerivationId,
+        tactic: Tactic,
+        lemmas: &BTreeSet<usize>,
+    ) -> BTreeSet<ObligationIdx> {
+        let all = &self.pool.decomposition.tree.obligations;
+        let is_lemma = |it: &Hypothesis| {
+            it.sources.iter().any(|it| matches!(it, Source::Fact(fact) if lemmas.contains(fact)))
+        };
+        let may_help = |idx: &ObligationIdx| match &self.pool.attempts[idx].finding {
+            _ if self.pool.searches.is_refuted(&all[*idx]) || self.pool.retried.contains(&(*idx, tactic)) => {
+                false
+            }
+            Finding::Unknown(_) if tactic == Tactic::WithoutLemmas => {
+                all[*idx].hypotheses.iter().any(is_lemma)
+            }
+            Finding::Unknown(UnknownReason::ResourceLimit) => true,
+            Finding::Unknown(_)
+            | Finding::Proved { .. }
+            | Finding::PossibleCounterexample { .. }
+            | Finding::Failed(_) => false,
+        };
+
+        let alternatives = self.alternatives(id);
+        let choices = alternatives.all().chain([self.pool.progress[&id].choice.clone()]);
+        let failed = choices.map(|chosen| {
+            let mut failed = alternatives.obligations(&chosen);
+            failed.retain(|idx| {
+                !matches!(all[*idx].kind, ObligationKind::Continuity { .. })
+                    && self.pool.attempts.get(idx).is_some_and(|it| !it.is_proved())
+                    && !self.pool.postponed.contains_key(idx)
+            });
+            failed
+        });
+        let fitting =
+            failed.filter(|it| (1..=tactic.limits().1).contains(&it.len()) && it.iter().all(may_help));
+        fitting
+            .min_by_key(|it| (it.iter().any(|idx| all[*idx].effort < Worth::Likely), it.len()))
+            .unwrap_or_default()
+    }
+
+    /// Attempts obligations with a tactic and without the `withheld` facts, and records the proofs. Returns
+    /// whether there are any.
+    fn attempt_with(
+        &mut self,
+        tactic: Tactic,
+        open: &BTreeSet<ObligationIdx>,
+        withheld: BTreeSet<usize>,
+    ) -> Result<bool> {
+        if open.is_empty() {
+            return Ok(false);
+        }
+        (self.settings.on_event)(Event::Phase(Phase::Retry));
+        let stop = self.stop.clone();
+        let rlimit = self.settings.rlimit.or(Some(tactic.limits().0));
+        let solving =
+            Solving { rlimit, is_breadth_first: tactic == Tactic::BreadthFirst, ..self.solving(&stop) };
+        let withdrawn = Withdrawn { facts: withheld, ..self.pool.withdrawn.clone() };
+
+        let (context, mut proofs) = (AttemptContext::plain(&solving), BTreeMap::new());
+        attempt(&self.pool.decomposition, open, &withdrawn, context, &mut proofs, &mut self.times)?;
+        proofs.retain(|_, attempt| attempt.is_proved());
+
+        let has_proofs = !proofs.is_empty();
+        self.pool.retried.extend(open.iter().map(|idx| (*idx, tactic)));
+        self.pool.withdrawn.obligations.retain(|idx| !proofs.contains_key(idx));
+        self.pool.attempts.extend(proofs);
+        Ok(has_proofs)
+    }
+}
+
+/// Optional settings of [`Search::attempt`].
+#[derive(Clone, Copy, Default)]
+pub(super) struct AttemptOptions<'m> {
+    memo: Option<&'m Memo>,
+    /// Whether a slow solver call is ended early, if the run has a time limit.
+    is_hurried: bool,
+}
+
+impl AttemptOptions<'_> {
+    pub(super) const HURRIED: Self = Self { memo: None, is_hurried: true };
+}

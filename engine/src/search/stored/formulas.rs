@@ -1,0 +1,96 @@
+//! Gives the formulas of a stored proof their sorts, as definitions at the end of the module.
+
+use std::collections::BTreeMap;
+
+use lang::diag::Severity;
+use lang::parse;
+use lang::typed::{Expr, Module};
+use vcgen::decompose::Decomposition;
+
+use super::StoredProof;
+use crate::driver::{self, Front, Until};
+use crate::load::{LoadedModule, import_core_modules};
+use crate::resources::StageTimes;
+
+/// The start of the names of the definitions.
+const PREFIX: &str = "StoredFormula_";
+
+/// The formulas that have no error in the current module.
+#[derive(Default)]
+pub(super) struct TypedFormulas {
+    module: Option<Module>,
+    by_text: BTreeMap<String, Expr>,
+}
+
+impl TypedFormulas {
+    pub(super) fn new(front: &Front, stored: &StoredProof) -> Self {
+        let mut texts = stored.texts();
+        let mut needs_imports = false;
+        while !texts.is_empty() {
+            match analyze(front, stored, &texts, needs_imports) {
+                Ok(module) => return Self::of_module(module, &texts),
+                Err(_) if !needs_imports => needs_imports = true,
+                Err(wrong) if wrong.is_empty() => break,
+                Err(wrong) => texts.retain(|text| !wrong.contains(text)),
+            }
+        }
+        Self::default()
+    }
+
+    fn of_module(module: Module, texts: &[&str]) -> Self {
+        let body = |(position, text): (usize, &&str)| {
+            let name = format!("{PREFIX}{position}");
+            Some(((*text).to_owned(), module.operators.iter().find(|it| it.name == name)?.body.clone()))
+        };
+        Self { by_text: texts.iter().enumerate().filter_map(body).collect(), module: Some(module) }
+    }
+
+    /// The formula with this text, in the terms of a decomposition.
+    pub(super) fn import(&self, decomposition: &mut Decomposition, text: &str) -> Option<Expr> {
+        let formula = self.by_text.get(text).filter(|it| it.sort == lang::sort::Sort::Bool)?;
+        let imported = decomposition.import(self.module.as_ref()?, |importer| importer.formula(formula))?;
+        decomposition.is_state_formula(&imported).then_some(imported)
+    }
+}
+
+/// The module with a definition for each text, or else the texts that have errors.
+fn analyze<'t>(
+    front: &Front,
+    stored: &StoredProof,
+    texts: &[&'t str],
+    needs_imports: bool,
+) -> Result<Module, Vec<&'t str>> {
+    let (mut sources, mut root, mut library) =
+        (front.sources.clone(), front.ast.clone(), front.library.clone());
+    if needs_imports {
+        import_core_modules(&mut sources, &mut root, &mut library);
+    }
+
+    let sums = front
+        .typed
+        .iter()
+        .flat_map(|module| stored.sums.iter().map(|name| infer::sum_definition(module, name)));
+    let definitions =
+        texts.iter().enumerate().map(|(position, text)| format!("{PREFIX}{position} == {text}\n"));
+    let (mut files, mut diagnostics) = (Vec::new(), Vec::new());
+    for definition in std::iter::once(sums.collect()).chain(definitions) {
+        let text = format!("---- MODULE Stored ----\n{definition}====\n");
+        let file = sources.add("stored proof", text.as_str());
+        let parsed = parse::parse(file, &text);
+        root.units.extend(parsed.value.units);
+        diagnostics.extend(parsed.diagnostics);
+        files.push(file);
+    }
+
+    let loaded = LoadedModule {
+        diagnostics,
+        ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
+    };
+    let analyzed = driver::front(&front.file, loaded, StageTimes::default(), Until::Typed);
+    analyzed.typed.ok_or_else(|| {
+        let errors = analyzed.diagnostics.iter().filter(|it| it.severity == Severity::Error);
+        errors
+            .filter_map(|error| Some(texts[files[1..].iter().position(|it| *it == error.primary.span.file)?]))
+            .collect()
+    })
+}

@@ -1,0 +1,117 @@
+//! The interface through which inference learns whether its conjuncts can be proved.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use anyhow::Result;
+use eval::replay::Counterexample;
+use lang::typed::{Expr, Module};
+
+use crate::protocol::Protocol;
+
+/// A typed state predicate.
+#[derive(Clone, Debug)]
+pub struct Formula {
+    /// Declares its bound variables and operators. It has the sorts of the module that inference was given.
+    pub module: Arc<Module>,
+    /// The predicate.
+    pub expr: Expr,
+    /// The predicate as TLA+, for reports and edits.
+    pub text: String,
+}
+
+/// Formulas that seem to be an inductive invariant together.
+#[derive(Clone, Copy, Debug)]
+pub struct Proposal<'p> {
+    /// The module that the protocol belongs to.
+    pub module: &'p Module,
+    /// The specification and its properties.
+    pub protocol: &'p Protocol,
+    /// The name of the operator for sums, which the module does not define.
+    pub sum_name: &'p str,
+    /// The inferred types of the variables that no property gives a type.
+    pub types: &'p [Formula],
+    /// The properties and types that are part of the invariant, and that are not proved yet.
+    pub claims: &'p [Formula],
+    /// The learned conjuncts that are not proved yet.
+    pub conjuncts: &'p [Formula],
+    /// The role of the properties.
+    pub form: InvariantForm,
+}
+
+/// Whether the properties are part of a new invariant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum InvariantForm {
+    /// The invariant contains both the properties and the inferred conjuncts.
+    WithClaims,
+    /// The invariant contains only the type invariant and the inferred conjuncts; the properties follow from
+    /// it.
+    WithoutClaims,
+    /// The invariant contains only the given conjuncts, and the properties are not proved.
+    Lemmas,
+}
+
+/// The budget of a proof attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Effort {
+    /// For an attempt that is likely to fail.
+    Brief,
+    /// For conjuncts that have no counterexample on any small instance.
+    Full,
+    /// For conjuncts that are known to have long proofs.
+    Unreduced,
+}
+
+/// The unproved part of a proposal.
+#[derive(Clone, Debug, Default)]
+pub struct Gaps {
+    /// The positions of the conjuncts that were not proved.
+    pub conjuncts: BTreeSet<usize>,
+    /// The positions of the claims that were not proved, if the judge tells them apart.
+    pub claims: BTreeSet<usize>,
+    /// Whether the claims and conjuncts are now known to be invariants, although a theorem is not proved.
+    pub is_invariant_proved: bool,
+    /// The ids of the unproved obligations, or the error messages if the proposal was rejected.
+    pub open: Vec<String>,
+    /// The number of obligations that were not attempted after these had failed.
+    pub n_skipped: usize,
+    /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
+    pub dead_actions: Vec<String>,
+    /// Whether a property is not proved of the initial states, so that no conjunct would help.
+    pub is_hopeless: bool,
+}
+
+impl Gaps {
+    /// Whether everything is proved, but vacuously. Different conjuncts would not help.
+    pub(crate) fn is_vacuous(&self) -> bool {
+        self.open.is_empty() && !self.dead_actions.is_empty()
+    }
+}
+
+/// A counterexample of the prover.
+#[derive(Debug)]
+pub struct ProverCounterexample {
+    /// The instance and the states.
+    pub states: Counterexample,
+    /// Whether its state is an initial state.
+    pub is_initial: bool,
+}
+
+/// A prover.
+pub trait Judge {
+    /// Whether a formula is known to be an invariant.
+    fn is_proved(&mut self, formula: &Formula) -> bool;
+
+    /// Tries to prove a proposal, and with it the theorems. Returns `None` if that succeeds.
+    fn prove(&mut self, proposal: &Proposal<'_>, effort: Effort) -> Result<Option<Gaps>>;
+
+    /// Searches for counterexamples to the obligations that the last attempt left open, on instances that it
+    /// chooses.
+    fn counterexamples(&mut self) -> Vec<ProverCounterexample>;
+
+    /// The positions of the conjuncts that the last successful attempt used to prove something else.
+    fn used_conjuncts(&self) -> BTreeSet<usize>;
+
+    /// Receives a description of the current activity.
+    fn report_progress(&self, _activity: &str) {}
+}

@@ -1,0 +1,123 @@
+//! Makes unused predicates available to the vocabulary (the expressions that inferred clauses may use), such
+//! as those written in preparation for an invariant. An unused operator gets no sorts, so a synthetic
+//! definition applies each one to quantified arguments.
+//!
+//! Invariant: constants and variables keep their sorts, and the synthetic definitions never appear in the
+//! text that is proved.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms define or bind names")]
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use engine::driver::{self, Front, Until};
+use engine::load::LoadedModule;
+use engine::resources::StageTimes;
+use infer::is_plain_name;
+use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
+use lang::parse;
+use lang::print_typed::expr as print;
+use lang::typed::{self, Module};
+
+/// The prefix of the names of synthetic definitions.
+const PREFIX: &str = "Unused_";
+
+/// Returns the module extended with the synthetic definitions that pass sort checking, and the bodies of
+/// those definitions.
+pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Expr>) {
+    let mut used: Vec<Unit> = Vec::new();
+    let mut best = typed.clone();
+    for text in synthetic_uses(front, typed) {
+        let mut sources = front.sources.clone();
+        let text = format!("---- MODULE Uses ----\n{text}\n====");
+        let file = sources.add("uses", text.as_str());
+        let parsed = parse::parse(file, &text);
+        let mut root = front.ast.clone();
+        root.units.extend(used.iter().cloned().chain(parsed.value.units.clone()));
+        let library = front.library.clone();
+        let loaded = LoadedModule {
+            diagnostics: parsed.diagnostics,
+            ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
+        };
+        let tried = driver::front(Path::new("uses"), loaded, StageTimes::default(), Until::Typed);
+        if let Some(module) = tried.typed.filter(|module| has_same_sorts(module, typed)) {
+            best = module;
+            used.extend(parsed.value.units);
+        }
+    }
+    let synthetic = best.operators.iter().filter(|operator| operator.name.starts_with(PREFIX));
+    let synthetic = synthetic.map(|operator| operator.body.clone()).collect();
+    (best, synthetic)
+}
+
+/// Whether a predicate is a synthetic definition.
+pub(crate) fn is_synthetic(module: &Module, predicate: &typed::Expr) -> bool {
+    print(module, predicate).starts_with(PREFIX)
+}
+
+fn has_same_sorts(one: &Module, other: &Module) -> bool {
+    let sorts = |module: &Module| -> Vec<String> {
+        let symbols = module.constants.iter().chain(&module.variables);
+        symbols.map(|symbol| lang::print_typed::sort(&module.sorts, &symbol.sort)).collect()
+    };
+    sorts(one) == sorts(other) && one.facts.len() == other.facts.len()
+}
+
+/// Generates a definition that uses each unused predicate. A parameter ranges over the same set as bound
+/// variables of that name elsewhere in the module.
+fn synthetic_uses(front: &Front, typed: &Module) -> Vec<String> {
+    let root = &front.ast;
+    let mut sets: BTreeMap<String, String> = BTreeMap::new();
+    for unit in &root.units {
+        let body = match &unit.kind {
+            UnitKind::Operator(def) => &def.body,
+            UnitKind::Assume(assume) => &assume.body,
+            _ => continue,
+        };
+        record_domains(body, &mut sets);
+    }
+    let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
+    let here = theorems.filter(|unit| unit.span.file == root.span.file).map(|unit| unit.span.start);
+    // The inferred invariant is inserted before the theorem, so it can use only earlier definitions.
+    let end = here.min().unwrap_or(u32::MAX);
+    let unused = root.units.iter().filter(|unit| unit.span.start < end).filter_map(|unit| match &unit.kind {
+        UnitKind::Operator(def) if !def.params.is_empty() => Some(def),
+        _ => None,
+    });
+    let unused = unused.filter(|def| typed.operators.iter().all(|operator| operator.name != def.name.text));
+    unused.filter_map(|def| synthetic_use(def, &sets)).collect()
+}
+
+fn synthetic_use(def: &OperatorDef, sets: &BTreeMap<String, String>) -> Option<String> {
+    let name = &def.name.text;
+    let params: Vec<&str> = def.params.iter().map(|param| param.name.text.as_str()).collect();
+    let stem = |param: &str| param.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+    let binder = |param: &&str| {
+        let set = sets.get(*param).or_else(|| sets.get(&stem(param)))?;
+        Some(format!("{param} \\in {set}"))
+    };
+    let binders: Vec<String> = params.iter().map(binder).collect::<Option<_>>()?;
+    is_plain_name(name)
+        .then(|| format!("{PREFIX}{name} == \\A {} : {name}({})", binders.join(", "), params.join(", ")))
+}
+
+/// Records the named set that each bound variable ranges over.
+fn record_domains(e: &Expr, sets: &mut BTreeMap<String, String>) {
+    let bounds: &[Bound] = match e.kind.as_ref() {
+        ExprKind::Quantifier { bounds, .. }
+        | ExprKind::SetMap { bounds, .. }
+        | ExprKind::Function { bounds, .. } => bounds,
+        ExprKind::SetFilter { bound, .. } | ExprKind::Choose { bound, .. } => std::slice::from_ref(bound),
+        _ => &[],
+    };
+    for bound in bounds {
+        let (Pattern::Names(names), Some(domain)) = (&bound.pattern, &bound.domain) else { continue };
+        let ExprKind::Name(set) = domain.kind.as_ref() else { continue };
+        for name in names {
+            let stem = name.text.trim_end_matches(|c: char| c.is_ascii_digit()).to_owned();
+            for name in [name.text.clone(), stem] {
+                sets.entry(name).or_insert_with(|| set.text.clone());
+            }
+        }
+    }
+    e.for_each_child(|child| record_domains(child, sets));
+}
