@@ -169,7 +169,8 @@ impl Supervisor {
             if waited <= GRACE {
                 continue;
             }
-            let is_urgent = reason == Reason::Memory || self.interrupted_twice.load(Ordering::Relaxed);
+            let is_urgent =
+                self.at().is_far_beyond_memory() || self.interrupted_twice.load(Ordering::Relaxed);
             let patience = if reason == Reason::Asked { ABANDON_AFTER } else { ABANDON_IDLE_AFTER };
             if is_urgent || waited > patience || stopwatch.has_reached(ABANDON_AFTER) {
                 let _ = io::stderr().write_all(self.at().final_message(reason).as_bytes());
@@ -205,6 +206,13 @@ impl CurrentWork {
             return Some(Reason::Time);
         }
         memory_kb().is_some_and(|now| now > most).then_some(Reason::Memory)
+    }
+
+    /// Whether paxprove takes a quarter more memory than it may. Until then, it has time to report its results.
+    fn is_far_beyond_memory(&self) -> bool {
+        self.limits
+            .zip(memory_kb())
+            .is_some_and(|(limits, now)| now > limits.memory_kb + limits.memory_kb / 4)
     }
 
     /// Renders the final message for an abandoned command.

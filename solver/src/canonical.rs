@@ -288,9 +288,9 @@ mod tests {
     fn condition(name: &str, has_more: bool) -> Vc {
         let mut symbols = IdVec::new();
         if has_more {
-            symbols.push(Symbol { name: "unused".to_owned(), args: Vec::new(), result: VcSort::Int });
+            symbols.push(Symbol::new("unused".to_owned(), Vec::new(), VcSort::Int));
         }
-        let p = symbols.push(Symbol { name: name.to_owned(), args: vec![VcSort::Int], result: VcSort::Bool });
+        let p = symbols.push(Symbol::new(name.to_owned(), vec![VcSort::Int], VcSort::Bool));
         let x: VarId = lang::ids::Id::from_index(usize::from(has_more));
         let applied = Term::App(p, vec![Term::Var(x)]);
         let body = Quant {

@@ -33,6 +33,7 @@ pub fn shuffled(vc: &Vc, seed: u64) -> Vc {
             name: format!("{}{index}", random.word()),
             args: symbol.args.iter().map(|arg| sort(*arg)).collect(),
             result: sort(symbol.result),
+            kind: symbol.kind,
         });
     }
     let hypotheses = Permutation::new(vc.hypotheses.len(), &mut random);
@@ -139,7 +140,7 @@ mod tests {
         let mut vc = Vc::default();
         let sort = VcSort::Uninterpreted(vc.sorts.push("S".to_owned()));
         let mut symbol = |name: &str, args: Vec<VcSort>, result| {
-            vc.symbols.push(Symbol { name: name.to_owned(), args, result })
+            vc.symbols.push(Symbol::new(name.to_owned(), args, result))
         };
         let a = Term::App(symbol("a", Vec::new(), sort), Vec::new());
         let b = Term::App(symbol("b", Vec::new(), sort), Vec::new());

@@ -281,8 +281,7 @@ mod tests {
         let mut condition = Vc::default();
         let elements = condition.sorts.push("S".to_owned());
         let its = VcSort::Uninterpreted(elements);
-        let p =
-            condition.symbols.push(Symbol { name: "p".to_owned(), args: vec![its], result: VcSort::Bool });
+        let p = condition.symbols.push(Symbol::new("p".to_owned(), vec![its], VcSort::Bool));
         let x = VarId::from_index(0);
         let atom = Term::App(p, vec![Term::Var(x)]);
         let quant = Quant {

@@ -79,6 +79,28 @@ pub struct Symbol {
     pub args: Vec<VcSort>,
     /// Sort of the result.
     pub result: VcSort,
+    /// What it stands for.
+    pub kind: SymbolKind,
+}
+
+impl Symbol {
+    /// A symbol that is no accessor.
+    pub fn new(name: String, args: Vec<VcSort>, result: VcSort) -> Self {
+        Self { name, args, result, kind: SymbolKind::Other }
+    }
+}
+
+/// Whether a symbol is an *accessor*: one that gives the contents of its last argument, a set or a function.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SymbolKind {
+    /// Membership in a set.
+    Membership,
+    /// Membership in the domain of a function.
+    Domain,
+    /// One component of the value of a function.
+    Application,
+    /// No accessor.
+    Other,
 }
 
 /// The sort of a term of a condition.

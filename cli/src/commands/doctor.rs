@@ -62,7 +62,7 @@ pub fn run(supervisor: &Supervisor) -> Result<Output> {
 fn test_solver(session: &Session) -> Result<(), String> {
     use solver::backend::Answer;
     let mut vc = Vc::default();
-    let p = vc.symbols.push(Symbol { name: "p".to_owned(), args: Vec::new(), result: VcSort::Bool });
+    let p = vc.symbols.push(Symbol::new("p".to_owned(), Vec::new(), VcSort::Bool));
     vc.goal = Some(Term::App(p, Vec::new()));
     let stage = Stage { tier: 0, rlimit: 100_000, mbqi: true, is_close: false, depth: None };
     let limits = Limits { timeout: Duration::from_secs(10), ..Limits::default() };

@@ -147,11 +147,20 @@ impl Search<'_, '_> {
         !self.is_plain_model && written.is_some_and(|id| self.pool.progress[&id].uses.iter().any(is_refuted))
     }
 
-    /// The open goal that is at the lowest level, and comes first in the source.
+    /// The open goal that is at the lowest level, and comes first in the source. A type invariant has two levels at once,
+    /// because the other goals need it.
     fn next_task(&self) -> Option<(GoalId, usize, Task)> {
         let open = self.pool.goals.ids().filter(|goal| self.is_open(*goal));
         let due = open.filter_map(|goal| Some((task_at(self.pool.goals[goal].next_task)?, goal)));
-        due.min_by_key(|((level, _), goal)| (*level, *goal)).map(|((level, task), goal)| (goal, level, task))
+        let turn = |level: usize, goal| if level == 1 && self.is_type_invariant(goal) { 0 } else { level };
+        due.min_by_key(|((level, _), goal)| (turn(*level, *goal), *goal))
+            .map(|((level, task), goal)| (goal, level, task))
+    }
+
+    /// Whether most conjuncts of a goal that has had a task are type constraints.
+    fn is_type_invariant(&self, goal: GoalId) -> bool {
+        let conjuncts = || self.pool.goals[goal].subjects.iter().flatten().flat_map(|it| &it.conjuncts);
+        2 * conjuncts().filter(|it| infer::is_type_constraint(&it.raw)).count() > conjuncts().count()
     }
 
     /// Whether a goal needs a proof, and may have one.
@@ -200,7 +209,8 @@ impl Search<'_, '_> {
             Task::Infer(percent) => {
                 let allowance =
                     if level == 0 { self.share(percent) } else { self.share(percent).min(self.work_left()) };
-                self.infer(goal, allowance, level == 0)
+                let is_refuted = self.pool.latest(goal).is_some_and(|id| self.has_counterexample(id));
+                self.infer(goal, allowance, level == 0 && !is_refuted)
             }
             Task::NarrowestFamily(percent) => {
                 self.prove_for_narrowest_family(goal, self.share(percent).min(self.work_left()))

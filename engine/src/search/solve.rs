@@ -477,7 +477,7 @@ impl Search<'_, '_> {
         has_next
     }
 
-    /// Retries the undecided obligations of a goal's last derivation, and goes on with it as long as that helps.
+    /// Retries the undecided obligations of a goal's last derivation, one alternative after another.
     pub(super) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
         // A shard attempts a fixed set of queries, and a budget that the user gave is not raised.
         let is_allowed = self.settings.may_retry
@@ -489,10 +489,12 @@ impl Search<'_, '_> {
             let lemmas =
                 if tactic == Tactic::WithoutLemmas { self.lemmas_for(goal) } else { BTreeSet::new() };
             let undecided = self.undecided(id, tactic, &lemmas);
-            if !self.attempt_with(tactic, &undecided, lemmas)? {
+            if undecided.is_empty() || self.stop.is_set() {
                 break;
             }
-            self.solve(&[id], Effort { round: Round::Full, ..self.first_effort() })?;
+            if self.attempt_with(tactic, &undecided, lemmas)? {
+                self.solve(&[id], Effort { round: Round::Full, ..self.first_effort() })?;
+            }
         }
         Ok(())
     }
@@ -556,9 +558,6 @@ impl Search<'_, '_> {
         open: &BTreeSet<ObligationIdx>,
         withheld: BTreeSet<usize>,
     ) -> Result<bool> {
-        if open.is_empty() {
-            return Ok(false);
-        }
         (self.settings.on_event)(Event::Phase(Phase::Retry));
         let stop = self.stop.clone();
         let rlimit = self.settings.rlimit.or(Some(tactic.limits().0));

@@ -11,7 +11,6 @@
 
 mod breadth;
 mod confirm;
-pub mod instance_samples;
 mod novelty;
 mod predicates;
 mod reach;

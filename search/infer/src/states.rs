@@ -12,7 +12,6 @@ use budget::Budget;
 use budget::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance, Sizes, instances_until, random_instance};
-use eval::search::instance_samples::contains_integers;
 use eval::search::{SearchTask, Swarm};
 use eval::successors::{SpecPlan, SuccessorError};
 use eval::value::Value;
@@ -344,4 +343,11 @@ impl<'a> Explorer<'a> {
     pub(crate) fn is_past(&self, budget: Budget) -> bool {
         self.stop.is_set() || budget.is_exhausted()
     }
+}
+
+/// Whether values of a sort contain integers.
+fn contains_integers(module: &Module, sort: &Sort) -> bool {
+    let mut found = false;
+    module.sorts.visit(sort, &mut |part| found |= *part == Sort::Int);
+    found
 }

@@ -17,7 +17,7 @@ impl Builder {
     }
 
     pub(crate) fn symbol(&mut self, name: &str, args: &[VcSort], result: VcSort) -> SymbolId {
-        self.vc.symbols.push(Symbol { name: name.to_owned(), args: args.to_vec(), result })
+        self.vc.symbols.push(Symbol::new(name.to_owned(), args.to_vec(), result))
     }
 
     pub(crate) fn constant(&mut self, name: &str, sort: VcSort) -> Term {

@@ -141,7 +141,7 @@ fn unused_declarations_do_not_change_the_cost() {
     let first = agreement();
     let mut second = first.clone();
     let sort = VcSort::Uninterpreted(second.sorts.push("Unused".to_owned()));
-    let unused = vcgen::vc::Symbol { name: "unused".to_owned(), args: vec![sort], result: sort };
+    let unused = vcgen::vc::Symbol::new("unused".to_owned(), vec![sort], sort);
     second.symbols.push(unused);
     assert_eq!(timeless(check(&first, &stage(1))), timeless(check(&second, &stage(1))));
 }

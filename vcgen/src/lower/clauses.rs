@@ -422,7 +422,7 @@ impl Clausifier<'_> {
     fn symbol(&mut self, prefix: &'static str, params: &[(VarId, VcSort)], result: VcSort) -> SymbolId {
         self.count += 1;
         let args = params.iter().map(|(_, sort)| *sort).collect();
-        let symbol = self.vc.symbols.push(Symbol { name: format!("{prefix}{}", self.count), args, result });
+        let symbol = self.vc.symbols.push(Symbol::new(format!("{prefix}{}", self.count), args, result));
         self.made.push((prefix, symbol));
         symbol
     }
@@ -693,7 +693,7 @@ mod tests {
                 ("r", 2, VcSort::Bool),
                 ("b", 0, VcSort::Bool),
             ] {
-                vc.symbols.push(Symbol { name: name.to_owned(), args: vec![sort; n_args], result });
+                vc.symbols.push(Symbol::new(name.to_owned(), vec![sort; n_args], result));
             }
             Self { vc, sort }
         }

@@ -14,13 +14,13 @@ use lang::ids::Id;
 use super::EXTRA;
 use super::clauses::{PART, SKOLEM, each_child};
 use super::terms::{DOMAIN, NAME};
-use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, SymbolKind, Term, VarId, Vc, VcSort};
 
 /// The label of the axioms.
 const LABEL: &str = "background:extensionality";
 
 /// The name prefixes of symbols that need no axiom: accessors of contents, and symbols introduced by
-/// lowering.
+/// lowering. Leaving out an axiom is always sound.
 const CONTENTS: [&str; 12] = [
     NAME,
     SKOLEM,
@@ -94,20 +94,20 @@ pub(super) fn add_extensionality_axioms(vc: &mut Vc) {
 fn accessors_by_sort(vc: &Vc) -> BTreeMap<VcSort, Accessors> {
     let mut found: BTreeMap<VcSort, Accessors> = BTreeMap::new();
     for (id, symbol) in vc.symbols.iter_enumerated() {
-        let is_inside = symbol.name.starts_with("in:") || symbol.name.starts_with(&format!("{DOMAIN}:"));
+        let is_inside = matches!(symbol.kind, SymbolKind::Membership | SymbolKind::Domain);
         if let (true, Some(sort)) = (is_inside, symbol.args.last()) {
             found.insert(*sort, Accessors { inside: id, values: Vec::new() });
         }
     }
     for (id, symbol) in vc.symbols.iter_enumerated() {
-        if let (true, Some(sort)) = (symbol.name.starts_with("apply:"), symbol.args.last())
+        if let (true, Some(sort)) = (symbol.kind == SymbolKind::Application, symbol.args.last())
             && let Some(of) = found.get_mut(sort)
         {
             of.values.push(id);
         }
     }
     // Without an application symbol no axiom is possible: functions with the same domain may still differ.
-    found.retain(|_, of| !vc.symbols[of.inside].name.starts_with(DOMAIN) || !of.values.is_empty());
+    found.retain(|_, of| vc.symbols[of.inside].kind == SymbolKind::Membership || !of.values.is_empty());
     found
 }
 
@@ -189,7 +189,7 @@ fn difference(vc: &mut Vc, sort: VcSort, contents: &Accessors) -> Vec<SymbolId> 
         .into_iter()
         .map(|result| {
             let name = format!("difference!{}", vc.symbols.len());
-            vc.symbols.push(Symbol { name, args: vec![sort, sort], result })
+            vc.symbols.push(Symbol::new(name, vec![sort, sort], result))
         })
         .collect()
 }

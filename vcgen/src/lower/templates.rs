@@ -131,7 +131,7 @@ impl Template {
                     self.sort(table, &mut numbers, *template_sort);
                 }
                 FirstUse::Symbol(template_sort) => {
-                    let Symbol { name, args, result } = &self.symbols[template_sort.index()];
+                    let Symbol { name, args, result, kind } = &self.symbols[template_sort.index()];
                     let symbol = table.find(name).unwrap_or_else(|| {
                         let mut of = |sort: &VcSort| match sort {
                             VcSort::Uninterpreted(template_sort) => {
@@ -141,7 +141,7 @@ impl Template {
                         };
                         let args = args.iter().map(&mut of).collect();
                         let result = of(result);
-                        table.add(Symbol { name: name.clone(), args, result })
+                        table.add(Symbol { name: name.clone(), args, result, kind: *kind })
                     });
                     table.mention(name, symbol);
                     numbers.symbols[template_sort.index()] = symbol;
@@ -163,7 +163,7 @@ impl Template {
             *count += 1;
             let name = format!("{prefix}{count}");
             let args = args.iter().map(|sort| numbers.sort(*sort)).collect();
-            let symbol = vc.symbols.push(Symbol { name, args, result: numbers.sort(*result) });
+            let symbol = vc.symbols.push(Symbol::new(name, args, numbers.sort(*result)));
             numbers.symbols.push(symbol);
         }
         self.parts.iter().map(|part| numbers.part(part)).collect()
@@ -290,9 +290,9 @@ pub(super) fn template(
                 VcSort::Bool | VcSort::Int => continue,
             },
             FirstUse::Symbol(id) => {
-                let Symbol { name, args, result } = &vc.symbols[id];
+                let Symbol { name, args, result, kind } = &vc.symbols[id];
                 let args = args.iter().map(|sort| sort_of(*sort)).collect();
-                symbols.push(Symbol { name: name.clone(), args, result: sort_of(*result) });
+                symbols.push(Symbol { name: name.clone(), args, result: sort_of(*result), kind: *kind });
                 let sort_id = SymbolId::from_index(symbols.len() - 1);
                 positions.insert(id, sort_id);
                 FirstUse::Symbol(sort_id)

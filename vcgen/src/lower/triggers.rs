@@ -573,7 +573,7 @@ mod tests {
             ("at", vec![sort, VcSort::Int], VcSort::Bool),
             ("skolem!1", vec![sort], sort),
         ] {
-            vc.symbols.push(Symbol { name: name.to_owned(), args, result });
+            vc.symbols.push(Symbol::new(name.to_owned(), args, result));
         }
         (vc, sort)
     }

@@ -161,6 +161,9 @@ impl<'s> Search<'_, 's> {
                     self.record_violation(goal, &trace)?;
                 }
             }
+            if !self.is_open(target.goal) {
+                break;
+            }
         }
         Ok(())
     }

@@ -20,7 +20,7 @@ use vcgen::decompose::liveness::{Goal as Case, LIVENESS};
 
 use self::rounds::Failure;
 use crate::search::Search;
-use crate::search::pool::{GoalId, Origin, Status};
+use crate::search::pool::{Assumptions, GoalId, Origin, Status};
 use crate::search::solve::Effort;
 use crate::select::glob_of;
 use crate::wording::listed;
@@ -92,10 +92,16 @@ impl Search<'_, '_> {
             && later.any(|other| has_cases(other) && is_selected(other))
     }
 
-    /// Searches for a proof of a liveness theorem, unless the last search had as much to go on.
+    /// Searches for a proof of a liveness theorem, unless the last search had as much to go on. A repeated search
+    /// may also make the assumptions of the proved theorems, in order to use these.
     pub(in crate::search) fn prove_liveness(&mut self, goal: GoalId, allowance: Duration) -> Result<()> {
+        let proofs =
+            self.pool.goals.iter().filter_map(|it| it.proof).filter(|_| self.liveness.0.contains_key(&goal));
+        let inherited: Assumptions =
+            proofs.flat_map(|id| self.pool.progress[&id].uses.iter().copied()).collect();
         let is_due = |last: &LastSearch| {
-            last.n_proofs < self.pool.proofs.len()
+            !inherited.is_subset(&self.pool.goals[goal].assumptions)
+                || last.n_proofs < self.pool.proofs.len()
                 || (last.failure.is_cut_short && last.allowance < allowance)
         };
         if !self.wants_liveness_proof(goal) || !self.liveness.0.get(&goal).is_none_or(is_due) {
@@ -104,6 +110,7 @@ impl Search<'_, '_> {
         self.grant_relations(goal)?;
 
         let (budget, assumptions) = (Budget::new(allowance), self.pool.goals[goal].assumptions.clone());
+        self.pool.goals[goal].assumptions.extend(inherited);
         let mut failure = match self.failure_of_twin(goal, allowance) {
             Some(failure) => Some(failure),
             None => self.search_rules(goal, budget)?,

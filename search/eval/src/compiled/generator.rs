@@ -19,8 +19,9 @@ use crate::show::Names;
 use crate::successors::{ActionId, Stepper, SuccessorError};
 use crate::value::{State, Value};
 
-/// The values of compiled code are discarded when they take this much memory.
-const MAX_BYTES: usize = 32 << 20;
+/// The values of compiled code are discarded when they take this much memory. Their conversions take several
+/// times as much, and inference has a generator for each instance.
+const MAX_BYTES: usize = 4 << 20;
 /// The number of successors that compiled code computes for each that [`Generator::random_steps`] returns.
 const OFFERS_PER_STEP: usize = 6;
 

@@ -83,7 +83,7 @@ impl Uniqueness {
         let args = keys.iter().map(|key| sort_of(vc, original, key)).collect();
         let result = sort_of(vc, original, &value);
         let name = format!("unique!{}", vc.symbols.len());
-        let function = vc.symbols.push(Symbol { name, args, result });
+        let function = vc.symbols.push(Symbol::new(name, args, result));
         disjuncts.push(Term::Eq(value.into(), Term::App(function, keys).into()));
         let used = variables_of(&trigger);
         Quant {

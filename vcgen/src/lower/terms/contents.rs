@@ -6,7 +6,7 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind, Time};
 
 use super::{DOMAIN, Lowering, Polarity, equal};
-use crate::vc::Term;
+use crate::vc::{SymbolKind, Term};
 
 impl Lowering<'_> {
     /// Shapes with the same field names have the same domain, whatever the sorts of their fields.
@@ -110,7 +110,8 @@ impl Lowering<'_> {
         let name = format!("{DOMAIN}:{}", self.sort_name(&sort));
         let mut args = argument.to_vec();
         args.push(function);
-        self.predicate(&name, &[from.clone(), sort], args)
+        let term = self.predicate(&name, &[from.clone(), sort], args);
+        self.accessor(SymbolKind::Domain, term)
     }
 
     pub(super) fn apply_element(
@@ -124,7 +125,8 @@ impl Lowering<'_> {
         let name = format!("apply:{}", self.sort_name(&sort));
         let mut args = argument.to_vec();
         args.push(function);
-        self.apply_symbols(&name, &[from.clone(), sort], &args, to)
+        let components = self.apply_symbols(&name, &[from.clone(), sort], &args, to);
+        components.into_iter().map(|term| self.accessor(SymbolKind::Application, term)).collect()
     }
 
     /// `x \in DOMAIN f`.

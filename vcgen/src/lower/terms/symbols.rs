@@ -11,7 +11,7 @@ use lang::typed::{ConstantId, Expr};
 
 use super::{Lowering, STRING};
 use crate::lower::templates::{FirstUse, SymbolTable};
-use crate::vc::{Symbol, SymbolId, Term, VcSort, VcSortId};
+use crate::vc::{Symbol, SymbolId, SymbolKind, Term, VcSort, VcSortId};
 
 /// The sorts and symbols declared so far.
 #[derive(Default)]
@@ -155,7 +155,7 @@ impl<'p> Lowering<'p> {
     pub(super) fn symbol(&mut self, name: String, args: Vec<VcSort>, result: VcSort) -> SymbolId {
         let id = match self.symbols.by_name.get(&name) {
             Some(id) => *id,
-            None => self.add(Symbol { name, args, result }),
+            None => self.add(Symbol::new(name, args, result)),
         };
         self.symbols.touch(FirstUse::Symbol(id));
         id
@@ -222,7 +222,17 @@ impl<'p> Lowering<'p> {
         let name = format!("in:{}", self.sort_name(element_sort));
         let mut args = element.to_vec();
         args.push(set);
-        self.predicate(&name, &[element_sort.clone(), Sort::Set(element_sort.clone().into())], args)
+        let term =
+            self.predicate(&name, &[element_sort.clone(), Sort::Set(element_sort.clone().into())], args);
+        self.accessor(SymbolKind::Membership, term)
+    }
+
+    /// Records that the head symbol of a term is an accessor, and returns the term.
+    pub(super) fn accessor(&mut self, kind: SymbolKind, term: Term) -> Term {
+        if let Term::App(symbol, _) = &term {
+            self.vc.symbols[*symbol].kind = kind;
+        }
+        term
     }
 
     pub(super) fn string(&mut self, text: &str) -> Term {
