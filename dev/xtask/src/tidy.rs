@@ -9,7 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 16] = [
+const GENERIC_CRATES: [&str; 18] = [
+    "budget",
+    "tools/annotate",
     "lang",
     "kernel",
     "tools/confirm",
@@ -44,21 +46,26 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 21] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
+    ("budget", &[]),
     ("lang", &[]),
-    ("vcgen", &["lang"]),
-    ("solver", &["lang", "vcgen"]),
+    ("vcgen", &["budget", "lang"]),
+    ("solver", &["budget", "lang", "vcgen"]),
     ("kernel", &["lang"]),
     ("tools/confirm", &["lang", "kernel", "vcgen", "solver", "engine"]),
-    ("checker", &["lang"]),
+    ("checker", &["budget", "lang"]),
     ("tools/conform", &["lang", "checker"]),
-    ("search/eval", &["lang", "checker"]),
-    ("search/refute", &["lang", "eval"]),
-    ("search/liveness", &["lang", "vcgen", "eval"]),
-    ("engine", &["lang", "checker", "vcgen", "solver", "eval", "refute", "liveness"]),
+    ("search/eval", &["budget", "lang", "checker"]),
+    ("search/refute", &["budget", "lang", "eval"]),
+    ("search/liveness", &["budget", "lang", "vcgen", "eval"]),
+    ("engine", &["budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness"]),
     ("tools/studies", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
-    ("search/infer", &["lang", "vcgen", "solver", "eval", "refute", "engine"]),
-    ("tools/report", &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer"]),
+    ("search/infer", &["budget", "lang", "vcgen", "eval", "refute"]),
+    ("tools/annotate", &["lang", "vcgen", "solver", "eval", "engine", "infer"]),
+    (
+        "tools/report",
+        &["lang", "checker", "vcgen", "solver", "eval", "refute", "engine", "studies", "infer", "annotate"],
+    ),
     ("tools/allocator", &[]),
     ("tools/shared-cache", &["vcgen", "solver", "engine"]),
     ("tools/extract", &["lang", "vcgen", "engine"]),
@@ -67,6 +74,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 21] = [
         "cli",
         &[
             "allocator",
+            "annotate",
+            "budget",
             "lang",
             "checker",
             "vcgen",
@@ -89,6 +98,8 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 21] = [
         "tests",
         &[
             "allocator",
+            "annotate",
+            "budget",
             "lang",
             "checker",
             "vcgen",
