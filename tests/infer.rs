@@ -375,7 +375,8 @@ fn lock_with_hard_property() -> String {
 #[test]
 fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let text = lock_with_hard_property();
-    let options = Options { time: TIME_LIMIT, n_names: 1, n_literals: 2, ..Options::default() };
+    // The final search for a violation takes all the time that is left.
+    let options = Options { time: Duration::from_secs(45), n_names: 1, n_literals: 2, ..Options::default() };
     let front = read("Example.tla", &text, &[]);
     let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
     let InferenceOutcome::Partial(partial) = answer.outcome else { panic!("{:?}", answer.outcome) };
