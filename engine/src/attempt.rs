@@ -443,7 +443,7 @@ fn or_waiting(
 ) -> Attempt {
     let waiting = withdrawn.waiting.get(&obligation_idx).filter(|_| {
         let is_check = tree.obligations[obligation_idx].kind == ObligationKind::Vacuity;
-        !is_check && !matches!(found.finding, Finding::Proved { .. })
+        !is_check && !found.is_proved()
     });
     waiting.cloned().unwrap_or(found)
 }

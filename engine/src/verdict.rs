@@ -432,9 +432,7 @@ impl VerdictBuilder<'_> {
     }
 
     fn has_proof(&self, obligation_idx: ObligationIdx) -> bool {
-        self.attempts
-            .get(&obligation_idx)
-            .is_some_and(|attempt| matches!(attempt.finding, Finding::Proved { .. }))
+        self.attempts.get(&obligation_idx).is_some_and(Attempt::is_proved)
     }
 
     /// Whether a counterexample to an obligation shows that its theorem is false.
@@ -523,10 +521,7 @@ impl VerdictBuilder<'_> {
         let VacuitySubject::Action { theorem, .. } = &check.subject else { return false };
         let is_live = |other: &&VacuityCheck| {
             matches!(&other.subject, VacuitySubject::Action { theorem: of, .. } if of == theorem)
-                && self
-                    .attempts
-                    .get(&other.obligation)
-                    .is_some_and(|it| !matches!(it.finding, Finding::Proved { .. }))
+                && self.attempts.get(&other.obligation).is_some_and(|it| !it.is_proved())
         };
         let live = || self.decomposition.tree.vacuity.iter().filter(is_live).flat_map(|it| &it.branch);
         let cases = check.branch.as_ref().map_or(&[][..], |branch| &branch.combined);

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
-use lang::typed::{Expr, Module};
+use lang::typed::Expr;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationKind, OriginalFormula};
 
@@ -33,7 +33,7 @@ pub fn find_disagreements(
     evidence: &Evidence,
 ) -> Vec<String> {
     let program = &decomposition.program;
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let proved = proved_claims(decomposition, verdicts);
     let mut seen: Vec<&Counterexample> = Vec::new();
     let mut messages = Vec::new();

@@ -259,9 +259,7 @@ impl Search<'_, '_> {
 
     /// Whether a derivation has a counterexample, or cannot show that a term is well defined.
     fn lacks_invariant_in(&self, id: DerivationId) -> bool {
-        let obligations = &self.pool.decomposition.tree.obligations;
-        self.has_counterexample(id)
-            || self.failed_obligations(id).iter().any(|idx| obligations[*idx].undefined.is_some())
+        self.has_counterexample(id) || self.has_undefined_term(id)
     }
 
     /// Derives a goal from the theorems before it, unless samples show that this would fail, or the next task

@@ -146,6 +146,12 @@ impl Search<'_, '_> {
         self.required_obligations(id).into_iter().filter(has_failed).collect()
     }
 
+    /// Whether a derivation cannot show that a term is well defined.
+    pub(super) fn has_undefined_term(&self, id: DerivationId) -> bool {
+        let all = &self.pool.decomposition.tree.obligations;
+        self.failed_obligations(id).iter().any(|idx| all[*idx].undefined.is_some())
+    }
+
     /// Solves derivations of theorems, as one batch.
     pub(super) fn solve(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
         self.solve_with_memo(ids, effort, false)

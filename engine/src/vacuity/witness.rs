@@ -46,7 +46,7 @@ pub(crate) fn witnessed_checks(
         return BTreeSet::new();
     }
     let program = &decomposition.program;
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let each = by_theorem.into_iter();
     each.flat_map(|(theorem, checks)| witness_theorem_checks(decomposition, &module, theorem, &checks, stop))
         .collect()

@@ -31,12 +31,11 @@ impl Search<'_, '_> {
     /// Proves types for the variables that influence a goal: those that are stated or that fit the samples, and
     /// where these fail, those that the text of the actions suggests.
     pub(in crate::search) fn prove_types(&mut self, goal: GoalId, round: Round) -> Result<()> {
-        for target in self
-            .targets(goal, Origin::Inferred)
-            .iter()
-            .filter(|_| self.settings.may_infer)
-            .collect::<Vec<_>>()
-        {
+        if !self.settings.may_infer {
+            return Ok(());
+        }
+
+        for target in &self.targets(goal, Origin::Inferred) {
             let mut sampled = self.sampled_types(target)?;
             if self.pool.goals[goal].assumptions != target.assumptions || !self.is_open(goal) {
                 break;
@@ -71,14 +70,16 @@ impl Search<'_, '_> {
         self.pool.goals[goal].approach.assumes_abstract_invariants =
             self.pool.decomposition.has_abstract_invariants(fact);
 
-        for target in
-            self.targets(goal, Origin::Stated).iter().filter(|_| self.settings.may_infer).collect::<Vec<_>>()
-        {
+        if !self.settings.may_infer {
+            return Ok(());
+        }
+
+        for target in &self.targets(goal, Origin::Stated) {
             let mut own = target.subject.conjuncts.clone();
             self.retain_new(target, &mut own);
             let is_settled =
                 own.is_empty() && !target.subject.conjuncts.is_empty() && !target.subject.has_step_property;
-            if is_settled && !self.is_definedness_open(goal)
+            if is_settled && !self.pool.latest(goal).is_some_and(|id| self.has_undefined_term(id))
                 || own.iter().any(|it| self.candidates.contains(target, it, round))
             {
                 continue;
@@ -105,14 +106,6 @@ impl Search<'_, '_> {
             }
         }
         Ok(())
-    }
-
-    /// Whether the last derivation of a goal cannot show that a term is well defined.
-    fn is_definedness_open(&self, goal: GoalId) -> bool {
-        let all = &self.pool.decomposition.tree.obligations;
-        self.pool
-            .latest(goal)
-            .is_some_and(|id| self.failed_obligations(id).iter().any(|idx| all[*idx].undefined.is_some()))
     }
 
     /// The keys of the conjuncts that theorems state.

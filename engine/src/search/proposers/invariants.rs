@@ -19,7 +19,6 @@ use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::expr::any_reachable;
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
-use crate::attempt::Finding;
 use crate::event::{Event, Phase};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
@@ -438,10 +437,7 @@ impl PoolJudge<'_, '_, '_> {
     fn gaps_of(&mut self, id: DerivationId, round: Round) -> Gaps {
         self.last = Some(id);
         let (pool, failed) = (&self.search.pool, self.search.failed_obligations(id));
-        let is_skipped = |idx: &&ObligationIdx| {
-            !matches!(pool.attempts.get(idx).map(|it| &it.finding), Some(Finding::Proved { .. }))
-                && !failed.contains(idx)
-        };
+        let is_skipped = |idx: &&ObligationIdx| !pool.is_proved(**idx) && !failed.contains(idx);
         Gaps {
             n_skipped: self.search.required_obligations(id).iter().filter(is_skipped).count(),
             open: failed.iter().map(|idx| pool.decomposition.tree.obligations[*idx].id.clone()).collect(),
