@@ -147,7 +147,9 @@ pub fn decompose_within(
         let Some(id) = decomposition.derive_theorem(index, premises.clone(), &approach(index)) else { break };
         premises.derivations.push(id);
     }
-    decomposition.check_consistency(&premises.assumptions);
+    if !decomposition.program.budget().is_stopped() {
+        decomposition.check_consistency(&premises.assumptions);
+    }
 
     decomposition.tree.theorems =
         with_large_stack(|| decomposition.plans_with_supports(&premises.derivations));

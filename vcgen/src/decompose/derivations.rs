@@ -329,6 +329,10 @@ impl Decomposition {
         premises: Premises,
         plan: impl FnOnce(&Program, &mut TreeBuilder, &mut FactLibrary) -> Option<TheoremPlan>,
     ) -> Option<DerivationId> {
+        if self.program.budget().is_stopped() {
+            return None;
+        }
+
         let (planned, extent) = self.extend(|program, decomposer| {
             let mut library = decomposer.library(program, fact, &premises);
             let known = || premises.derivations.iter().map(|id| &decomposer.derivations[*id].conclusions);
