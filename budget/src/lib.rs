@@ -26,6 +26,12 @@ pub enum Work {
     CompiledCall,
     /// A state that a breadth-first search stores.
     State,
+    /// A part of a value that is passed between compiled code and the interpreter.
+    Conversion,
+    /// A member of a set that the interpreter builds.
+    Member,
+    /// A term of a clause language that is built.
+    Term,
     /// An expression that is encoded as a circuit.
     Encoding,
     /// An input of a gate.
@@ -40,7 +46,7 @@ pub enum Work {
     SearchStep,
     /// A rewriting step of decomposition.
     Rewrite,
-    /// An expression node of an obligation that is lowered.
+    /// A term of a verification condition.
     Lowering,
     /// A call of the SMT solver.
     SolverCall,
@@ -57,6 +63,9 @@ impl Work {
             Self::CompiledStep => 60,
             Self::CompiledCall => 5_000,
             Self::State => 5_000,
+            Self::Conversion => 150,
+            Self::Member => 60,
+            Self::Term => 200,
             Self::Encoding => 500,
             Self::GateInput => 60,
             Self::Propagation => 150,
@@ -121,12 +130,6 @@ impl Budget {
         Self { thread: current_thread(), start: SPENT.get(), allowed: nanoseconds(allowed) }
     }
 
-    /// Allows this much work from now on, or what is left of this budget if that is less.
-    #[must_use]
-    pub fn child(self, allowed: Duration) -> Self {
-        Self::new(allowed.min(self.left()))
-    }
-
     /// The work that is still allowed.
     pub fn left(self) -> Duration {
         let start = if self.thread == current_thread() { self.start } else { 0 };
@@ -144,14 +147,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn work_counts_against_a_budget_and_its_child() {
-        let parent = Budget::new(Work::Conflict.times(10));
-        let child = parent.child(Work::Conflict.times(4));
+    fn work_counts_against_nested_budgets() {
+        let outer = Budget::new(Work::Conflict.times(10));
+        let inner = Budget::new(Work::Conflict.times(4));
 
         Work::Conflict.charge(4);
-        assert!(child.is_exhausted());
-        assert_eq!(parent.left(), Work::Conflict.times(6));
-        assert_eq!(parent.child(Duration::MAX).left(), parent.left());
+        assert!(inner.is_exhausted());
+        assert_eq!(outer.left(), Work::Conflict.times(6));
     }
 
     #[test]

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result};
 use budget::Work;
+use eval::samples::Samples;
 use solver::backend::{Limits, SolverError, UnknownReason};
 use solver::discharge::{
     CHEAP_BUDGET, CallCache, Discharged, Hooks, Job, NotProved, Outcome, POSTPONED, Round, discharge,
@@ -62,7 +63,7 @@ pub struct Attempt {
 impl Attempt {
     /// The attempt for an obligation that decomposition closed without the solver.
     pub fn closed(closed: &Closed) -> Self {
-        let finding = Finding::Proved { means: closed.means, core: closed.used.clone() };
+        let finding = Finding::proved_from(closed.means, closed.used.clone());
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
     }
 
@@ -108,8 +109,10 @@ pub enum Finding {
     Proved {
         /// The method that proved it.
         means: ClosingMethod,
-        /// The unsat core, as hypothesis labels.
+        /// The unsat core, as labels of the verification condition.
         core: Vec<String>,
+        /// The labels of the obligation's hypotheses that these come from.
+        used: Vec<String>,
     },
     /// The solver has a model of the hypotheses in which the goal is false; it has not been replayed.
     PossibleCounterexample {
@@ -120,6 +123,13 @@ pub enum Finding {
     Unknown(UnknownReason),
     /// The query could not be submitted.
     Failed(SolverError),
+}
+
+impl Finding {
+    /// A proof from the hypotheses of the obligation with these labels.
+    pub(crate) fn proved_from(means: ClosingMethod, used: Vec<String>) -> Self {
+        Self::Proved { means, core: used.clone(), used }
+    }
 }
 
 /// The solver settings and shared resources of one run.
@@ -184,12 +194,14 @@ pub struct AttemptContext<'a> {
     pub memo: Option<&'a Memo>,
     /// Decides which open queries get no larger budget.
     pub triage: Option<&'a Triage<'a>>,
+    /// The module's samples, which may settle vacuity checks.
+    pub samples: Option<&'a Samples>,
 }
 
 impl<'a> AttemptContext<'a> {
-    /// A context without a memo or triage.
+    /// A context without a memo, triage or samples.
     pub fn plain(solving: &'a Solving<'a>) -> Self {
-        Self { solving, memo: None, triage: None }
+        Self { solving, memo: None, triage: None, samples: None }
     }
 }
 
@@ -304,9 +316,12 @@ pub fn attempt(
     if let (Some(memo), None) = (memo, solving.dump_smt) {
         let n_open = open.len();
         open.retain(|idx| match memo.look_up(&tree.obligations[*idx], &offered(idx)) {
-            Some(known) => {
+            Some((known, used)) => {
                 solving.report_known(&tree.obligations[*idx].id, QueryDone::cached(&known));
-                let found = attempt_from_result(&Vc::default(), Some(known));
+                let mut found = attempt_from_result(&Vc::default(), Some(known));
+                if let Finding::Proved { used: unresolved, .. } = &mut found.finding {
+                    *unresolved = used;
+                }
                 attempts.insert(*idx, or_waiting(tree, *idx, withdrawn, found));
                 false
             }
@@ -315,7 +330,12 @@ pub fn attempt(
         solving.cache.inspect(|cache| cache.count_hits(n_open - open.len()));
     }
     if solving.dump_smt.is_none() {
-        let met = witness::witnessed_checks(decomposition, &open, solving.stop);
+        let met = witness::witnessed_checks(
+            decomposition,
+            &open,
+            context.samples.unwrap_or(&Samples::default()),
+            solving.stop,
+        );
         open.retain(|idx| !met.contains(idx));
         attempts.extend(met.into_iter().map(|idx| (idx, Attempt::satisfied())));
     }
@@ -377,19 +397,21 @@ fn attempt_batch(
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<Vec<ObligationIdx>> {
-    let AttemptContext { solving, memo, triage } = context;
+    let AttemptContext { solving, memo, triage, .. } = context;
     let tree = &decomposition.tree;
     let offered = |idx: &ObligationIdx| without_withdrawn(tree, *idx, withdrawn);
     (solving.on_event)(Event::Phase(Phase::Lower));
     let lowered = timed(&mut times.lower, || {
         let open: Vec<_> = open.iter().map(offered).collect();
-        Work::Lowering.charge(open.iter().map(|obligation| obligation.n_nodes()).sum());
         lower_all(&decomposition.program, &open, solving)
     });
     let Some(mut jobs) = lowered else {
         attempts.extend(open.iter().map(|idx| (*idx, Attempt::interrupted())));
         return Ok(Vec::new());
     };
+    let formulas = jobs.iter().flat_map(|job| &job.vc.hypotheses).map(|it| &it.formula);
+    Work::Lowering.charge(formulas.map(vcgen::lower::n_terms).sum::<usize>() as u64);
+
     if let Some(folder) = solving.dump_smt {
         dump_queries(folder, "", &jobs)?;
     }
@@ -413,7 +435,7 @@ fn attempt_batch(
             continue;
         }
         if let (Some(memo), Some(cacheable)) = (memo, &result.cacheable) {
-            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), cacheable);
+            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), &job.vc, cacheable);
         }
         let found = attempt_from_result(&job.vc, result.discharged);
         attempts.insert(obligation_idx, or_waiting(tree, obligation_idx, withdrawn, found));
@@ -560,7 +582,9 @@ fn solver_job(program: &Program, obligation: &Obligation, solving: &Solving<'_>)
 pub fn attempt_from_result(vc: &Vc, result: Option<Discharged>) -> Attempt {
     let Some(discharged) = result else { return Attempt::interrupted() };
     let finding = match discharged.outcome {
-        Outcome::Proved { core } => Finding::Proved { means: ClosingMethod::Z3, core },
+        Outcome::Proved { core } => {
+            Finding::Proved { means: ClosingMethod::Z3, used: vc.used_hypotheses(&core), core }
+        }
         Outcome::NotProved(NotProved::Satisfiable(model)) => {
             Finding::PossibleCounterexample { model: model.display(vc).to_string() }
         }

@@ -16,6 +16,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use budget::clock::Stopwatch;
+use eval::samples::Samples;
 use lang::ast;
 use lang::check::{PartiallyChecked, RejectedFact};
 use lang::diag::{Checked, Code, Diagnostic, Severity};
@@ -77,6 +78,8 @@ pub struct Front {
     pub extras: Extras,
     /// The proof that a run starts from; by default, the last one in the cache.
     pub stored: Option<StoredProof>,
+    /// Its small instances, with some of their states.
+    pub samples: Arc<Samples>,
     /// The errors and warnings, in display order.
     pub diagnostics: Vec<Diagnostic>,
     /// How long each stage took.
@@ -97,6 +100,7 @@ impl Front {
             decomposition: None,
             extras: self.extras,
             stored: self.stored.clone(),
+            samples: Arc::default(),
             diagnostics: self.diagnostics.clone(),
             times: self.times,
         }
@@ -307,6 +311,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         decomposition: None,
         extras: until.extras(),
         stored: None,
+        samples: Arc::default(),
         diagnostics,
         times,
     };

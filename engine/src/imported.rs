@@ -83,7 +83,7 @@ pub fn used_theorems(
 ) -> BTreeSet<usize> {
     let mut used = BTreeSet::new();
     for (obligation_idx, attempt) in attempts {
-        let Finding::Proved { core, .. } = &attempt.finding else { continue };
+        let Finding::Proved { used: core, .. } = &attempt.finding else { continue };
         let obligation = &decomposition.tree.obligations[*obligation_idx];
         let in_core = core.iter().flat_map(|label| obligation.hypotheses_named(label));
         let sources = in_core.flat_map(|hypothesis| &hypothesis.sources).chain(&obligation.dependencies);

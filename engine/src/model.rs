@@ -12,6 +12,7 @@
 mod assertions;
 pub mod assumptions;
 mod backend;
+mod cached_check;
 mod coincidences;
 pub mod facts;
 pub(crate) mod fairness;
@@ -276,7 +277,9 @@ impl ConfiguredModel {
         let SharedModel { configuration, spec, unavailable, check, .. } = &*self.shared;
         let run = || match unavailable {
             Some(reason) => ModelCheck::not_checked(reason.clone()),
-            None => backend::check(spec, &configuration.config, solving),
+            None => cached_check::check_once(&spec.sources, solving, || {
+                backend::check(spec, &configuration.config, solving)
+            }),
         };
         check.get_or_init(run).clone()
     }

@@ -14,6 +14,7 @@ mod candidate_filter;
 mod conclusion;
 mod dependencies;
 mod inductive;
+pub mod inductive_subset;
 mod pool;
 mod proposers;
 mod solve;

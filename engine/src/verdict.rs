@@ -20,7 +20,6 @@ use lang::typed::FactKind;
 use solver::backend::{SolverError, UnknownReason};
 use vcgen::decompose::Decomposition;
 use vcgen::graph::{ProofGraph, ProofNode};
-use vcgen::lower::GOAL;
 use vcgen::obligation::{
     Alternative, ClosingMethod, Hypothesis, NodeId, ObligationIdx, ObligationKind, Part, ProofTree, Source,
     TheoremPlan, VacuityCheck, VacuitySubject,
@@ -31,9 +30,6 @@ use crate::evidence::{CounterexampleSearch, Evidence, Refutation, SearchFinding,
 use crate::exit::ExitStatus;
 use crate::select::Selection;
 use crate::unfinished::Unfinished;
-
-/// The label prefixes of the hypotheses that lowering adds.
-const GENERATED_LABELS: [&str; 2] = ["definition:", "background:"];
 
 /// The verdicts for a module.
 #[derive(Clone, Debug, Default)]
@@ -379,14 +375,14 @@ impl VerdictBuilder<'_> {
     /// obligations.
     fn build_graph(&mut self) {
         for (obligation_idx, attempt) in self.attempts {
-            let Finding::Proved { core, .. } = &attempt.finding else {
+            let Finding::Proved { used: labels, .. } = &attempt.finding else {
                 continue;
             };
             let obligation = &self.decomposition.tree.obligations[*obligation_idx];
             for used in obligation.dependencies.iter().filter_map(claim_of) {
                 self.graph.add_use(ProofNode::Obligation(*obligation_idx), used);
             }
-            for label in core {
+            for label in labels {
                 for used in self.claims_of(*obligation_idx, label) {
                     self.graph.add_use(ProofNode::Obligation(*obligation_idx), used);
                 }
@@ -406,13 +402,10 @@ impl VerdictBuilder<'_> {
         if !named.is_empty() {
             return named.iter().flat_map(|hypothesis| &hypothesis.sources).filter_map(claim_of).collect();
         }
-        let label = vcgen::lower::hypothesis_of(label);
-        if label != GOAL && !GENERATED_LABELS.iter().any(|prefix| label.starts_with(prefix)) {
-            self.internal.insert(format!(
-                "the proof of `{}` uses `{label}`, which is not one of its hypotheses",
-                obligation.id
-            ));
-        }
+        self.internal.insert(format!(
+            "the proof of `{}` uses `{label}`, which is not one of its hypotheses",
+            obligation.id
+        ));
         Vec::new()
     }
 
@@ -698,8 +691,8 @@ impl VerdictBuilder<'_> {
     }
 
     fn used_by(&mut self, obligation_idx: ObligationIdx) -> Vec<ProofNode> {
-        let core = match self.attempts.get(&obligation_idx).map(|attempt| &attempt.finding) {
-            Some(Finding::Proved { core, .. }) => core,
+        let labels = match self.attempts.get(&obligation_idx).map(|attempt| &attempt.finding) {
+            Some(Finding::Proved { used, .. }) => used,
             Some(Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_))
             | None => {
                 return Vec::new();
@@ -707,7 +700,7 @@ impl VerdictBuilder<'_> {
         };
         let rests_on = &self.decomposition.tree.obligations[obligation_idx].dependencies;
         let mut used: Vec<ProofNode> = rests_on.iter().filter_map(claim_of).collect();
-        used.extend(core.iter().flat_map(|label| self.claims_of(obligation_idx, label)));
+        used.extend(labels.iter().flat_map(|label| self.claims_of(obligation_idx, label)));
         used
     }
 }

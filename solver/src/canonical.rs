@@ -136,7 +136,7 @@ impl<'a> CanonicalWriter<'a> {
     fn condition(&mut self) {
         self.count(b'C', self.vc.hypotheses.len());
         for hypothesis in &self.vc.hypotheses {
-            self.bytes.extend([hypothesis.tier, u8::from(hypothesis.is_close)]);
+            self.bytes.extend([hypothesis.tier, u8::from(hypothesis.is_close())]);
             self.term(&hypothesis.formula);
         }
         match &self.vc.goal {
@@ -306,7 +306,8 @@ mod tests {
             hypotheses: vec![LabeledHypothesis {
                 label: format!("label {name}"),
                 tier: 0,
-                is_close: false,
+                origin: vcgen::vc::Origin::Axiom,
+                relevance: vcgen::vc::Relevance::Unrelated,
                 formula,
             }],
             stages: vec![Stage { tier: 0, rlimit: 10, mbqi: false, is_close: false, depth: None }],
@@ -331,7 +332,7 @@ mod tests {
             |vc| vc.stages[0].is_close = true,
             |vc| vc.stages[0].depth = Some(1),
             |vc| vc.hypotheses[0].tier = 1,
-            |vc| vc.hypotheses[0].is_close = true,
+            |vc| vc.hypotheses[0].relevance = vcgen::vc::Relevance::Close,
             |vc| vc.goal = Some(Term::Bool(false)),
             |vc| vc.symbols[lang::ids::Id::from_index(0)].result = VcSort::Int,
             |vc| {

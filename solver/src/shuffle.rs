@@ -152,7 +152,8 @@ mod tests {
             vc.hypotheses.push(LabeledHypothesis {
                 label: format!("h{number}"),
                 tier: 0,
-                is_close: false,
+                origin: vcgen::vc::Origin::Axiom,
+                relevance: vcgen::vc::Relevance::Unrelated,
                 formula,
             });
         }

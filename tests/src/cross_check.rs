@@ -127,7 +127,7 @@ pub fn cross_check(run: &Run, seed: u64, effort: SampleSizes) -> CrossCheckStats
     };
     let program = &decomposition.program;
     // Claims may mention the bound variables that decomposition introduced.
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let Some(spec) = specification::main_spec(typed) else { return tally };
     let steps = SpecPlan::new(typed, &spec);
     // Also check the theorems as written, independently of their obligations.

@@ -23,7 +23,7 @@ pub mod program;
 pub mod rewrite;
 mod size_test;
 pub mod spelling;
-mod stack;
+pub mod stack;
 pub mod step_limit;
 pub mod trail;
 pub mod vc;

@@ -25,12 +25,10 @@
 //! records of a sort may have. An *opaque* operator is not unfolded, but stays a symbol for the solver.
 
 mod clauses;
-mod cone;
-mod counts;
 mod extensionality;
 mod focus;
 mod levels;
-mod relevance;
+mod ranking;
 mod templates;
 mod terms;
 mod triggers;
@@ -40,11 +38,12 @@ use lang::typed::{Expr, Form};
 
 use crate::decompose::tier::REMOTE;
 use crate::expr;
-use crate::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
+use crate::obligation::{Effort, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::stack::with_large_stack;
-use crate::vc::{LabeledHypothesis, Stage, Term, Vc};
-use clauses::Lowered;
+use crate::vc::{LabeledHypothesis, Origin, Stage, Term, Vc};
+use clauses::Labeled;
+pub use clauses::n_terms;
 pub use focus::focus;
 pub(crate) use templates::Templates;
 use terms::{Bodies, Lowering, Polarity, declared};
@@ -60,7 +59,7 @@ pub mod budget {
     pub const ALL: u32 = 4_000_000;
     /// All hypotheses, in the attempt that precedes the fallback strategies.
     pub const USUAL: u32 = 1_500_000;
-    /// The hypotheses that are close to the goal: they mention only its symbols (see `relevance.rs`).
+    /// The hypotheses that are close to the goal: they mention only its symbols (see `ranking.rs`).
     pub const CLOSE: u32 = 100_000;
     /// All hypotheses, when another way to prove the same goal remains.
     pub const TENTATIVE: u32 = 1_000_000;
@@ -78,19 +77,17 @@ pub const EXTRA: u8 = 9;
 /// The label of the negated goal.
 pub const GOAL: &str = "goal";
 
-/// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`].
+/// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`]. If
+/// that would be too large, the VC has no stages.
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
     with_large_stack(|| {
-        program.with_temporary_locals(|| {
-            condition(program, &counts::postpone(cone::restrict(program, obligation)))
-        })
+        program.with_temporary_locals(|| condition(program, &ranking::prepare(program, obligation)))
     })
 }
 
 fn condition(program: &Program, obligation: &Obligation) -> Vc {
-    let is_of_goal = |hypothesis: &&Hypothesis| relevance::belongs_to_goal(&hypothesis.label);
-    let premises: Vec<&Expr> =
-        obligation.hypotheses.iter().filter(is_of_goal).map(|is_of_goal| &is_of_goal.formula).collect();
+    let premises = obligation.hypotheses.iter().filter(|it| it.belongs_to_goal());
+    let premises: Vec<&Expr> = premises.map(|it| &it.formula).collect();
     let goal = witnesses::add_guessed_witnesses(program, &premises, &obligation.goal);
     let mut declared = Vec::new();
     for formula in premises.iter().copied().chain([&goal]) {
@@ -104,13 +101,16 @@ fn condition(program: &Program, obligation: &Obligation) -> Vc {
         (lowering, labelled) = lower_formulas(program, &prepared, repeated);
     }
     let mut vc = lowering.vc;
-    let (hypotheses, templates) = clauses::clausify(&mut vc, labelled, instance_tier(&obligation.kind));
+    let Some((hypotheses, templates)) = clauses::clausify(&mut vc, labelled, instance_tier(&obligation.kind))
+    else {
+        return Vc::default();
+    };
     vc.hypotheses = hypotheses;
     for (identity, template) in templates {
-        program.templates.borrow_mut().insert(identity, template);
+        program.templates.insert(identity, template);
     }
     extensionality::add_extensionality_axioms(&mut vc);
-    relevance::mark_close_hypotheses(&mut vc);
+    ranking::rank(&mut vc);
     vc.stages = stages(obligation, &vc.hypotheses);
     vc
 }
@@ -132,18 +132,18 @@ fn lower_formulas<'p>(
     program: &'p Program,
     prepared: &PreparedObligation<'_>,
     repeated: Bodies,
-) -> (Lowering<'p>, Vec<(String, u8, Lowered)>) {
+) -> (Lowering<'p>, Vec<Labeled>) {
     let PreparedObligation { obligation, goal, has_opaque_existential, declared } = prepared;
     let mut lowering = Lowering::new(program, obligation, repeated);
-    let mut labelled: Vec<(String, u8, Lowered)> = Vec::new();
+    let mut labelled: Vec<Labeled> = Vec::new();
     lowering.read_sums(obligation);
     lowering.is_in_goal = true;
     let negated = lowering.formula(goal, Polarity::Refuted);
     lowering.is_in_goal = false;
-    labelled.push((GOAL.to_owned(), 0, Lowered::Plain(Term::Not(Box::new(negated)))));
+    labelled.push(Labeled { origin: Origin::Goal, ..Labeled::axiom(GOAL, 0, Term::Not(Box::new(negated))) });
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;
-    for (label, tier, hypothesis) in levels::hypotheses_with_unfolding(program, obligation) {
+    for (origin, label, tier, hypothesis) in levels::hypotheses_with_unfolding(program, obligation) {
         if tier > last_tier {
             lowering.state_sizes(last_tier, &mut labelled);
             last_tier = tier;
@@ -159,7 +159,7 @@ fn lower_formulas<'p>(
             None => hypothesis,
         };
         let stated = lowering.hypothesis(&label, &hypothesis);
-        labelled.push((label, tier, stated));
+        labelled.push(Labeled { label, tier, origin, stated });
         lowering.flush(tier, &mut labelled);
     }
     lowering.state_bounds(obligation, &mut labelled);
@@ -173,7 +173,7 @@ fn lower_formulas<'p>(
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);
     if let Some(distinct) = lowering.strings_differ() {
-        labelled.push(("background:strings".to_owned(), 0, Lowered::Plain(distinct)));
+        labelled.push(Labeled::axiom("background:strings", 0, distinct));
     }
     (lowering, labelled)
 }
@@ -252,7 +252,7 @@ fn stages(obligation: &Obligation, hypotheses: &[LabeledHypothesis]) -> Vec<Stag
     let mut stages: Vec<Stage> =
         tiers.iter().enumerate().map(|(position, tier)| stage(*tier, budget_of(position), false)).collect();
     if obligation.effort >= Effort::Likely {
-        if hypotheses.iter().any(|hypothesis| !hypothesis.is_close) {
+        if hypotheses.iter().any(|hypothesis| !hypothesis.is_close()) {
             // Most provable goals are proved by now; otherwise irrelevant hypotheses may be in the way.
             let all = stages.len() - 1;
             let usual = (!has_extra).then(|| stage(last, budget::USUAL, false));
@@ -264,7 +264,8 @@ fn stages(obligation: &Obligation, hypotheses: &[LabeledHypothesis]) -> Vec<Stag
     stages
 }
 
-/// Maps a label of the VC back to the label of the obligation's hypothesis.
+/// The label of a hypothesis of the VC as reports show it, without the suffixes of its versions. Dependencies come
+/// from [`Vc::used_hypotheses`].
 pub fn hypothesis_of(label: &str) -> &str {
     let label = label.trim_end_matches('#');
     let label = label.strip_suffix(clauses::INTEGERS).unwrap_or(label);

@@ -294,6 +294,8 @@ pub struct Obligation {
     pub action: Option<Span>,
     /// The original formula that it is a part of; `None` for auxiliary obligations.
     pub original: Option<Arc<OriginalFormula>>,
+    /// The same for a formula that only the proof needs, such as a premise of a liveness rule.
+    pub conjecture: Option<Arc<OriginalFormula>>,
     /// The term that must be defined, if it is a well-definedness obligation.
     pub undefined: Option<UndefinedTerm>,
 }
@@ -551,15 +553,20 @@ pub struct Hypothesis {
 pub enum Role {
     /// A guard of the action.
     Guard,
-    /// Any other fact, or a premise of the goal.
+    /// A premise of the goal.
+    Premise,
+    /// Any other fact.
     Known,
 }
 
 impl Obligation {
-    /// The hypotheses that a label of an unsat core stands for. Labels are unique; if two were equal, a proof would
-    /// depend on both.
+    /// Marks the goal as no part of a theorem's statement, so that a counterexample refutes no theorem.
+    pub(crate) fn make_conjecture(&mut self) {
+        self.conjecture = self.original.take();
+    }
+
+    /// The hypotheses with a label. Labels are unique; if two were equal, a proof would depend on both.
     pub fn hypotheses_named<'o>(&'o self, label: &'o str) -> impl Iterator<Item = &'o Hypothesis> {
-        let label = crate::lower::hypothesis_of(label);
         self.hypotheses.iter().filter(move |hypothesis| hypothesis.label == label)
     }
 
@@ -574,6 +581,16 @@ impl Hypothesis {
     /// Whether it is a guard of the obligation's action.
     pub fn is_guard(&self) -> bool {
         self.role == Role::Guard
+    }
+
+    /// Whether it is a premise of the goal, or a guard of its action.
+    pub fn belongs_to_goal(&self) -> bool {
+        self.role != Role::Known
+    }
+
+    /// A premise of the goal.
+    pub fn premise(label: impl Into<String>, formula: Expr) -> Self {
+        Self { role: Role::Premise, ..Self::local(label, formula) }
     }
 
     /// A guard of the obligation's action.

@@ -118,7 +118,7 @@ fn name_bound_variables(
 
 /// Obligations with their hypotheses and goals, in the order given.
 pub fn obligations<'a>(program: &Program, obligations: impl IntoIterator<Item = &'a Obligation>) -> String {
-    let mut module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let mut module = program.module_with_locals();
     let mut out = String::new();
     for obligation in obligations {
         if !out.is_empty() {
@@ -294,7 +294,8 @@ mod tests {
         condition.hypotheses.push(LabeledHypothesis {
             label: "h".to_owned(),
             tier: 0,
-            is_close: false,
+            origin: crate::vc::Origin::Axiom,
+            relevance: crate::vc::Relevance::Unrelated,
             formula: Term::Quant(Box::new(quant)),
         });
         assert_eq!(

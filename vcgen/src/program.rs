@@ -66,7 +66,7 @@ pub struct Program {
     /// The cache of rewritten bodies.
     rewritten: RefCell<BTreeMap<OperatorId, Expr>>,
     /// The cache of lowered hypotheses.
-    pub(crate) templates: RefCell<Templates>,
+    pub(crate) templates: Templates,
     /// Whether derivations (*trails*) are recorded.
     has_trails: bool,
     /// The log of rewriting, while it is being recorded.
@@ -143,7 +143,7 @@ impl Program {
             masks: BTreeMap::new(),
             domains: module.sorts.records.iter().map(domains).collect(),
             rewritten: RefCell::default(),
-            templates: RefCell::default(),
+            templates: Templates::default(),
             has_trails: false,
             rewrite_log: RefCell::default(),
             budget: Arc::new(budget),

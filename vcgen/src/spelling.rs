@@ -19,7 +19,7 @@ pub struct Spelling {
 impl Spelling {
     /// Chooses names for these formulas. A free variable has the same name in all of them.
     pub fn new<'a>(program: &Program, formulas: impl IntoIterator<Item = &'a Expr>) -> Self {
-        let mut module = Module { locals: program.all_locals(), ..program.module.clone() };
+        let mut module = program.module_with_locals();
         let mut free: BTreeMap<LocalId, String> = BTreeMap::new();
         let mut taken: BTreeSet<String> = BTreeSet::new();
         for local in formulas.into_iter().flat_map(expr::free_locals) {

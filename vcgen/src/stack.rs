@@ -7,6 +7,6 @@ const RED_ZONE: usize = 32 << 20;
 const SEGMENT_SIZE: usize = 128 << 20;
 
 /// Runs `work`, on a new stack segment if the current one is nearly full.
-pub(crate) fn with_large_stack<T>(work: impl FnOnce() -> T) -> T {
+pub fn with_large_stack<T>(work: impl FnOnce() -> T) -> T {
     stacker::maybe_grow(RED_ZONE, SEGMENT_SIZE, work)
 }

@@ -45,6 +45,22 @@ impl Vc {
         self.filter_hypotheses(|hypothesis| is_wanted(&hypothesis.label))
     }
 
+    /// The labels of the obligation's hypotheses that an unsat core depends on. A label that the condition lacks
+    /// is kept, so that it is reported.
+    pub fn used_hypotheses(&self, core: &[String]) -> Vec<String> {
+        let used = |label: &String| match self
+            .hypotheses
+            .iter()
+            .find(|it| it.label == *label)
+            .map(|it| &it.origin)
+        {
+            Some(Origin::Premise(stated) | Origin::Known(stated)) => Some(stated.clone()),
+            Some(Origin::Goal | Origin::Axiom) => None,
+            None => Some(label.clone()),
+        };
+        core.iter().filter_map(used).collect()
+    }
+
     /// The condition restricted to the hypotheses that a stage asserts.
     #[must_use]
     pub fn for_stage(&self, stage: &Stage) -> Self {
@@ -121,10 +137,48 @@ pub struct LabeledHypothesis {
     pub label: String,
     /// Its relevance rank; lower tiers are tried first. A stage asserts all tiers up to its own.
     pub tier: u8,
-    /// Whether it mentions only symbols of the goal, its premises and the guards of its action.
-    pub is_close: bool,
+    /// What it states.
+    pub origin: Origin,
+    /// How much it has to do with the goal.
+    pub relevance: Relevance,
     /// The assumed formula.
     pub formula: Term,
+}
+
+impl LabeledHypothesis {
+    /// A hypothesis that depends on nothing.
+    pub fn axiom(label: impl Into<String>, tier: u8, formula: Term) -> Self {
+        Self { label: label.into(), tier, origin: Origin::Axiom, relevance: Relevance::Unrelated, formula }
+    }
+
+    /// Whether it mentions only symbols of the goal, its premises and the guards of its action.
+    pub fn is_close(&self) -> bool {
+        self.relevance == Relevance::Close
+    }
+}
+
+/// The part of an obligation that a hypothesis of its condition comes from.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    /// The negated goal.
+    Goal,
+    /// The premise of the goal, or the guard of its action, with this label.
+    Premise(String),
+    /// The other hypothesis with this label.
+    Known(String),
+    /// None: it is true of the encoding.
+    Axiom,
+}
+
+/// The rank of a hypothesis, the best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Relevance {
+    /// It mentions only symbols of the goal, its premises and the guards of its action.
+    Close,
+    /// A chain of rare symbols leads to it from these.
+    Related,
+    /// None does.
+    Unrelated,
 }
 
 /// One attempt at a condition: which hypotheses, which budget, which tactics.
@@ -152,7 +206,7 @@ impl Stage {
 
     /// Whether the stage asserts a hypothesis.
     pub fn asserts(&self, hypothesis: &LabeledHypothesis) -> bool {
-        hypothesis.tier <= self.tier && (hypothesis.is_close || !self.is_close)
+        hypothesis.tier <= self.tier && (hypothesis.is_close() || !self.is_close)
     }
 }
 

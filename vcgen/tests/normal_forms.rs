@@ -12,7 +12,7 @@ use lang::parse::parse;
 use lang::print_typed;
 use lang::resolve::resolve;
 use lang::source::SourceMap;
-use lang::typed::{Expr, Module};
+use lang::typed::Expr;
 use vcgen::action::{Branch, branches};
 use vcgen::alpha::{Key, key, key_with};
 use vcgen::program::Program;
@@ -156,7 +156,7 @@ fn parameters_count_by_position_and_other_free_names_as_themselves() {
 }
 
 fn shown(program: &Program, branch: &Branch) -> String {
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let guards: Vec<String> = branch.guards.iter().map(|guard| print_typed::expr(&module, guard)).collect();
     let next: Vec<String> = branch
         .next

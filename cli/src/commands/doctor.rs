@@ -74,7 +74,7 @@ fn test_solver(session: &Session) -> Result<(), String> {
         other @ (Answer::Unsat { .. } | Answer::Unknown(_)) => return Err(format!("`p` got {other:?}")),
     }
     let formula = Term::App(p, Vec::new());
-    vc.hypotheses.push(LabeledHypothesis { label: "p".to_owned(), tier: 0, is_close: false, formula });
+    vc.hypotheses.push(LabeledHypothesis::axiom("p", 0, formula));
     match ask(&vc)?.answer {
         Answer::Unsat { .. } => Ok(()),
         other @ (Answer::Sat(_) | Answer::Unknown(_)) => Err(format!("`p => p` got {other:?}")),

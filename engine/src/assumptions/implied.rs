@@ -59,6 +59,7 @@ fn follows(
         span: goal.span,
         action: None,
         original: None,
+        conjecture: None,
         undefined: None,
     };
     is_provable_cached(program, &obligation, &Solving { rlimit: Some(BUDGET), ..*solving })

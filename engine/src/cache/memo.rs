@@ -11,8 +11,9 @@ use std::sync::Mutex;
 
 use serde::{Deserialize, Serialize};
 use solver::canonical::{ENCODING, solver_build};
-use solver::discharge::Discharged;
+use solver::discharge::{Discharged, Outcome};
 use vcgen::obligation::Obligation;
+use vcgen::vc::Vc;
 
 use super::entry::{add_checksum, verify_checksum};
 use super::locked;
@@ -23,12 +24,15 @@ pub const STAGES: &str = env!("PAXPROVE_STAGES");
 /// The magic word of a memo; the digit is the format version.
 const MEMO: &str = "paxprove-module-1";
 
+/// A solver result, with the labels of the obligation's hypotheses that its proof uses.
+pub type Answer = (Discharged, Vec<String>);
+
 /// A module's solver results: those loaded from the cache, and those added by this run.
 #[derive(Debug)]
 pub struct Memo {
     name: String,
-    known: BTreeMap<String, Discharged>,
-    new: Mutex<BTreeMap<String, Discharged>>,
+    known: BTreeMap<String, Answer>,
+    new: Mutex<BTreeMap<String, Answer>>,
 }
 
 /// The inputs that a module's results depend on.
@@ -57,7 +61,7 @@ impl MemoKey<'_> {
 
 impl Memo {
     /// Creates a memo from previously cached results.
-    pub fn new(name: String, known: BTreeMap<String, Discharged>) -> Self {
+    pub fn new(name: String, known: BTreeMap<String, Answer>) -> Self {
         Self { name, known, new: Mutex::default() }
     }
 
@@ -68,13 +72,17 @@ impl Memo {
 
     /// Looks up the result for `offered`, which is the obligation `whole` with the hypotheses actually given
     /// to the solver.
-    pub fn look_up(&self, whole: &Obligation, offered: &Obligation) -> Option<Discharged> {
+    pub fn look_up(&self, whole: &Obligation, offered: &Obligation) -> Option<Answer> {
         self.known.get(&obligation_key(whole, offered)).cloned()
     }
 
-    /// Adds a cacheable result.
-    pub fn insert(&self, whole: &Obligation, offered: &Obligation, answer: &Discharged) {
-        locked(&self.new).insert(obligation_key(whole, offered), answer.clone());
+    /// Adds a cacheable result for the verification condition of `offered`.
+    pub fn insert(&self, whole: &Obligation, offered: &Obligation, vc: &Vc, result: &Discharged) {
+        let used = match &result.outcome {
+            Outcome::Proved { core } => vc.used_hypotheses(core),
+            Outcome::NotProved(_) => Vec::new(),
+        };
+        locked(&self.new).insert(obligation_key(whole, offered), (result.clone(), used));
     }
 
     /// Serializes all results, old and new. Returns `None` if none is new.
@@ -90,7 +98,7 @@ impl Memo {
     }
 
     /// Parses the results of a memo, and checks that it has the given name.
-    pub fn parse_results(text: &[u8], name: &str) -> Result<BTreeMap<String, Discharged>, String> {
+    pub fn parse_results(text: &[u8], name: &str) -> Result<BTreeMap<String, Answer>, String> {
         let contents: Contents = serde_json::from_slice(verify_checksum(MEMO, text)?)
             .map_err(|error| format!("its contents are malformed: {error}"))?;
         if contents.name == name {
@@ -105,7 +113,7 @@ impl Memo {
 #[serde(deny_unknown_fields)]
 struct Contents {
     name: String,
-    answers: BTreeMap<String, Discharged>,
+    answers: BTreeMap<String, Answer>,
 }
 
 /// The name of an obligation in the memo, which lists the hypotheses used if some were omitted.
@@ -144,7 +152,7 @@ mod tests {
     fn a_memo_round_trips_and_checks_its_name() {
         let memo = Memo::new("name".to_owned(), BTreeMap::new());
         assert!(memo.to_bytes().is_none(), "nothing is new");
-        let answer = Discharged::failed(SolverError::NotKept);
+        let answer = (Discharged::failed(SolverError::NotKept), vec!["h".to_owned()]);
         locked(&memo.new).insert("T.1".to_owned(), answer.clone());
         let text = memo.to_bytes().unwrap().unwrap();
         assert_eq!(Memo::parse_results(&text, "name"), Ok(BTreeMap::from([("T.1".to_owned(), answer)])));

@@ -6,21 +6,21 @@
 //! Soundness: the evaluator confirms the whole trace, from an initial state through steps of the
 //! specification to a state that violates the theorem.
 
-use std::cell::{Cell, LazyCell};
+use std::cell::LazyCell;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Instance, Sizes, instances_until};
+use eval::instance::Instance;
 use eval::replay::{Counterexample, Subject};
+use eval::samples::Size;
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, confirm_trace, conjuncts,
-    search, search_reachability, violating_step,
+    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, confirm_trace, conjuncts, search,
+    search_reachability, violating_step,
 };
 use eval::specification::{self, Refinement, SafetySpec};
 use eval::successors::SpecPlan;
@@ -36,13 +36,8 @@ const MAX_TIME: Duration = Duration::from_secs(3);
 const MIN_TIME: Duration = Duration::from_millis(500);
 /// The number of counterexamples of one theorem that take part in the later turns.
 const MAX_PER_THEOREM: usize = 2;
-/// The candidates for the default instance: their number, the states sampled of each, and the number of steps
-/// that their enumeration may take after the first.
-const N_PROBED_INSTANCES: usize = 6;
-const PROBED_STATES: usize = 60;
-const MAX_FURTHER_TRIES: usize = 2_000;
-/// The integers of the default instance.
-const DEFAULT_INTEGERS: RangeInclusive<i64> = 0..=2;
+/// The size of the default instance.
+const DEFAULT_SIZE: Size = Size { members: 2, highest: 2 };
 
 /// Searches for traces to the violations that the counterexamples suggest. A theorem without a counterexample
 /// is model-checked on the default instance.
@@ -60,7 +55,7 @@ pub(super) fn find_traces(
         }
         let spec =
             targets.iter().find_map(|it| specification::specification(typed, &typed.facts[it.fact]))?;
-        default_instance(typed, &spec, stop)
+        default_instance(refuter, &spec)
     });
     let n_turns = match effort {
         SearchEffort::Brief => 1,
@@ -90,26 +85,15 @@ pub(super) fn find_traces(
     }
 }
 
-/// An instance with two elements of each sort, if one is found in time: assumptions may admit few among many.
-/// The first ones are often degenerate, such as one without quorums, so the one in which most actions are
-/// taken wins.
-fn default_instance(typed: &Module, spec: &SafetySpec, stop: &AtomicBool) -> Option<Instance> {
-    let sizes = Sizes::all(typed, 2, DEFAULT_INTEGERS);
-    let budget = Budget::new(MAX_TIME);
-    let is_over = || budget.is_exhausted() || stop.load(Ordering::Relaxed);
-    let steps = SpecPlan::new(typed, spec);
-    let n_live_actions = |instance: &Instance| {
-        let mut swarm = Swarm::new(SearchTask::unchecked(&steps, instance), 0);
-        swarm.grow(PROBED_STATES, &is_over);
-        swarm.n_actions()
-    };
-    // Once there is an instance, few more constants are tried.
-    let n_tries_left = Cell::new(usize::MAX);
-    let is_enough = || n_tries_left.replace(n_tries_left.get().saturating_sub(1)) == 0 || is_over();
-    let instances = instances_until(typed, &sizes, &is_enough).filter(|found| found.undecided.is_empty());
-    let instances = instances.inspect(|_| n_tries_left.set(n_tries_left.get().min(MAX_FURTHER_TRIES)));
-    let instances = instances.take(N_PROBED_INSTANCES).map(|found| found.instance);
-    let mut instance = instances.min_by_key(|it| Reverse(n_live_actions(it)))?;
+/// The sampled instance in which most actions are taken. The first ones are often degenerate, such as one without
+/// quorums.
+fn default_instance(refuter: &Refuter<'_>, spec: &SafetySpec) -> Option<Instance> {
+    let is_stopped = || refuter.limits.stop.load(Ordering::Relaxed);
+    let samples =
+        refuter.front.samples.of_size(&SpecPlan::new(refuter.module, spec), DEFAULT_SIZE, &is_stopped);
+    let best = samples.all.iter().filter(|it| it.is_confirmed).min_by_key(|it| Reverse(it.n_actions))?;
+
+    let mut instance = Instance { integers: 0..=DEFAULT_SIZE.highest, ..best.instance.clone() };
     // With seed 0, `CHOOSE` takes the least candidate, which is often the least interesting.
     instance.choices.seed = 1;
     Some(instance)

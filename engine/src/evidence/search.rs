@@ -247,7 +247,8 @@ impl Refuter<'_> {
         idx: ObligationIdx,
         effort: SearchEffort,
     ) -> Option<Counterexample> {
-        let claim = self.decomposition.tree.obligations[idx].original.as_ref()?;
+        let obligation = &self.decomposition.tree.obligations[idx];
+        let claim = obligation.original.as_ref().or(obligation.conjecture.as_ref())?;
         if let Some(refutation) = searches.refutation(claim) {
             return Some(refutation.counterexample.clone());
         }

@@ -50,7 +50,7 @@ pub(crate) fn mark_vacuous(
                 .clone(),
             Some(model) => find(&model.shared.spec, &model.family_config()),
             None => {
-                let instances = liveness::small_instances(program, goal, &|| stop.is_set());
+                let instances = liveness::small_instances(program, goal, &front.samples, &|| stop.is_set());
                 let models =
                     instances.iter().filter_map(|it| instances::as_model(front, &program.module, it));
                 models.take(MAX_INSTANCES).find_map(|model| find(&model.spec, &model.config))

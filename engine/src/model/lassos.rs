@@ -32,7 +32,7 @@ pub(crate) fn refute_on_small_instances(
             continue;
         };
         let (module, fact) = (&program.module, &program.module.facts[plan.fact]);
-        let instances = liveness::small_instances(program, goal, &|| solving.stop.is_set());
+        let instances = liveness::small_instances(program, goal, &front.samples, &|| solving.stop.is_set());
         if let Some(violation) =
             instances.iter().find_map(|it| find_violation(front, module, fact, it, solving))
         {

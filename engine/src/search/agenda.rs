@@ -74,8 +74,9 @@ const LEVELS: [&[Task]; 5] = [
     &[Task::Derive, Task::Solve(Round::Full), Task::Retry(Tactic::DoubleBudget)],
 ];
 
-/// The work that the search may do in vain, in percent of `--search`.
-const MAX_WASTE_PERCENT: u32 = 130;
+/// The work that the search may have done in vain at each level, in percent of `--search`. The later levels have a
+/// reserve, because they try other things than the earlier ones.
+const MAX_WASTE_PERCENT: [u32; LEVELS.len()] = [120, 120, 120, 150, 150];
 
 /// The level and the task at a position of the agenda.
 fn task_at(position: usize) -> Option<(usize, Task)> {
@@ -118,7 +119,8 @@ impl Search<'_, '_> {
     pub(super) fn work_through_agenda(&mut self) -> Result<()> {
         while let Some((goal, level, task)) = self.next_task().filter(|_| !self.stop.is_set()) {
             self.pool.goals[goal].next_task += 1;
-            if (self.work_left().is_zero() || self.waits_for_repair(goal)) && !task.is_guaranteed(level) {
+            if (self.work_left(level).is_zero() || self.waits_for_repair(goal)) && !task.is_guaranteed(level)
+            {
                 continue;
             }
 
@@ -178,13 +180,18 @@ impl Search<'_, '_> {
         self.settings.learning.unwrap_or_default().max(default) * percent / 100
     }
 
-    /// The work that the search may still do in vain.
-    pub(super) fn work_left(&self) -> Duration {
+    /// The work that the search may still do in vain at a level.
+    fn work_left(&self, level: usize) -> Duration {
         // A user who selects obligations or sets their budget wants each to get all of it.
         if !self.selection.is_everything() || self.settings.rlimit.is_some() {
             return Duration::MAX;
         }
-        self.share(MAX_WASTE_PERCENT).saturating_sub(self.pool.wasted)
+        self.share(MAX_WASTE_PERCENT[level]).saturating_sub(self.pool.wasted)
+    }
+
+    /// Whether tasks have been skipped or shortened for lack of budget.
+    pub(super) fn has_spent_budget(&self) -> bool {
+        self.work_left(0).is_zero()
     }
 
     fn run(&mut self, goal: GoalId, level: usize, task: Task) -> Result<()> {
@@ -207,13 +214,16 @@ impl Search<'_, '_> {
             Task::Types(round) => self.prove_types(goal, round),
             Task::Predicates(round) => self.prove_predicates(goal, round),
             Task::Infer(percent) => {
-                let allowance =
-                    if level == 0 { self.share(percent) } else { self.share(percent).min(self.work_left()) };
+                let allowance = if level == 0 {
+                    self.share(percent)
+                } else {
+                    self.share(percent).min(self.work_left(level))
+                };
                 let is_refuted = self.pool.latest(goal).is_some_and(|id| self.has_counterexample(id));
                 self.infer(goal, allowance, level == 0 && !is_refuted)
             }
             Task::NarrowestFamily(percent) => {
-                self.prove_for_narrowest_family(goal, self.share(percent).min(self.work_left()))
+                self.prove_for_narrowest_family(goal, self.share(percent).min(self.work_left(level)))
             }
         }
     }

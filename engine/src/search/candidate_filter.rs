@@ -3,6 +3,7 @@
 //! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state
 //! that satisfies all candidates is in no inductive subset. The solver would drop both anyway, at a higher cost.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use budget::Budget;
@@ -15,6 +16,7 @@ use lang::typed::{Expr, Module};
 use refute::{Gate, StepProblem, StepSolver};
 use vcgen::decompose::{Leaf, Subject};
 
+use super::inductive_subset::{self, Answer};
 use crate::stop::Stop;
 
 /// The number of states of each instance in which a candidate is evaluated.
@@ -51,7 +53,7 @@ impl Filter<'_> {
         dropped
     }
 
-    /// Houdini on one instance: removes and returns the candidates that some step falsifies from a state that
+    /// On one instance, removes and returns the candidates that some step falsifies from a state that
     /// satisfies the `known` invariants, the `types` and all remaining candidates. The evaluator confirms each
     /// such step.
     pub(super) fn drop_not_inductive(
@@ -60,9 +62,7 @@ impl Filter<'_> {
         known: &[Leaf],
         types: &[Leaf],
     ) -> Vec<Leaf> {
-        let (mut dropped, Some((instance, _))) = (Vec::new(), self.samples.first()) else {
-            return Vec::new();
-        };
+        let Some((instance, _)) = self.samples.first() else { return Vec::new() };
         let spec = SafetySpec { init: self.subject.init.clone(), next: self.subject.next.clone() };
         let ((_, next), plan) = (formulas(self.module, &spec), SpecPlan::new(self.module, &spec));
 
@@ -81,26 +81,24 @@ impl Filter<'_> {
 
         let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
         let stepper = Stepper::new(&plan, instance);
-        while !candidates.is_empty() && !is_over() {
+        let mut falsified = |candidates: &[Leaf]| {
             let after: Vec<Gate> = candidates.iter().map(|it| step.after(&it.raw)).collect();
             let mut assumed = vec![step.is_taken(), !step.all(&after)];
             assumed.extend(candidates.iter().chain(known).map(|it| step.before(&it.raw)));
-            if step.is_incomplete() || step.is_satisfiable(&assumed, CONFLICTS) != Some(true) {
-                break;
+            if is_over() || step.is_incomplete() || !step.is_satisfiable(&assumed, CONFLICTS)? {
+                return None;
             }
 
-            let Some((before, after)) = step.states() else { break };
-            if candidates.iter().any(|it| is_false(&evaluator, it, &before))
-                || stepper.step_to(&before, &after).is_none()
-            {
-                break;
-            }
-            let n_dropped = dropped.len();
-            dropped.extend(candidates.extract_if(.., |it| is_false(&evaluator, it, &after)));
-            if dropped.len() == n_dropped {
-                break;
-            }
-        }
-        dropped
+            let (before, after) = step.states()?;
+            stepper.step_to(&before, &after)?;
+            let is_assumed = !candidates.iter().any(|it| is_false(&evaluator, it, &before));
+            let positions = (0..candidates.len()).filter(|at| is_false(&evaluator, &candidates[*at], &after));
+            is_assumed.then(|| positions.collect())
+        };
+
+        let ask_circuit =
+            |candidates: &[Leaf]| Ok(falsified(candidates).map_or(Answer::Unknown, Answer::Failed));
+        let Ok(outcome) = inductive_subset::find::<_, Infallible>(candidates, |_| false, ask_circuit);
+        outcome.dropped
     }
 }

@@ -361,8 +361,7 @@ impl Search<'_, '_> {
             }
             notes.push(note);
         }
-        if self.pool.goals.ids().any(|goal| self.is_open(goal))
-            && (is_out_of_time || self.work_left().is_zero())
+        if self.pool.goals.ids().any(|goal| self.is_open(goal)) && (is_out_of_time || self.has_spent_budget())
         {
             let limit = if is_out_of_time { "time" } else { "budget" };
             notes
@@ -394,10 +393,8 @@ impl Search<'_, '_> {
             used_groups.extend(used.groups);
             for attempt in roots.iter().chain(&used.obligations).filter_map(|idx| self.pool.attempts.get(idx))
             {
-                let Finding::Proved { core, .. } = &attempt.finding else { continue };
-                for label in
-                    core.iter().map(|label| vcgen::lower::hypothesis_of(label).trim_end_matches('\''))
-                {
+                let Finding::Proved { used: core, .. } = &attempt.finding else { continue };
+                for label in core.iter().map(|label| label.trim_end_matches('\'')) {
                     let name =
                         label.strip_prefix(FOUND).and_then(|rest| rest.strip_prefix('.')).unwrap_or(label);
                     let groups = self.pool.groups.iter().filter(|it| used_groups.contains(&it.derivation));

@@ -32,7 +32,7 @@ impl Pool {
     /// The sources of the hypotheses in the unsat core of an obligation.
     fn core_sources(&self, idx: ObligationIdx) -> impl Iterator<Item = &Source> {
         let core = match self.attempts.get(&idx).map(|attempt| &attempt.finding) {
-            Some(Finding::Proved { core, .. }) => core.as_slice(),
+            Some(Finding::Proved { used, .. }) => used.as_slice(),
             Some(Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_))
             | None => &[],
         };

@@ -1,4 +1,4 @@
-//! Proves auxiliary invariants in groups, and finds the largest inductive subset of some candidates (Houdini).
+//! Proves auxiliary invariants in groups.
 //!
 //! A group assumes only goals that are proved, so it is proved as soon as its derivation is complete.
 
@@ -12,6 +12,7 @@ use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
 
 use super::Search;
+use super::inductive_subset::{self, Answer};
 use super::pool::{Assumptions, GoalId, Origin, Progress};
 use crate::event::{Event, Phase};
 use crate::resources::timed;
@@ -132,16 +133,11 @@ impl Search<'_, '_> {
         required: &BTreeSet<Key>,
         round: Round,
     ) -> Result<Vec<Leaf>> {
-        let mut dropped: Vec<Leaf> = Vec::new();
-        while dropped.iter().all(|leaf| !required.contains(&key(&leaf.formula))) && !candidates.is_empty() {
-            let Some(trial) = self.derive_group(target, &candidates) else { break };
-            let Some(failed) = self.solve_group(target, &trial, round, true)? else { break };
-            tracing::debug!(failed = ?failed.iter().map(|it| &trial.conjuncts[*it].name).collect::<Vec<_>>(), "not inductive");
-            if failed.is_empty() {
-                break;
-            }
-            dropped.extend(failed.into_iter().rev().map(|position| candidates.remove(position)));
-        }
-        Ok(dropped)
+        let ask_solver = |candidates: &[Leaf]| -> Result<Answer> {
+            let Some(trial) = self.derive_group(target, candidates) else { return Ok(Answer::Unknown) };
+            Ok(self.solve_group(target, &trial, round, true)?.map_or(Answer::Inductive, Answer::Failed))
+        };
+        let is_required = |leaf: &Leaf| required.contains(&key(&leaf.formula));
+        Ok(inductive_subset::find(&mut candidates, is_required, ask_solver)?.dropped)
     }
 }

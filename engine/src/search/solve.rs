@@ -357,7 +357,12 @@ impl Search<'_, '_> {
 
         let triage = Triage::new(self.refuter(&module, ids), &searches, &due);
         let drop_jobs = |round: Option<Round>, open: &[&str]| triage.jobs_to_drop(round, open);
-        let context = AttemptContext { solving: &solving, memo, triage: Some(&drop_jobs) };
+        let context = AttemptContext {
+            solving: &solving,
+            memo,
+            triage: Some(&drop_jobs),
+            samples: Some(&self.front.samples),
+        };
         let result =
             attempt(&self.pool.decomposition, &due, &self.pool.withdrawn, context, &mut attempts, &mut times);
 
@@ -384,7 +389,12 @@ impl Search<'_, '_> {
         }
 
         let mut attempts = BTreeMap::new();
-        let context = AttemptContext { memo: options.memo, ..AttemptContext::plain(&solving) };
+        let context = AttemptContext {
+            solving: &solving,
+            memo: options.memo,
+            triage: None,
+            samples: Some(&self.front.samples),
+        };
         let result = attempt(
             &self.pool.decomposition,
             &due,

@@ -88,10 +88,10 @@ pub fn explain_contradictions(
             explained.insert(check.obligation, contradiction);
             continue;
         }
-        let Finding::Proved { core, .. } = &mut attempt.finding else { continue };
+        let Finding::Proved { means, core, .. } = &attempt.finding else { continue };
         let (contradiction, labels) = explain_check(decomposition, typed, check, core, solving);
         if let Some(labels) = labels {
-            *core = labels;
+            attempt.finding = Finding::proved_from(*means, labels);
         }
         explained.insert(check.obligation, contradiction);
     }
@@ -126,8 +126,7 @@ fn find_false_assumption(
             may_be_judged.then(|| instantiation::find_false_instantiation(typed, *fact_idx)).flatten()?;
         Some((hypothesis, *fact_idx, instantiation))
     })?;
-    attempt.finding =
-        Finding::Proved { means: ClosingMethod::Rewriting, core: vec![hypothesis.label.clone()] };
+    attempt.finding = Finding::proved_from(ClosingMethod::Rewriting, vec![hypothesis.label.clone()]);
     let name = Some(typed.facts[fact_idx].name.clone());
     let part = ContradictionPremise { role: PremiseKind::Fact, name, span: hypothesis.formula.span };
     Some(Contradiction {
@@ -213,7 +212,7 @@ fn find_forced_empty_set(
     labels.retain(|other| *other != label);
     contradiction.premises.retain(|part| part.role == PremiseKind::Fact);
     contradiction.emptied_set = Some(typed.constants[*id].name.clone());
-    attempt.finding = Finding::Proved { means: ClosingMethod::Z3, core: labels };
+    attempt.finding = Finding::proved_from(ClosingMethod::Z3, labels);
     Some(contradiction)
 }
 

@@ -9,11 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use budget::Budget;
-use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Sizes, instances_until};
-use eval::search::symmetry::Symmetry;
-use eval::search::{SearchTask, Visited};
+use eval::samples::{Samples, Size, most_typical};
 use eval::specification;
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
@@ -24,14 +21,14 @@ use crate::stop::Stop;
 
 /// A theorem with fewer checks than this goes directly to the solver.
 const MIN_CHECKS: usize = 32;
-/// The search budget per check, in states and in work. The work is about that of a solver query.
-const STATES_PER_CHECK: usize = 2;
+/// The work for each check, which is about that of a solver query.
 const WORK_PER_CHECK: Duration = Duration::from_millis(20);
 
 /// Returns the open checks for which a witness state is found.
 pub(crate) fn witnessed_checks(
     decomposition: &Decomposition,
     open: &[ObligationIdx],
+    samples: &Samples,
     stop: &Stop,
 ) -> BTreeSet<ObligationIdx> {
     let open: BTreeSet<ObligationIdx> = open.iter().copied().collect();
@@ -48,8 +45,10 @@ pub(crate) fn witnessed_checks(
     let program = &decomposition.program;
     let module = program.module_with_locals();
     let each = by_theorem.into_iter();
-    each.flat_map(|(theorem, checks)| witness_theorem_checks(decomposition, &module, theorem, &checks, stop))
-        .collect()
+    each.flat_map(|(theorem, checks)| {
+        witness_theorem_checks(decomposition, &module, theorem, &checks, samples, stop)
+    })
+    .collect()
 }
 
 fn witness_theorem_checks(
@@ -57,6 +56,7 @@ fn witness_theorem_checks(
     module: &Module,
     theorem: &str,
     checks: &[&VacuityCheck],
+    samples: &Samples,
     stop: &Stop,
 ) -> BTreeSet<ObligationIdx> {
     let mut witnessed = BTreeSet::new();
@@ -71,29 +71,21 @@ fn witness_theorem_checks(
     let budget = Budget::new(WORK_PER_CHECK * u32::try_from(checks.len()).unwrap_or(u32::MAX));
     let is_over = || stop.is_set() || budget.is_exhausted();
     let steps = SpecPlan::new(module, &spec);
+
     // With one element per sort, the path to each action is shortest. Some actions need a second element.
-    for size in [1, 2] {
-        let sizes = Sizes::all(module, size, 0..=1);
-        let found = instances_until(module, &sizes, &is_over).find(|found| found.undecided.is_empty());
-        let Some(found) = found else { continue };
-        let evaluator = Evaluator::new(module, &found.instance, Bounds::Strict);
-        let mut visited =
-            Visited::new(Generator::new(SearchTask::unchecked(&steps, &found.instance), &Symmetry::none()));
-        if visited.add_initial(usize::MAX, &is_over).is_err() {
-            continue;
+    for members in [1, 2] {
+        if open.is_empty() || is_over() {
+            break;
         }
-        let mut position = 0;
-        while position < visited.len().min(STATES_PER_CHECK * checks.len()) && !open.is_empty() && !is_over()
-        {
-            let at = Moment { now: Some(visited.state(position)), next: None };
-            let (satisfied, remaining) =
-                open.into_iter().partition(|(_, formula)| evaluator.formula(formula, at) == Ok(true));
-            open = remaining;
-            witnessed.extend(Vec::into_iter(satisfied).map(|(obligation, _)| obligation));
-            if visited.expand(position, &is_over).is_err() {
-                break;
-            }
-            position += 1;
+        let sampled = samples.of_size(&steps, Size { members, highest: 2 }, &|| stop.is_set());
+        let Some(sample) = most_typical(sampled.all.iter().filter(|it| it.is_confirmed)) else { continue };
+
+        let evaluator = Evaluator::new(module, &sample.instance, Bounds::Strict).until(&is_over);
+        for state in sample.states.iter().take_while(|_| !is_over()) {
+            let is_satisfied = |formula: &Expr| {
+                evaluator.formula(formula, Moment { now: Some(state), next: None }) == Ok(true)
+            };
+            witnessed.extend(open.extract_if(.., |(_, formula)| is_satisfied(formula)).map(|(idx, _)| idx));
         }
     }
     witnessed

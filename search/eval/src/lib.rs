@@ -24,6 +24,7 @@ pub mod hash;
 pub mod image;
 pub mod instance;
 pub mod replay;
+pub mod samples;
 pub mod search;
 pub mod show;
 pub mod specification;

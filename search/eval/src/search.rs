@@ -15,7 +15,6 @@ mod novelty;
 mod predicates;
 mod reach;
 mod refines;
-mod sample;
 mod swarm;
 pub mod symmetry;
 mod visited;
@@ -36,7 +35,6 @@ pub use confirm::{Confirmation, confirm_trace, confirm_trace_until};
 pub use predicates::{conjuncts, default_predicates};
 pub use reach::{Reachability, search_reachability};
 pub use refines::{violating_step, violating_walk};
-pub use sample::{Sample, sample_states};
 pub use swarm::Swarm;
 pub use visited::Visited;
 

@@ -15,6 +15,7 @@ use anyhow::{Result, bail};
 use budget::Budget;
 use budget::stop::Stop;
 use eval::instance::Instance;
+use eval::samples::Samples;
 use eval::search::Predicate;
 use eval::successors::{Reads, SpecPlan};
 use eval::value::State;
@@ -92,6 +93,11 @@ impl Default for Options {
 }
 
 impl Options {
+    /// An empty store of samples, whose work is in proportion to the duration.
+    pub fn samples(&self) -> Samples {
+        Samples::new(self.time / crate::states::TIME_DIVISOR)
+    }
+
     /// The language of a stage, within these limits.
     pub(crate) fn language(&self, stage: usize) -> Language {
         let Language { n_names, n_literals, .. } = STAGES[stage];
@@ -110,6 +116,8 @@ pub struct Problem {
     pub module: Module,
     /// The specification and its properties.
     pub protocol: Protocol,
+    /// The store from which instances are taken.
+    pub samples: Arc<Samples>,
     /// An instance like that of the TLC configuration.
     pub configured: Option<Instance>,
     /// The names of the module's `INSTANCE` definitions without parameters.
@@ -167,7 +175,7 @@ impl<'a> Storage<'a> {
         stop: &Stop,
         is_late: Arc<AtomicBool>,
     ) -> Prepared<'a> {
-        let Problem { mut module, protocol, configured, instance_names, phrases, predicates_before } =
+        let Problem { mut module, protocol, samples, configured, instance_names, phrases, predicates_before } =
             problem;
         let mut phrase_sources = vec![protocol.next.clone()];
         phrase_sources.extend(phrases);
@@ -205,7 +213,8 @@ impl<'a> Storage<'a> {
             is_late: &inputs.is_late,
             stop: &inputs.stop,
         };
-        let instances = explorer.pick_instances(sources, configured).map(|it| &*self.instances.alloc(it));
+        let instances =
+            explorer.pick_instances(&samples, sources, configured).map(|it| &*self.instances.alloc(it));
         let first = instances.as_ref().ok().and_then(|it| it.instances.iter().next());
         if inputs.relaxed.is_some() && !first.is_some_and(|it| explorer.tolerates_relaxation(it)) {
             explorer.sampling_steps = steps;

@@ -3,7 +3,6 @@
 //! A `Swarm` is a set of random walks, with the states that they have visited.
 
 use std::cell::Cell;
-use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
@@ -11,35 +10,28 @@ use anyhow::{Result, bail};
 use budget::Budget;
 use budget::stop::Stop;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Choices, Constant, Instance, Sizes, instances_until, random_instance};
+use eval::instance::{
+    Choices, Constant, EnumeratedInstance, Instance, Sizes, instances_until, random_instance,
+};
+use eval::samples::{MAX_TRIES, Sample, Samples, Size, most_typical};
 use eval::search::{SearchTask, Swarm};
 use eval::successors::{SpecPlan, SuccessorError};
 use eval::value::Value;
 use lang::ids::{Id, IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
-use lang::typed::{ConstantId, ExprKind, Module};
-use vcgen::expr::visit_reachable;
+use lang::typed::Module;
 
 use crate::bounded::BoundedClaims;
 use crate::protocol::Protocol;
 use crate::session::Options;
 
 /// Sampling the states of one size may take the total time divided by this number.
-const TIME_DIVISOR: u32 = 15;
+pub(crate) const TIME_DIVISOR: u32 = 15;
 /// The stack size of an evaluator thread, which must hold deeply nested formulas.
 pub(crate) const STACK_BYTES: usize = 256 << 20;
-/// The number of instances probed per size, the number of constant values tried to find them, and the number
-/// of states sampled per probe.
-const N_INSTANCES: usize = 5;
-const MAX_TRIES: u32 = 20_000;
-const PROBE_STATES: usize = 60;
-/// The number of walks without a new state after which a probe ends.
-const PROBE_FRUITLESS_WALKS: usize = 4;
 /// The number of states on which relaxed choices are tested.
 const RELAXED_STATES: usize = 1_000;
-/// The maximum number of instances scanned while skipping those in which a constant set is empty.
-const MAX_SCANNED: usize = 200;
 /// The divisors of the sample size, relative to the first instance: for the preferred instance of each other
 /// size, for that with two elements, and for all remaining instances.
 const PREFERRED_SAMPLE_DIVISOR: usize = 2;
@@ -66,28 +58,11 @@ pub(crate) struct InstanceSet {
     pub(crate) spare: Vec<OnceLock<Instance>>,
 }
 
-/// Whether no constant is an infinite set.
-fn is_finite(instance: &Instance) -> bool {
-    !instance.constants.iter().any(|it| matches!(it, Constant::Value(Value::Infinite(_))))
-}
-
 /// The number of constants that are sets with one member.
 fn n_singletons(instance: &Instance) -> usize {
     let is_singleton =
         |it: &&Constant| matches!(it, Constant::Value(Value::Set(members)) if members.len() == 1);
     instance.constants.iter().filter(is_singleton).count()
-}
-
-/// The constants that some assumption or theorem depends on. A TLC model often declares others, such as `a1` and
-/// `a2` for the members of a set.
-fn used_constants(module: &Module) -> BTreeSet<ConstantId> {
-    let mut used = BTreeSet::new();
-    visit_reachable(module, module.facts.iter().map(|fact| &fact.statement), |expr| {
-        if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = expr.kind {
-            used.insert(id);
-        }
-    });
-    used
 }
 
 /// The context for exploring the states of a protocol.
@@ -134,40 +109,39 @@ impl<'a> Explorer<'a> {
     /// `configured` is the instance of the TLC configuration.
     pub(crate) fn pick_instances(
         &self,
+        samples: &Samples,
         sources: &SourceMap,
         configured: Option<Instance>,
     ) -> Result<InstanceSet> {
         let (module, size) = (self.module, self.options.size);
-        let has_numbers = module
-            .variables
-            .iter()
-            .chain(&module.constants)
-            .any(|entry| contains_integers(module, &entry.sort));
         let mut picked: Vec<(usize, Instance)> = Vec::new();
-        let mut trouble = None;
-        let configured = configured
-            .filter(|it| self.satisfies_assumptions(it))
-            .and_then(|it| self.probe(it, &mut trouble));
+        let configured =
+            configured.filter(|it| self.satisfies_assumptions(it)).map(|it| self.with_states(it));
+        let (configured, mut trouble) = match configured {
+            Some(Ok(instance)) => (instance, None),
+            Some(Err(error)) => (None, Some(error)),
+            None => (None, None),
+        };
         // An integer constant is usually the number of processes, and two processes are too few.
         let [first, second] =
             if module.constants.iter().any(|entry| entry.sort == Sort::Int) { [3, 2] } else { [2, 3] };
         for (entry, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
-            let sizes = Sizes::all(module, entry, -1..=if has_numbers { highest } else { 2 });
-            let probed = self.probe_instances(&sizes, &mut trouble);
-            if probed.is_empty() && picked.is_empty() && configured.is_some() {
+            let sampled =
+                samples.of_size(self.steps, Size { members: entry, highest }, &|| self.stop.is_set());
+            trouble = trouble.or_else(|| sampled.error.clone());
+            if sampled.all.is_empty() && picked.is_empty() && configured.is_some() {
                 // The assumptions are hard to satisfy by enumeration.
                 break;
             }
-            // Instances are enumerated with the most typical constants first. Prefer the first, unless it
-            // shows much less activity than another.
-            let most = probed.iter().map(|(_, score)| *score).max();
-            let natural = probed.iter().position(|(_, score)| most.is_some_and(|most| 3 * score > 2 * most));
-            for (position, (instance, _)) in probed.into_iter().enumerate() {
-                let is_natural = natural == Some(position) && (entry >= size || picked.is_empty());
+
+            let typical = most_typical(sampled.all.iter()).map(|it| &it.instance);
+            for instance in sampled.all.iter().map(|it| it.instance.clone()) {
+                let is_typical = typical == Some(&instance);
+                let is_natural = is_typical && (entry >= size || picked.is_empty());
                 let is_like = |known: &Instance| {
                     (&known.constants, &known.sizes) == (&instance.constants, &instance.sizes)
                 };
-                let divisor = match (is_natural, natural == Some(position) && entry == 2) {
+                let divisor = match (is_natural, is_typical && entry == 2) {
                     (true, _) => PREFERRED_SAMPLE_DIVISOR,
                     (false, true) => SMALLEST_SAMPLE_DIVISOR,
                     (false, false) => SAMPLE_DIVISOR,
@@ -177,7 +151,7 @@ impl<'a> Explorer<'a> {
                 }
             }
         }
-        if let Some((instance, _)) = configured {
+        if let Some(instance) = configured {
             // Disjoint sets share the elements of a sort, which may leave one with a single member. Clauses
             // learned there confuse "some" with "all".
             let first = picked.iter().min_by_key(|(divisor, _)| *divisor);
@@ -187,8 +161,8 @@ impl<'a> Explorer<'a> {
         }
         // Prefer instances without infinite constant sets, such as `Proc = Nat`, whose states cannot be
         // enumerated.
-        if picked.iter().any(|(_, it)| is_finite(it)) {
-            picked.retain(|(_, it)| is_finite(it));
+        if picked.iter().any(|(_, it)| it.is_finite()) {
+            picked.retain(|(_, it)| it.is_finite());
         }
         picked.sort_by_key(|(fewer, _)| *fewer);
         match (picked.first_mut(), trouble) {
@@ -241,46 +215,8 @@ impl<'a> Explorer<'a> {
             Some(Instance { choices: Choices::default(), ..instance })
         });
         let all =
-            singular.chain(random).filter(|it| it.has_distinct_model_values(self.module) && is_finite(it));
-        all.filter_map(|instance| Some(self.probe(instance, &mut None)?.0)).collect()
-    }
-
-    /// Returns the first instances of a size that have states, each with its score.
-    fn probe_instances(&self, sizes: &Sizes, trouble: &mut Option<SuccessorError>) -> Vec<(Instance, usize)> {
-        let n_tries = Cell::new(0);
-        let half_way = Budget::new(self.options.time / TIME_DIVISOR / 2);
-        let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || self.is_past(half_way);
-        let instances = instances_until(self.module, sizes, &is_enough).map(|found| found.instance);
-        let until = Budget::new(self.options.time / TIME_DIVISOR);
-        let mut probe = |instance| if self.is_past(until) { None } else { self.probe(instance, trouble) };
-        // If constant sets are disjoint, the first instances give all elements to one of them and leave the
-        // others empty.
-        let mut degenerate = Vec::new();
-        let (used, mut seen) = (used_constants(self.module), Vec::new());
-        let mut instances = instances
-            .take_while(|instance| instance.has_distinct_model_values(self.module))
-            .take(MAX_SCANNED)
-            .filter(|instance| {
-                let values: Vec<Constant> = used.iter().map(|id| instance.constants[*id].clone()).collect();
-                let is_new = !seen.contains(&values);
-                seen.extend(is_new.then_some(values));
-                is_new
-            })
-            .filter(|instance| {
-                let has_empty_set =
-                    instance.constants.iter().any(|constant| *constant == Constant::Value(Value::set([])));
-                degenerate.extend(has_empty_set.then(|| instance.clone()));
-                !has_empty_set
-            });
-        let first: Vec<Instance> = instances.by_ref().take(N_INSTANCES).collect();
-        let n_left = N_INSTANCES - first.len();
-        let mut probed: Vec<_> = first.into_iter().filter_map(&mut probe).collect();
-        if probed.is_empty() {
-            // The initial predicate may constrain the constants more than the assumptions do.
-            probed.extend(instances.find_map(&mut probe));
-        }
-        probed.extend(degenerate.into_iter().take(n_left).filter_map(probe));
-        probed
+            singular.chain(random).filter(|it| it.has_distinct_model_values(self.module) && it.is_finite());
+        all.filter_map(|instance| self.with_states(instance).ok()?).collect()
     }
 
     /// Whether no assumption is known to be false in an instance.
@@ -290,16 +226,11 @@ impl<'a> Explorer<'a> {
         instance.satisfies_assumptions(self.module, &is_over) != Some(false)
     }
 
-    /// An instance with a score for its states and actions, if it has states.
-    fn probe(&self, instance: Instance, trouble: &mut Option<SuccessorError>) -> Option<(Instance, usize)> {
+    /// The instance, if it has states.
+    fn with_states(&self, instance: Instance) -> Result<Option<Instance>, SuccessorError> {
         let until = Budget::new(self.options.time / TIME_DIVISOR);
-        let mut swarm = Swarm::new(SearchTask::unchecked(self.sampling_steps, &instance), self.options.seed);
-        swarm.max_fruitless = PROBE_FRUITLESS_WALKS;
-        swarm.grow(PROBE_STATES, &|| self.is_past(until));
-        let is_stuck = swarm.error.is_some() && swarm.n_actions() == 0;
-        *trouble = trouble.take().or(swarm.error.take());
-        let score = swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4);
-        (score > 0 && !is_stuck).then_some((instance, score))
+        let found = EnumeratedInstance { instance, undecided: Vec::new() };
+        Ok(Sample::of(self.steps, found, &|| self.is_past(until))?.map(|it| it.instance))
     }
 
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the
@@ -343,11 +274,4 @@ impl<'a> Explorer<'a> {
     pub(crate) fn is_past(&self, budget: Budget) -> bool {
         self.stop.is_set() || budget.is_exhausted()
     }
-}
-
-/// Whether values of a sort contain integers.
-fn contains_integers(module: &Module, sort: &Sort) -> bool {
-    let mut found = false;
-    module.sorts.visit(sort, &mut |part| found |= *part == Sort::Int);
-    found
 }

@@ -30,7 +30,7 @@ use std::collections::BTreeSet;
 
 use eval::instance::Instance;
 use eval::replay::Counterexample;
-use lang::typed::Module;
+use eval::samples::Samples;
 use vcgen::decompose::liveness::{Goal, Premise};
 use vcgen::program::Program;
 
@@ -67,10 +67,11 @@ impl<'a> Search<'a> {
     pub fn new(
         program: &Program,
         goal: &Goal,
+        samples: &Samples,
         configured: Option<&Instance>,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
-        let worlds = samples::reachable(&module_of(program), goal, configured, is_over);
+        let worlds = samples::reachable(&program.module_with_locals(), goal, samples, configured, is_over);
         Self {
             program: program.clone(),
             goal: goal.clone(),
@@ -91,11 +92,11 @@ impl<'a> Search<'a> {
     /// Finds a proof whose premises hold of all samples.
     pub fn propose(&self) -> Result<Proposal, Impasse> {
         let Self { program, goal, worlds, store, banned, refuted, may_guess, is_over } = self;
-        let module = module_of(program);
+        let module = program.module_with_locals();
         let graph = Graph::new(&module, worlds, &goal.violation.fixed);
         let vocabulary = Vocabulary::new(program, module, goal, &graph);
         // The terms have new bound variables.
-        let module = module_of(program);
+        let module = program.module_with_locals();
         let gives_up = || store.poll() || is_over();
         let table = Table::new(program, &module, &graph, store, *is_over, &gives_up);
         if let Some(proposal) = hinted::propose(&table, goal, &vocabulary, banned) {
@@ -119,7 +120,7 @@ impl<'a> Search<'a> {
     /// `may_guess`, later proposals leave it to an invariant to exclude those that are not.
     pub fn refute(&mut self, proposal: &Proposal, counterexamples: &[Counterexample], may_guess: bool) {
         self.may_guess = may_guess;
-        let module = module_of(&self.program);
+        let module = self.program.module_with_locals();
         self.worlds
             .extend(counterexamples.iter().map(|it| samples::around(&module, &self.goal, it, self.is_over)));
         self.refuted.extend(proposal.terms.iter().flatten().cloned());
@@ -149,11 +150,11 @@ impl<'a> Search<'a> {
 }
 
 /// Small instances of a goal's specification, in which to look for a violating behavior.
-pub fn small_instances(program: &Program, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
-    samples::small_instances(&module_of(program), goal, is_over)
-}
-
-/// The module of a program, with all bound variables that exist so far.
-pub fn module_of(program: &Program) -> Module {
-    Module { locals: program.all_locals(), ..program.module.clone() }
+pub fn small_instances(
+    program: &Program,
+    goal: &Goal,
+    samples: &Samples,
+    is_over: &dyn Fn() -> bool,
+) -> Vec<Instance> {
+    samples::small_instances(&program.module_with_locals(), goal, samples, is_over)
 }

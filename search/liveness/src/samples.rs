@@ -2,19 +2,18 @@
 //!
 //! Invariant: every sampled step is a step of the specification, so the premises of a valid proof hold of all.
 
-use std::cell::Cell;
-
 use eval::compiled::Generator;
 use eval::dice::Dice;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::hash::FastHash;
-use eval::instance::{Constant, Instance, Sizes, instances_until};
+use eval::instance::Instance;
 use eval::replay::Counterexample;
+use eval::samples::{Samples, Size, most_typical};
 use eval::search::symmetry::Symmetry;
 use eval::search::{SearchTask, Swarm};
 use eval::specification::SafetySpec;
 use eval::successors::SpecPlan;
-use eval::value::{State, Value};
+use eval::value::State;
 use indexmap::IndexSet;
 use lang::typed::{Module, Quantifier};
 use vcgen::decompose::liveness::Goal;
@@ -33,12 +32,6 @@ const NEARBY_STATES: usize = 20;
 const WALK_LENGTH: usize = 30;
 /// The number of successors of one state that may be new.
 const MAX_NEW_SUCCESSORS: usize = 12;
-/// The numbers of constant values tried, of instances scanned and of instances probed for each size, and of
-/// states in a probe.
-const MAX_TRIES: u32 = 5_000;
-const MAX_SCANNED: usize = 100;
-const N_PROBES: usize = 3;
-const PROBE_STATES: usize = 30;
 
 /// A *world*: the sampled states and steps of one instance.
 pub(crate) struct World {
@@ -58,13 +51,14 @@ pub(crate) fn plan<'m>(module: &'m Module, goal: &Goal) -> SpecPlan<'m> {
 pub(crate) fn reachable(
     module: &Module,
     goal: &Goal,
+    samples: &Samples,
     configured: Option<&Instance>,
     is_over: &dyn Fn() -> bool,
 ) -> Vec<World> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
-    let small = SIZES
-        .iter()
-        .filter_map(|(size, highest, n_states)| Some((sampler.pick_instance(*size, *highest)?, *n_states)));
+    let small = SIZES.iter().filter_map(|(size, highest, n_states)| {
+        Some((sampler.pick_instance(samples, *size, *highest)?, *n_states))
+    });
     let mut picked: Vec<(Instance, usize)> = Vec::new();
     for (instance, n_states) in small.chain(configured.map(|it| (it.clone(), CONFIGURED_STATES))) {
         if picked.iter().all(|(known, _)| known.constants != instance.constants) {
@@ -97,10 +91,15 @@ pub(crate) fn reachable(
 }
 
 /// Instances of two sizes that have states, the smaller one first.
-pub(crate) fn small_instances(module: &Module, goal: &Goal, is_over: &dyn Fn() -> bool) -> Vec<Instance> {
+pub(crate) fn small_instances(
+    module: &Module,
+    goal: &Goal,
+    samples: &Samples,
+    is_over: &dyn Fn() -> bool,
+) -> Vec<Instance> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
     let mut instances: Vec<Instance> =
-        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(size, size)).collect();
+        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(samples, size, size)).collect();
     instances.dedup_by(|one, other| one.constants == other.constants);
     instances
 }
@@ -130,29 +129,11 @@ struct Sampler<'a> {
 }
 
 impl Sampler<'_> {
-    /// The first enumerated instance of a size, unless random walks find many more states and actions in
-    /// another.
-    fn pick_instance(&self, size: u32, highest: u32) -> Option<Instance> {
-        let sizes = Sizes::all(self.module, size, -1..=i64::from(highest));
-        let n_tries = Cell::new(0);
-        let is_enough = || n_tries.replace(n_tries.get() + 1) > MAX_TRIES || (self.is_over)();
-        let is_degenerate = |constant: &Constant| {
-            matches!(constant, Constant::Value(Value::Infinite(_)))
-                || *constant == Constant::Value(Value::set([]))
-        };
-        let instances =
-            instances_until(self.module, &sizes, &is_enough).take(MAX_SCANNED).map(|it| it.instance);
-        let instances = instances.filter(|instance| !instance.constants.iter().any(is_degenerate));
-        let probed: Vec<(usize, Instance)> =
-            instances.take(N_PROBES).map(|it| (self.activity(&it), it)).collect();
-        let most = probed.iter().map(|(activity, _)| *activity).max()?;
-        probed.into_iter().find(|(activity, _)| 3 * activity > 2 * most).map(|(_, instance)| instance)
-    }
-
-    fn activity(&self, instance: &Instance) -> usize {
-        let mut swarm = Swarm::new(SearchTask::unchecked(self.plan, instance), 0);
-        swarm.grow(PROBE_STATES, self.is_over);
-        swarm.states().len().min(PROBE_STATES) * (swarm.n_actions() + 4)
+    /// The most typical instance of a size in which the constant sets are finite and not empty.
+    fn pick_instance(&self, samples: &Samples, members: u32, highest: u32) -> Option<Instance> {
+        let sampled = samples.of_size(self.plan, Size { members, highest: highest.into() }, self.is_over);
+        let usual = sampled.all.iter().filter(|it| it.instance.is_finite() && !it.instance.has_empty_set());
+        most_typical(usual).map(|it| it.instance.clone())
     }
 
     /// Adds to `starts` the states of random walks that never leave the wanted states.

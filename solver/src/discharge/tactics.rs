@@ -13,8 +13,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use budget::Work;
-use vcgen::lower::{EXTRA, GOAL, focus};
-use vcgen::vc::{LabeledHypothesis, Stage, Vc};
+use vcgen::lower::{EXTRA, focus};
+use vcgen::vc::{LabeledHypothesis, Origin, Stage, Vc};
 
 use super::{CallCache, Discharged, Job, NotProved, Outcome, Round, SatResultKind, StageReport};
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
@@ -72,8 +72,8 @@ impl Tactic {
         self.stage.asserts(hypothesis)
             && match self.premises {
                 Premises::All | Premises::Focused => true,
-                Premises::Selected => hypothesis.tier == 0 || hypothesis.is_close,
-                Premises::Hinted => hypothesis.label == GOAL || job.hint.contains(&hypothesis.label),
+                Premises::Selected => hypothesis.tier == 0 || hypothesis.is_close(),
+                Premises::Hinted => hypothesis.origin == Origin::Goal || job.hint.contains(&hypothesis.label),
             }
     }
 
@@ -137,7 +137,7 @@ impl Solver<'_> {
 
 impl InProgress {
     pub(super) fn new() -> Self {
-        let no_stage = UnknownReason::Incomplete("the condition has no stages".to_owned());
+        let no_stage = UnknownReason::Incomplete("it is too large to attempt".to_owned());
         let so_far = Discharged {
             outcome: Outcome::NotProved(NotProved::Unknown(no_stage)),
             stages: Vec::new(),

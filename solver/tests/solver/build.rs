@@ -28,7 +28,8 @@ impl Builder {
         self.vc.hypotheses.push(LabeledHypothesis {
             label: label.to_owned(),
             tier,
-            is_close: false,
+            origin: vcgen::vc::Origin::Axiom,
+            relevance: vcgen::vc::Relevance::Unrelated,
             formula,
         });
     }

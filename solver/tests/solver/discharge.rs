@@ -90,8 +90,12 @@ fn a_deferred_job_can_be_dropped_before_it_starts() {
 fn a_model_of_the_selected_premises_is_no_counterexample() {
     let mut vc = agreement();
     let close = vc.hypotheses.iter().find(|it| it.tier == 1).unwrap().clone();
-    vc.hypotheses.iter_mut().for_each(|it| it.is_close = false);
-    vc.hypotheses.push(LabeledHypothesis { label: "close".to_owned(), is_close: true, ..close });
+    vc.hypotheses.iter_mut().for_each(|it| it.relevance = vcgen::vc::Relevance::Unrelated);
+    vc.hypotheses.push(LabeledHypothesis {
+        label: "close".to_owned(),
+        relevance: vcgen::vc::Relevance::Close,
+        ..close
+    });
     let job = job(vc, vec![stage(0), stage(1)]);
     let proof = Answer::Unsat { core: vec!["one vote".to_owned()] };
     let done = scripted(job.clone(), &[Ok(Answer::Sat(Model::default())), Ok(proof.clone())]);

@@ -74,7 +74,7 @@ pub fn infer(
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    let problem = problem_of(front)?;
+    let problem = problem_of(front, &options)?;
     let (claims, facts) = (problem.protocol.claim_texts(&problem.module), &problem.module.facts);
     let theorems = || problem.protocol.theorems.iter().map(|position| &facts[*position]);
     let names = theorems().map(|fact| fact.name.clone()).collect();
@@ -111,7 +111,7 @@ pub fn infer(
     Ok(InferenceResult { module, claims, outcome, lemmas, model })
 }
 
-fn problem_of(front: &Front) -> Result<Problem> {
+fn problem_of(front: &Front, options: &Options) -> Result<Problem> {
     let Some(typed) = &front.typed else { bail!("the module has errors") };
     let (module, phrases) = unused::with_synthetic_uses(front, typed);
     let Some(mut protocol) = Protocol::of_module(&module) else {
@@ -129,6 +129,7 @@ fn problem_of(front: &Front) -> Result<Problem> {
         predicates_before: theorems.filter(|span| span.file == front.ast.span.file).min(),
         configured: front.model.as_ref().and_then(|model| model.similar_instance(&module)),
         instance_names: front.instance_names(),
+        samples: options.samples().into(),
         phrases,
         protocol,
         module,

@@ -3,7 +3,9 @@
 //! definition.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 
+use engine::search::inductive_subset::{self, Answer};
 use indexmap::IndexSet;
 use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
@@ -175,7 +177,7 @@ impl Search<'_, '_> {
         for group in &theorem.inferred {
             let mut group = self.usable(group);
             group.retain(|formula| self.tried.insert((theorem.specification.clone(), formula.clone())));
-            self.houdini(name, Rule::AuxiliaryInduction, group, portfolio);
+            self.apply_to_subset(name, Rule::AuxiliaryInduction, group, portfolio);
         }
         let rule = if matches!(theorem.method.as_str(), "implied" | "composed") {
             Rule::Deduction
@@ -193,30 +195,32 @@ impl Search<'_, '_> {
         let mut types = self.usable(&self.outline.type_invariants);
         types.retain(|formula| !is_known(formula));
         if rule == Rule::Induction && !types.is_empty() {
-            self.houdini(name, rule, types, portfolio);
-        } else if self.houdini(name, Rule::AuxiliaryInduction, types, portfolio) {
+            self.apply_to_subset(name, rule, types, portfolio);
+        } else if self.apply_to_subset(name, Rule::AuxiliaryInduction, types, portfolio) {
             let _ = self.step(name, rule, &[], portfolio);
         }
     }
 
-    /// Houdini: applies a rule with the candidate invariants, and drops those that it cannot prove until the
+    /// Applies a rule with the candidate invariants, and drops those that it cannot prove until the
     /// rest succeed. Returns whether any did.
-    fn houdini(
+    fn apply_to_subset(
         &mut self,
         name: &str,
         rule: Rule,
         mut candidates: Vec<String>,
         portfolio: Portfolio<'_>,
     ) -> bool {
-        while !candidates.is_empty() {
-            let Err(open) = self.step(name, rule, &candidates, portfolio) else { return true };
-            let n_before = candidates.len();
-            candidates.retain(|candidate| !open.contains(&format!("({candidate})")));
-            if n_before - candidates.len() < open.len().max(1) {
-                break;
-            }
-        }
-        false
+        let ask_kernel = |candidates: &[String]| {
+            let Err(open) = self.step(name, rule, candidates, portfolio) else {
+                return Ok(Answer::Inductive);
+            };
+            let is_open = |position: &usize| open.contains(&format!("({})", candidates[*position]));
+            let failed: BTreeSet<usize> = (0..candidates.len()).filter(is_open).collect();
+            // Any other open conjunct is one of the theorem itself.
+            Ok(if failed.len() < open.len() { Answer::Unknown } else { Answer::Failed(failed) })
+        };
+        let Ok(outcome) = inductive_subset::find::<_, Infallible>(&mut candidates, |_| false, ask_kernel);
+        outcome.is_inductive
     }
 
     fn usable(&self, formulas: &[String]) -> Vec<String> {

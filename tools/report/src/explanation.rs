@@ -354,7 +354,7 @@ fn proof_result(
     request: &Request,
 ) -> ProofResult {
     let (means, found) = match &attempt.finding {
-        Finding::Proved { means, core } => (Some(*means), core.as_slice()),
+        Finding::Proved { means, core, .. } => (Some(*means), core.as_slice()),
         Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => (None, &[][..]),
     };
     let mut core: Vec<String> = Vec::new();

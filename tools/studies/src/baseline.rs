@@ -272,7 +272,7 @@ struct Digests {
 impl Digests {
     fn new(decomposition: &Decomposition) -> Self {
         let program = &decomposition.program;
-        Self { module: Module { locals: program.all_locals(), ..program.module.clone() } }
+        Self { module: program.module_with_locals() }
     }
 
     fn formula_key(&mut self, obligation: &Obligation) -> Option<FormulaKey> {

@@ -153,7 +153,7 @@ fn build_queries(run: &Run, solving: &Solving<'_>) -> Vec<Cvc5Query> {
     let mut metadata: Vec<QueryMetadata<'_>> = Vec::new();
     for idx in needed(proof) {
         match proof.attempts.get(&idx).map(|attempt| &attempt.finding) {
-            Some(Finding::Proved { means: ClosingMethod::Z3, core }) => {
+            Some(Finding::Proved { means: ClosingMethod::Z3, core, .. }) => {
                 obligations.push(without_withdrawn(tree, idx, &proof.withdrawn));
                 let kind = kind_name(&tree.obligations[idx].kind);
                 metadata.push(QueryMetadata { core, kind, n_obligations: 1, is_decisive: true });

@@ -117,7 +117,7 @@ pub fn proved_conditions(run: &Run, solving: &Solving<'_>) -> Option<Vec<ProvedC
         return Some(Vec::new());
     };
     let core_of = |idx: &ObligationIdx| match &proof.attempts.get(idx)?.finding {
-        Finding::Proved { means: ClosingMethod::Z3, core } => Some(core.iter().cloned().collect()),
+        Finding::Proved { means: ClosingMethod::Z3, core, .. } => Some(core.iter().cloned().collect()),
         Finding::Proved { .. }
         | Finding::PossibleCounterexample { .. }
         | Finding::Unknown(_)

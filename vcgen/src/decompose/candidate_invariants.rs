@@ -1,26 +1,21 @@
-//! Candidates for auxiliary invariants that the text of a module suggests: the conjuncts of its state predicates,
-//! and types. The engine drops candidates until the rest is inductive.
+//! Candidates for auxiliary invariants that the text of a module suggests: the conjuncts of its state predicates.
+//! The engine drops candidates until the rest is inductive.
 //!
 //! A *leaf* is one conjunct of a formula, with its enclosing universal quantifiers and premises.
 
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
-use lang::typed::{
-    Binder, BuiltinSet, Comparison, Expr, ExprKind, FactKind, Operator, OperatorId, Quantifier, Time,
-};
+use lang::typed::{Comparison, Expr, ExprKind, FactKind, Operator, OperatorId, Time};
 
 use super::facts::is_constant;
 use super::goal::{Leaf, split_into_leaves};
 use super::property::{Property, classify_theorem, is_temporal};
 use super::specification::Specification;
-use super::type_invariants::infer_type_invariants;
 use super::well_definedness::variant_invariants;
-use crate::action::branches;
 use crate::alpha::{Key, key};
 use crate::expr;
 use crate::program::Program;
-use crate::rewrite::rewrite_closed;
 
 /// The name prefix of candidates that are invariants of an abstract specification, under the refinement mapping.
 const IMAGE: &str = "image";
@@ -67,26 +62,9 @@ fn stated_invariants(program: &Program, specification: &Specification) -> Vec<Ex
     theorems.filter_map(invariant).collect()
 }
 
-/// Returns the type invariants that the initial predicate and the actions suggest.
-pub(super) fn type_candidates(program: &Program, specification: &Specification) -> Vec<Leaf> {
-    let of_unions = variant_invariants(program, specification, &stated_invariants(program, specification));
-    let mut all = Vec::new();
-    let mut typed = types_from_init(program, specification);
-    for (id, formula) in infer_type_invariants(program, specification) {
-        let name = &program.module.variables[id].name;
-        match typed.iter_mut().find(|(known, _)| known == name) {
-            Some((_, known)) => *known = expr::and([known.clone(), formula], known.span),
-            None => typed.push((name.clone(), formula)),
-        }
-    }
-    typed.extend(of_unions.map(|formula| ("defined".to_owned(), formula)));
-    for (variable, formula) in typed {
-        let parts = split_into_leaves(program, &formula).into_iter().enumerate();
-        all.extend(
-            parts.map(|(position, leaf)| Leaf { name: format!("{variable}.{}", position + 1), ..leaf }),
-        );
-    }
-    distinct(program, all)
+/// Returns the conditions on values of the union sort under which the specification is well defined.
+pub(super) fn variant_candidates(program: &Program, specification: &Specification) -> Option<Expr> {
+    variant_invariants(program, specification, &stated_invariants(program, specification))
 }
 
 /// Removes repeated leaves, and those that say nothing about a state.
@@ -166,78 +144,4 @@ fn pre_state_premises(program: &Program, formula: &Expr) -> Vec<Expr> {
     }
     let premises = expr::conjuncts(premise).into_iter();
     premises.filter(|premise| !expr::mentions_next(program, premise)).collect()
-}
-
-/// Derives candidate type invariants from the initial predicate, by variable: domains of functions,
-/// membership in `Nat`, and membership in constant sets.
-fn types_from_init(program: &Program, specification: &Specification) -> Vec<(String, Expr)> {
-    let Some(span) = specification.init.first().map(|state| state.span) else { return Vec::new() };
-    let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
-    let mut found = Vec::new();
-    for branch in branches(program, &init).into_iter().take(1) {
-        for (variable, value) in &branch.next {
-            let symbol = &program.module.variables[*variable];
-            let current = ExprKind::Variable(*variable, Time::Now);
-            let current = Expr::new(current, symbol.sort.clone(), symbol.span);
-            let mut of_value = Vec::new();
-            collect_type_candidates(program, &current, &rewrite_closed(program, value), &mut of_value);
-            let is_rigid = |formula: &Expr| expr::free_locals(formula).is_empty();
-            of_value.retain(is_rigid);
-            if !of_value.is_empty() {
-                found.push((symbol.name.clone(), expr::and(of_value, symbol.span)));
-            }
-        }
-        let memberships = branch.guards.iter().filter_map(|guard| match &guard.kind {
-            ExprKind::In(element, set) if is_constant(program, set) => match element.kind {
-                ExprKind::Variable(id, Time::Next) => Some((id, element, set)),
-                _ => None,
-            },
-            _ => None,
-        });
-        for (id, element, set) in memberships.filter(|(_, _, set)| expr::free_locals(set).is_empty()) {
-            let current = ExprKind::Variable(id, Time::Now);
-            let current = Expr::new(current, element.sort.clone(), element.span);
-            found.push((program.module.variables[id].name.clone(), expr::is_in(&current, set)));
-        }
-    }
-    found
-}
-
-/// Collects the properties of an initial value that updates of its components are likely to preserve.
-fn collect_type_candidates(program: &Program, term: &Expr, value: &Expr, into: &mut Vec<Expr>) {
-    let span = term.span;
-    match &value.kind {
-        ExprKind::Function(binder, body) => {
-            let Some(domain) = binder.domain.as_ref().filter(|domain| is_constant(program, domain)) else {
-                return;
-            };
-            let term_domain = Expr::new(ExprKind::Domain(term.clone()), domain.sort.clone(), span);
-            into.push(expr::equal(&term_domain, domain));
-            let name = program.fresh_constant(binder.local);
-            let ExprKind::Local(local) = name.kind else { return };
-            let at = Expr::new(ExprKind::Index(term.clone(), name), body.sort.clone(), span);
-            let mut inner = Vec::new();
-            collect_type_candidates(program, &at, body, &mut inner);
-            let binder = Binder { local, domain: Some(domain.clone()) };
-            let of_all = |part| expr::quantifier(Quantifier::Forall, vec![binder.clone()], part);
-            into.extend(inner.into_iter().map(of_all));
-        }
-        ExprKind::Int(number) if *number >= 0 => {
-            let naturals = Sort::Set(Sort::Int.into());
-            into.push(expr::is_in(term, &Expr::new(ExprKind::Builtin(BuiltinSet::Nat), naturals, span)));
-        }
-        ExprKind::Sequence(_) => into.push(expr::formula(ExprKind::IsSequence(term.clone()), span)),
-        ExprKind::Record(_, _, values) => {
-            // If a record sort has several shapes, a field is defined only for some of them.
-            let Sort::Record(id) = &value.sort else { return };
-            if program.module.sorts.records[*id].shapes.len() > 1 {
-                return;
-            }
-            for (field, part) in program.module.sorts.records[*id].shapes[0].clone().into_iter().zip(values) {
-                let at = Expr::new(ExprKind::Field(term.clone(), field), part.sort.clone(), span);
-                collect_type_candidates(program, &at, part, into);
-            }
-        }
-        _ => {}
-    }
 }

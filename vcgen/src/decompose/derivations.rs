@@ -12,14 +12,14 @@ use std::sync::atomic::AtomicBool;
 
 use lang::diag::{Checked, Diagnostic};
 use lang::ids::{Id, IdVec, define_id};
-use lang::typed::{Expr, Fact, FactKind, ImplicitAssumption, Module};
+use lang::typed::{Expr, Fact, FactKind, Form, ImplicitAssumption, Module};
 
 use super::facts::FactLibrary;
 use super::goal::Leaf;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::well_definedness::{AssumptionConditions, DefinedCone, DefinedGuards};
 use super::{
-    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, vacuity,
+    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, vacuity,
 };
 use crate::expr;
 use crate::obligation::{Alternative, ObligationIdx, ObligationKind, ProofTree, Source, TheoremPlan};
@@ -270,8 +270,8 @@ impl Decomposition {
         &self.decomposer.consistency_checks
     }
 
-    /// Adds an implicit assumption of another analysis of the module, and offers it to the termination
-    /// obligations. Returns the index of its fact.
+    /// Adds an implicit assumption of another analysis of the module, and offers it to the
+    /// [shared obligations](Self::shared_obligations). Returns the index of its fact.
     pub fn add_assumption(
         &mut self,
         source: &Module,
@@ -286,12 +286,27 @@ impl Decomposition {
         self.extend(|program, decomposer| {
             decomposer.assumption_conditions.add(program, &mut decomposer.builder, index);
             decomposer.assumptions.add_formula(program, index);
-            // An assumption with well-definedness conditions could make its own obligations depend on it.
-            if !decomposer.assumption_conditions.has_conditions(index) {
-                recursion::offer_assumption(program, &mut decomposer.builder.tree, index);
-            }
         });
+
+        // An assumption with definitions or well-definedness conditions could make its own obligations depend on it.
+        let has_definitions = self.program.module.facts[index].statement.has(Form::Apply);
+        if !has_definitions && !self.decomposer.assumption_conditions.has_conditions(index) {
+            let added = self.decomposer.assumptions.select_formulas(|fact| fact == index);
+            let hypotheses = with_large_stack(|| added.constant_facts(&self.program, |_| tier::FACTS));
+            for idx in self.shared_obligations() {
+                self.tree.obligations[idx].hypotheses.extend(hypotheses.iter().cloned());
+            }
+        }
         Some(index)
+    }
+
+    /// The open obligations that belong to no derivation: that recursions terminate, and that assumptions are well
+    /// defined.
+    pub fn shared_obligations(&self) -> BTreeSet<ObligationIdx> {
+        let recursions = self.program.recursive().filter_map(|id| self.program.recursion(id));
+        let terminations = recursions.flat_map(|it| &it.sources).filter_map(Source::obligation);
+        let all = terminations.chain(self.decomposer.assumption_conditions.obligations());
+        all.filter(|idx| self.tree.obligations[*idx].closed.is_none()).collect()
     }
 
     /// Translates expressions of another analysis of the module. Returns `None` if that has other sorts, or if
@@ -303,7 +318,8 @@ impl Decomposition {
     ) -> Option<T> {
         let (translated, _) = self.extend(|program, decomposer| {
             let n_operators = program.module.operators.len();
-            let translated = translate(&mut Importer::new(program, source)?);
+            let mut importer = Importer::new(program, source)?;
+            let (translated, has_failed) = (translate(&mut importer), importer.has_failed);
 
             let mut errors = Vec::new();
             recursion::add_termination_obligations(
@@ -312,7 +328,7 @@ impl Decomposition {
                 n_operators,
                 &mut errors,
             );
-            errors.is_empty().then_some(translated)
+            (errors.is_empty() && !has_failed).then_some(translated)
         });
         translated
     }

@@ -557,7 +557,7 @@ fn discharge_premises(premise: &[Key], available: &AvailableFacts) -> Option<Vec
 }
 
 /// Whether an expression reads no variable.
-pub(crate) fn is_constant(program: &Program, formula: &Expr) -> bool {
+pub fn is_constant(program: &Program, formula: &Expr) -> bool {
     let mut read = BTreeSet::new();
     expr::reads(program, formula, Time::Now, &mut read);
     expr::reads(program, formula, Time::Next, &mut read);

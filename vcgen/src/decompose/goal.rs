@@ -201,7 +201,7 @@ impl Case {
         let numbered = self.premises.iter().enumerate();
         numbered
             .map(|(position, premise)| {
-                Hypothesis::local(format!("premise.{}", position + 1), premise.clone())
+                Hypothesis::premise(format!("premise.{}", position + 1), premise.clone())
             })
             .collect()
     }

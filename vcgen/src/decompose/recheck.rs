@@ -209,6 +209,7 @@ fn obligation(
         span,
         action,
         original: claim,
+        conjecture: None,
         undefined: None,
     }
 }

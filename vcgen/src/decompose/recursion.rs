@@ -29,7 +29,7 @@ use super::recheck::{CaseStatements, SplitFormula};
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::expr;
-use crate::obligation::{Closed, ClosingMethod, ObligationKind, ProofTree, Source};
+use crate::obligation::{Closed, ClosingMethod, ObligationKind, Source};
 use crate::program::{Equation, Program, Recursion};
 use crate::rewrite::{Known, rewrite_closed};
 
@@ -64,23 +64,6 @@ pub(crate) fn add_termination_obligations(
                 let (operator, at) = (definition.name.clone(), definition.span);
                 diagnostics.push(DecomposeError::NoMeasure { operator, at, because }.into());
             }
-        }
-    }
-}
-
-/// Adds a new assumption to the hypotheses of the termination obligations, if it mentions no definition.
-pub(crate) fn offer_assumption(program: &Program, tree: &mut ProofTree, index: usize) {
-    if program.module.facts[index].statement.has(lang::typed::Form::Apply) {
-        return;
-    }
-    let mut library = FactLibrary::default();
-    library.add_formula(program, index);
-
-    let sources = program.recursive().filter_map(|id| program.recursion(id)).flat_map(|it| &it.sources);
-    for idx in sources.filter_map(Source::obligation) {
-        let obligation = &mut tree.obligations[idx];
-        if obligation.closed.is_none() && matches!(obligation.kind, ObligationKind::Termination { .. }) {
-            obligation.hypotheses.extend(library.constant_facts(program, |_| tier::FACTS));
         }
     }
 }

@@ -65,22 +65,18 @@ impl Decomposition {
     /// The conjuncts of the module's state predicates, and the invariants of the specifications that this one
     /// is stated to refine.
     pub fn stated_candidates(&self, about: SpecPosition) -> Vec<Leaf> {
-        self.with_specification(about, candidate_invariants::stated_candidates)
-    }
-
-    /// The type invariants that the initial predicate and the actions suggest.
-    pub fn type_candidates(&self, about: SpecPosition) -> Vec<Leaf> {
-        self.with_specification(about, candidate_invariants::type_candidates)
-    }
-
-    fn with_specification(
-        &self,
-        about: SpecPosition,
-        collect: fn(&Program, &Specification) -> Vec<Leaf>,
-    ) -> Vec<Leaf> {
         with_large_stack(|| {
             let specification = specification_at(&self.program, about);
-            specification.map(|it| collect(&self.program, &it)).unwrap_or_default()
+            specification
+                .map(|it| candidate_invariants::stated_candidates(&self.program, &it))
+                .unwrap_or_default()
+        })
+    }
+
+    /// The conditions on values of the union sort under which a specification is well defined.
+    pub fn variant_candidates(&self, about: SpecPosition) -> Option<Expr> {
+        with_large_stack(|| {
+            candidate_invariants::variant_candidates(&self.program, &specification_at(&self.program, about)?)
         })
     }
 }

@@ -295,9 +295,8 @@ fn final_alternative(
                 of_lemma =
                     lemma::prove_from_invariants(program, out, library, index, node, specification, &lemma)
                         .obligations;
-                // A state that falsifies the lemma does not refute the theorem.
                 for idx in &of_lemma {
-                    out.tree.obligations[*idx].original = None;
+                    out.tree.obligations[*idx].make_conjecture();
                 }
                 let sources = of_lemma.iter().copied().map(Source::Obligation).collect();
                 library.add_invariant_with_sources(program, "singleton", sources, &specification.key, &lemma);

@@ -179,6 +179,7 @@ impl TreeBuilder {
             span,
             action,
             original: claim,
+            conjecture: None,
         });
         self.tree.nodes[node].obligation = Some(index);
         if let Some(too_large) = self.too_large(index) {

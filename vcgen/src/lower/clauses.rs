@@ -15,7 +15,7 @@ use std::sync::Arc;
 use super::templates::{IdMap, Recording, Template, TemplateKey, TemplatePart, template};
 use super::terms::NAME;
 use super::triggers::{self, Candidates};
-use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{LabeledHypothesis, Origin, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 
 /// Quantified variables with their sorts.
 pub(super) type Vars = Vec<(VarId, VcSort)>;
@@ -38,6 +38,8 @@ pub(super) const PART: &str = "part!";
 
 /// At most this many clauses come from distributing one disjunction over conjunctions.
 const MAX_PRODUCT: usize = 12;
+/// The number of terms that may be copied for one formula. Each nested equivalence or conditional doubles them.
+const MAX_COPIED: usize = 2_000_000;
 
 /// A lowered formula before clausification.
 pub(super) enum Lowered {
@@ -49,6 +51,21 @@ pub(super) enum Lowered {
     Known(Arc<Template>, IdMap),
 }
 
+/// A lowered formula with its place in the VC.
+pub(super) struct Labeled {
+    pub(super) label: String,
+    pub(super) tier: u8,
+    pub(super) origin: Origin,
+    pub(super) stated: Lowered,
+}
+
+impl Labeled {
+    /// A formula that is true of the encoding.
+    pub(super) fn axiom(label: impl Into<String>, tier: u8, formula: Term) -> Self {
+        Self { label: label.into(), tier, origin: Origin::Axiom, stated: Lowered::Plain(formula) }
+    }
+}
+
 /// The symbols introduced by clausification, each with its name prefix.
 type FreshSymbols = Vec<(&'static str, SymbolId)>;
 
@@ -56,30 +73,30 @@ type FreshSymbols = Vec<(&'static str, SymbolId)>;
 struct Clausified {
     label: String,
     tier: u8,
+    origin: Origin,
     parts: Vec<TemplatePart>,
     /// If it is to be cached: the symbols and sorts that it used, and the symbols introduced for it.
     recording: Option<(Box<Recording>, FreshSymbols)>,
 }
 
 /// Turns labeled formulas into labeled conjunctions of clauses. Also returns the new templates to cache.
+/// Returns `None` if the clauses of a formula are too large.
 ///
 /// Heuristic ground instances become further hypotheses, with a tier of at least `instance_tier`.
 pub(super) fn clausify(
     vc: &mut Vc,
-    labelled: Vec<(String, u8, Lowered)>,
+    labelled: Vec<Labeled>,
     instance_tier: u8,
-) -> (Vec<LabeledHypothesis>, Vec<(TemplateKey, Template)>) {
-    let mut clausifier = Clausifier { vc, count: 0, named: Vec::new(), made: Vec::new() };
-    let all: Vec<Clausified> = labelled
-        .into_iter()
-        .map(|(label, tier, stated)| clausifier.clausify_formula(label, tier, stated))
-        .collect();
+) -> Option<(Vec<LabeledHypothesis>, Vec<(TemplateKey, Template)>)> {
+    let mut clausifier = Clausifier { vc, count: 0, n_copied: 0, named: Vec::new(), made: Vec::new() };
+    let all: Vec<Clausified> =
+        labelled.into_iter().map(|it| clausifier.clausify_formula(it)).collect::<Option<_>>()?;
     let ground = triggers::known_terms(vc, all.iter().flat_map(|found| &found.parts).map(TemplatePart::term));
     let mut counter = 0;
     let mut by_label: BTreeSet<String> = BTreeSet::new();
     let mut out = Vec::new();
     let mut templates = Vec::new();
-    for Clausified { label, tier, parts: found, recording } in all {
+    for Clausified { label, tier, origin, parts: found, recording } in all {
         let defined = defined_symbol(vc, &label);
         // An operator's definition should apply only to its existing applications, and must not create new
         // ones.
@@ -123,10 +140,13 @@ pub(super) fn clausify(
             while !by_label.insert(label.clone()) {
                 label.push('#');
             }
-            out.push(LabeledHypothesis { label, tier, is_close: false, formula: and(parts) });
+            out.push(LabeledHypothesis {
+                origin: origin.clone(),
+                ..LabeledHypothesis::axiom(label, tier, and(parts))
+            });
         }
     }
-    (out, templates)
+    Some((out, templates))
 }
 
 /// Gives a quantifier a unique name derived from `label`.
@@ -271,6 +291,13 @@ pub(super) fn map_children(term: &Term, map: &mut dyn FnMut(&Term) -> Term) -> T
     }
 }
 
+/// The size of a term.
+pub fn n_terms(term: &Term) -> usize {
+    let mut size = 1;
+    each_child(term, |child| size += n_terms(child));
+    size
+}
+
 fn has_quantifier(term: &Term) -> bool {
     if matches!(term, Term::Quant(_)) {
         return true;
@@ -353,6 +380,8 @@ fn lift_condition(atom: &Term) -> Option<(Term, Term, Term)> {
 struct Clausifier<'v> {
     vc: &'v mut Vc,
     count: usize,
+    /// The number of terms that have been copied for the current formula.
+    n_copied: usize,
     /// The defining clauses of the disjuncts that were named.
     named: Vec<Clause>,
     /// The symbols introduced for the current formula.
@@ -394,28 +423,35 @@ fn or(items: Vec<Term>) -> Term {
 }
 
 impl Clausifier<'_> {
-    fn clausify_formula(&mut self, label: String, tier: u8, stated: Lowered) -> Clausified {
+    fn clausify_formula(&mut self, Labeled { label, tier, origin, stated }: Labeled) -> Option<Clausified> {
         let (formula, recording) = match stated {
             Lowered::Plain(formula) => (formula, None),
             Lowered::New(formula, recording) => (formula, Some(recording)),
             Lowered::Known(template, numbers) => {
                 let parts = template.parts(self.vc, numbers, &mut self.count);
-                return Clausified { label, tier, parts, recording: None };
+                return Some(Clausified { label, tier, origin, parts, recording: None });
             }
         };
         // A formula that already has triggers is used unchanged.
         if matches!(&formula, Term::Quant(quant) if !quant.triggers.is_empty()) {
-            return Clausified { label, tier, parts: vec![TemplatePart::Whole(formula)], recording: None };
+            let parts = vec![TemplatePart::Whole(formula)];
+            return Some(Clausified { label, tier, origin, parts, recording: None });
         }
         self.made.clear();
+        self.n_copied = 0;
         let mut found = self.clauses(formula, true, &[]);
+        if self.n_copied > MAX_COPIED {
+            return None;
+        }
+
         found.append(&mut self.named);
         for clause in &mut found {
             apply_one_point_rule(clause);
         }
         found.retain(|clause| clause.body != Term::Bool(true));
         let recording = recording.map(|recording| (recording, std::mem::take(&mut self.made)));
-        Clausified { label, tier, parts: found.into_iter().map(TemplatePart::Clause).collect(), recording }
+        let parts = found.into_iter().map(TemplatePart::Clause).collect();
+        Some(Clausified { label, tier, origin, parts, recording })
     }
 
     /// Declares a fresh symbol with the given name prefix.
@@ -487,6 +523,11 @@ impl Clausifier<'_> {
 
     /// The clauses of a conjunction of two binary disjunctions.
     fn pairs(&mut self, pairs: [[(Term, bool); 2]; 2], scope: &[(VarId, VcSort)]) -> Vec<Clause> {
+        self.n_copied += pairs.iter().flatten().map(|(term, _)| n_terms(term)).sum::<usize>();
+        if self.n_copied > MAX_COPIED {
+            return Vec::new();
+        }
+
         let mut found = Vec::new();
         for pair in pairs {
             found.extend(self.junction(pair.into_iter(), false, scope));
@@ -721,9 +762,8 @@ mod tests {
         /// `expected`.
         fn check(mut self, formulas: &[Term], expected: &[&str]) {
             let n_symbols = self.vc.symbols.len();
-            let labelled =
-                formulas.iter().map(|formula| ("h".to_owned(), 0, Lowered::Plain(formula.clone()))).collect();
-            self.vc.hypotheses = clausify(&mut self.vc, labelled, 1).0;
+            let labelled = formulas.iter().map(|formula| Labeled::axiom("h", 0, formula.clone())).collect();
+            self.vc.hypotheses = clausify(&mut self.vc, labelled, 1).unwrap().0;
             let text = crate::print::vc(&self.vc);
             let found: Vec<&str> = text.lines().skip(1 + n_symbols).collect();
             assert_eq!(found, expected);

@@ -81,12 +81,7 @@ pub(super) fn add_extensionality_axioms(vc: &mut Vc) {
     }
     if !formulas.is_empty() {
         let formula = Term::And(formulas);
-        vc.hypotheses.push(LabeledHypothesis {
-            label: LABEL.to_owned(),
-            tier: EXTRA,
-            is_close: false,
-            formula,
-        });
+        vc.hypotheses.push(LabeledHypothesis::axiom(LABEL, EXTRA, formula));
     }
 }
 

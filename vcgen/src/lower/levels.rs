@@ -24,6 +24,7 @@ use crate::expr;
 use crate::obligation::{Hypothesis, Obligation, ObligationKind};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
+use crate::vc::Origin;
 
 /// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
@@ -42,14 +43,15 @@ const MAX_LISTED: usize = 4;
 const MAX_COMPARED: usize = 6;
 
 /// A hypothesis ready for lowering: its label, its tier and its formula.
-pub(super) type TieredHypothesis = (String, u8, Expr);
+pub(super) type TieredHypothesis = (Origin, String, u8, Expr);
 
 /// The hypotheses of an obligation in tier order, with the bounded unfolding of recursive operators applied.
 pub(super) fn hypotheses_with_unfolding(program: &Program, obligation: &Obligation) -> Vec<TieredHypothesis> {
     let mut order: Vec<&Hypothesis> = obligation.hypotheses.iter().collect();
     order.sort_by_key(|hypothesis| hypothesis.tier);
-    let plain =
-        |hypothesis: &Hypothesis| (hypothesis.label.clone(), hypothesis.tier, hypothesis.formula.clone());
+    let plain = |hypothesis: &Hypothesis| {
+        (origin(hypothesis), hypothesis.label.clone(), hypothesis.tier, hypothesis.formula.clone())
+    };
     let mut symbols: BTreeMap<String, (OperatorId, Time)> = BTreeMap::new();
     for operator in program.recursive() {
         for time in [Time::Now, Time::Next] {
@@ -74,11 +76,16 @@ pub(super) fn hypotheses_with_unfolding(program: &Program, obligation: &Obligati
             out.extend(twin_equations(program, hypothesis, *operator, *time, more));
         } else {
             let formula = of_twins(program, &hypothesis.formula);
-            out.push((hypothesis.label.clone(), hypothesis.tier, formula));
+            out.push((origin(hypothesis), hypothesis.label.clone(), hypothesis.tier, formula));
         }
     }
-    out.sort_by_key(|(_, tier, _)| *tier);
+    out.sort_by_key(|(_, _, tier, _)| *tier);
     out
+}
+
+fn origin(hypothesis: &Hypothesis) -> Origin {
+    let label = hypothesis.label.clone();
+    if hypothesis.belongs_to_goal() { Origin::Premise(label) } else { Origin::Known(label) }
 }
 
 /// Whether an operator is a sum. Sums have dedicated axioms, so their defining equations come last.
@@ -106,7 +113,7 @@ fn twin_equations(
             let same = same_values(program, above, below, time, is_function);
             let parts = [equations, same].into_iter().chain(more.drain(..));
             let formula = expr::and(parts, hypothesis.formula.span);
-            (format!("{}{suffix}", hypothesis.label), tier, formula)
+            (origin(hypothesis), format!("{}{suffix}", hypothesis.label), tier, formula)
         })
         .collect()
 }

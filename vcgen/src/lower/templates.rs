@@ -8,7 +8,7 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use lang::ids::Id;
 use lang::typed::Expr;
@@ -20,13 +20,15 @@ use crate::vc::{Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort, VcSortId};
 /// mentions `Len`.
 pub(super) type TemplateKey = (usize, String, bool);
 
-/// The templates of a program.
+/// The cache is emptied when it has seen this many hypotheses.
+const MAX_HYPOTHESES: usize = 20_000;
+
+/// The templates of a program. Its copies share them, so they outlast the threads that lower one batch.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Templates {
-    /// The hypotheses seen so far. Many occur only once, so a template is made at the second occurrence.
-    met: BTreeSet<TemplateKey>,
-    known: BTreeMap<TemplateKey, Arc<Template>>,
-}
+pub(crate) struct Templates(Arc<Mutex<Entries>>);
+
+/// The hypotheses seen so far. Many occur only once, so a template is made at the second occurrence.
+type Entries = BTreeMap<TemplateKey, Option<Arc<Template>>>;
 
 impl Templates {
     /// The cache key of a hypothesis.
@@ -35,17 +37,30 @@ impl Templates {
         (formula.address(), definition, has_lengths)
     }
 
+    fn entries(&self) -> MutexGuard<'_, Entries> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     pub(super) fn find(&self, identity: &TemplateKey) -> Option<Arc<Template>> {
-        self.known.get(identity).cloned()
+        self.entries().get(identity)?.clone()
     }
 
     /// Records an occurrence of a hypothesis; returns whether it was seen before.
-    pub(super) fn record_occurrence(&mut self, identity: &TemplateKey) -> bool {
-        !self.met.insert(identity.clone())
+    pub(super) fn record_occurrence(&self, identity: &TemplateKey) -> bool {
+        let mut entries = self.entries();
+        if entries.contains_key(identity) {
+            return true;
+        }
+
+        if entries.len() >= MAX_HYPOTHESES {
+            entries.clear();
+        }
+        entries.insert(identity.clone(), None);
+        false
     }
 
-    pub(super) fn insert(&mut self, identity: TemplateKey, template: Template) {
-        self.known.insert(identity, Arc::new(template));
+    pub(super) fn insert(&self, identity: TemplateKey, template: Template) {
+        self.entries().insert(identity, Some(Arc::new(template)));
     }
 }
 

@@ -26,7 +26,7 @@ use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind, Form, LocalId, Quantifier};
 
-use super::clauses::Lowered;
+use super::clauses::{Labeled, Lowered};
 use super::templates::{Recording, Templates};
 use super::{contains_form, levels};
 use crate::alpha::Key;
@@ -160,9 +160,9 @@ impl<'p> Lowering<'p> {
     }
 
     /// Moves the axioms created since the last call to the labeled formulas.
-    pub(super) fn flush(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
+    pub(super) fn flush(&mut self, tier: u8, into: &mut Vec<Labeled>) {
         for (label, axiom) in self.axioms.drain(..) {
-            into.push((label, tier, Lowered::Plain(axiom)));
+            into.push(Labeled::axiom(label, tier, axiom));
         }
     }
 
@@ -254,7 +254,7 @@ impl<'p> Lowering<'p> {
     pub(super) fn hypothesis(&mut self, label: &str, formula: &Expr) -> Lowered {
         let templates = &self.program.templates;
         let identity = Templates::identity(formula, label, self.has_lengths);
-        let known = templates.borrow().find(&identity);
+        let known = templates.find(&identity);
         if let Some(template) = known {
             let base = self.n_vars;
             let numbers = template.replay(self, base);
@@ -264,7 +264,7 @@ impl<'p> Lowering<'p> {
             }
             return Lowered::Known(template, numbers);
         }
-        if !templates.borrow_mut().record_occurrence(&identity) {
+        if !templates.record_occurrence(&identity) {
             return Lowered::Plain(self.formula(formula, Polarity::Asserted));
         }
         let base = self.n_vars;

@@ -33,7 +33,7 @@ pub struct Statement {
 impl<'a> SharedPrinter<'a> {
     /// A printer for the obligations of a program.
     pub fn new(program: &'a Program) -> Self {
-        Self { program, module: Module { locals: program.all_locals(), ..program.module.clone() } }
+        Self { program, module: program.module_with_locals() }
     }
 
     /// The goal of an obligation, and the hypotheses that satisfy `is_wanted`.

@@ -1,11 +1,12 @@
-//! Translates expressions of another analysis of the same module, which has the same sorts, but its own bound
-//! variables and possibly more definitions.
+//! Translates expressions of another analysis of the same module, which has the same sorts of constants and
+//! variables, but its own bound variables and possibly more definitions.
 //!
 //! Sound: the result is a well-sorted formula of this program. Callers either prove it before they use it, or
 //! translate an assumption that mentions no definition.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use lang::ids::Id;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Module, Operator, OperatorId};
@@ -21,6 +22,8 @@ pub struct Importer<'a> {
     source: &'a Module,
     locals: BTreeMap<LocalId, LocalId>,
     operators: BTreeMap<OperatorId, OperatorId>,
+    /// Whether an expression has had a sort that the program lacks. The translation must then be discarded.
+    pub(crate) has_failed: bool,
 }
 
 /// What two analyses of a definition have in common. The copies of a higher-order operator share it too, and
@@ -41,10 +44,28 @@ impl<'o> Signature<'o> {
 }
 
 impl<'a> Importer<'a> {
-    /// Returns `None` if the sorts differ.
+    /// Returns `None` if the sorts of a constant or variable differ.
     pub(crate) fn new(program: &'a mut Program, source: &'a Module) -> Option<Self> {
         let (locals, operators) = Default::default();
-        has_same_sorts(&program.module, source).then_some(Self { program, source, locals, operators })
+        let symbols = |module: &Module| -> Vec<(String, Sort)> {
+            let all = module.constants.iter().chain(&module.variables);
+            all.map(|symbol| (symbol.name.clone(), symbol.sort.clone())).collect()
+        };
+
+        let own = symbols(&program.module);
+        let importer = Self { program, source, locals, operators, has_failed: false };
+        (own == symbols(source) && own.iter().all(|(_, sort)| importer.is_shared(sort))).then_some(importer)
+    }
+
+    /// Whether a sort of the source means the same in the program.
+    fn is_shared(&self, sort: &Sort) -> bool {
+        let (own, other, mut is_shared) = (&self.program.module.sorts, &self.source.sorts, true);
+        other.visit(sort, &mut |part| match part {
+            Sort::Record(id) => is_shared &= own.records.iter().nth(id.index()) == Some(&other.records[*id]),
+            Sort::Uninterpreted(id) => is_shared &= id.index() < own.uninterpreted.len(),
+            _ => {}
+        });
+        is_shared
     }
 
     /// The program, with everything that has been translated so far.
@@ -54,6 +75,16 @@ impl<'a> Importer<'a> {
 
     /// Translates an expression.
     pub fn formula(&mut self, formula: &Expr) -> Expr {
+        let mut sorts = BTreeSet::new();
+        expr::visit_reachable(self.source, [formula], |node| {
+            sorts.insert(node.sort.clone());
+            sorts.extend(node.binders().iter().map(|it| self.source.locals[it.local].sort.clone()));
+        });
+        if !sorts.iter().all(|sort| self.is_shared(sort)) {
+            self.has_failed = true;
+            return expr::bool(true, formula.span);
+        }
+
         let translated = self.translate(formula);
         expand_enabled(self.program, &translated)
     }
@@ -127,15 +158,4 @@ impl<'a> Importer<'a> {
         };
         program.module.operators.ids().filter(is_same).nth(position)
     }
-}
-
-/// Whether every sort, constant and variable of `other` means the same in `module`.
-fn has_same_sorts(module: &Module, other: &Module) -> bool {
-    let symbols = |module: &Module| -> Vec<(String, Sort)> {
-        let all = module.constants.iter().chain(&module.variables);
-        all.map(|symbol| (symbol.name.clone(), symbol.sort.clone())).collect()
-    };
-    symbols(module) == symbols(other)
-        && module.sorts.uninterpreted.len() == other.sorts.uninterpreted.len()
-        && module.sorts.records.iter().eq(other.sorts.records.iter())
 }

@@ -16,7 +16,6 @@ use eval::instance::Instance;
 use lang::typed::{ConstantId, ExprKind, ImplicitAssumptionKind, Module};
 use solver::discharge::Round;
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
-use vcgen::obligation::ObligationKind;
 
 use crate::model::assumptions::{Strength, add_model_assumptions};
 use crate::search::Search;
@@ -236,11 +235,12 @@ impl Search<'_, '_> {
         self.assumptions.module = module;
         self.assumptions.modules.clear();
 
-        // The termination obligations have new hypotheses.
-        let all = &self.pool.decomposition.tree.obligations;
-        let may_gain = |idx| !added.is_empty() && matches!(all[idx].kind, ObligationKind::Termination { .. });
-        self.pool.attempts.retain(|idx, attempt| attempt.is_proved() || !may_gain(*idx));
-        self.pool.withdrawn.obligations.retain(|idx| !may_gain(*idx));
+        if !added.is_empty() {
+            // These have new hypotheses.
+            let shared = self.pool.decomposition.shared_obligations();
+            self.pool.attempts.retain(|idx, attempt| attempt.is_proved() || !shared.contains(idx));
+            self.pool.withdrawn.obligations.retain(|idx| !shared.contains(idx));
+        }
         added
     }
 

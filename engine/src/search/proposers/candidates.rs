@@ -53,7 +53,7 @@ impl Search<'_, '_> {
                 continue;
             }
 
-            let mut weaker = self.pool.decomposition.type_candidates(target.subject.position);
+            let mut weaker = infer::types_in_text(&self.pool.decomposition, &target.subject);
             weaker.retain(|leaf| !self.pool.variables(leaf).is_disjoint(&untyped));
             new = self.untried(target, weaker, round);
             // A type may have failed only because that of another variable did.
@@ -91,7 +91,7 @@ impl Search<'_, '_> {
                 let stated = self.theorem_conjuncts();
                 others.retain(|leaf| !stated.contains(&key(&leaf.formula)));
             } else {
-                others.extend(self.pool.decomposition.type_candidates(target.subject.position));
+                others.extend(infer::types_in_text(&self.pool.decomposition, &target.subject));
             }
             others.retain(|leaf| !self.pool.variables(leaf).is_disjoint(&target.subject.slice));
             let others = self.untried(target, others, round);

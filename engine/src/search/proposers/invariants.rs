@@ -105,6 +105,7 @@ impl<'s> Search<'_, 's> {
             configured: model.and_then(|model| model.similar_instance(&module)),
             module,
             protocol,
+            samples: std::sync::Arc::clone(&self.front.samples),
             instance_names: self.front.instance_names(),
             phrases: Vec::new(),
             predicates_before: None,

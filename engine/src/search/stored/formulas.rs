@@ -48,7 +48,11 @@ impl TypedFormulas {
     /// The formula with this text, in the terms of a decomposition.
     pub(super) fn import(&self, decomposition: &mut Decomposition, text: &str) -> Option<Expr> {
         let formula = self.by_text.get(text).filter(|it| it.sort == lang::sort::Sort::Bool)?;
-        let imported = decomposition.import(self.module.as_ref()?, |importer| importer.formula(formula))?;
+        let imported = decomposition.import(self.module.as_ref()?, |importer| importer.formula(formula));
+        let Some(imported) = imported else {
+            tracing::debug!("a stored formula changes the sorts: {text}");
+            return None;
+        };
         decomposition.is_state_formula(&imported).then_some(imported)
     }
 }
@@ -89,6 +93,7 @@ fn analyze<'t>(
     let analyzed = driver::front(&front.file, loaded, StageTimes::default(), Until::Typed);
     analyzed.typed.ok_or_else(|| {
         let errors = analyzed.diagnostics.iter().filter(|it| it.severity == Severity::Error);
+        let errors = errors.inspect(|error| tracing::debug!("in a stored proof: {}", error.message));
         errors
             .filter_map(|error| Some(texts[files[1..].iter().position(|it| *it == error.primary.span.file)?]))
             .collect()

@@ -47,6 +47,7 @@ impl<'m> Converter<'m> {
 
     /// The value without its sort.
     pub fn plain(&self, value: &Value) -> Plain {
+        budget::Work::Conversion.charge(1);
         match value {
             Value::Bool(truth) => Plain::Bool(*truth),
             Value::Int(number) => Plain::Int(*number),
@@ -167,6 +168,7 @@ fn typed(
     sort: &Sort,
     atom: &mut dyn FnMut(&Plain, &Sort) -> Option<Value>,
 ) -> Option<Value> {
+    budget::Work::Conversion.charge(1);
     if let Sort::Record(id) = sort
         && module.sorts.is_union(sort)
         && variant_value(value).is_none()

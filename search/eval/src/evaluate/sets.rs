@@ -55,6 +55,7 @@ impl Evaluation<'_> {
     /// Builds a set from values. Evaluation is stuck (has no result) if TLA+ does not specify whether two of
     /// them are equal.
     pub(super) fn set_of(&self, mut items: Vec<Value>, span: Span) -> Result<Value, Stuck> {
+        budget::Work::Member.charge(items.len() as u64);
         items.sort_unstable();
         items.dedup();
         if self.evaluator.is_confusable {

@@ -4,7 +4,6 @@
 use indexmap::IndexMap;
 
 use crate::compiled::Generator;
-use crate::dice::Dice;
 use crate::hash::FastHash;
 use crate::successors::SuccessorError;
 use crate::value::State;
@@ -54,17 +53,6 @@ impl<'m> Visited<'m> {
             self.insert(state.clone(), Some(position));
         }
         Ok(successors)
-    }
-
-    /// Adds a random successor of the state at a position, and returns the position of its orbit.
-    pub(super) fn step_at_random(
-        &mut self,
-        position: usize,
-        dice: &Dice,
-        is_over: &dyn Fn() -> bool,
-    ) -> Result<Option<usize>, SuccessorError> {
-        let successors = self.generator.successors(Some(&self.states[position].0), is_over)?;
-        Ok(dice.pick(&successors).map(|state| self.insert(state.clone(), Some(position))))
     }
 
     /// The position of a state's orbit, if it was visited.

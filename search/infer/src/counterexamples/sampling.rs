@@ -157,7 +157,9 @@ impl<'a> Sampler<'a> {
         let Some((start, action)) = trial.failure(path) else { return Vec::new() };
         let (mut least, mut n_needed) = (start.clone(), 0);
         for _ in 0..MAX_REMOVALS {
-            let Some(smaller) = smaller_states(&least).nth(n_needed) else { break };
+            let Some(smaller) = smaller_states(&least).nth(n_needed).filter(|_| !trial.pool.is_over()) else {
+                break;
+            };
             if trial.fails(&smaller, action) {
                 least = smaller;
             } else {
@@ -171,7 +173,7 @@ impl<'a> Sampler<'a> {
                     Some(variable) => trial.walker.mutator.replace(&state, variable, trial.dice),
                     None => trial.walker.mutator.mutate(&state, trial.dice),
                 };
-                state = mutant.filter(|it| trial.fails(it, action)).unwrap_or(state);
+                state = mutant.filter(|it| !trial.pool.is_over() && trial.fails(it, action)).unwrap_or(state);
             }
             state
         };
@@ -202,7 +204,7 @@ impl<'a> Sampler<'a> {
             let Value::Set(set) = &state[variable] else { continue };
             let mut larger = state.clone();
             Arc::make_mut(&mut larger)[variable] = Value::set(set.iter().cloned().chain([member]));
-            if larger != state && trial.fails(&larger, action) {
+            if larger != state && !trial.pool.is_over() && trial.fails(&larger, action) {
                 state = larger;
             }
         }
@@ -397,7 +399,7 @@ impl Trial<'_, '_> {
 
     /// Whether a state satisfies the premises, and a goal fails in a step of this action or without a step.
     fn fails(&mut self, state: &State, action: Option<ActionId>) -> bool {
-        if !self.is_admitted(state) {
+        if self.explorer.stop.is_set() || !self.is_admitted(state) {
             return false;
         }
         match action {

@@ -150,6 +150,7 @@ impl<'m> Terms<'m> {
     }
 
     pub(crate) fn intern(&mut self, op: Op, args: &[Term], sort: Sort, role: Role, cost: u32) -> Term {
+        budget::Work::Term.charge(1);
         let mut slots = args.iter().fold(0, |slots, arg| slots | self[*arg].slots);
         let mut variables = args.iter().fold(0, |variables, arg| variables | self[*arg].variables);
         if let Op::Bound { slot, .. } = op {

@@ -16,7 +16,7 @@ use engine::attempt::{
 };
 use engine::event::unwatched;
 use eval::replay::Counterexample;
-use lang::typed::{Expr, FactKind, Module};
+use lang::typed::{Expr, FactKind};
 use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome, refute, replay};
 use solver::discharge::Job;
 use vcgen::alpha::{Key, key};
@@ -65,7 +65,7 @@ pub fn retry_without_each_hypothesis(
     withdrawn: &Withdrawn,
     solving: &Solving<'_>,
 ) -> Result<Vec<Retry>> {
-    let Finding::Proved { means, core } = &attempt.finding else { return Ok(Vec::new()) };
+    let Finding::Proved { means, core, .. } = &attempt.finding else { return Ok(Vec::new()) };
     let obligation = &decomposition.tree.obligations[obligation_idx];
     let used: BTreeSet<&str> = core.iter().map(|label| hypothesis_of(label)).collect();
     let question = obligation_to_query(decomposition, obligation_idx, *means, withdrawn);
@@ -150,7 +150,7 @@ fn find_counterexamples(
     let nothing = || labels.iter().map(|_| None).collect();
     let (Some(claim), Some(_)) = (&obligation.original, solving.search) else { return nothing() };
     let program = &decomposition.program;
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let is_assumed = |kind: FactKind| match kind {
         FactKind::Assumption | FactKind::Axiom => true,
         FactKind::Theorem => false,

@@ -14,13 +14,12 @@ use std::time::Duration;
 
 use eval::compiled::Generator;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Instance, Sizes, instances};
-use eval::search::SearchTask;
+use eval::samples::{Samples, Size, most_typical};
 use eval::search::symmetry::Symmetry;
+use eval::search::{SearchTask, Swarm};
 use eval::specification;
 use eval::successors::SpecPlan;
-use eval::value::State;
-use lang::typed::{Expr, Fact, FactKind, Module};
+use lang::typed::{Expr, Fact, FactKind};
 use vcgen::decompose::probes;
 use vcgen::program::Program;
 
@@ -28,18 +27,13 @@ use vcgen::program::Program;
 const SEARCH_TIME: Duration = Duration::from_secs(6);
 /// The number of default instance sizes that the search tries.
 const N_SIZES: usize = 5;
-/// The number of random walks on each instance.
-const N_WALKS: usize = 24;
-/// The maximum length of a walk.
-const MAX_STEPS: usize = 14;
-/// The maximum number of instances.
-const MAX_INSTANCES: usize = 2;
-/// The integers that stand in for an infinite set of numbers.
-const INTEGERS: std::ops::RangeInclusive<i64> = 0..=2;
+/// The sizes of the instances whose steps are tried, and the number of their states.
+const SIZES: [Size; 2] = [Size { members: 2, highest: 2 }, Size { members: 3, highest: 2 }];
+const N_STATES: usize = 150;
 
 /// Whether a state was found that satisfies the query's hypotheses and falsifies its goal.
 pub fn has_countermodel(program: &Program, question: &probes::Entailment, stop: &AtomicBool) -> bool {
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let is_assumed = |fact: &&Fact| match fact.kind {
         FactKind::Assumption | FactKind::Axiom => true,
         FactKind::Theorem => false,
@@ -63,59 +57,52 @@ pub fn has_countermodel(program: &Program, question: &probes::Entailment, stop: 
 
 /// For each action or state formula, whether some step of a random walk satisfies it.
 pub fn find_witnesses(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn() -> bool) -> Vec<bool> {
-    let module = Module { locals: program.all_locals(), ..program.module.clone() };
+    let module = program.module_with_locals();
     let mut is_witnessed = vec![false; formulas.len()];
     let Some(spec) = specification::main_spec(&module) else {
         return is_witnessed;
     };
     let steps = SpecPlan::new(&module, &spec);
-    let sizes = Sizes::usual(&module, INTEGERS);
-    let satisfying = instances(&module, &sizes).filter(|found| found.undecided.is_empty());
-    for found in satisfying.take(MAX_INSTANCES) {
-        random_walk(&steps, &found.instance, formulas, &mut is_witnessed, is_stopped);
-        if is_witnessed.iter().all(|is_witnessed| *is_witnessed) || is_stopped() {
+    let samples = Samples::default();
+
+    for size in SIZES {
+        let sampled = samples.of_size(&steps, size, is_stopped);
+        if let Some(sample) = most_typical(sampled.all.iter().filter(|it| it.is_confirmed)) {
+            mark_witnessed(
+                SearchTask::unchecked(&steps, &sample.instance),
+                formulas,
+                &mut is_witnessed,
+                is_stopped,
+            );
+        }
+        if !is_witnessed.contains(&false) {
             break;
         }
     }
     is_witnessed
 }
 
-fn random_walk(
-    steps: &SpecPlan<'_>,
-    instance: &Instance,
+/// Marks the formulas that are true of a step from a state that random walks reach.
+fn mark_witnessed(
+    task: SearchTask<'_>,
     formulas: &[Expr],
     is_witnessed: &mut [bool],
     is_stopped: &dyn Fn() -> bool,
 ) {
-    let mut generator = Generator::new(SearchTask::unchecked(steps, instance), &Symmetry::none());
-    let evaluator = Evaluator::new(steps.module(), instance, Bounds::Strict);
-    let Ok(initial) = generator.successors(None, is_stopped) else { return };
-    let mut random = Lcg(1);
-    for _ in 0..N_WALKS {
-        let Some(start) = random.pick(&initial) else { return };
-        let mut state: State = start.clone();
-        for _ in 0..MAX_STEPS {
-            let Ok(successors) = generator.successors(Some(&state), is_stopped) else { return };
-            let Some(next) = random.pick(&successors) else { break };
-            let moment = Moment { now: Some(&state), next: Some(next) };
+    let mut swarm = Swarm::new(task, 0);
+    swarm.grow(N_STATES, is_stopped);
+
+    let mut generator = Generator::new(task, &Symmetry::none());
+    let evaluator = Evaluator::new(task.steps.module(), task.instance, Bounds::Strict);
+    for state in swarm.states() {
+        if !is_witnessed.contains(&false) || is_stopped() {
+            return;
+        }
+        for next in generator.successors(Some(state), is_stopped).unwrap_or_default() {
+            let moment = Moment { now: Some(state), next: Some(&next) };
             for (formula, is_witnessed) in formulas.iter().zip(&mut *is_witnessed) {
                 *is_witnessed = *is_witnessed || evaluator.formula(formula, moment) == Ok(true);
             }
-            state = next.clone();
         }
-        if is_witnessed.iter().all(|is_witnessed| *is_witnessed) || is_stopped() {
-            return;
-        }
-    }
-}
-
-/// A deterministic pseudorandom generator (linear congruential).
-struct Lcg(u64);
-
-impl Lcg {
-    fn pick<'i, T>(&mut self, items: &'i [T]) -> Option<&'i T> {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        let count = u64::try_from(items.len()).ok().filter(|count| *count > 0)?;
-        items.get(usize::try_from((self.0 >> 33) % count).ok()?)
     }
 }

@@ -73,8 +73,7 @@ impl PremiseProver<'_> {
         common.extend(self.prove_in_steps(out, &conditions, premises));
         out.defined_guards.truncate(n_defined_guards);
         for obligation in premises.iter().flat_map(|premise| &premise.obligations) {
-            // A counterexample to a premise says nothing about the theorem.
-            out.tree.obligations[*obligation].original = None;
+            out.tree.obligations[*obligation].make_conjecture();
         }
         common
     }
@@ -150,7 +149,8 @@ impl PremiseProver<'_> {
             common.extend(conditions.step(out, node, &context));
             let mut available_next = context.add_invariants_after(tier::FACTS);
             context.add_facts_after(library, &mut available_next, &mut BTreeSet::new());
-            let kind = ObligationKind::Simulation { branch: branch.name.clone() };
+            let (kind, taken) =
+                (ObligationKind::Simulation { branch: branch.name.clone() }, Arc::new(branch.clone()));
             for (premise, of_premise) in premises.iter_mut().zip(&of_premises) {
                 let Some(of_premise) = of_premise.clone() else { continue };
                 let forward = step.substitute_next(&premise.formula);
@@ -163,7 +163,11 @@ impl PremiseProver<'_> {
                     forward,
                     now: None,
                     kind: &kind,
-                    claim: Arc::new(OriginalFormula { before: shared.before.clone(), branch: None, goal }),
+                    claim: Arc::new(OriginalFormula {
+                        before: shared.before.clone(),
+                        branch: Some(Arc::clone(&taken)),
+                        goal,
+                    }),
                     span: self.span,
                 };
                 premise.obligations.extend(context.add_cases(out, node, &stated));

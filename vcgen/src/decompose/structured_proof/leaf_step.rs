@@ -108,7 +108,7 @@ impl ProofTranslator<'_> {
             }
             for (position, instance) in all.iter().enumerate() {
                 let label = format!("premise.{name}.{}", position + 1);
-                let instance = Hypothesis::local(label, rewrite_closed(program, &read(instance)));
+                let instance = Hypothesis::premise(label, rewrite_closed(program, &read(instance)));
                 hypotheses.push(Hypothesis { sources: vec![Source::Fact(index)], ..instance });
             }
         }

@@ -58,6 +58,11 @@ impl AssumptionConditions {
         self.0.contains_key(&index)
     }
 
+    /// The obligations of all assumptions.
+    pub(crate) fn obligations(&self) -> impl Iterator<Item = ObligationIdx> {
+        self.0.values().flatten().filter_map(Source::obligation)
+    }
+
     /// Makes every use of an assumption in these obligations depend on its own obligations.
     pub(crate) fn attach(&self, tree: &mut ProofTree, users: impl Iterator<Item = ObligationIdx>) {
         if self.0.values().all(Vec::is_empty) {

@@ -11,7 +11,7 @@ use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 use super::{Lowering, Polarity, implies, not};
 use crate::alpha::is_alpha_equivalent;
 use crate::extremes::ClassMaximum;
-use crate::lower::clauses::Lowered;
+use crate::lower::clauses::Labeled;
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
 use crate::vc::{Term, VcSort};
@@ -61,11 +61,7 @@ impl Lowering<'_> {
     }
 
     /// Asserts `bound!` of the upper bounds in an obligation, if it needs a greatest element.
-    pub(in crate::lower) fn state_bounds(
-        &mut self,
-        obligation: &Obligation,
-        into: &mut Vec<(String, u8, Lowered)>,
-    ) {
+    pub(in crate::lower) fn state_bounds(&mut self, obligation: &Obligation, into: &mut Vec<Labeled>) {
         if !self.symbols.has(BOUND) {
             return;
         }

@@ -23,7 +23,7 @@ use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use self::majorities::Majorities;
 use self::sums::Sums;
-use super::super::clauses::Lowered;
+use super::super::clauses::Labeled;
 use super::{Lowering, Polarity, equal, implies, not};
 use crate::alpha::{Key, key};
 use crate::expr;
@@ -291,7 +291,7 @@ impl Lowering<'_> {
 
     /// Adds the axioms for the sets that were measured since the last call. `tier` is their relevance rank: the
     /// solver's first attempts get only the lowest tiers.
-    pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<(String, u8, Lowered)>) {
+    pub(in super::super) fn state_sizes(&mut self, tier: u8, into: &mut Vec<Labeled>) {
         self.state_majorities(tier, false, into);
         // A later hypothesis may bound a set that was measured earlier.
         self.measure_noticed();
@@ -317,7 +317,7 @@ impl Lowering<'_> {
             self.diagrams(sets, &mut stated);
         }
         if !stated.is_empty() {
-            into.push((LABEL.to_owned(), tier, Lowered::Plain(Term::And(stated))));
+            into.push(Labeled::axiom(LABEL, tier, Term::And(stated)));
         }
         let pairs: Vec<Term> = by_sort
             .values()
@@ -325,7 +325,7 @@ impl Lowering<'_> {
             .map(|set| self.two_element_axiom(set))
             .collect();
         if !pairs.is_empty() {
-            into.push((LABEL.to_owned(), tier.max(1), Lowered::Plain(Term::And(pairs))));
+            into.push(Labeled::axiom(LABEL, tier.max(1), Term::And(pairs)));
         }
         for sort in self.measured.open.values().cloned().collect::<Vec<_>>() {
             let name = self.sort_name(&sort);
@@ -333,10 +333,10 @@ impl Lowering<'_> {
                 by_sort.get(&name).into_iter().flatten().take(MAX_BOUNDS).cloned().collect();
             let all = self.all_sets(&sort, &bounds);
             // Label the clauses as a definition of the cardinality symbol, so that it becomes their trigger.
-            into.push((
+            into.push(Labeled::axiom(
                 format!("definition:{}", self.cardinality_symbol(&sort)),
                 tier.max(1),
-                Lowered::Plain(all),
+                all,
             ));
         }
         self.measured.stated = self.measured.progress();

@@ -10,7 +10,7 @@ use lang::typed::{Comparison, Expr, ExprKind as K};
 use super::{Lowering, Polarity};
 use crate::alpha::AlphaEquivalent;
 use crate::expr;
-use crate::lower::clauses::Lowered;
+use crate::lower::clauses::Labeled;
 use crate::obligation::Obligation;
 
 /// The maximum number of facts.
@@ -19,11 +19,7 @@ const MAX_INDICES: usize = 6;
 impl Lowering<'_> {
     /// Adds the fact for each `i =< Len(s)` in the hypotheses of tier 0, if some hypothesis ranges over the domain
     /// of a function on numbers.
-    pub(in crate::lower) fn state_indices(
-        &mut self,
-        obligation: &Obligation,
-        into: &mut Vec<(String, u8, Lowered)>,
-    ) {
+    pub(in crate::lower) fn state_indices(&mut self, obligation: &Obligation, into: &mut Vec<Labeled>) {
         let is_index_set =
             |set: &Expr| matches!(set.kind, K::Domain(_)) && set.sort == Sort::Set(Sort::Int.into());
         let mut has_indices = |e: &Expr| e.binders().iter().flat_map(|it| &it.domain).any(is_index_set);
@@ -37,11 +33,7 @@ impl Lowering<'_> {
             collect_facts(&hypothesis.formula, &mut facts);
         }
         for AlphaEquivalent(fact) in facts.into_iter().take(MAX_INDICES) {
-            into.push((
-                "background:indices".to_owned(),
-                0,
-                Lowered::Plain(self.formula(&fact, Polarity::Asserted)),
-            ));
+            into.push(Labeled::axiom("background:indices", 0, self.formula(&fact, Polarity::Asserted)));
         }
         self.flush(0, into);
     }

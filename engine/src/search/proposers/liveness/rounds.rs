@@ -8,24 +8,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::Result;
 use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Constant, Instance};
 use eval::replay::Counterexample;
-use eval::specification::SafetySpec;
 use eval::value::Value;
-use lang::typed::{Expr, ExprKind, FactKind, Module};
+use lang::typed::{ExprKind, FactKind, Module};
 use liveness::{Impasse, Proposal, Search as RuleSearch};
-use refute::{CounterexampleQuery, InstanceSize, SearchBudget, SearchOutcome};
 use solver::discharge::Round;
 use vcgen::decompose::DerivationId;
 use vcgen::decompose::liveness::{Goal as Case, Premise, Proof};
 use vcgen::expr::{self, visit_reachable};
 use vcgen::obligation::ObligationIdx;
 
+use crate::evidence::search::SearchEffort;
 use crate::model::assumptions::Strength;
 use crate::resources::timed;
 use crate::search::Search;
@@ -43,10 +41,6 @@ const MAX_GUESSES: usize = 1;
 const BATCH: usize = 24;
 /// The number of failed premises of one case for which counterexamples are sought in a round.
 const MAX_REFUTED: usize = 3;
-/// The budget of each such search: instance sizes, SAT conflicts for each, and work.
-const N_SIZES: usize = 6;
-const CONFLICTS: u64 = 20_000;
-const WORK_PER_PREMISE: Duration = Duration::from_secs(2);
 
 /// What is known about a theorem for which no proof was found.
 #[derive(Clone, Default)]
@@ -117,8 +111,9 @@ impl Search<'_, '_> {
         program.module = self.assumptions.restricted(program.module, &self.pool.goals[goal].assumptions);
         let configured = self.front.model.as_ref().and_then(|model| model.instance(&program.module));
         let cases = self.liveness_cases(first).to_vec();
-        let search =
-            |case: &Case| (case.id.1, RuleSearch::new(&program, case, configured.as_ref(), &is_over));
+        let search = |case: &Case| {
+            (case.id.1, RuleSearch::new(&program, case, &self.front.samples, configured.as_ref(), &is_over))
+        };
         let searches = timed(&mut self.times.search, || cases.iter().map(search).collect());
 
         let (proposals, failure) = Default::default();
@@ -304,7 +299,9 @@ impl Search<'_, '_> {
             let mut counterexamples = Vec::new();
             for premise in failed.iter().take(MAX_REFUTED).filter(|_| remedies.may_refute) {
                 if counterexamples.is_empty() || premise.is_step {
-                    counterexamples.extend(self.refute_premise(id, case, premise));
+                    let mut own = premise.obligations.iter().filter(|idx| open.contains(idx));
+                    counterexamples
+                        .extend(own.find_map(|idx| self.counterexample(id, *idx, SearchEffort::Moderate)));
                 }
             }
             if !counterexamples.is_empty() {
@@ -361,41 +358,6 @@ impl Search<'_, '_> {
             self.pool.dependencies([*idx]).obligations.iter().any(|it| !self.pool.is_proved(*it))
         });
         Ok(wanted)
-    }
-
-    /// A state or a step that satisfies the known invariants and falsifies a premise.
-    fn refute_premise(&mut self, id: DerivationId, case: &Case, premise: &Premise) -> Option<Counterexample> {
-        let module = self.pool.decomposition.program.module_with_locals();
-        let module = &self.assumptions.restricted(module, &self.pool.derivation(id).premises.assumptions);
-        let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-        let spec = SafetySpec { init: case.init.clone(), next: case.next.clone() };
-        let (_, next) = eval::successors::formulas(module, &spec);
-
-        // A step premise must also hold of stuttering steps.
-        let stutter = module.variables.iter_enumerated().map(|(id, symbol)| {
-            let at = |time| Expr::new(ExprKind::Variable(id, time), symbol.sort.clone(), case.span);
-            expr::equal(&at(lang::typed::Time::Next), &at(lang::typed::Time::Now))
-        });
-        let steps = [next, expr::and(stutter, case.span)];
-        let steps = if premise.is_step { steps.map(Some).to_vec() } else { vec![None] };
-
-        let sizes = InstanceSize::schedule().into_iter().take(N_SIZES).collect();
-        let budget =
-            SearchBudget { time: WORK_PER_PREMISE, conflicts: CONFLICTS, sizes, stop: self.stop.flag() };
-        let search = |step| {
-            let query = CounterexampleQuery {
-                module,
-                assumptions: assumed.clone().map(|fact| fact.statement.clone()).collect(),
-                before: [case.invariants.clone(), case.constraints.clone()].concat(),
-                step,
-                goal: premise.formula.clone(),
-            };
-            match refute::refute(&query, &budget, &mut |candidate| refute::replay(&query, candidate)) {
-                SearchOutcome::Found { counterexample, .. } => Some(*counterexample),
-                SearchOutcome::NotFound { .. } | SearchOutcome::GaveUp { .. } => None,
-            }
-        };
-        timed(&mut self.times.search, || steps.into_iter().find_map(search))
     }
 
     /// The assumptions that the constant sets are finite, as far as a goal does not make them yet. A sampled

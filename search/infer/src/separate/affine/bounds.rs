@@ -46,6 +46,7 @@ impl Search<'_> {
     /// Adds later columns to the chosen ones, which leave this much room in each row.
     fn extend(&mut self, room: &[i64]) {
         self.n_tries += 1;
+        budget::Work::SearchStep.charge((self.columns.len() + room.len()) as u64);
         let fits = |at: &usize| self.columns[*at].1.iter().zip(room).all(|(value, room)| value <= room);
         let fitting: Vec<usize> =
             (0..self.columns.len()).filter(|at| !self.chosen.contains(at)).filter(fits).collect();

@@ -13,7 +13,7 @@ use lang::typed::{Arithmetic, Comparison, Expr, ExprKind as K};
 use super::{LABEL, arith};
 use crate::alpha::key;
 use crate::decompose::tier::ALL;
-use crate::lower::clauses::Lowered;
+use crate::lower::clauses::Labeled;
 use crate::lower::terms::{Lowering, equal, implies};
 use crate::vc::{ArithOp, Term};
 
@@ -73,12 +73,7 @@ impl Lowering<'_> {
     }
 
     /// Adds the axioms of new predicates, and the definitions that are due.
-    pub(in crate::lower) fn state_majorities(
-        &mut self,
-        tier: u8,
-        is_last: bool,
-        into: &mut Vec<(String, u8, Lowered)>,
-    ) {
+    pub(in crate::lower) fn state_majorities(&mut self, tier: u8, is_last: bool, into: &mut Vec<Labeled>) {
         for (whole_key, Majorities { whole, has_instance, has_axiom, is_defined }) in
             self.measured.majorities.clone()
         {
@@ -91,7 +86,7 @@ impl Lowering<'_> {
                 // With an invariant that gives each process a quorum, intersection is a matching loop.
                 let tier = if has_instance { tier } else { tier.max(ALL) };
                 let axioms = Term::And(self.intersection_axioms(&whole, inner).into());
-                into.push((LABEL.to_owned(), tier, Lowered::Plain(axioms)));
+                into.push(Labeled::axiom(LABEL, tier, axioms));
             }
             if is_due && !is_defined {
                 let (vars, part) = self.set_variable(&whole.sort);
@@ -99,7 +94,7 @@ impl Lowering<'_> {
                     arith(ArithOp::Mul, Term::Int(2), self.cardinality_of(&whole.sort, part.clone()));
                 let is_large = Term::Lt(self.cardinality(&whole).into(), double.into());
                 let definition = equal(self.majority_predicate("majority", &whole, part), is_large);
-                into.push((LABEL.to_owned(), tier, Lowered::Plain(Self::quant(true, vars, definition))));
+                into.push(Labeled::axiom(LABEL, tier, Self::quant(true, vars, definition)));
                 self.measured.open.insert(sort_name, whole.sort.clone());
             }
             let entry = Majorities { whole, has_instance, has_axiom: true, is_defined: is_defined || is_due };

@@ -21,7 +21,7 @@ use super::{arith, at_most};
 use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::decompose::{Sum, SumDefinition, definition_label, recognize_primed_sum};
 use crate::expr;
-use crate::lower::clauses::Lowered;
+use crate::lower::clauses::Labeled;
 use crate::lower::terms::{Lowering, equal, implies, not};
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
@@ -129,7 +129,7 @@ impl Lowering<'_> {
     }
 
     /// Returns the axioms for the sums, if new ones have been recorded.
-    pub(super) fn add_sum_axioms(&mut self, tier: u8) -> Vec<(String, u8, Lowered)> {
+    pub(super) fn add_sum_axioms(&mut self, tier: u8) -> Vec<Labeled> {
         if self.measured.sums.met.len() == self.measured.sums.n_stated {
             return Vec::new();
         }
@@ -151,7 +151,7 @@ impl Lowering<'_> {
         self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
         [(tier, out), (tier.max(LATE), later)]
-            .map(|(tier, known)| (LABEL.to_owned(), tier, Lowered::Plain(Term::And(known))))
+            .map(|(tier, known)| Labeled::axiom(LABEL, tier, Term::And(known)))
             .into()
     }
 

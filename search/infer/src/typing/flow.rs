@@ -13,13 +13,11 @@ use std::sync::Arc;
 use lang::sort::{RecordId, Sort};
 use lang::source::Span;
 use lang::typed::{Arithmetic, Binder, BuiltinSet, Expr, ExprKind, LocalId, Time, VariableId};
-
-use super::facts::is_constant;
-use super::specification::Specification;
-use crate::action::{Branch, branches};
-use crate::alpha::AlphaEquivalent;
-use crate::expr;
-use crate::program::Program;
+use vcgen::action::{Branch, branches};
+use vcgen::alpha::AlphaEquivalent;
+use vcgen::decompose::{Subject, is_constant};
+use vcgen::expr;
+use vcgen::program::Program;
 
 /// The number of iterations after which a variable that still changes is widened to the top element.
 const MAX_ROUNDS: usize = 8;
@@ -461,10 +459,7 @@ fn values_after(
 }
 
 /// Returns a candidate `x \in S` or `x \subseteq S` for each variable `x` whose values could be bounded.
-pub(super) fn infer_type_invariants(
-    program: &Program,
-    specification: &Specification,
-) -> Vec<(VariableId, Expr)> {
+pub(super) fn infer_type_invariants(program: &Program, specification: &Subject) -> Vec<(VariableId, Expr)> {
     let Some(span) = specification.init.first().map(|state| state.span) else { return Vec::new() };
     let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
     let starts = branches(program, &init);

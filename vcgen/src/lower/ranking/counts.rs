@@ -8,7 +8,6 @@ use std::borrow::Cow;
 
 use lang::typed::{Expr, ExprKind, Form};
 
-use super::relevance::belongs_to_goal;
 use crate::decompose::tier::REMOTE;
 use crate::expr;
 use crate::obligation::{Hypothesis, Obligation, ObligationKind};
@@ -17,7 +16,7 @@ use crate::obligation::{Hypothesis, Obligation, ObligationKind};
 pub(super) fn postpone(obligation: Cow<'_, Obligation>) -> Cow<'_, Obligation> {
     let is_step =
         matches!(obligation.kind, ObligationKind::Consecution { .. } | ObligationKind::Simulation { .. });
-    let is_assumption = |it: &Hypothesis| !it.formula.has(Form::State) && !belongs_to_goal(&it.label);
+    let is_assumption = |it: &Hypothesis| !it.formula.has(Form::State) && !it.belongs_to_goal();
     let (assumptions, others): (Vec<_>, Vec<_>) =
         obligation.hypotheses.iter().partition(|it| is_assumption(it));
     if !is_step

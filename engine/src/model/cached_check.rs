@@ -1,0 +1,100 @@
+//! Keeps the result of a model check that has passed in the cache, so that unchanged sources are checked once.
+
+use lang::diag::{Code, Diagnostic, Label, Severity};
+use lang::source::{SourceMap, Span};
+use serde::{Deserialize, Serialize};
+
+use super::{CheckEnd, ModelCheck};
+use crate::attempt::Solving;
+use crate::cache::memo::STAGES;
+use crate::saved::hash_sources;
+
+/// The only warning that a stored check may have.
+const DEADLOCK: Code = Code("deadlock");
+
+#[derive(Serialize, Deserialize)]
+struct PassedCheck {
+    is_complete: bool,
+    n_states: u64,
+    liveness: Vec<String>,
+    deadlock: Option<Deadlock>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Deadlock {
+    message: String,
+    label: (Span, String),
+    notes: Vec<String>,
+    help: Option<String>,
+}
+
+/// The cached result for these sources, which include the configuration, or else the result of `run`.
+pub(super) fn check_once(
+    sources: &SourceMap,
+    solving: &Solving<'_>,
+    run: impl FnOnce() -> ModelCheck,
+) -> ModelCheck {
+    let Some(cache) = solving.cache else { return run() };
+    let name = format!("model check {} {STAGES}", hash_sources(sources));
+    if let Some(passed) = cache.report(&name).and_then(|text| serde_json::from_str::<PassedCheck>(&text).ok())
+    {
+        return passed.into_check();
+    }
+
+    let check = run();
+    let passed = PassedCheck::of(&check).filter(|_| !solving.stop.is_set());
+    if let Some(text) = passed.and_then(|it| serde_json::to_string(&it).ok()) {
+        cache.store_report(&name, &text);
+    }
+    check
+}
+
+impl PassedCheck {
+    fn of(check: &ModelCheck) -> Option<Self> {
+        let deadlock = match check.diagnostics.as_slice() {
+            [] => None,
+            [
+                Diagnostic {
+                    severity: Severity::Warning,
+                    code: DEADLOCK,
+                    message,
+                    primary,
+                    secondary,
+                    notes,
+                    help,
+                },
+            ] if secondary.is_empty() => {
+                let label = (primary.span, primary.message.clone());
+                Some(Deadlock { message: message.clone(), label, notes: notes.clone(), help: help.clone() })
+            }
+            _ => return None,
+        };
+
+        let is_complete = check.end == CheckEnd::Complete;
+        check.has_passed().then(|| Self {
+            is_complete,
+            n_states: check.n_states,
+            liveness: check.liveness.clone(),
+            deadlock,
+        })
+    }
+
+    fn into_check(self) -> ModelCheck {
+        let warning = |Deadlock { message, label: (span, label), notes, help }| Diagnostic {
+            severity: Severity::Warning,
+            code: DEADLOCK,
+            message,
+            primary: Label { span, message: label },
+            secondary: Vec::new(),
+            notes,
+            help,
+        };
+        ModelCheck {
+            end: if self.is_complete { CheckEnd::Complete } else { CheckEnd::Stopped },
+            n_states: self.n_states,
+            diagnostics: self.deadlock.into_iter().map(warning).collect(),
+            liveness: self.liveness,
+            itf: None,
+        }
+    }
+}
