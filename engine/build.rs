@@ -7,8 +7,10 @@ use std::path::{Path, PathBuf};
 #[path = "build/find_z3.rs"]
 mod find_z3;
 
-/// The sources that turn a module into verification conditions, solver results and model checks, relative to this crate.
-const STAGES: [&str; 6] = ["../lang", "../checker", "../vcgen", "../solver", "../Cargo.lock", "src"];
+/// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
+/// relative to this crate.
+const STAGES: [&str; 7] =
+    ["../lang", "../checker", "../kernel", "../vcgen", "../solver", "../Cargo.lock", "src"];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

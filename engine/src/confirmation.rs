@@ -1,12 +1,13 @@
 //! The kernel's result for a module, as reports show it.
 
 use lang::source::Span;
+use serde::{Deserialize, Serialize};
 
 use crate::exit::ExitStatus;
 use crate::wording::counted;
 
 /// Which theorems of a module the kernel confirmed.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Confirmation {
     /// The theorems that are not `OMITTED`, in order: the module's own, and those that the prover proved in
     /// the user's extended modules. Unless it [is required](Self::is_required), only those that are proved.
@@ -20,7 +21,7 @@ pub struct Confirmation {
 }
 
 /// The kernel's result for one theorem.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct TheoremConfirmation {
     /// The theorem's name.
     pub name: String,

@@ -56,6 +56,8 @@ use strict::prove_strictly;
 const TIME_LIMIT_FACTOR: u32 = 4;
 /// The share of that time, in percent, that the proof without bounding overrides may take.
 const UNBOUNDED_PERCENT: u32 = 75;
+/// The share after which the kernel stops too, unless all theorems are proved.
+const WITH_KERNEL_PERCENT: u32 = 115;
 
 /// The output of the front end: a module and its obligations, as far as it had no errors.
 #[derive(Debug)]
@@ -161,6 +163,10 @@ pub struct Proof {
     pub imports: ImportedModules,
     /// The derivations of the proved theorems, for a later run.
     pub stored: StoredProof,
+    /// For each theorem that is violated with other constants, by its fact, conditions under which it is proved.
+    pub proved_if: BTreeMap<usize, Vec<String>>,
+    /// The processor time that the kernel's default run may take, if the run has a limit.
+    pub time_left: Option<Duration>,
     /// The implicit assumptions that theorems need and that were not added.
     pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
@@ -337,18 +343,28 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 
 /// [`prove`], accepting every implicit assumption that is not false of the configured model.
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let run = check_model(front, solving);
     let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
     let (allowed, stopwatch) = (search * TIME_LIMIT_FACTOR, Stopwatch::start());
-    let first_share = allowed * UNBOUNDED_PERCENT / 100;
+    let run = check_model(front, solving);
 
-    let mut unbounded = unbounded::prove(&run, selection, solving, first_share)?;
-    if let Some(run) = unbounded.take_if(|run| exit(run) == ExitStatus::Proved || solving.stop.is_set()) {
-        return Ok(run);
+    let share = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
+    let mut unbounded = unbounded::prove(&run, selection, solving, share(UNBOUNDED_PERCENT))?;
+    let mut run = if let Some(run) =
+        unbounded.take_if(|run| exit(run) == ExitStatus::Proved || solving.stop.is_set())
+    {
+        run
+    } else {
+        let least = allowed * (100 - UNBOUNDED_PERCENT) / 100;
+        let bounded = prove_checked(run, selection, solving, share(100).max(least))?;
+        unbounded.filter(|it| unbounded::is_better(it, &bounded)).unwrap_or(bounded)
+    };
+
+    // A proof that has succeeded is worth the time to confirm it.
+    let is_limited = run.model.is_some() && exit(&run) != ExitStatus::Proved;
+    if let Some(proof) = run.proof.as_mut().filter(|_| is_limited) {
+        proof.time_left = Some(share(WITH_KERNEL_PERCENT));
     }
-    let bounded =
-        prove_checked(run, selection, solving, allowed.saturating_sub(stopwatch.elapsed().min(first_share)))?;
-    Ok(unbounded.filter(|it| unbounded::is_better(it, &bounded)).unwrap_or(bounded))
+    Ok(run)
 }
 
 /// Proves a module whose model has been checked. The proof of a TLC model gives up at the time limit.
@@ -420,8 +436,16 @@ fn prove_theorems(
 
     let start = &cached_proof::starting_point(&front, selection, solving);
     let problem = Problem { front: &front, module, decomposition, selection, stored: start, time_limit };
-    let Conclusion { module, strength, mut decomposition, mut results, stored, warnings, mut times } =
-        search::prove(problem, solving)?;
+    let Conclusion {
+        module,
+        strength,
+        mut decomposition,
+        mut results,
+        stored,
+        proved_if,
+        warnings,
+        mut times,
+    } = search::prove(problem, solving)?;
     cached_proof::store(&front, selection, solving, &stored);
     front.add_diagnostics(warnings);
 
@@ -465,6 +489,8 @@ fn prove_theorems(
         withdrawn,
         imports: others,
         stored,
+        proved_if,
+        time_left: None,
         withheld: Vec::new(),
         recheck: None,
         kernel: None,

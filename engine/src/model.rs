@@ -14,6 +14,7 @@ pub mod assumptions;
 mod backend;
 mod cached_check;
 mod coincidences;
+mod exhaustion;
 pub mod facts;
 pub(crate) mod fairness;
 pub mod family;
@@ -63,6 +64,8 @@ struct SharedModel {
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
     check: OnceLock<ModelCheck>,
+    /// Whether the search is complete without any arbitrary choice.
+    is_exhausted: OnceLock<bool>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
     /// The short checks of the model, by the constant that was changed and its value.
     neighbors: Mutex<BTreeMap<Option<(String, Value)>, NeighborCheck>>,
@@ -180,6 +183,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             spec,
             unavailable,
             check: OnceLock::new(),
+            is_exhausted: OnceLock::new(),
             truths: Mutex::default(),
             neighbors: Mutex::default(),
         };
@@ -277,7 +281,7 @@ impl ConfiguredModel {
         let SharedModel { configuration, spec, unavailable, check, .. } = &*self.shared;
         let run = || match unavailable {
             Some(reason) => ModelCheck::not_checked(reason.clone()),
-            None => cached_check::check_once(&spec.sources, solving, || {
+            None => cached_check::check_once(spec, solving, || {
                 backend::check(spec, &configuration.config, solving)
             }),
         };

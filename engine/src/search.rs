@@ -174,7 +174,10 @@ impl Search<'_, '_> {
             search.replay(stored)?;
             search.work_through_agenda()
         })?;
-        run(limit, &Self::explain_failures)?;
+        run(limit, &|search| {
+            search.take_last_resorts()?;
+            search.explain_failures()
+        })?;
 
         self.set_stop(&user);
         self.conclude(is_out_of_time)

@@ -25,7 +25,7 @@ use indexmap::IndexSet;
 use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
 use lang::typed::{Expr, Module};
-use vcgen::obligation::{ClosingMethod, ObligationKind, OriginalFormula};
+use vcgen::obligation::{ObligationKind, OriginalFormula};
 
 use crate::random_specs::Random;
 
@@ -232,12 +232,7 @@ fn claim_checks<'a>(run: &'a Run, tally: &mut CrossCheckStats) -> Vec<ClaimCheck
             // The obligation was not attempted, so its claim is not proved.
             None => false,
             Some(ObligationVerdict::Proved(means)) => {
-                let means = match means {
-                    ClosingMethod::Frame => "frame",
-                    ClosingMethod::Increment => "increment",
-                    ClosingMethod::Rewriting => "rewriting",
-                    ClosingMethod::Z3 => "Z3",
-                };
+                let means = vcgen::print::means(*means);
                 *tally.proved.entry(means).or_default() += 1;
                 true
             }

@@ -53,7 +53,7 @@ use crate::stack::with_large_stack;
 use crate::step_limit::StepLimit;
 pub use auxiliary::InvariantGroup;
 use derivations::Decomposer;
-pub use derivations::{Approach, Derivation, DerivationId, Extent, Premises};
+pub use derivations::{Approach, BY_MODEL_CHECK, Derivation, DerivationId, Extent, Premises};
 pub(crate) use facts::definition_label;
 pub use facts::{FOUND, is_constant};
 pub use finiteness::{assume_finite, with_finiteness};

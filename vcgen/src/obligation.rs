@@ -294,7 +294,8 @@ pub struct Obligation {
     pub action: Option<Span>,
     /// The original formula that it is a part of; `None` for auxiliary obligations.
     pub original: Option<Arc<OriginalFormula>>,
-    /// The same for a formula that only the proof needs, such as a premise of a liveness rule.
+    /// The same for a formula that only the proof needs, such as a premise of a liveness rule, or the
+    /// state predicate that a well-definedness obligation follows from.
     pub conjecture: Option<Arc<OriginalFormula>>,
     /// The term that must be defined, if it is a well-definedness obligation.
     pub undefined: Option<UndefinedTerm>,
@@ -310,7 +311,7 @@ pub struct UndefinedTerm {
     pub remedy: Option<Remedy>,
 }
 
-/// A formula, as TLA+, classified by where the user should add it.
+/// A formula, classified by where the user should add it.
 #[derive(Clone, Debug)]
 pub enum Remedy {
     /// The term is never defined, so the case in which it is evaluated must be excluded.
@@ -318,7 +319,9 @@ pub enum Remedy {
     /// It is about constants.
     Assumption(String),
     /// It is about one state.
-    Invariant(String),
+    Invariant(Expr),
+    /// There is none, because the condition is false in a reachable state.
+    Reachable,
     /// It is about the next state.
     Guard(String),
 }
@@ -439,6 +442,8 @@ pub enum ClosingMethod {
     Rewriting,
     /// Z3 answered unsat.
     Z3,
+    /// The model checker has explored all states of a model without parameters.
+    ModelCheck,
 }
 
 /// The kinds of obligation.

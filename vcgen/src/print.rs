@@ -58,6 +58,7 @@ pub fn means(means: ClosingMethod) -> &'static str {
         ClosingMethod::Frame => "frame",
         ClosingMethod::Increment => "increment",
         ClosingMethod::Rewriting => "rewriting",
+        ClosingMethod::ModelCheck => "model-check",
         ClosingMethod::Z3 => "Z3",
     }
 }

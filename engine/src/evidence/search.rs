@@ -170,7 +170,7 @@ impl Searches {
     /// The search results for the unproved obligations that the theorems need.
     pub fn evidence(&self, decomposition: &Decomposition, verdicts: &Verdicts) -> Evidence {
         let mut evidence = Evidence::new();
-        if self.by_goal.is_empty() {
+        if self.by_goal.is_empty() && self.conjectures.is_empty() {
             return evidence;
         }
         let needed: BTreeSet<&ObligationIdx> = verdicts.theorems.iter().flat_map(|it| &it.needed).collect();
@@ -184,6 +184,18 @@ impl Searches {
                 refutation.refutes_theorem &= decomposition.program.module.left_out.is_empty();
             }
             evidence.extend(target.obligations.iter().map(|idx| (*idx, search.clone())));
+        }
+
+        let all = &decomposition.tree.obligations;
+        for idx in
+            needed.iter().map(|idx| **idx).filter(|idx| all[*idx].undefined.is_some() && is_failed(*idx))
+        {
+            let found =
+                all[idx].conjecture.as_ref().and_then(|it| self.conjectures.get(&address(it))?.1.clone());
+            let Some(counterexample) = found else { continue };
+            let refutation = Refutation { counterexample, reach: None, refutes_theorem: false };
+            let finding = SearchFinding::Refuted(Box::new(refutation));
+            evidence.insert(idx, CounterexampleSearch { finding, largest_size: None, is_complete: true });
         }
         evidence
     }

@@ -13,6 +13,11 @@ use crate::model_check;
 /// The first `Assert` that a line of the configuration or a theorem depends on. Those of the assumptions are
 /// evaluated before any state.
 pub(super) fn find_assertion(spec: &ParsedSpec, config: &Config) -> Option<Span> {
+    find_builtin(spec, config, |name| name == "TLC!Assert")
+}
+
+/// The same for the built-in operators with some names.
+pub(super) fn find_builtin(spec: &ParsedSpec, config: &Config, is_wanted: fn(&str) -> bool) -> Option<Span> {
     let module =
         model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config).ok()?.module;
 
@@ -37,7 +42,7 @@ pub(super) fn find_assertion(spec: &ParsedSpec, config: &Config) -> Option<Span>
     while let Some(expr) = pending.pop() {
         if let ExprKind::Apply(id, ..) = expr.kind {
             let def = &module.defs[id];
-            spans.extend((def.builtin.as_deref() == Some("TLC!Assert")).then_some(expr.span));
+            spans.extend(def.builtin.as_deref().is_some_and(is_wanted).then_some(expr.span));
             pending.extend(seen.insert(id).then_some(&def.body));
         }
         expr.kind.for_each_child(|child| pending.push(child));

@@ -9,18 +9,20 @@
 //! these assumptions by name.
 
 mod atoms;
+mod conditions;
 mod witnesses;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use eval::specification::invariance_claim;
 use lang::print_typed;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::steps::Steps;
 use lang::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind, ImplicitAssumption,
-    ImplicitAssumptionKind, Module, Proof, Symbol,
+    ImplicitAssumptionKind, Module, Proof, Quantifier, Symbol, mentions_variables,
 };
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{self, equal, is_in, not};
@@ -28,7 +30,8 @@ use vcgen::expr::{self, equal, is_in, not};
 use super::ConfiguredModel;
 use super::backend::Value;
 use super::coincidences::{self, Coincidence};
-use super::family::has_model_value;
+use super::family::{has_model_value, strings_of};
+use crate::assumptions::consistency::collect_conjuncts;
 use crate::scope::sizes::{Sizing, statements};
 use vcgen::expr::visit_reachable;
 
@@ -45,8 +48,10 @@ pub enum Strength {
     Relations,
     /// Larger lower bounds, and the coincidences between numbers and sets that counterexamples need.
     Bounds,
-    /// The configured values of numbers that determine no domain.
+    /// The configured values of numbers that determine no domain, and of sets of strings.
     Values,
+    /// Upper bounds on sizes, and other conditions under which a report only says "proved if".
+    Conditions,
 }
 
 /// An assumption that may be true of the model.
@@ -98,6 +103,8 @@ pub(crate) fn add_model_assumptions(
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
     generator.witnesses(&constants);
+    generator.constant_conjuncts(&constants);
+    generator.conditions(&constants);
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
     }
@@ -336,15 +343,61 @@ impl CandidateGenerator<'_> {
         if *element == Sort::Int {
             self.propose(Strength::Relations, constant, self.subset(set, &self.naturals()));
             self.propose(Strength::Relations, constant, not(&is_in(&self.int(0), set)));
+            if let Some(Value::Int(least)) = items.iter().min() {
+                let (binder, greatest) = self.bind("k", element, set);
+                let is_interval = equal(set, &self.range(*least, &greatest));
+                self.propose(
+                    Strength::Bounds,
+                    constant,
+                    expr::quantifier(Quantifier::Exists, vec![binder], is_interval),
+                );
+            }
             if let (Some(range), false) = (self.enclosing_set(items.iter(), element), constant.is_sizing) {
                 self.propose(Strength::Values, constant, self.subset(set, &range));
             }
-        } else if items.iter().all(has_model_value) && matches!(element, Sort::Uninterpreted(_)) {
+            return;
+        }
+
+        let is_of_strings = *element == Sort::Str && strings_of(constant.value).is_some();
+        if is_of_strings || (items.iter().all(has_model_value) && matches!(element, Sort::Uninterpreted(_))) {
             let (first, second) = (self.bind("e1", element, set), self.bind("e2", element, set));
             let differ = not(&equal(&first.1, &second.1));
-            let formula = expr::quantifier(lang::typed::Quantifier::Exists, vec![first.0, second.0], differ);
+            let formula = expr::quantifier(Quantifier::Exists, vec![first.0, second.0], differ);
             self.propose(Strength::Bounds, constant, formula);
         }
+        if let Some(listed) = self.enclosing_set(items.iter(), element).filter(|_| is_of_strings) {
+            self.propose(Strength::Values, constant, equal(set, &listed));
+        }
+    }
+
+    /// Proposes the conjuncts of the invariants that mention no variable, as `Limit \in 1..N` in a type invariant.
+    fn constant_conjuncts(&mut self, constants: &[GeneralizedConstant<'_>]) {
+        let (module, mut conjuncts) = (&*self.module, Vec::new());
+        for claim in module.facts.iter().filter_map(|fact| invariance_claim(module, fact)) {
+            for invariant in &claim.invariants {
+                collect_conjuncts(module, invariant, &mut BTreeSet::new(), &mut conjuncts);
+            }
+        }
+        conjuncts.retain(|it| !mentions_variables(module, it) && expr::free_locals(it).is_empty());
+
+        for conjunct in conjuncts {
+            if let Some(about) = self.first_constant(&conjunct, constants) {
+                self.propose(Strength::Bounds, about, conjunct);
+            }
+        }
+    }
+
+    /// The first of these constants that a formula depends on.
+    fn first_constant<'c, 'a>(
+        &self,
+        formula: &Expr,
+        constants: &'c [GeneralizedConstant<'a>],
+    ) -> Option<&'c GeneralizedConstant<'a>> {
+        let mut first = None;
+        visit_reachable(self.module, [formula], |e| {
+            first = first.or_else(|| constants.iter().find(|it| is_alpha_equivalent(&it.expr, e)));
+        });
+        first
     }
 
     /// Proposes types such as `Home \in [Client -> 1..2]`, for each set that may be the domain or the

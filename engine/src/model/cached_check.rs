@@ -1,14 +1,16 @@
 //! Keeps the result of a model check that has passed in the cache, so that unchanged sources are checked once.
 
 use lang::diag::{Code, Diagnostic, Label, Severity};
-use lang::source::{SourceMap, Span};
+use lang::source::Span;
 use serde::{Deserialize, Serialize};
 
-use super::{CheckEnd, ModelCheck};
+use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
 use crate::cache::memo::STAGES;
 use crate::saved::hash_sources;
 
+/// The modules whose operators read files or the environment.
+const READING_MODULES: [&str; 3] = ["IOUtils", "Json", "CSV"];
 /// The only warning that a stored check may have.
 const DEADLOCK: Code = Code("deadlock");
 
@@ -30,12 +32,13 @@ struct Deadlock {
 
 /// The cached result for these sources, which include the configuration, or else the result of `run`.
 pub(super) fn check_once(
-    sources: &SourceMap,
+    spec: &ParsedSpec,
     solving: &Solving<'_>,
     run: impl FnOnce() -> ModelCheck,
 ) -> ModelCheck {
-    let Some(cache) = solving.cache else { return run() };
-    let name = format!("model check {} {STAGES}", hash_sources(sources));
+    let reads_more = spec.library.iter().any(|module| READING_MODULES.contains(&&*module.name.text));
+    let Some(cache) = solving.cache.filter(|_| !reads_more) else { return run() };
+    let name = format!("model check {} {STAGES}", hash_sources(&spec.sources));
     if let Some(passed) = cache.report(&name).and_then(|text| serde_json::from_str::<PassedCheck>(&text).ok())
     {
         return passed.into_check();

@@ -38,7 +38,7 @@ impl Family {
         let module = resolve(&spec.root, &spec.library, UnparsedNames::default()).value;
         let is_declared = |name: &str| module.constants.iter().any(|constant| constant.name.text == name);
         let literals = literal_replacements(spec, config, &module);
-        let mut family = Self::default();
+        let (mut family, named) = (Self::default(), named_strings(&module, config, &literals));
         for binding in &config.bindings {
             let name = &binding.name.text;
             let is_plain = binding.module.is_none() && binding.args.is_empty() && !name.contains('!');
@@ -53,7 +53,12 @@ impl Family {
                 family.overridden.insert(unqualified(name).to_owned());
             }
             match value {
-                Some(value) if is_constant && (has_model_value(&value) || has_number(&value)) => {
+                Some(value)
+                    if is_constant
+                        && (has_model_value(&value)
+                            || has_number(&value)
+                            || is_set_of_names(&value, &named)) =>
+                {
                     family.values.insert(name.clone(), value);
                 }
                 Some(value) if has_model_value(&value) && is_defined(&module, name) => {
@@ -148,6 +153,55 @@ impl Family {
         let is_users = |name: &str| library.iter().chain([root]).any(|it| !it.standard && defines(it, name));
         self.overridden.iter().any(|name| !is_users(name) || reached.iter().any(|it| defines(it, name)))
     }
+}
+
+/// The strings that the module names, or that the configuration gives to anything but a set.
+fn named_strings(
+    module: &resolved::Module,
+    config: &Config,
+    literals: &BTreeMap<String, Value>,
+) -> BTreeSet<String> {
+    let is_literal = |name: &str| {
+        let mut bindings = config.bindings.iter().filter(|it| literals.contains_key(&it.name.text));
+        bindings.any(|it| matches!(&it.to, Replacement::Definition(by) if by.text == name))
+    };
+    let bodies = module.defs.iter().filter(|def| !is_literal(&def.name)).map(|def| &def.body);
+    let mut pending: Vec<&resolved::Expr> =
+        bodies.chain(module.facts.iter().map(|fact| &fact.statement)).collect();
+
+    let mut named = BTreeSet::new();
+    while let Some(expr) = pending.pop() {
+        if let ExprKind::Str(text) = &expr.kind {
+            named.insert(text.to_string());
+        }
+        expr.kind.for_each_child(|child| pending.push(child));
+    }
+
+    let stated = config.bindings.iter().filter_map(|binding| match &binding.to {
+        Replacement::Value(value) => convert_value(value),
+        Replacement::Definition(_) | Replacement::Constant => literals.get(&binding.name.text).cloned(),
+    });
+    let mut pending: Vec<Value> = stated.filter(|value| strings_of(value).is_none()).collect();
+    while let Some(value) = pending.pop() {
+        match value {
+            Value::Str(text) => named.extend([text]),
+            Value::Set(items) => pending.extend(items),
+            Value::Function(pairs) => pending.extend(pairs.into_iter().flat_map(<[Value; 2]>::from)),
+            Value::Bool(_) | Value::Int(_) | Value::Model(_) | Value::Symbolic(_) => {}
+        }
+    }
+    named
+}
+
+/// The members of a set of strings.
+pub(super) fn strings_of(value: &Value) -> Option<Vec<&String>> {
+    let Value::Set(items) = value else { return None };
+    items.iter().map(|item| if let Value::Str(text) = item { Some(text) } else { None }).collect()
+}
+
+/// Whether a value is a set of strings that serve only to tell its members apart, as model values do.
+fn is_set_of_names(value: &Value, named: &BTreeSet<String>) -> bool {
+    strings_of(value).is_some_and(|all| !all.is_empty() && all.iter().all(|text| !named.contains(*text)))
 }
 
 /// A name without the prefix of an instance.

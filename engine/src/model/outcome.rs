@@ -336,7 +336,11 @@ impl ModelOutcome {
             }
             if let TheoremStatus::Refuted(n_obligations) = verdict.status {
                 verdict.status = TheoremStatus::NotProved(n_obligations);
-                let warning = self.outside_model(plan, is_configured, &constraints);
+                let mut warning = self.outside_model(plan, is_configured, &constraints);
+                if let Some(conditions) = proof.proved_if.get(&plan.fact) {
+                    let help = format!("it is proved if {}; add that as an `ASSUME`", listed(conditions));
+                    warning = warning.help(help);
+                }
                 self.diagnostics.push(warning);
             }
             for idx in &verdict.needed {

@@ -43,6 +43,8 @@ enum Task {
     Liveness(u32),
     /// Derives it with all assumptions that are true of the configured model, and infers with this percentage.
     NarrowestFamily(u32),
+    /// Takes the complete search of a model without parameters as the proof.
+    ModelCheck,
 }
 
 /// The tasks of each level.
@@ -71,7 +73,7 @@ const LEVELS: [&[Task]; 5] = [
     ],
     &[Task::Derive, Task::Solve(Round::Full), Task::Retry(Tactic::BreadthFirst), Task::Infer(90)],
     &[Task::NarrowestFamily(25), Task::Liveness(200)],
-    &[Task::Derive, Task::Solve(Round::Full), Task::Retry(Tactic::DoubleBudget)],
+    &[Task::Derive, Task::Solve(Round::Full), Task::Retry(Tactic::DoubleBudget), Task::ModelCheck],
 ];
 
 /// The work that the search may have done in vain at each level, in percent of `--search`. The later levels have a
@@ -92,7 +94,9 @@ fn start_of(level: usize) -> usize {
 impl Task {
     /// Whether it runs however much work has been wasted: it is cheap, and often all that a goal lacks.
     fn is_guaranteed(self, level: usize) -> bool {
-        level == 0 || matches!(self, Self::Derive | Self::NarrowestFamily(_)) || self == Self::Liveness(50)
+        level == 0
+            || matches!(self, Self::Derive | Self::NarrowestFamily(_) | Self::ModelCheck)
+            || self == Self::Liveness(50)
     }
 }
 
@@ -136,6 +140,14 @@ impl Search<'_, '_> {
             }
         }
         Ok(())
+    }
+
+    /// Runs the last task for the goals that the time limit has kept from reaching it.
+    pub(super) fn take_last_resorts(&mut self) -> Result<()> {
+        for goal in self.pool.goals.ids().filter(|goal| self.is_open(*goal)).collect::<Vec<_>>() {
+            self.prove_by_model_check(goal)?;
+        }
+        self.settle()
     }
 
     /// Whether the author has written the invariants for a goal, and one that it uses has a counterexample. The
@@ -206,6 +218,7 @@ impl Search<'_, '_> {
                 self.refute_goal(goal, effort);
                 Ok(())
             }
+            Task::ModelCheck => self.prove_by_model_check(goal),
             Task::Liveness(percent) => self.prove_liveness(goal, self.share(percent)),
             _ if !self.may_propose(goal, level) => Ok(()),
             Task::LargeInstances => self.search_large_instances(goal),
@@ -219,7 +232,7 @@ impl Search<'_, '_> {
                 } else {
                     self.share(percent).min(self.work_left(level))
                 };
-                let is_refuted = self.pool.latest(goal).is_some_and(|id| self.has_counterexample(id));
+                let is_refuted = self.pool.latest(goal).is_some_and(|id| self.lacks_invariant_in(id));
                 self.infer(goal, allowance, level == 0 && !is_refuted)
             }
             Task::NarrowestFamily(percent) => {
@@ -324,6 +337,29 @@ impl Search<'_, '_> {
         self.solve(&[id], effort)
     }
 
+    /// Proves a configured property by the model check, if that has covered everything that the theorem states.
+    pub(super) fn prove_by_model_check(&mut self, goal: GoalId) -> Result<()> {
+        // The checker takes a variable that the subscript of the specification lacks to be unchanged.
+        let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
+        let (name, stop) = (self.pool.name(goal), self.stop.clone());
+        let is_settled = self.settings.may_redecompose
+            && self.selection.is_everything()
+            && self.pool.goals[goal].derivations.first().is_some_and(is_supported)
+            && self
+                .front
+                .model
+                .as_ref()
+                .is_some_and(|it| it.is_settled_by_search(name, &self.solving(&stop)));
+        if !is_settled {
+            return Ok(());
+        }
+
+        let id = self.pool.decomposition.derive_by_model_check(self.pool.goals[goal].fact);
+        self.pool.goals[goal].derivations.push(id);
+        self.pool.progress.entry(id).or_default();
+        self.solve(&[id], self.first_effort())
+    }
+
     /// Gives the last derivation of a goal more solver rounds, unless it is known to fail.
     fn solve_latest(&mut self, goal: GoalId, round: Round) -> Result<()> {
         let Some(id) = self.pool.latest(goal) else { return Ok(()) };
@@ -339,7 +375,7 @@ impl Search<'_, '_> {
     /// Proves what has become provable, and lets the goals that have had their last derivation have another.
     pub(super) fn settle(&mut self) -> Result<()> {
         loop {
-            let proved = self.pool.settle(self.assumptions.granted());
+            let proved = self.pool.settle(self.assumptions.granted(), self.assumptions.conditions());
             if proved.is_empty() {
                 return Ok(());
             }

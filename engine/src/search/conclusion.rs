@@ -40,6 +40,8 @@ pub(crate) struct Conclusion {
     pub(crate) results: Results,
     /// The derivations of the proved theorems, for a later run.
     pub(crate) stored: StoredProof,
+    /// For each theorem that is violated with other constants, conditions under which it is proved.
+    pub(crate) proved_if: BTreeMap<usize, Vec<String>>,
     pub(crate) warnings: Vec<Diagnostic>,
     pub(crate) times: StageTimes,
 }
@@ -146,6 +148,11 @@ impl Search<'_, '_> {
         for id in failed.clone() {
             if self.is_plain_model && !budget.is_exhausted() {
                 self.attempt_each_conjunct(id)?;
+            }
+        }
+        for id in &failed {
+            if let Some(goal) = self.pool.goal_of_fact(self.pool.derivation(*id).plan.fact) {
+                self.correct_remedies(goal, *id);
             }
         }
         for effort in [SearchEffort::Brief, SearchEffort::Moderate, SearchEffort::Full] {
@@ -281,6 +288,9 @@ impl Search<'_, '_> {
             .collect();
         let choice = theorems.iter().map(|id| self.pool.progress[id].choice.clone()).collect();
         let module = Module::clone(&self.assumptions.module(assumptions));
+        let conditional = self.pool.goals.iter().filter(|goal| !goal.proved_if.is_empty());
+        let proved_if =
+            conditional.map(|goal| (goal.fact, self.assumptions.statements(&goal.proved_if))).collect();
 
         let super::pool::Pool { mut decomposition, attempts, withdrawn, searches, imports, .. } = self.pool;
         let new_indices = decomposition.retain(reported, check);
@@ -314,6 +324,7 @@ impl Search<'_, '_> {
                 ..Results::default()
             },
             stored: StoredProof::default(),
+            proved_if,
             warnings: Vec::new(),
             times: self.times,
         }

@@ -43,6 +43,8 @@ pub(super) struct Goal {
     pub(super) violated: Option<(DerivationId, Assumptions)>,
     /// Whether no assumption excludes its violation.
     pub(super) is_false: bool,
+    /// The conditions under which it has a proof, although it is violated without them.
+    pub(super) proved_if: Assumptions,
     /// Whether inference knows a counterexample to its induction.
     pub(super) is_not_inductive: bool,
     /// The position of its next task on the agenda.
@@ -141,6 +143,7 @@ impl Pool {
             approach: Approach::default(),
             violated: None,
             is_false: false,
+            proved_if: Assumptions::new(),
             is_not_inductive: false,
             next_task: 0,
             subjects: None,
@@ -341,8 +344,9 @@ impl Pool {
     }
 
     /// Marks the goals as proved that have a complete derivation from proved goals, under their own assumptions
-    /// and those that are `granted` to all. Returns them.
-    pub(super) fn settle(&mut self, granted: &Assumptions) -> Vec<GoalId> {
+    /// and those that are `granted` to all. Returns them. A derivation that needs some of the `conditions` only
+    /// closes its goal.
+    pub(super) fn settle(&mut self, granted: &Assumptions, conditions: &Assumptions) -> Vec<GoalId> {
         let mut proved = Vec::new();
         loop {
             let n_proved = proved.len();
@@ -352,10 +356,15 @@ impl Pool {
                     let depends_on = (self.status(*id) == Status::Complete).then(|| self.assumptions_of(*id));
                     depends_on.flatten().is_some_and(|it| it.is_subset(&(assumptions | granted)))
                 };
-                if let Some(id) = derivations.iter().copied().find(is_proof) {
+                let Some(id) = derivations.iter().copied().find(is_proof) else { continue };
+
+                let needed = &self.assumptions_of(id).unwrap_or_default() & conditions;
+                if needed.is_empty() {
                     self.record_proof(id);
                     self.goals[goal].proof = Some(id);
                     proved.push(goal);
+                } else {
+                    (self.goals[goal].proved_if, self.goals[goal].is_false) = (needed, true);
                 }
             }
             if proved.len() == n_proved {

@@ -4,5 +4,6 @@
 pub(super) mod assumptions;
 pub(super) mod candidates;
 pub(super) mod counterexamples;
+mod definedness;
 pub(super) mod invariants;
 pub(super) mod liveness;

@@ -15,7 +15,7 @@ use lang::typed::ExprKind;
 use serde::{Deserialize, Serialize};
 use solver::discharge::Round;
 use vcgen::alpha::key;
-use vcgen::decompose::{DerivationId, Leaf};
+use vcgen::decompose::{BY_MODEL_CHECK, DerivationId, Leaf};
 use vcgen::expr::visit_reachable;
 use vcgen::print::source_formula;
 
@@ -71,6 +71,8 @@ pub enum Method {
         /// The proof of each liveness goal.
         liveness: Vec<StoredRules>,
     },
+    /// The theorem, by a complete model check.
+    ModelCheck,
     /// Auxiliary invariants.
     Invariants {
         /// The path segment of their obligations.
@@ -103,7 +105,7 @@ impl StoredProof {
         let mut texts = Vec::new();
         for step in &self.steps {
             match &step.method {
-                Method::Written => {}
+                Method::Written | Method::ModelCheck => {}
                 Method::Derived { liveness, .. } => texts.extend(liveness.iter().map(|it| it.terms.as_str())),
                 Method::Invariants { conjuncts, .. } => {
                     texts.extend(conjuncts.iter().map(|(_, text)| text.as_str()));
@@ -160,6 +162,9 @@ impl Search<'_, '_> {
             });
         }
 
+        if self.pool.derivation(id).plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK) {
+            return Some(Method::ModelCheck);
+        }
         if self.pool.goals.iter().any(|goal| goal.written == Some(id)) {
             return Some(Method::Written);
         }
@@ -224,6 +229,11 @@ impl Search<'_, '_> {
                 self.prove_inductive_subset(&target, candidates, &BTreeSet::new(), Round::Full).map(drop)
             }
             _ if self.pool.goals[goal].proof.is_some() => Ok(()),
+            Method::ModelCheck => {
+                self.derive_written(goal);
+                self.prove_by_model_check(goal)?;
+                self.settle()
+            }
             Method::Written => {
                 let written = self.derive_written(goal).filter(|id| self.pool.progress[id].round.is_none());
                 self.solve(&Vec::from_iter(written), effort)?;
@@ -245,7 +255,7 @@ impl Search<'_, '_> {
                 self.solve(&derived, effort)?;
 
                 // The assumptions were weakened when the proof was found.
-                for proved in self.pool.settle(self.assumptions.granted()) {
+                for proved in self.pool.settle(self.assumptions.granted(), self.assumptions.conditions()) {
                     self.announce_proof(proved)?;
                 }
                 let known = &mut self.pool.goals[goal];

@@ -50,6 +50,8 @@ pub struct Protocol {
     pub steps_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The implicit assumption that model values are distinct, where the module does not state it.
     pub implicit_assumption: Option<Expr>,
+    /// The indices of the `claims` that no theorem states.
+    pub(crate) unstated: BTreeSet<usize>,
     /// The module's state predicates without parameters.
     pub predicates: Vec<Expr>,
     /// The refinements as the theorems state them.
@@ -170,6 +172,7 @@ fn protocol_of(
         claims_of_theorems: Vec::new(),
         steps_of_theorems: Vec::new(),
         implicit_assumption: distinctness_assumption(module),
+        unstated: BTreeSet::new(),
         predicates: state_predicates(module),
         refinements: Vec::new(),
     };
@@ -217,6 +220,14 @@ impl Protocol {
         self.abandoned = theorems;
     }
 
+    /// Adds a state predicate that the proofs of some theorems need, or that may help them.
+    pub fn add_lemma(&mut self, formula: Expr, theorems: &BTreeSet<usize>) {
+        let claim = self.claims.len();
+        self.claims.push(Predicate { name: format!("lemma {claim}"), formula, reads_state: true });
+        self.unstated.insert(claim);
+        self.claims_of_theorems.extend(theorems.iter().map(|theorem| (*theorem, vec![claim])));
+    }
+
     /// The text of each property, for reports.
     pub fn claim_texts(&self, module: &Module) -> Vec<String> {
         let mut texts: Vec<String> = self.written.iter().map(|claim| print(module, claim)).collect();
@@ -262,7 +273,7 @@ impl Protocol {
     pub(crate) fn theorems_with(&self, claim: usize) -> Vec<usize> {
         self.claims_of_theorems
             .iter()
-            .filter(|(_, own)| own.contains(&claim))
+            .filter(|(_, own)| own.contains(&claim) && !self.unstated.contains(&claim))
             .map(|(fact, _)| *fact)
             .collect()
     }

@@ -116,6 +116,8 @@ pub fn describe_counterexample(
         );
     }
     match refinement_image(module, &names, fact, counterexample) {
+        // The theorem is true or undefined there.
+        _ if obligation.undefined.is_some() => {}
         Some((image, why)) => (description.image, description.evaluation) = (image, why),
         None => {
             description.evaluation = explain_falsity(module, &names, obligation, fact, counterexample)
@@ -205,7 +207,7 @@ struct FalseConjunct {
 /// The variables that the obligation's goal or action reads.
 fn relevant_variables(program: &Program, obligation: &Obligation) -> BTreeSet<VariableId> {
     let mut read = BTreeSet::new();
-    if let Some(claim) = &obligation.original {
+    if let Some(claim) = obligation.original.as_ref().or(obligation.conjecture.as_ref()) {
         expr::reads(program, claim.goal.as_written(), Time::Now, &mut read);
         if let Some(branch) = &claim.branch {
             let changes = branch.next.iter().filter(|(variable, _)| !branch.keeps(**variable));

@@ -387,6 +387,9 @@ fn describe_method(means: Option<ClosingMethod>, attempt: &Attempt, trail: Optio
         None if attempt.n_stages == 0 => "not proved: the solver was not called",
         None => "not proved: the solver found no proof",
         Some(ClosingMethod::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
+        Some(ClosingMethod::ModelCheck) => {
+            "model check: the model has no parameters, and all its states were explored"
+        }
         Some(ClosingMethod::Frame) if last == Some(Rule::Hypothesis) => {
             "frame: the action's changes do not affect the goal, which holds before the step"
         }

@@ -22,6 +22,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::obligation::{
     Obligation, ObligationIdx, ObligationKind, OriginalFormula, Remedy, TheoremPlan, UndefinedTerm,
 };
+use vcgen::program::Program;
 
 use super::assumptions::{added_notes, withheld_error};
 use super::counterexample::{CounterexampleText, Violation, describe_counterexample};
@@ -152,7 +153,11 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
         }
         let obligation = &decomposition.tree.obligations[*obligation_idx];
         let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
-        let Some(diagnostic) = obligation_diagnostic(obligation, verdict, request.show_all) else { continue };
+        let Some(diagnostic) =
+            obligation_diagnostic(&decomposition.program, obligation, verdict, request.show_all)
+        else {
+            continue;
+        };
         let diagnostic = as_liveness_premise(decomposition, *obligation_idx, diagnostic);
         if obligation.undefined.is_some() {
             let location = (obligation.span, obligation.action);
@@ -293,6 +298,7 @@ pub fn run_level_problems(proof: &Proof) -> Vec<String> {
 }
 
 fn obligation_diagnostic(
+    program: &Program,
     obligation: &Obligation,
     verdict: &ObligationVerdict,
     show_all: bool,
@@ -316,7 +322,7 @@ fn obligation_diagnostic(
         ObligationVerdict::Failed(error) => Some(format!("solver error: {error}")),
     };
     if let Some(undefined) = &obligation.undefined {
-        return Some(well_definedness_diagnostic(obligation, undefined, reason));
+        return Some(well_definedness_diagnostic(program, obligation, undefined, reason));
     }
     let [title, _, failure, refutation] = obligation.kind.descriptions();
     let message = match verdict {
@@ -367,6 +373,7 @@ fn as_liveness_premise(decomposition: &Decomposition, idx: ObligationIdx, findin
 
 /// The finding for a well-definedness obligation that is not proved.
 fn well_definedness_diagnostic(
+    program: &Program,
     obligation: &Obligation,
     undefined: &UndefinedTerm,
     reason: Option<String>,
@@ -396,7 +403,13 @@ fn well_definedness_diagnostic(
         }
         Some(Remedy::Assumption(formula)) => format!("it would follow from `ASSUME {formula}`"),
         Some(Remedy::Invariant(formula)) => {
-            format!("it would follow from the invariant or premise `{formula}`")
+            format!(
+                "it would follow from the invariant or premise `{}`",
+                vcgen::print::formula(program, formula)
+            )
+        }
+        Some(Remedy::Reachable) => {
+            "no invariant can show it: in a small instance, it fails in a reachable state".to_owned()
         }
         Some(Remedy::Guard(formula)) => format!("it would follow from the guard `{formula}`"),
         None => "its type is unknown: state which set it belongs to".to_owned(),

@@ -96,6 +96,8 @@ pub enum ProofMethod {
     Increment,
     /// Rewriting.
     Rewriting,
+    /// A complete search of a model without parameters.
+    ModelCheck,
     /// The solver, at this cost.
     Z3(Cost),
     /// Not discharged. Such an obligation is never written to a file.
@@ -120,6 +122,7 @@ impl ProofMethod {
             Self::Frame => "frame",
             Self::Increment => "increment",
             Self::Rewriting => "rewriting",
+            Self::ModelCheck => "model-check",
             Self::Z3(_) => "z3",
             Self::NotProved => "nothing",
         }
@@ -129,7 +132,7 @@ impl ProofMethod {
     pub fn cost(&self) -> Option<&Cost> {
         match self {
             Self::Z3(cost) => Some(cost),
-            Self::Frame | Self::Increment | Self::Rewriting | Self::NotProved => None,
+            Self::Frame | Self::Increment | Self::Rewriting | Self::ModelCheck | Self::NotProved => None,
         }
     }
 }
@@ -196,6 +199,7 @@ fn proof_method(means: ClosingMethod, cost: Option<Cost>) -> ProofMethod {
         (ClosingMethod::Frame, _) => ProofMethod::Frame,
         (ClosingMethod::Increment, _) => ProofMethod::Increment,
         (ClosingMethod::Rewriting, _) => ProofMethod::Rewriting,
+        (ClosingMethod::ModelCheck, _) => ProofMethod::ModelCheck,
         (ClosingMethod::Z3, Some(cost)) => ProofMethod::Z3(cost),
         (ClosingMethod::Z3, None) => ProofMethod::NotProved,
     }

@@ -22,10 +22,15 @@ use super::{
     Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, vacuity,
 };
 use crate::expr;
-use crate::obligation::{Alternative, ObligationIdx, ObligationKind, ProofTree, Source, TheoremPlan};
+use crate::obligation::{
+    Alternative, Closed, ClosingMethod, ObligationIdx, ObligationKind, ProofTree, Source, TheoremPlan,
+};
 use crate::program::{Importer, Program};
 use crate::stack::with_large_stack;
 use crate::step_limit::StepLimit;
+
+/// The name of the method that [`Decomposition::derive_by_model_check`] reports.
+pub const BY_MODEL_CHECK: &str = "model-check";
 
 define_id! {
     /// A derivation of a [`Decomposition`].
@@ -226,6 +231,19 @@ impl Decomposition {
 
     /// Adds a derivation that stands for a theorem that was not attempted. Its only obligation is `FALSE`.
     pub fn derive_nothing(&mut self, fact: usize) -> DerivationId {
+        self.derive_whole(fact, "direct", None)
+    }
+
+    /// Adds a derivation of a theorem that the caller has established by a complete model check.
+    pub fn derive_by_model_check(&mut self, fact: usize) -> DerivationId {
+        self.derive_whole(
+            fact,
+            BY_MODEL_CHECK,
+            Some(Closed { means: ClosingMethod::ModelCheck, used: Vec::new() }),
+        )
+    }
+
+    fn derive_whole(&mut self, fact: usize, method: &'static str, closed: Option<Closed>) -> DerivationId {
         let (plan, extent) = self.extend(|program, decomposer| {
             let out = &mut decomposer.builder;
             out.forget_paths();
@@ -233,15 +251,15 @@ impl Decomposition {
             let draft = DraftObligation {
                 kind: ObligationKind::Implication,
                 hypotheses: Vec::new(),
-                goal: expr::bool(false, plan.span),
+                goal: expr::bool(closed.is_some(), plan.span),
                 dependencies: Vec::new(),
-                closed: None,
+                closed,
                 span: plan.span,
                 action: None,
                 original: None,
             };
             let obligation = out.add_obligation(plan.node, "whole", "the whole theorem", draft);
-            plan.alternatives.push(Alternative::of("direct", plan.node, vec![obligation]));
+            plan.alternatives.push(Alternative::of(method, plan.node, vec![obligation]));
             plan
         });
         let (premises, conclusions) = Default::default();

@@ -220,7 +220,8 @@ fn prove_open(
         Implication { formula: &formula, premises, kind: &kind, before: &before },
     );
     let path = out.tree.nodes[node].path.clone();
-    open.annotate_obligations(program, out, &path, &obligations, None);
+    let assumed = premises.iter().map(|it| it.formula.clone()).collect();
+    open.annotate_obligations(program, out, &path, &obligations, (&assumed, None));
     obligations
 }
 

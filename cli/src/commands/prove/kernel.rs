@@ -14,10 +14,12 @@ use anyhow::{Context, Result, anyhow, bail};
 use budget::clock::Stopwatch;
 use confirm::budget::default_budget;
 use confirm::outline::outlines;
+use engine::cache::memo::STAGES;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
 use engine::driver::Run;
 use engine::event::unwatched;
 use engine::options::Options;
+use engine::saved::hash_sources;
 use engine::session::Session;
 use engine::stop::{Reason, Stop};
 use engine::verdict::TheoremStatus;
@@ -28,6 +30,8 @@ use crate::commands::confirm::{confirmation, pool};
 /// resource units of the budget.
 const TIME_LIMIT: Duration = Duration::from_secs(3);
 const TIME_PER_MILLION: Duration = Duration::from_secs(1);
+/// The time for the steps that remain when that is over.
+const TIME_TO_FINISH: Duration = Duration::from_secs(1);
 /// How often the limit is compared with the clock.
 const TICK: Duration = Duration::from_millis(20);
 
@@ -65,7 +69,7 @@ impl KernelRun<'_> {
             (None, Confirmation { theorems: theorems.collect(), ..Confirmation::default() })
         };
         let (certificate, mut confirmation) = match self.search(run) {
-            Ok(Ok((certificate, confirmation))) => (Some(certificate), confirmation),
+            Ok(Ok(found)) => found,
             Ok(Err(reason)) => unconfirmed(reason),
             Err(error) if self.is_required => return Err(error),
             Err(error) => unconfirmed(format!("{error:#}")),
@@ -83,10 +87,15 @@ impl KernelRun<'_> {
     }
 
     /// Searches for a certificate. The inner error says why there is none.
-    fn search(&self, run: &Run) -> Result<Result<(Certificate, Confirmation), String>> {
+    fn search(&self, run: &Run) -> Result<Result<(Option<Certificate>, Confirmation), String>> {
         let budget = (!self.is_required).then(|| default_budget(run));
         let cache = self.session.cache().filter(|_| !self.is_required);
-        let entry = cache_entry(run);
+        let (entry, confirmed_entry) = (cache_entry(run), confirmed_entry(run));
+        if let Some(confirmed) = cache.and_then(|it| serde_json::from_str(&it.report(&confirmed_entry)?).ok())
+        {
+            return Ok(Ok((None, confirmed)));
+        }
+
         let stop = Stop::default();
         let pool = pool(self.options, &stop)?.with_budget(budget.unwrap_or(u64::MAX));
         let pool = Arc::new(pool.with_results(&cache.and_then(|it| it.report(&entry)).unwrap_or_default()));
@@ -97,9 +106,13 @@ impl KernelRun<'_> {
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
         thread::Builder::new().stack_size(STACK_BYTES).spawn(search).context("cannot start a thread")?;
-        let found = self.wait(&receiver, budget);
-        let is_exhausted = pool.is_exhausted();
+        let mut found = self.wait(&receiver, budget.map(|budget| time_limit(run, budget)));
+        let is_exhausted = pool.is_exhausted() || matches!(found, Ok(None));
         stop.set(Reason::Time);
+        if matches!(found, Ok(None)) {
+            // Without a solver, the search soon ends with what it has confirmed.
+            found = self.wait(&receiver, Some(TIME_TO_FINISH));
+        }
         tracing::debug!(budget, spent = pool.spent(), "kernel finished");
 
         if let Some(cache) = cache {
@@ -115,13 +128,15 @@ impl KernelRun<'_> {
         for theorem in confirmation.theorems.iter_mut().filter(|it| is_exhausted && it.outcome.is_err()) {
             theorem.outcome = Err(OUT_OF_BUDGET.to_owned());
         }
-        Ok(Ok((certificate, confirmation)))
+
+        if let Some(cache) = cache.filter(|_| !is_exhausted) {
+            cache.store_report(&confirmed_entry, &serde_json::to_string(&confirmation)?);
+        }
+        Ok(Ok((Some(certificate), confirmation)))
     }
 
-    /// Waits for a result, unless the run is stopped or the time for this budget is over.
-    fn wait<T>(&self, receiver: &mpsc::Receiver<T>, budget: Option<u64>) -> Result<Option<T>> {
-        let n_millions = |budget: u64| u32::try_from(budget / 1_000_000).unwrap_or(u32::MAX);
-        let allowed = budget.map(|it| TIME_LIMIT + TIME_PER_MILLION * n_millions(it));
+    /// Waits for a result, unless the run is stopped or the processor time is over.
+    fn wait<T>(&self, receiver: &mpsc::Receiver<T>, allowed: Option<Duration>) -> Result<Option<T>> {
         let stopwatch = Stopwatch::start();
         while !self.stop.is_set() && allowed.is_none_or(|allowed| stopwatch.elapsed() < allowed) {
             match receiver.recv_timeout(TICK) {
@@ -143,6 +158,29 @@ fn cache_entry(run: &Run) -> String {
     let configuration = run.model.as_ref().map_or("", |model| &model.configuration);
     let (module, solver) = (&run.front.ast.name.text, engine::identity::z3_version());
     format!("kernel {solver} {} {module} {configuration}", file.display())
+}
+
+/// The name under which the cache has the kernel's result for exactly these sources, theorems and assumptions.
+fn confirmed_entry(run: &Run) -> String {
+    let decomposition = run.front.decomposition.iter();
+    let theorems = decomposition
+        .clone()
+        .flat_map(|it| &it.tree.theorems)
+        .zip(run.proof.iter().flat_map(|it| &it.verdicts.theorems));
+    let proved: Vec<&str> =
+        theorems.filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(it, _)| &*it.name).collect();
+    let assumed: Vec<_> = decomposition.flat_map(|it| &it.program.module.implicit_assumptions).collect();
+    let dropped = run.model.as_ref().map(|model| &model.dropped);
+
+    let claims = format!("{:?}", (hash_sources(&run.front.sources), proved, assumed, dropped));
+    format!("confirmed {} {STAGES} {claims}", cache_entry(run))
+}
+
+/// The processor time for a budget.
+fn time_limit(run: &Run, budget: u64) -> Duration {
+    let usual = TIME_LIMIT + TIME_PER_MILLION * u32::try_from(budget / 1_000_000).unwrap_or(u32::MAX);
+    let left = run.proof.as_ref().and_then(|proof| proof.time_left);
+    left.map_or(usual, |left| usual.min(left.max(TIME_LIMIT)))
 }
 
 /// Writes the certificate of the only module.

@@ -19,12 +19,7 @@ impl CandidateGenerator<'_> {
         formulas
             .retain(|formula| expr::free_locals(formula).is_empty() && !mentions_variables(module, formula));
         for formula in formulas {
-            let mut about = None;
-            visit_reachable(self.module, [&formula], |e| {
-                let is_it = |it: &&GeneralizedConstant<'_>| vcgen::alpha::is_alpha_equivalent(&it.expr, e);
-                about = about.or_else(|| constants.iter().find(is_it));
-            });
-            if let Some(about) = about {
+            if let Some(about) = self.first_constant(&formula, constants) {
                 self.propose(Strength::Relations, about, formula);
             }
         }

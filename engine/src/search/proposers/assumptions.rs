@@ -2,7 +2,8 @@
 //!
 //! The *family* is the set of models that a proof covers: the configured one, with some constants left free.
 //! Each assumption narrows it. A goal that fails is granted the weak ones. It gets a stronger one only if that
-//! excludes a trace that violates it, or as its last resort.
+//! excludes a trace that violates it, or as its last resort. If only a *condition*, such as a bound on a size,
+//! excludes the trace, the goal is not proved, but its report says under which conditions it would be.
 //!
 //! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
 
@@ -42,6 +43,8 @@ pub(in crate::search) struct Offer {
     granted: Assumptions,
     /// Those of these that auxiliary invariants have asked for.
     finiteness: Assumptions,
+    /// The conditions, once a goal has asked for them.
+    conditions: Assumptions,
     /// All up to each strength.
     by_strength: BTreeMap<Strength, Assumptions>,
     /// Whether the initial ones may disable an action.
@@ -62,6 +65,7 @@ impl Offer {
             n_written: decomposition.implicit_facts().start,
             granted: initial.clone(),
             finiteness: Assumptions::new(),
+            conditions: Assumptions::new(),
             by_strength: BTreeMap::new(),
             modules: BTreeMap::new(),
             checks: checks.collect(),
@@ -75,6 +79,10 @@ impl Offer {
 
     pub(in crate::search) fn granted(&self) -> &Assumptions {
         &self.granted
+    }
+
+    pub(in crate::search) fn conditions(&self) -> &Assumptions {
+        &self.conditions
     }
 
     pub(in crate::search) fn finiteness(&self) -> &Assumptions {
@@ -296,12 +304,36 @@ impl Search<'_, '_> {
             satisfied = Some(offered);
         }
 
+        if !self.assumptions.excludes(&self.pool.goals[goal].assumptions, instance)
+            && let Some(condition) = self.excluding_condition(instance)
+        {
+            let weak = self.offer(Strength::Bounds)?;
+            let known = &mut self.pool.goals[goal];
+            known.assumptions.extend(weak.into_iter().chain([condition]));
+            (known.next_task, known.is_not_inductive) = (1, false);
+        }
+
         let known = &mut self.pool.goals[goal];
         known.is_false = !self.assumptions.excludes(&known.assumptions, instance);
         if let Some(satisfied) = satisfied {
             known.violated = Some((known.violated.as_ref().map_or(id, |(first, _)| *first), satisfied));
         }
         Ok(())
+    }
+
+    /// The weakest condition that is false in an instance.
+    fn excluding_condition(&mut self, instance: &Instance) -> Option<usize> {
+        let model = self.front.model.as_ref().filter(|_| self.is_plain_model && self.may_assume())?;
+        if self.assumptions.conditions.is_empty() {
+            let mut module = self.assumptions.module.clone();
+            add_model_assumptions(&mut module, &model.stopped_by(&self.stop), Strength::Conditions);
+            self.assumptions.conditions = self.adopt(module);
+        }
+        self.assumptions
+            .conditions
+            .iter()
+            .copied()
+            .find(|it| self.assumptions.excludes(&[*it].into(), instance))
     }
 
     /// Derives a goal with all assumptions that are true of the configured model. They exclude degenerate

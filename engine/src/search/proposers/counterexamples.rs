@@ -22,6 +22,9 @@ use crate::search::Search;
 use crate::search::pool::{GoalId, Status};
 use crate::search::solve::Effort;
 
+/// The number of well-definedness obligations for which one search looks for counterexamples.
+const MAX_UNDEFINED: usize = 4;
+
 impl Search<'_, '_> {
     fn search_limits(&self, time: Option<Duration>) -> Option<SearchLimits<'_>> {
         Some(SearchLimits { time: time?, n_workers: self.settings.n_workers, stop: self.stop.flag() })
@@ -77,7 +80,11 @@ impl Search<'_, '_> {
         idx: ObligationIdx,
         effort: SearchEffort,
     ) -> bool {
-        if self.pool.derivation(id).is_theorem && self.pool.progress[&id].approach.liveness.is_empty() {
+        let is_stated = self.pool.decomposition.tree.obligations[idx].conjecture.is_none();
+        if is_stated
+            && self.pool.derivation(id).is_theorem
+            && self.pool.progress[&id].approach.liveness.is_empty()
+        {
             self.pool.searches.forget_fruitless();
             self.with_refuter(&[id], self.settings.search, |refuter, searches| {
                 refuter.refute_suspects(searches, &[idx], effort);
@@ -197,6 +204,11 @@ impl Search<'_, '_> {
                     self.settings.search.map(|it| it.min(max_work)),
                     |refuter, searches| {
                         refuter.refute_theorems(searches, &failed, effort);
+                        let all = &refuter.decomposition.tree.obligations;
+                        let undefined = failed.iter().filter(|idx| all[**idx].undefined.is_some());
+                        for idx in undefined.take(MAX_UNDEFINED).filter(|_| effort == SearchEffort::Brief) {
+                            refuter.counterexample(searches, *idx, effort);
+                        }
                     },
                 );
             }

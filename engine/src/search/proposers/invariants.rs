@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::Result;
+use budget::Budget;
 use eval::specification::invariance_claim;
 use infer::{
     Demand, Formula, Gaps, Judge, Problem, Proposal, Protocol, ProverCounterexample, Request, SearchEnd,
@@ -42,12 +43,17 @@ pub(in crate::search) struct Sessions<'s> {
     pub(in crate::search) finiteness: Assumptions,
 }
 
+#[derive(Default)]
 struct Slot<'s> {
     /// The theorems that are violated under these assumptions, or are costly.
     left_out: BTreeSet<usize>,
     /// The session that leaves them out; `None` if there is none yet, or no states can be generated.
     session: Option<Session<'s>>,
     has_failed: bool,
+    /// The well-definedness conditions that are claims of the session, with the theorems that need each.
+    conditions: BTreeMap<Key, (Expr, BTreeSet<usize>)>,
+    /// The conditions that have been considered for each theorem.
+    seen: BTreeSet<(usize, Key)>,
 }
 
 impl<'s> Sessions<'s> {
@@ -68,7 +74,7 @@ impl<'s> Sessions<'s> {
     fn slot(&mut self, target: &Target) -> &mut Slot<'s> {
         let key = self.key(target);
         let left_out = self.costly.iter().copied().filter(|fact| key.2 != Some(*fact)).collect();
-        self.slots.entry(key).or_insert(Slot { left_out, session: None, has_failed: false })
+        self.slots.entry(key).or_insert(Slot { left_out, ..Slot::default() })
     }
 
     pub(in crate::search) fn get(&self, target: &Target) -> Option<&Session<'s>> {
@@ -119,6 +125,63 @@ impl<'s> Search<'_, 's> {
         session.inspect_err(|error| tracing::debug!("no samples: {error:#}")).ok()
     }
 
+    /// A session for the theorems of a target's specification, and for their conditions. One that replaces an
+    /// earlier session starts from what is proved.
+    fn session_with_conditions(&mut self, target: &Target) -> Option<Session<'s>> {
+        let Slot { left_out, conditions, .. } = self.sessions.slot(target);
+        let (left_out, conditions) = (left_out.clone(), conditions.clone());
+        if conditions.is_empty() {
+            let module = self.assumptions.module(&target.assumptions);
+            let protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out)?;
+            return self.new_session(Module::clone(&module), protocol);
+        }
+
+        let module = self
+            .assumptions
+            .restricted(self.pool.decomposition.program.module_with_locals(), &target.assumptions);
+        let mut protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out)?;
+        let stated = self.theorem_conjuncts();
+        for (_, known) in self.proved_conjuncts(target).into_iter().filter(|(key, _)| !stated.contains(key)) {
+            protocol.add_lemma(known.raw, &BTreeSet::new());
+        }
+        for (condition, theorems) in conditions.into_values() {
+            protocol.add_lemma(condition, &(&theorems - &left_out));
+        }
+        self.new_session(module, protocol)
+    }
+
+    /// The conditions that the last derivation of a target's goal lacks, and that have not been considered.
+    fn unseen_conditions(&mut self, target: &Target) -> Result<Vec<Expr>> {
+        let Some(id) = self.pool.latest(target.goal).filter(|id| self.pool.status(*id) == Status::Open)
+        else {
+            return Ok(Vec::new());
+        };
+        let (mut conditions, mut keys) = (self.lacking_conditions(id)?, BTreeSet::new());
+        let (fact, seen) = (target.subject.position.0, &self.sessions.slot(target).seen);
+        conditions.retain(|it| !seen.contains(&(fact, key(it))) && keys.insert(key(it)));
+        Ok(conditions)
+    }
+
+    /// Makes the unseen conditions of a target claims of its session, if they are true in the samples.
+    fn add_conditions(&mut self, target: &Target) -> Result<()> {
+        let (conditions, fact) = (self.unseen_conditions(target)?, target.subject.position.0);
+        let truths = self.truths_in_samples(target.goal, &conditions);
+        let slot = self.sessions.slot(target);
+        for (condition, truth) in conditions.into_iter().zip(truths) {
+            tracing::debug!(
+                ?truth,
+                "condition: {}",
+                vcgen::print::formula(&self.pool.decomposition.program, &condition)
+            );
+            slot.seen.insert((fact, key(&condition)));
+            if truth == Some(true) {
+                slot.conditions.entry(key(&condition)).or_insert((condition, BTreeSet::new())).1.insert(fact);
+                slot.session = None;
+            }
+        }
+        Ok(())
+    }
+
     /// Makes sure that a target has a session without a violation, unless that is impossible.
     fn open_session(&mut self, target: &Target) -> Result<()> {
         while self.settings.learning.is_some() && self.settings.may_infer && !self.stop.is_set() {
@@ -135,18 +198,17 @@ impl<'s> Search<'_, 's> {
             slot.left_out.extend(violated);
 
             if slot.session.is_none() && !slot.has_failed {
-                let (left_out, module) =
-                    (slot.left_out.clone(), self.assumptions.module(&target.assumptions));
-                let protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out);
-                let session =
-                    protocol.and_then(|protocol| self.new_session(Module::clone(&module), protocol));
+                let session = self.session_with_conditions(target);
                 let slot = self.sessions.slot(target);
                 (slot.has_failed, slot.session) = (session.is_none(), session);
             }
 
             let slot = self.sessions.slot(target);
             let Some(violation) = slot.session.as_ref().and_then(Session::violation).cloned() else { break };
-            (slot.session, slot.has_failed) = (None, violation.theorems.is_empty());
+            // A violation of no theorem is one of a condition, if there are any.
+            let has_lost_conditions =
+                violation.theorems.is_empty() && !std::mem::take(&mut slot.conditions).is_empty();
+            (slot.session, slot.has_failed) = (None, violation.theorems.is_empty() && !has_lost_conditions);
             slot.left_out.extend(&violation.theorems);
 
             let trace = ViolatingTrace {
@@ -207,23 +269,38 @@ impl<'s> Search<'_, 's> {
         needs_counterexample: bool,
     ) -> Result<()> {
         let Some(target) = self.inference_target(goal) else { return Ok(()) };
-        self.open_session(&target)?;
-        let fact = self.pool.goals[goal].fact;
-        let Some(mut session) = self.sessions.slot(&target).session.take_if(|it| it.covers(fact)) else {
-            return Ok(());
-        };
+        let (fact, budget) = (self.pool.goals[goal].fact, Budget::new(allowance));
+        loop {
+            if !allowance.is_zero() {
+                self.add_conditions(&target)?;
+            }
+            let allowance = budget.left();
+            self.open_session(&target)?;
+            let Some(mut session) = self.sessions.slot(&target).session.take_if(|it| it.covers(fact)) else {
+                return Ok(());
+            };
 
-        let request =
-            Request { theorem: Some(fact), slice: &target.subject.slice, allowance, needs_counterexample };
-        let end = self.run_session(&mut session, &target, request);
-        self.sessions.slot(&target).session = Some(session);
+            let request = Request {
+                theorem: Some(fact),
+                slice: &target.subject.slice,
+                allowance,
+                needs_counterexample,
+            };
+            let end = self.run_session(&mut session, &target, request);
+            self.sessions.slot(&target).session = Some(session);
 
-        let end = end?;
-        tracing::debug!(?end, "inference has ended");
-        if needs_counterexample {
-            self.pool.goals[goal].is_not_inductive = end != SearchEnd::Inductive;
+            let end = end?;
+            tracing::debug!(?end, "inference has ended");
+            if needs_counterexample {
+                self.pool.goals[goal].is_not_inductive = end != SearchEnd::Inductive;
+            }
+            if end == SearchEnd::Proved
+                || budget.is_exhausted()
+                || self.unseen_conditions(&target)?.is_empty()
+            {
+                return self.open_session(&target);
+            }
         }
-        self.open_session(&target)
     }
 
     /// Searches for an invariant from which the premises of liveness proofs follow. Returns whether one is proved.
@@ -261,8 +338,15 @@ impl<'s> Search<'_, 's> {
         request: Request<'_>,
     ) -> Result<SearchEnd> {
         let (before, start) = (self.times, std::time::Instant::now());
-        let mut judge =
-            PoolJudge { search: self, target, proved: None, trial: None, last: None, used: BTreeSet::new() };
+        let mut judge = PoolJudge {
+            search: self,
+            target,
+            proved: None,
+            trial: None,
+            last: None,
+            used: BTreeSet::new(),
+            takes_conditions: request.theorem.is_some(),
+        };
         let end = session.search(request, &mut judge);
 
         // The time of the judge is counted under its own stages.
@@ -283,6 +367,8 @@ struct PoolJudge<'j, 'a, 's> {
     /// The last derivation that has failed.
     last: Option<DerivationId>,
     used: BTreeSet<usize>,
+    /// Whether the caller adds the conditions that the theorem lacks to the session.
+    takes_conditions: bool,
 }
 
 /// The formulas of a proposal that a conjunct is part of.
@@ -322,8 +408,13 @@ impl Judge for PoolJudge<'_, '_, '_> {
         }
 
         let round = if needs_group { round.max(Round::Moderate) } else { round };
-        let gaps = self.prove_theorem(round)?;
-        Ok(gaps.map(|gaps| Gaps { is_invariant_proved: needs_group || conjuncts.is_empty(), ..gaps }))
+        let Some(gaps) = self.prove_theorem(round)? else { return Ok(None) };
+
+        // No conjunct of this session would be meant for a new condition.
+        let lacks_conditions =
+            self.takes_conditions && !self.search.unseen_conditions(self.target)?.is_empty();
+        let is_hopeless = gaps.is_hopeless || lacks_conditions;
+        Ok(Some(Gaps { is_invariant_proved: needs_group || conjuncts.is_empty(), is_hopeless, ..gaps }))
     }
 
     fn counterexamples(&mut self) -> Vec<ProverCounterexample> {

@@ -11,7 +11,7 @@ use lang::diag::Diagnostic;
 use solver::backend::UnknownReason;
 use studies::vacuity::contradictions::subject_text;
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{ObligationIdx, ObligationKind, VacuityCheck};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, ObligationKind, VacuityCheck};
 use vcgen::print;
 
 use super::{
@@ -125,6 +125,8 @@ fn obligations<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Obligation<'a>> {
             reason: reason_word(verdict),
             detail,
             means: match &attempt.finding {
+                // Schema 1 has no word for it. The theorem's method names it.
+                Finding::Proved { means: ClosingMethod::ModelCheck, .. } => None,
                 Finding::Proved { means, .. } => Some(print::means(*means)),
                 Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => None,
             },

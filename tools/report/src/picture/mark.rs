@@ -22,6 +22,8 @@ pub enum Mark {
     Rewriting,
     /// Proved by the solver.
     Z3,
+    /// Proved by a complete search of a model without parameters.
+    ModelCheck,
     /// A vacuity check that found no contradiction.
     Consistent,
     /// A vacuity check that was not run.
@@ -42,11 +44,12 @@ pub enum Mark {
 
 impl Mark {
     /// All marks.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Frame,
         Self::Increment,
         Self::Rewriting,
         Self::Z3,
+        Self::ModelCheck,
         Self::Consistent,
         Self::NotChecked,
         Self::Blocked,
@@ -64,6 +67,7 @@ impl Mark {
             Self::Increment => "I",
             Self::Rewriting => "R",
             Self::Z3 => "Z",
+            Self::ModelCheck => "M",
             Self::Consistent => "\u{2713}",
             Self::NotChecked => "\u{2013}",
             Self::Blocked => "B",
@@ -80,6 +84,7 @@ impl Mark {
             Self::Increment => "increment",
             Self::Rewriting => "rewriting",
             Self::Z3 => "Z3",
+            Self::ModelCheck => "model check",
             Self::Consistent => "no contradiction found",
             Self::NotChecked => "not checked",
             Self::Blocked => "blocked",
@@ -100,6 +105,7 @@ impl Mark {
             }
             Self::Rewriting => "proved by rewriting",
             Self::Z3 => "proved by the solver",
+            Self::ModelCheck => "proved by a complete search of the model",
             Self::Consistent => "a vacuity check that found no contradiction",
             Self::NotChecked => "a vacuity check that was not run",
             Self::Blocked => "its proof depends on an unproved fact",
@@ -114,7 +120,12 @@ impl Mark {
     /// The CSS class: `good`, `open` or `bad`.
     pub fn css_class(self) -> &'static str {
         match self {
-            Self::Frame | Self::Increment | Self::Rewriting | Self::Z3 | Self::Consistent => "good",
+            Self::Frame
+            | Self::Increment
+            | Self::Rewriting
+            | Self::Z3
+            | Self::ModelCheck
+            | Self::Consistent => "good",
             Self::NotChecked
             | Self::Blocked
             | Self::Undecided
@@ -132,6 +143,7 @@ impl From<ClosingMethod> for Mark {
             ClosingMethod::Increment => Self::Increment,
             ClosingMethod::Rewriting => Self::Rewriting,
             ClosingMethod::Z3 => Self::Z3,
+            ClosingMethod::ModelCheck => Self::ModelCheck,
         }
     }
 }

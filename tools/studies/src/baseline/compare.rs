@@ -341,7 +341,7 @@ fn describe_method(entry: &Entry) -> String {
             format!("closed by z3 at cost {}", cost.median.unwrap_or(cost.default_seed_cost))
         }
         ProofMethod::NotProved => "not proved".to_owned(),
-        ProofMethod::Frame | ProofMethod::Increment | ProofMethod::Rewriting => {
+        ProofMethod::Frame | ProofMethod::Increment | ProofMethod::Rewriting | ProofMethod::ModelCheck => {
             format!("closed by {}", entry.method.keyword())
         }
     }

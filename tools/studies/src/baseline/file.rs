@@ -271,19 +271,22 @@ fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, Ba
         ("frame", []) => ProofMethod::Frame,
         ("increment", []) => ProofMethod::Increment,
         ("rewriting", []) => ProofMethod::Rewriting,
+        ("model-check", []) => ProofMethod::ModelCheck,
         ("z3", [key, usual, median]) => {
             check_hexadecimal(number, key, KEY_DIGITS)?;
             let (usual, median) = (parse_number(number, usual)?, parse_number(number, median)?);
             ProofMethod::Z3(Cost { key: (*key).to_owned(), default_seed_cost: usual, median: Some(median) })
         }
         ("z3", _) => return Err(syntax_error(number, "expected key, cost and median after `z3`")),
-        ("frame" | "increment" | "rewriting", _) => {
+        ("frame" | "increment" | "rewriting" | "model-check", _) => {
             return Err(syntax_error(number, &format!("unexpected text after `{word}`")));
         }
         _ => {
             return Err(syntax_error(
                 number,
-                &format!("unknown proof method `{word}`: expected frame, increment, rewriting or z3"),
+                &format!(
+                    "unknown proof method `{word}`: expected frame, increment, rewriting, model-check or z3"
+                ),
             ));
         }
     };

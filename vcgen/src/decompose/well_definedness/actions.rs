@@ -256,6 +256,12 @@ fn add_open_conditions(
     };
     let obligations = context.add_cases(out, node, &stated);
     let path = format!("{}.{name}", out.tree.nodes[node].path);
-    open.annotate_obligations(context.step.program, out, &path, &obligations, Some(context.step.branch));
+    open.annotate_obligations(
+        context.step.program,
+        out,
+        &path,
+        &obligations,
+        (&context.shared.before, Some(context.step.branch)),
+    );
     obligations
 }

@@ -2,18 +2,21 @@
 //! term.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, Quantifier};
 
-use crate::action::{Branch, Step};
+use crate::action::{Branch, Step, substitute_next_values};
 use crate::alpha::AlphaEquivalent;
 use crate::decompose::facts::is_constant;
 use crate::decompose::step_context::tier;
 use crate::decompose::tree_builder::TreeBuilder;
-use crate::obligation::{Hypothesis, ObligationIdx, Remedy, UndefinedTerm};
+use crate::obligation::{
+    Goal, Hypothesis, ObligationIdx, ObligationKind, OriginalFormula, Remedy, UndefinedTerm,
+};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 use crate::well_definedness::{Condition, Shapes};
@@ -84,16 +87,16 @@ impl OpenConditions {
     }
 
     /// Attaches the term and a suggested fix to each obligation that [`Self::formula`] was split into. The
-    /// obligations are below `path`, numbered by conjunct.
+    /// obligations are below `path`, numbered by conjunct, and may assume the formulas `before`.
     pub(super) fn annotate_obligations(
         &self,
         program: &Program,
         out: &mut TreeBuilder,
         path: &str,
         obligations: &[ObligationIdx],
-        branch: Option<&Branch>,
+        (before, branch): (&Arc<[Expr]>, Option<&Branch>),
     ) {
-        let mut described: BTreeMap<usize, UndefinedTerm> = BTreeMap::new();
+        let mut described = BTreeMap::new();
         for idx in obligations {
             let obligation = &mut out.tree.obligations[*idx];
             let segments = obligation.id.strip_prefix(path).unwrap_or_default();
@@ -102,17 +105,26 @@ impl OpenConditions {
             let entry = position.and_then(|at| Some((at, self.0.get(at)?.1.as_ref()?)));
             // A state that falsifies a well-definedness condition does not refute the theorem.
             obligation.original = None;
-            obligation.undefined = Some(match entry {
-                Some((position, condition)) => {
-                    obligation.span = condition.term.span;
-                    if matches!(condition.term.kind, ExprKind::Choose(..)) {
-                        postpone_choices(program, &mut obligation.hypotheses);
-                    }
-                    let describe = || describe_undefined_term(program, condition, branch);
-                    described.entry(position).or_insert_with(describe).clone()
-                }
-                None => UndefinedTerm { term: None, remedy: None },
+            let Some((position, condition)) = entry else {
+                obligation.undefined = Some(UndefinedTerm { term: None, remedy: None });
+                continue;
+            };
+
+            obligation.span = condition.term.span;
+            if matches!(condition.term.kind, ExprKind::Choose(..)) {
+                postpone_choices(program, &mut obligation.hypotheses);
+            }
+            let (undefined, conjecture) = described.entry(position).or_insert_with(|| {
+                let is_of_state = obligation.kind != ObligationKind::Initiation;
+                let goal = is_of_state
+                    .then(|| state_predicate(program, condition, branch))
+                    .flatten()
+                    .map(Goal::State);
+                let conjecture =
+                    goal.map(|goal| OriginalFormula { before: Arc::clone(before), branch: None, goal });
+                (describe_undefined_term(program, condition, branch), conjecture.map(Arc::new))
             });
+            (obligation.undefined, obligation.conjecture) = (Some(undefined.clone()), conjecture.clone());
         }
     }
 }
@@ -168,6 +180,21 @@ fn postpone_choices(program: &Program, hypotheses: &mut [Hypothesis]) {
     }
 }
 
+/// A condition with its whole path, as a closed formula about the state before the step, if it is one.
+fn state_predicate(program: &Program, condition: &Condition, branch: Option<&Branch>) -> Option<Expr> {
+    let formula = match branch {
+        Some(branch) => {
+            let guards: Vec<Expr> =
+                branch.guards.iter().filter(|it| !expr::mentions_next(program, it)).cloned().collect();
+            let formula = condition.clone().in_branch(&branch.params, &guards).formula();
+            substitute_next_values(program, &formula, &branch.next)
+        }
+        None => condition.formula(),
+    };
+    let is_closed = !expr::mentions_next(program, &formula) && expr::free_locals(&formula).is_empty();
+    (is_closed && !is_constant(program, &formula)).then_some(formula)
+}
+
 fn describe_undefined_term(
     program: &Program,
     condition: &Condition,
@@ -182,16 +209,15 @@ fn describe_undefined_term(
         |branch| condition.clone().in_branch(&branch.params, &branch.guards),
     );
     let conjunct = closed.conjunct(program);
-    let text = print::formula(program, &conjunct);
     let rewritten = program.budget().with_limit(REMEDY_STEPS, || rewrite_closed(program, &conjunct));
     let remedy = if expr::is_bool(&rewritten, false) {
         Remedy::Unreachable
     } else if expr::mentions_next(program, &conjunct) {
         Remedy::Guard(print::formula(program, &condition.conjunct(program)))
     } else if is_constant(program, &conjunct) {
-        Remedy::Assumption(text)
+        Remedy::Assumption(print::formula(program, &conjunct))
     } else {
-        Remedy::Invariant(text)
+        Remedy::Invariant(conjunct)
     };
     UndefinedTerm { term, remedy: Some(remedy) }
 }

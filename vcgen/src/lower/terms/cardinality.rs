@@ -148,10 +148,12 @@ impl Lowering<'_> {
         let is_variable = |e: &Expr| matches!(e.kind, K::Local(id) if id == binder.local);
         let (mut low, mut high) = (None, None);
         for part in expr::conjuncts(body) {
-            if let Some(items) = one_of(&part, &is_variable)
-                && self.measured.closed.contains_key(&key(domain))
-            {
-                self.notice_set(Expr::new(K::SetEnum(items), domain.sort.clone(), body.span));
+            if let Some(items) = one_of(&part, &is_variable) {
+                // This depends on the rest of the VC.
+                self.symbols.cancel_recording();
+                if self.measured.closed.contains_key(&key(domain)) {
+                    self.notice_set(Expr::new(K::SetEnum(items), domain.sort.clone(), body.span));
+                }
             }
             match &part.kind {
                 K::Compare(Comparison::LessEqual, bound, upper) if is_variable(upper) => {

@@ -1,0 +1,93 @@
+//! Candidates that narrow the family by more than a proof may: sizes, and comparisons with the module's own numbers.
+//! A theorem that needs one is not proved, and its report says "proved if".
+
+use std::collections::BTreeSet;
+
+use lang::sort::Sort;
+use lang::typed::{Comparison, Expr, ExprKind};
+use vcgen::alpha::key;
+use vcgen::expr::{self, equal, not, visit_reachable};
+
+use super::{CandidateGenerator, GeneralizedConstant, Strength};
+use crate::model::backend::Value;
+use crate::scope::sizes::statements;
+
+/// The largest set whose size is bounded by listing its members.
+const MAX_LISTED: usize = 4;
+
+impl CandidateGenerator<'_> {
+    /// Proposes conditions, the weaker ones first.
+    pub(super) fn conditions(&mut self, constants: &[GeneralizedConstant<'_>]) {
+        if self.strength < Strength::Conditions {
+            return;
+        }
+
+        let numbers: Vec<&GeneralizedConstant<'_>> =
+            constants.iter().filter(|it| it.number().is_some()).collect();
+        for bound in self.named_numbers() {
+            for number in &numbers {
+                self.propose(
+                    Strength::Conditions,
+                    number,
+                    self.compare(Comparison::Less, &number.expr, &bound),
+                );
+            }
+        }
+
+        for (position, left) in numbers.iter().enumerate() {
+            for right in numbers.iter().filter(|it| it.name != left.name) {
+                for comparison in [Comparison::LessEqual, Comparison::Less] {
+                    self.propose(
+                        Strength::Conditions,
+                        left,
+                        self.compare(comparison, &left.expr, &right.expr),
+                    );
+                }
+            }
+            for right in &numbers[position + 1..] {
+                self.propose(Strength::Conditions, left, not(&equal(&left.expr, &right.expr)));
+            }
+        }
+
+        for constant in constants {
+            self.upper_bound(constant);
+        }
+    }
+
+    /// The definitions of numbers, such as `Missing == 9999`, the greatest first.
+    fn named_numbers(&self) -> Vec<Expr> {
+        let (module, mut seen, mut found) = (&*self.module, BTreeSet::new(), Vec::new());
+        visit_reachable(module, statements(module), |e| {
+            if let ExprKind::Apply(operator, ..) = e.kind
+                && let ExprKind::Int(number) = module.operators[operator].body.kind
+                && module.operators[operator].params.is_empty()
+                && seen.insert(key(e))
+            {
+                found.push((number, e.clone()));
+            }
+        });
+        found.sort_by_key(|(number, _)| std::cmp::Reverse(*number));
+        found.into_iter().map(|(_, name)| name).collect()
+    }
+
+    /// Proposes that a number or a set is no larger than in the configuration.
+    fn upper_bound(&mut self, constant: &GeneralizedConstant<'_>) {
+        if let Some(value) = constant.number() {
+            let formula = self.compare(Comparison::LessEqual, &constant.expr, &self.int(value));
+            return self.propose(Strength::Conditions, constant, formula);
+        }
+
+        let (Some(element), Value::Set(items)) = (constant.element_sort(), constant.value) else { return };
+        if let Some(range) = self.enclosing_set(items.iter(), element).filter(|_| *element == Sort::Int) {
+            self.propose(Strength::Conditions, constant, self.subset(&constant.expr, &range));
+        } else if (1..=MAX_LISTED).contains(&items.len()) {
+            let (binders, members): (Vec<_>, Vec<_>) = (0..=items.len())
+                .map(|at| self.bind(&format!("e{}", at + 1), element, &constant.expr))
+                .unzip();
+            let pairs = (0..members.len()).flat_map(|right| (0..right).map(move |left| (left, right)));
+            let are_equal =
+                expr::or(pairs.map(|(left, right)| equal(&members[left], &members[right])), self.span);
+            self.propose(Strength::Conditions, constant, expr::for_all(&binders, are_equal));
+        }
+    }
+}
