@@ -34,4 +34,5 @@ mod reconfiguration;
 mod releases;
 mod schema;
 mod scope;
+mod settled;
 mod stop;

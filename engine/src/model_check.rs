@@ -41,13 +41,20 @@ pub fn prepare(
     library: &[ast::Module],
     config: &Config,
 ) -> Result<Prepared, Vec<Diagnostic>> {
+    prepare_for(Purpose::ModelChecking, sources, root, library, config)
+}
+
+/// [`prepare`], for either reading of `CASE`.
+pub(crate) fn prepare_for(
+    purpose: Purpose,
+    sources: &mut SourceMap,
+    root: &ast::Module,
+    library: &[ast::Module],
+    config: &Config,
+) -> Result<Prepared, Vec<Diagnostic>> {
     let mut library = library.to_vec();
     let standard_files = checker::override_standard_modules(&mut library, sources).into_iter().collect();
-    let options = resolve::Options {
-        purpose: Purpose::ModelChecking,
-        bindings: &config.bindings,
-        ..Default::default()
-    };
+    let options = resolve::Options { purpose, bindings: &config.bindings, ..Default::default() };
     let resolved = resolve::resolve_with(root, &library, UnparsedNames::default(), &options);
     if resolved.has_errors() {
         return Err(resolved

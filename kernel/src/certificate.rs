@@ -121,7 +121,8 @@ pub enum TailRule {
     /// enabled and never be taken.
     Trap(usize),
     /// This condition is never taken. For `P ~> Q`, then `P` never holds. Each of finitely many `SF` is
-    /// enabled only finitely often. For `WF` the rule is the same as a trap.
+    /// enabled only finitely often; it may be assumed that those with a smaller key are disabled, since by induction
+    /// they eventually are. For `WF` the rule is the same as a trap.
     Strong(usize),
     /// The facts about the first state of the tail are contradictory.
     #[default]

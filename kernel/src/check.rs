@@ -276,6 +276,7 @@ impl<'a> Checker<'a> {
             (Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction, true) => {
                 (statement.conclusions, statement.liveness) =
                     (self.state_predicates(&step.formulas, true)?, Vec::new());
+                statement.drop_unused_bounds();
                 rules::temporal(&statement, &self.known, step.rule == Rule::AuxiliaryInduction)
             }
             _ => return Err("the certificate's rule does not apply to it".to_owned()),

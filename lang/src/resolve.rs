@@ -68,6 +68,8 @@ pub enum Purpose {
     /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is
     /// unrestricted, and the definitions of standard modules are marked as [`Def::builtin`].
     ModelChecking,
+    /// The same, except that a `CASE` with several true guards is undefined, since TLA+ does not say which it takes.
+    Exhaustion,
 }
 
 /// How to resolve a module.
@@ -245,7 +247,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn is_model_checking(&self) -> bool {
-        self.purpose == Purpose::ModelChecking
+        self.purpose != Purpose::Proof
     }
 
     /// The scope of the root module, once it is resolved.

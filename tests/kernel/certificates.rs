@@ -215,6 +215,28 @@ fn laws_of_counted_filters() {
 }
 
 #[test]
+fn laws_of_sums_over_indices() {
+    let down = r"RECURSIVE Down(_, _)
+Down(f, k) == IF k = 0 THEN 0 ELSE Down(f, k - 1) + f[k]";
+    let claim = r"N \in Nat /\ B \in [0..N -> Int] => \A i \in 1..N : Down([B EXCEPT ![i] = @ + 1], N) = Down(B, N) + 1";
+    assert_twins_are_not_confirmed(down, &[[claim, "1..N", "0..N"], [claim, "-> Int", "-> A"]]);
+
+    let total = r"INSTANCE Sequences
+RECURSIVE Total(_)
+Total(s) == IF s = <<>> THEN 0 ELSE Head(s) + Total(Tail(s))";
+    let claim = r"N \in Int /\ B \in Seq(Int) => Total(Append(B, N)) = Total(B) + N";
+    assert_twins_are_not_confirmed(total, &[[claim, "Seq(Int)", "[Nat -> Int]"], [claim, "+ N", "- N"]]);
+}
+
+#[test]
+fn laws_of_extremes_in_other_spellings() {
+    let last = r"A \subseteq Nat /\ IsFiniteSet(A) /\ 2 \in A =>
+        (CHOOSE m \in A : m # 5 /\ ~\E x \in A : x # 5 /\ x > m) \in A";
+    let cases = [[last, "x > m", "x >= m"], [last, r"x # 5 /\", ""], [last, "IsFiniteSet(A)", "A # {}"]];
+    assert_twins_are_not_confirmed("", &cases);
+}
+
+#[test]
 fn laws_of_remainders() {
     let cases = [
         [r"N \in Nat /\ N > 0 => \A i \in Int : i % N \in 0..(N - 1)", "N > 0", "N >= 0"],

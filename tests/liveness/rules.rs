@@ -336,6 +336,18 @@ THEOREM T == Spec /\ (\A n \in S : SF_done(Go(n))) => <>done";
 }
 
 #[test]
+fn strong_conditions_are_disabled_in_order() {
+    let body = r"
+VARIABLE x
+Pass(i) == x = i /\ x' = i + 1
+Spec == x = 0 /\ [][x' = 0 \/ \E i \in 0..4 : Pass(i)]_x /\ [](x \in 0..5)
+THEOREM T == Spec /\ (\A i \in 0..4 : HOLE) => <>(x = 5)";
+    twins(body, "SF_x(Pass(i))", &["WF_x(Pass(i))", r"SF_x(Pass(i) /\ i # 2)"], |it| {
+        argument(vec![Rule::StrongInOrder(it.every(0, "Pass"), Direction::Descending)])
+    });
+}
+
+#[test]
 fn only_a_response_excludes_its_cause_at_once() {
     let body = r"
 VARIABLE x

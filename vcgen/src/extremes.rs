@@ -1,157 +1,88 @@
-//! Sufficient conditions for the existence of greatest and least elements.
+//! Sufficient conditions for existentials whose witness a solver cannot construct.
 //!
-//! `\E m \in S : \A x \in S : e(x) =< e(m)` holds for every finite nonempty set. With `>=`, it also holds for
-//! every nonempty set on which `e` is nonnegative. If such a formula is a goal or the condition of a
-//! `CHOOSE`, it is replaced by its disjunction with the sufficient condition, which is equivalent.
+//! Some ask for a [greatest or least](ordering) member of a set. Also, `\E n \in Nat : n \notin S` and
+//! `\E n \in Nat : \A x \in S : e(x) < n` hold for every finite set: every sufficiently large number is a witness.
+//! And a finite set has a subset of each smaller size.
 //!
-//! Likewise, `\E n \in Nat : n \notin S` and `\E n \in Nat : \A x \in S : e(x) < n` hold for every finite
-//! set: every sufficiently large number is a witness. And a finite set has a subset of each smaller size.
+//! If such a formula is a goal or the condition of a `CHOOSE`, it is replaced by its disjunction with the sufficient
+//! condition, which is equivalent.
+
+mod ordering;
 
 use lang::sort::Sort;
 use lang::typed::{Binder, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::alpha::is_alpha_equivalent;
+use self::ordering::Extreme;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// A formula that asks for the element of a set that maximizes or minimizes an integer expression.
-struct Extreme {
-    set: Expr,
-    /// The variable that ranges over the set, and which `number` mentions.
-    element: Binder,
-    number: Expr,
-    is_least: bool,
-}
-
 /// Two formulas that together imply `\E x \in S : P`, if it asks for a greatest or least element, for a
 /// large number, or for a subset of some size.
 pub(crate) fn sufficient_conditions(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
+    if let Some(conditions) = conditions_of_construction(program, binder, body) {
+        return Some(conditions);
+    }
+
+    let extreme = Extreme::of(program, binder, body)?;
+    let (set, span) = (&extreme.set, body.span);
+    let mut suffices = vec![expr::formula(ExprKind::IsFinite(set.clone()), span)];
+    // Finiteness is hard to prove for a set that depends on a bound variable, and easier for the sets that it
+    // is built from.
+    let of_sources = has_finite_sources(set);
+    if expr::free_locals(&of_sources).len() < expr::free_locals(set).len() {
+        suffices.push(of_sources);
+    }
+    if let ExprKind::Domain(function) = &set.kind
+        && set.sort == Sort::Set(Sort::Int.into())
+    {
+        suffices.push(expr::formula(ExprKind::IsSequence(function.clone()), span));
+    }
+    if extreme.is_least {
+        suffices.push(extreme.is_bounded_by(&Expr::new(ExprKind::Int(0), Sort::Int, span)));
+    }
+    Some([extreme.has_witness_if_bounded(), expr::or(suffices, span)])
+}
+
+/// The greatest or least element that an existential asks for, if that is what its sufficient conditions are about.
+pub(crate) fn extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
+    Extreme::of(program, binder, body).filter(|_| conditions_of_construction(program, binder, body).is_none())
+}
+
+/// The sufficient conditions for a witness that is no extreme.
+fn conditions_of_construction(program: &Program, binder: &Binder, body: &Expr) -> Option<[Expr; 2]> {
     if let Some(conditions) = subset_of_size(binder, body) {
         return Some(conditions);
     }
     if let Some(condition) = crate::function_witnesses::sufficient_condition(program, binder, body) {
         return Some([expr::bool(true, body.span), condition]);
     }
-    if let Some(sets) = exceeded_sets(program, binder, body) {
-        let is_finite = |set: &Expr| {
-            expr::or(
-                [expr::formula(ExprKind::IsFinite(set.clone()), set.span), has_finite_sources(set)],
-                set.span,
-            )
-        };
-        return Some([expr::bool(true, body.span), expr::and(sets.iter().map(is_finite), body.span)]);
-    }
-    let Extreme { set, element, number, is_least } =
-        match_extreme(program, binder, body).or_else(|| match_rewritten_extreme(program, binder, body))?;
-    let span = body.span;
-    let has_some = expr::quantifier(Quantifier::Exists, vec![element.clone()], expr::bool(true, span));
-    let finite = expr::formula(ExprKind::IsFinite(set.clone()), span);
-    // Finiteness is hard to prove for a set that depends on a bound variable, and easier for the sets that it
-    // is built from.
-    let of_sources = Some(has_finite_sources(&set))
-        .filter(|finiteness| expr::free_locals(finiteness).len() < expr::free_locals(&set).len());
-    let mut suffices = vec![finite];
-    suffices.extend(of_sources);
-    if is_least {
-        let zero = Expr::new(ExprKind::Int(0), Sort::Int, span);
-        let natural = expr::formula(ExprKind::Compare(Comparison::LessEqual, zero, number), span);
-        suffices.push(expr::quantifier(Quantifier::Forall, vec![element], natural));
-    }
-    Some([has_some, expr::or(suffices, span)])
+
+    let sets = exceeded_sets(program, binder, body)?;
+    let is_finite = |set: &Expr| {
+        expr::or(
+            [expr::formula(ExprKind::IsFinite(set.clone()), set.span), has_finite_sources(set)],
+            set.span,
+        )
+    };
+    Some([expr::bool(true, body.span), expr::and(sets.iter().map(is_finite), body.span)])
 }
 
 /// `\E x \in S : P` in the form that is easiest for a solver. For a greatest element, it asks for a bound
 /// instead: the negation of the original yields a greater element for each element, which is a matching loop.
 pub(crate) fn exists(program: &Program, binder: &Binder, body: &Expr) -> Expr {
+    let span = body.span;
     let plain = expr::quantifier(Quantifier::Exists, vec![binder.clone()], body.clone());
     let Some([has_some, is_finite]) = sufficient_conditions(program, binder, body) else { return plain };
-    let otherwise = boundedness(program, binder, body).unwrap_or(plain);
-    expr::and([has_some, expr::or([is_finite, otherwise], body.span)], body.span)
-}
+    let Some(extreme) = extreme(program, binder, body) else {
+        return expr::and([has_some, expr::or([is_finite, plain], span)], span);
+    };
 
-/// The formula that the maximized or minimized expression is bounded, which suffices just as finiteness does.
-fn boundedness(program: &Program, binder: &Binder, body: &Expr) -> Option<Expr> {
-    let Extreme { element, number, is_least, .. } = match_extreme(program, binder, body)?;
-    let bound = Binder { local: program.fresh("bound", Sort::Int, body.span), domain: None };
-    let name = program.local_expr(bound.local);
-    let (low, high) = if is_least { (name, number) } else { (number, name) };
-    let within = expr::formula(ExprKind::Compare(Comparison::LessEqual, low, high), body.span);
-    Some(expr::quantifier(Quantifier::Exists, vec![bound], expr::for_all(&[element], within)))
-}
-
-/// For a greatest element: a new variable, and the formula that the maximized expression can exceed it.
-pub(crate) fn exceeds_bound(program: &Program, binder: &Binder, body: &Expr) -> Option<(LocalId, Expr)> {
-    let Extreme { element, number, .. } = match_extreme(program, binder, body)
-        .or_else(|| match_rewritten_extreme(program, binder, body))
-        .filter(|extreme| !extreme.is_least)?;
-    let bound = program.fresh("bound", Sort::Int, body.span);
-    let exceeds =
-        expr::formula(ExprKind::Compare(Comparison::Less, program.local_expr(bound), number), body.span);
-    Some((bound, expr::quantifier(Quantifier::Exists, vec![element], exceeds)))
-}
-
-/// The parts of a sufficient condition for `\E x \in S : A(x) /\ \A y \in S : B(x, y) => e(y) =< e(x)`, which
-/// asks for the greatest element of its class, such as the latest vote for a slot.
-///
-/// The *class* of `x` is the set of the `y` with `B(x, y)`. If `e` is bounded on the members with `A`, one of
-/// them maximizes it. That one is a witness, provided that a greater element of its class would have `A` too.
-pub(crate) struct ClassMaximum {
-    /// Some member has `A`, and so does every greater element of the class of one that has it.
-    pub(crate) is_closed: Expr,
-    pub(crate) is_finite: Expr,
-    /// A new variable.
-    pub(crate) bound: LocalId,
-    /// `e` is at most `bound` on the members with `A`.
-    pub(crate) is_bounded: Expr,
-}
-
-impl ClassMaximum {
-    pub(crate) fn of(program: &Program, binder: &Binder, body: &Expr) -> Option<Self> {
-        let (set, span) = (binder.domain.as_ref()?, body.span);
-        let (all, others): (Vec<Expr>, Vec<Expr>) = expr::conjuncts(body)
-            .into_iter()
-            .partition(|part| matches!(part.kind, ExprKind::Quantifier(Quantifier::Forall, ..)));
-        let [all] = all.as_slice() else { return None };
-        let ExprKind::Quantifier(_, inner, first) = &all.kind else { return None };
-        let ([rival], mut compared, mut premises) = (inner.as_slice(), first, Vec::new()) else {
-            return None;
-        };
-        while let ExprKind::Implies(premise, conclusion) = &compared.kind {
-            premises.push(premise.clone());
-            compared = conclusion;
-        }
-        let ExprKind::Compare(Comparison::LessEqual, low, high) = &compared.kind else { return None };
-        let in_class = expr::and(premises, span);
-        let of_rival =
-            |e: &Expr| expr::substitute_one(program, e, binder.local, &program.local_expr(rival.local));
-        if !rival.domain.as_ref().is_some_and(|it| is_alpha_equivalent(it, set))
-            || !expr::mentions_free(&in_class, binder.local)
-            || expr::mentions_free(high, rival.local)
-            || !is_alpha_equivalent(&of_rival(high), low)
-        {
-            return None;
-        }
-        let wanted = expr::and(others, span);
-        let compare = |comparison, a: &Expr, b: &Expr| {
-            expr::formula(ExprKind::Compare(comparison, a.clone(), b.clone()), span)
-        };
-        let is_beaten = expr::and([wanted.clone(), in_class, compare(Comparison::Less, high, low)], span);
-        let passes_on =
-            expr::for_all(&[binder.clone(), rival.clone()], expr::implies(&is_beaten, &of_rival(&wanted)));
-        let bound = program.fresh("bound", Sort::Int, span);
-        let within =
-            expr::implies(&wanted, &compare(Comparison::LessEqual, high, &program.local_expr(bound)));
-        Some(Self {
-            is_closed: expr::and(
-                [expr::quantifier(Quantifier::Exists, vec![binder.clone()], wanted), passes_on],
-                span,
-            ),
-            is_finite: expr::formula(ExprKind::IsFinite(set.clone()), span),
-            bound,
-            is_bounded: expr::for_all(std::slice::from_ref(binder), within),
-        })
-    }
+    let bound = Binder { local: program.fresh("bound", Sort::Int, span), domain: None };
+    let is_bounded = extreme.is_bounded_by(&program.local_expr(bound.local));
+    let has_bound = expr::quantifier(Quantifier::Exists, vec![bound], is_bounded);
+    let suffices = expr::and([has_some, expr::or([is_finite, has_bound], span)], span);
+    if extreme.is_exact() { suffices } else { expr::or([suffices, plain], span) }
 }
 
 /// For `\E T \in SUBSET S : IsFiniteSet(T) /\ Cardinality(T) = k`: that `k` lies in `0..Cardinality(S)`.
@@ -250,73 +181,4 @@ fn has_finite_sources(set: &Expr) -> Expr {
         (ExprKind::Union(left, right), _) => expr::and([left, right].map(has_finite_sources), set.span),
         _ => expr::formula(ExprKind::IsFinite(set.clone()), set.span),
     }
-}
-
-fn match_extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
-    let is = |e: &Expr, of: &Binder| matches!(e.kind, ExprKind::Local(id) if id == of.local);
-    let mut domain = binder.domain.clone();
-    let mut others = Vec::new();
-    for part in expr::conjuncts(body) {
-        match &part.kind {
-            ExprKind::In(element, set) if domain.is_none() && is(element, binder) => {
-                domain = Some(set.clone());
-            }
-            _ => others.push(part),
-        }
-    }
-    let (Some(set), [all]) = (domain, others.as_slice()) else { return None };
-    let ExprKind::Quantifier(Quantifier::Forall, inner, compared) = &all.kind else { return None };
-    let [element] = inner.as_slice() else { return None };
-    let ExprKind::Compare(Comparison::LessEqual, low, high) = &compared.kind else { return None };
-    if !element.domain.as_ref().is_some_and(|of_witness| is_alpha_equivalent(of_witness, &set))
-        || expr::mentions_free(&set, binder.local)
-    {
-        return None;
-    }
-    let (of_witness, number, is_least) =
-        match (expr::mentions_free(low, binder.local), expr::mentions_free(high, binder.local)) {
-            (true, false) => (low, high, true),
-            (false, true) => (high, low, false),
-            _ => return None,
-        };
-    let name = expr::local(binder.local, program.sort_of(binder.local), body.span);
-    let same = expr::substitute_one(program, number, element.local, &name);
-    is_alpha_equivalent(&same, of_witness).then(|| Extreme {
-        set,
-        element: element.clone(),
-        number: number.clone(),
-        is_least,
-    })
-}
-
-/// Recognizes a greatest or least number after rewriting has split `\A x \in S`, for an image or a union `S`.
-fn match_rewritten_extreme(program: &Program, binder: &Binder, body: &Expr) -> Option<Extreme> {
-    let (set, witness) = (binder.domain.as_ref()?, program.local_expr(binder.local));
-    // For an empty set the pattern is `TRUE`, which would match the nonemptiness condition itself and loop.
-    if witness.sort != Sort::Int
-        || !expr::mentions_free(body, binder.local)
-        || !matches!(
-            set.kind,
-            ExprKind::SetMap(..) | ExprKind::SetFilter(..) | ExprKind::Union(..) | ExprKind::Minus(..)
-        )
-    {
-        return None;
-    }
-    let element = Binder { local: program.fresh_like(binder.local), domain: Some(set.clone()) };
-    let number = program.local_expr(element.local);
-    let matches_body = |low: &Expr, high: &Expr| {
-        let compared =
-            expr::formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), body.span);
-        is_alpha_equivalent(
-            &rewrite_closed(program, &expr::for_all(std::slice::from_ref(&element), compared)),
-            body,
-        )
-    };
-    let is_least = matches_body(&witness, &number);
-    (is_least || matches_body(&number, &witness)).then(|| Extreme {
-        set: set.clone(),
-        element,
-        number,
-        is_least,
-    })
 }

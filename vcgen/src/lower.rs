@@ -158,6 +158,7 @@ fn lower_formulas<'p>(
             Some(opened) => expr::and([hypothesis, opened], obligation.goal.span),
             None => hypothesis,
         };
+        lowering.enter_hypothesis(&label);
         let stated = lowering.hypothesis(&label, &hypothesis);
         labelled.push(Labeled { label, tier, origin, stated });
         lowering.flush(tier, &mut labelled);

@@ -97,13 +97,20 @@ pub struct Recursion {
     /// Its description as a sum over a finite set, if it is one.
     pub(crate) adds: Option<SumDefinition>,
     /// The description of its values in terms of its parameters, if it selects the items of a sequence.
-    pub(crate) selection: Option<Expr>,
+    pub(crate) selection: Option<crate::decompose::Selection>,
     /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
     /// The relation between the arguments of a call and those of the calls nested in it.
     pub(crate) descent: Descent,
     /// The obligations on which the equations depend: each recursive call decreases a measure.
     pub sources: Vec<Source>,
+}
+
+impl Recursion {
+    /// Whether it is a sum that takes arbitrary members from a set, so that its equations are of little use.
+    pub fn is_sum_over_set(&self) -> bool {
+        self.adds.as_ref().is_some_and(SumDefinition::is_over_set)
+    }
 }
 
 /// The name by which a proof cites a definition: without operator arguments, and for a `LET` definition the

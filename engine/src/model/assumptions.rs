@@ -108,7 +108,8 @@ pub(crate) fn add_model_assumptions(
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
     }
-    let mut candidates = true_and_needed(model, generator.candidates);
+    let proposed = generator.candidates;
+    let mut candidates = true_and_needed(module, model, proposed);
     let stated = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
     let stated: Vec<Expr> = stated.flat_map(|fact| expr::conjuncts(&fact.statement)).collect();
     let mut names: BTreeSet<String> = module.facts.iter().map(|fact| fact.name.clone()).collect();
@@ -137,8 +138,13 @@ pub fn drop_false_distinctness(
 }
 
 /// The candidates that are true of the model, without the coincidences that no counterexample needs.
-fn true_and_needed(model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<Candidate> {
-    let texts: Vec<String> = candidates.iter().map(|candidate| candidate.text.clone()).collect();
+fn true_and_needed(module: &Module, model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<Candidate> {
+    // The evaluation knows none of the module's definitions.
+    let tested = |it: &Candidate| match it.strength {
+        Strength::Conditions => print_typed::expr(module, &without_names(module, &it.formula)),
+        Strength::Basic | Strength::Relations | Strength::Bounds | Strength::Values => it.text.clone(),
+    };
+    let texts: Vec<String> = candidates.iter().map(tested).collect();
     let truths = candidates.into_iter().zip(model.evaluate(&texts));
     let mut candidates: Vec<Candidate> =
         truths.filter(|(_, truth)| *truth == Some(true)).map(|it| it.0).collect();
@@ -152,6 +158,16 @@ fn true_and_needed(model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<C
     let needed = coincidences::select_needed(model, &all, &assumed);
     candidates.retain(|it| it.other.is_none() || needed.contains(&it.text));
     candidates
+}
+
+/// A formula with the bodies of its definitions that have no parameters in place of their names.
+fn without_names(module: &Module, formula: &Expr) -> Expr {
+    match &formula.kind {
+        ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
+            without_names(module, &module.operators[*operator].body)
+        }
+        _ => expr::map_children(formula, &mut |child| without_names(module, child)),
+    }
 }
 
 fn add_assumption(module: &mut Module, Candidate { constant, text, formula, .. }: Candidate) {
@@ -382,7 +398,7 @@ impl CandidateGenerator<'_> {
 
         for conjunct in conjuncts {
             if let Some(about) = self.first_constant(&conjunct, constants) {
-                self.propose(Strength::Bounds, about, conjunct);
+                self.propose(Strength::Bounds, about, without_names(self.module, &conjunct));
             }
         }
     }

@@ -3,10 +3,11 @@
 //! Sound: without parameters, the family has only the configured model, whatever its model values are. If the
 //! search has visited all its states and steps, with none hidden by a constraint, a view or a symmetry, each
 //! configured property holds of every behavior. The checker evaluates as TLA+ does, and fails on an undefined
-//! expression, with two exceptions that are excluded here: it picks one value for a `CHOOSE` that has several, and
-//! one outcome of a random draw.
+//! expression, with two exceptions that are excluded here: it picks one value for a `CHOOSE` or a `CASE` that has
+//! several, and one outcome of a random draw.
 
 use checker::{Choice, Model, Outcome, Settings, Task};
+use lang::resolve::Purpose;
 
 use super::assertions::find_builtin;
 use super::{CheckEnd, ConfiguredModel, backend};
@@ -33,7 +34,7 @@ impl ConfiguredModel {
             && config.symmetry.is_none()
     }
 
-    /// Repeats a complete model check, such that an ambiguous `CHOOSE` is an error.
+    /// Repeats a complete model check, such that an ambiguous `CHOOSE` or `CASE` is an error.
     fn is_exhausted(&self, solving: &Solving<'_>) -> bool {
         let (spec, config) = (&self.shared.spec, &self.configuration().config);
         let is_random = |name: &str| name == "TLC!RandomElement" || name.starts_with("Randomization!");
@@ -41,7 +42,13 @@ impl ConfiguredModel {
             return false;
         }
 
-        let prepared = model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config);
+        let prepared = model_check::prepare_for(
+            Purpose::Exhaustion,
+            &mut spec.sources.clone(),
+            &spec.root,
+            &spec.library,
+            config,
+        );
         let Ok(Prepared { mut module, settings }) = prepared else { return false };
         let settings = Settings { choice: Choice::Unique, ..settings };
         let Ok(task) = Task::configured(&mut module, config, &settings) else { return false };

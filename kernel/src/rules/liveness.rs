@@ -11,9 +11,9 @@ use crate::Result;
 use crate::binding::{prime, substitute};
 use crate::certificate::{Tactic, TailRule};
 use crate::logic::{
-    and, as_formula, as_value, binary, equal, implies, is_natural, member, not, truth, unary,
+    and, as_formula, as_value, binary, equal, implies, is_integer, is_natural, member, not, truth, unary,
 };
-use crate::term::{Level, Op, SetOp, Term};
+use crate::term::{Level, Op, Term};
 
 /// Reduces the liveness conclusions of a statement to goals, which may assume its other conclusions.
 pub(crate) fn liveness(
@@ -106,8 +106,8 @@ impl Run<'_> {
                         None => (finite(rank), subset(&after, rank)),
                         Some(set) => (and([finite(set), subset(rank, set)]), subset(rank, &after)),
                     };
-                    let is_integer = key.iter().map(|key| member(key, &Term::leaf(Op::Set(SetOp::Int))));
-                    state = and([scope.is_finite(), all(and(is_integer.chain([is_ordered])))]);
+                    state =
+                        and([scope.is_finite(), all(and(key.iter().map(is_integer).chain([is_ordered])))]);
                     step = all(implies(&earlier(equal(&after, rank)), never_grows));
                     (learned, next) = (all(equal(&after, rank)), LATER);
                 }
@@ -124,9 +124,11 @@ impl Run<'_> {
                     (state, learned) = (all(implies(&region, cause)), all(not(&region)));
                     step = all(implies(&region, and([prime(&region), is_idle.clone()])));
                     if rule == TailRule::Strong(index) && *kind != "WF" {
-                        step = all(is_idle);
+                        step = all(is_idle.clone());
                         if *kind == "SF" {
-                            (state, next) = (and([state, scope.is_finite()]), LATER);
+                            let has_keys = key.iter().map(|key| all(is_integer(key)));
+                            (state, next) = (and([state, scope.is_finite(), and(has_keys)]), LATER);
+                            step = all(implies(&earlier(and([not(&region), not(&prime(&region))])), is_idle));
                         }
                     }
                 }

@@ -78,6 +78,17 @@ impl Statement {
         });
     }
 
+    /// Drops the bounds of the outer variables, if no other premise mentions them. The conclusions must then be
+    /// proved without these bounds, and can be used for any values.
+    pub(crate) fn drop_unused_bounds(&mut self) {
+        let is_bound =
+            |part: &Part| part.formula.op == Op::In && self.variables.contains(&part.formula.args[0]);
+        let others: Vec<Part> = self.premises.iter().filter(|it| !is_bound(it)).cloned().collect();
+        if !others.iter().flat_map(|it| it.formula.subterms()).any(|it| self.variables.contains(&it)) {
+            self.premises = others;
+        }
+    }
+
     /// The highest TLA+ level of its premises and conclusions.
     pub(crate) fn level(&self) -> Level {
         self.premises

@@ -1,25 +1,26 @@
-//! The laws of a sum over a finite set, for a recursive definition of the form
-//! `Sum(S) == IF S = {} THEN b ELSE LET x == CHOOSE x \in S : TRUE IN e(x) + Sum(S \ {x})`.
+//! The laws of a finite sum, for a recursive definition `Sum(p) == IF done THEN b ELSE e + Sum(next)` that visits each
+//! element of a set once. It removes an arbitrary member from the set `p`, counts `p` up or down to a bound, or takes
+//! the `Tail` of the sequence `p`, whose indices are then the set.
 //!
-//! Sound: if `S` is finite, the recursion ends. If also `b` and each `e(x)` are integers, its value is `b` plus the
-//! sum of all `e(x)`, whatever the order, since addition of integers is commutative and associative. The laws are
+//! Sound: if the set is finite, the recursion ends. If also `b` and each `e` are integers, its value is `b` plus the
+//! sum of all `e`, whatever the order, since addition of integers is commutative and associative. The laws are
 //! those of finite sums of integers. The definition holds in every state, so they hold for all values of the
 //! state variables too.
 
 use indexmap::IndexMap;
 
 use super::{Part, Statement};
-use crate::binding::{name_of, open_fresh, substitute};
+use crate::binding::{name_of, open, open_fresh, substitute};
 use crate::logic::{
-    and, apply, binary, binder, enumeration, equal, forall, implies, int, is_integer, make, member, not, or,
-    truth, unary,
+    and, apply, binary, binder, domain, enumeration, equal, forall, implies, int, is_integer, is_natural,
+    make, member, not, or, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
 /// A sum, in terms of its variables.
 #[derive(Clone)]
 struct Sum {
-    /// The parameters of the definition, among them `set`.
+    /// The parameters of the definition.
     variables: Vec<Term>,
     set: Term,
     /// The recursive call with these variables as its arguments.
@@ -47,9 +48,10 @@ pub(crate) fn sum_laws(
             let guard = and([unary(Op::IsFinite, whole), binary(Op::Subset, &set, whole)]);
             let variables = [params, std::slice::from_ref(&set)].concat();
             Sum::recognize(&call.op, &apply(call, &set), &variables, &set, &body, guard)
+                .filter(|it| it.set == set)
         }
         _ if is_function => None,
-        _ => params.iter().find_map(|set| Sum::recognize(&call.op, call, params, set, body, truth(true))),
+        _ => params.iter().find_map(|param| Sum::recognize(&call.op, call, params, param, body, truth(true))),
     }?;
 
     let (first, second) = (sum.renamed(), sum.renamed());
@@ -78,44 +80,40 @@ fn law(sums: &[&Sum], formula: Term) -> Term {
 }
 
 impl Sum {
-    /// Matches `value == body` as a sum over `set`. `operator` is that of the recursive definition.
+    /// Matches `value == body` as a sum that traverses `param`. `operator` is that of the recursive definition.
     fn recognize(
         operator: &Op,
         value: &Term,
         variables: &[Term],
-        set: &Term,
+        param: &Term,
         body: &Term,
         guard: Term,
     ) -> Option<Self> {
         let (Op::If, [condition, then, otherwise]) = (&body.op, &body.args[..]) else { return None };
-        let is_empty =
-            |it: &Term| [equal(set, &enumeration(&[])), equal(&enumeration(&[]), set)].contains(it);
-        let (base, step) = match condition {
-            _ if is_empty(condition) => (then, otherwise),
-            _ if is_empty(&not(condition)) => (otherwise, then),
-            _ => return None,
+        let is_recursive = |term: &Term| term.subterms().iter().any(|it| it.op == *operator);
+        let (is_done, base, step) = if is_recursive(then) {
+            (not(condition), otherwise, then)
+        } else {
+            (condition.clone(), then, otherwise)
         };
 
-        let chosen = step.subterms().into_iter().find(|it| is_any_member(it, set))?;
-        let rest = binary(Op::Set(SetOp::Difference), set, &enumeration(std::slice::from_ref(&chosen)));
-        let recursive_call = substitute(value, &IndexMap::from([(set.clone(), rest)]));
-        let (Op::Arithmetic("+"), [left, right]) = (&step.op, &step.args[..]) else { return None };
-        let summand =
-            [(left, right), (right, left)].into_iter().find(|(_, other)| **other == recursive_call)?.0;
+        let (element, item) = (Term::fresh("x"), Term::fresh("item"));
+        step.subterms().into_iter().filter(|it| it.n_loose == 0).find_map(|next| {
+            let traversal = Traversal::of(param, &is_done, &next, &element)?;
+            let added = summand(step, &replace(value, param, &next))?;
+            let added = replace(&added, &traversal.current, &item);
 
-        let element = Term::fresh("x");
-        let summand = substitute(summand, &IndexMap::from([(chosen, element.clone())]));
-        let is_recursive = |term: &Term| term.subterms().iter().any(|it| it.op == *operator);
-        let is_closed = |term: &Term| !is_recursive(term) && !term.subterms().contains(set);
-        let (variables, set, value, base) = (variables.to_vec(), set.clone(), value.clone(), base.clone());
-        (is_closed(&summand) && is_closed(&base) && !is_recursive(&guard)).then_some(Self {
-            variables,
-            set,
-            value,
-            guard,
-            base,
-            summand,
-            element,
+            let is_closed = |term: &Term| !is_recursive(term) && !term.subterms().contains(param);
+            let guard = and([guard.clone(), traversal.guard]);
+            (is_closed(&added) && is_closed(base) && !is_recursive(&guard)).then(|| Self {
+                variables: variables.to_vec(),
+                set: traversal.set,
+                value: value.clone(),
+                guard,
+                base: base.clone(),
+                summand: replace(&added, &item, &traversal.item),
+                element: element.clone(),
+            })
         })
     }
 
@@ -202,6 +200,79 @@ impl Sum {
         let is_lighter = |x: &Term| at_most(&self.weight(x), &other.weight(x));
         implies(&and([self.all(is_lighter), other.all(is_lighter)]), at_most(&self.total(), &other.total()))
     }
+}
+
+/// How a recursion consumes a parameter.
+struct Traversal {
+    /// The elements that are left, if `guard` holds.
+    set: Term,
+    guard: Term,
+    /// The term of the body that denotes the current item, and the item of any element.
+    current: Term,
+    item: Term,
+}
+
+impl Traversal {
+    /// Matches a recursion that stops if `is_done`, and otherwise passes `next` for `param`.
+    fn of(param: &Term, is_done: &Term, next: &Term, element: &Term) -> Option<Self> {
+        let (one, item) = (int(1), element.clone());
+        let range = |low: &Term, high: &Term| binary(Op::Set(SetOp::Range), low, high);
+        let tests = |term: &Term, end: &Term| [equal(term, end), equal(end, term)].contains(is_done);
+
+        if next.op == Op::Set(SetOp::Difference) && next.args[1].op == Op::Set(SetOp::Singleton) {
+            let current = next.args[1].args[0].clone();
+            let is_traversal =
+                next.args[0] == *param && is_any_member(&current, param) && tests(param, &enumeration(&[]));
+            return is_traversal.then(|| Self { set: param.clone(), guard: truth(true), current, item });
+        }
+
+        let length = unary(Op::Len, param);
+        let empty = make(Op::Record([].into()), Vec::new());
+        if next.op == Op::If && (tests(param, &empty) || tests(&length, &int(0))) {
+            let (condition, tail) = (&next.args[0], &next.args[1]);
+            let is_tail = *condition == not(&equal(param, &empty))
+                && tail.op == Op::Function
+                && tail.args[0] == range(&one, &arithmetic("-", &length, &one))
+                && open(&tail.args[1], element) == apply(param, &arithmetic("+", element, &one));
+            let set = range(&one, &length);
+            let guard = and([unary(Op::IsFunction, param), is_natural(&length), equal(&domain(param), &set)]);
+            return is_tail.then(|| Self {
+                set,
+                guard,
+                current: apply(param, &one),
+                item: apply(param, element),
+            });
+        }
+
+        let bound = is_done.args.iter().find(|it| !it.subterms().contains(param))?;
+        let (set, low, high) = if *next == arithmetic("-", param, &one)
+            && (tests(param, bound) || *is_done == at_most(param, bound))
+        {
+            (range(&arithmetic("+", bound, &one), param), bound, param.clone())
+        } else if *next == arithmetic("+", param, &one) && *is_done == binary(Op::Less, bound, param) {
+            (range(param, bound), param, arithmetic("+", bound, &one))
+        } else {
+            return None;
+        };
+        let guard = and([is_integer(param), is_integer(bound), at_most(low, &high)]);
+        Some(Self { set, guard, current: param.clone(), item })
+    }
+}
+
+/// What `step` adds to `call`, in each of its cases.
+fn summand(step: &Term, call: &Term) -> Option<Term> {
+    match (&step.op, &step.args[..]) {
+        _ if step == call => Some(int(0)),
+        (Op::Arithmetic("+"), [added, rest] | [rest, added]) if rest == call => Some(added.clone()),
+        (Op::If, [condition, then, otherwise]) => {
+            Some(make(Op::If, vec![condition.clone(), summand(then, call)?, summand(otherwise, call)?]))
+        }
+        _ => None,
+    }
+}
+
+fn replace(term: &Term, old: &Term, new: &Term) -> Term {
+    substitute(term, &IndexMap::from([(old.clone(), new.clone())]))
 }
 
 /// Whether a term is `CHOOSE x \in set : TRUE` or `CHOOSE x : x \in set`.

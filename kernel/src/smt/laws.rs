@@ -6,7 +6,7 @@ use indexmap::IndexMap;
 
 use crate::binding::{open, open_fresh, substitute};
 use crate::logic::{
-    and, binary, binder, cases, equal, implies, int, is_integer, member, not, or, truth, unary,
+    and, binary, binder, cases, equal, implies, int, is_integer, make, member, not, or, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -52,36 +52,59 @@ fn change_at_key(set: &Term, named: &Term) -> Option<Term> {
     ))
 }
 
-/// For `CHOOSE x \in S : \A y \in S : key(y) =< key(x)`, a formula that implies that it has a witness: `S` is not
-/// empty, and its keys are integers that are finitely many or bounded. Likewise for `>=`.
+/// For `CHOOSE x \in S : A(x) /\ U(x)`, where `U` compares a key of `x`, a formula that implies that it has a witness.
+/// Among the members with `A`, one has the greatest key if there are some, and their keys are integers that are
+/// finitely many or bounded. It is a witness if every such member satisfies `U`. Likewise for the least key. That
+/// holds for any key, so the key is only guessed.
 pub(super) fn has_extreme(choice: &Term) -> Option<Term> {
-    let set = &choice.args[0];
+    let set = Some(&choice.args[0]).filter(|it| it.op != Op::Anything)?;
     let (x, condition) = open_fresh(&choice.args[1]);
-    let (Op::Forall, [domain, comparison]) = (&condition.op, &condition.args[..]) else { return None };
-    let (y, comparison) = open_fresh(comparison);
-    let [low, high] = match (&comparison.op, &comparison.args[..]) {
-        (Op::LessEqual, [low, high]) => [low, high],
-        (Op::Not, [less]) if less.op == Op::Less => [&less.args[1], &less.args[0]],
-        _ => return None,
-    };
+    let (of_x, is_greatest) = guess_order(&condition, &x, true)?;
+    let parts = if condition.op == Op::And { condition.args.clone() } else { vec![condition.clone()] };
+    let wanted = and(parts.into_iter().filter(|it| guess_order(it, &x, true).is_none()));
 
-    let is_greatest = !low.subterms().contains(&x);
-    let (of_other, of_chosen) = if is_greatest { (low, high) } else { (high, low) };
-    let key = |element: &Term| substitute(of_other, &IndexMap::from([(y.clone(), element.clone())]));
-    if domain != set || set.op == Op::Anything || of_other.subterms().contains(&x) || key(&x) != *of_chosen {
-        return None;
-    }
-
-    let is_bound = |n: &Term| {
-        let within = |it: &Term| if is_greatest { [key(it), n.clone()] } else { [n.clone(), key(it)] };
-        binder(Op::Forall, set, |it| Term::new(Op::LessEqual, within(it).into()))
+    let at = |term: &Term, element: &Term| substitute(term, &IndexMap::from([(x.clone(), element.clone())]));
+    let all =
+        |body: &dyn Fn(&Term) -> Term| binder(Op::Forall, set, |it| implies(&at(&wanted, it), body(it)));
+    let within = |it: &Term, n: &Term| {
+        if is_greatest { [at(&of_x, it), n.clone()] } else { [n.clone(), at(&of_x, it)] }
     };
+    let is_bound = |n: &Term| all(&|it| Term::new(Op::LessEqual, within(it, n).into()));
     let is_bounded = binder(Op::Exists, &Term::leaf(Op::Set(SetOp::Int)), is_bound);
-    Some(and([
-        not(&binder(Op::Forall, set, |_| truth(false))),
-        binder(Op::Forall, set, |it| is_integer(&key(it))),
+    let has_best = and([
+        not(&all(&|_| truth(false))),
+        all(&|it| is_integer(&at(&of_x, it))),
         or([unary(Op::IsFinite, set), is_bound(&int(0)), is_bounded]),
-    ]))
+    ]);
+
+    if condition.op == Op::Forall && condition.args[0] == *set {
+        let (y, comparison) = open_fresh(&condition.args[1]);
+        let [low, high] = within(&y, &of_x);
+        if [binary(Op::LessEqual, &low, &high), not(&binary(Op::Less, &high, &low))].contains(&comparison) {
+            return Some(has_best);
+        }
+    }
+    let suffices = all(&|it| implies(&is_bound(&at(&of_x, it)), at(&condition, it)));
+    Some(or([make(Op::Exists, choice.args.clone()), and([has_best, suffices])]))
+}
+
+/// A term in `x` that a formula with this truth value compares with bound variables, and whether it is the greater.
+fn guess_order(formula: &Term, x: &Term, value: bool) -> Option<(Term, bool)> {
+    let has_x = |term: &Term| term.subterms().contains(x);
+    let is_key =
+        |key: &Term, other: &Term| key.n_loose == 0 && other.n_loose > 0 && has_x(key) && !has_x(other);
+    match (&formula.op, &formula.args[..]) {
+        (Op::Less | Op::LessEqual, [low, high]) if is_key(high, low) => Some((high.clone(), value)),
+        (Op::Less | Op::LessEqual, [low, high]) if is_key(low, high) => Some((low.clone(), !value)),
+        (Op::Not, [inner]) => guess_order(inner, x, !value),
+        (Op::Forall | Op::Exists, [domain, body]) => guess_order(&body.args[0], x, value).or_else(|| {
+            (domain.op == Op::Set(SetOp::Range) && has_x(domain)).then(|| (x.clone(), has_x(&domain.args[0])))
+        }),
+        (Op::And | Op::Or | Op::Label(_), parts) => {
+            parts.iter().rev().find_map(|it| guess_order(it, x, value))
+        }
+        _ => None,
+    }
 }
 
 /// The formula that the value `named` of a `CHOOSE` is a witness.

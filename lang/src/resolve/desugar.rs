@@ -7,12 +7,12 @@
 //!   Systems*, `CHOOSE v : (p /\ v = a) \/ (q /\ v = b)`, which leaves the choice of arm unspecified.
 //!   If its arms are actions, that choice is written as a disjunction.
 
-use super::Resolver;
 use super::errors::ResolveError;
 use super::exclusive::are_exclusive;
 use super::extract::MAX_COPIED;
 use super::prime::{error, unsupported};
 use super::scope::Meaning;
+use super::{Purpose, Resolver};
 use crate::ast;
 use crate::ids::Id;
 use crate::resolved::{Binder, Expr, ExprKind, Level, LocalId};
@@ -198,7 +198,7 @@ impl<'a> Resolver<'a> {
         other: Option<&'a ast::Expr>,
         span: Span,
     ) -> Expr {
-        let arms: Vec<(Expr, Expr)> =
+        let mut arms: Vec<(Expr, Expr)> =
             arms.iter().map(|(guard, value)| (self.expr(guard), self.expr(value))).collect();
         let other = other.map(|other| self.expr(other));
         let exclusive = arms
@@ -208,6 +208,14 @@ impl<'a> Resolver<'a> {
         if !exclusive && !self.is_model_checking() {
             return self.case_by_choice(&arms, other, span);
         }
+        if !exclusive && self.purpose == Purpose::Exhaustion {
+            for position in 1..arms.len() {
+                let is_alone = self.no_guard(&arms[position..], span);
+                let (value, unspecified) = (arms[position - 1].1.clone(), self.unspecified(span));
+                arms[position - 1].1 = self.make(ExprKind::If(is_alone, value, unspecified), span);
+            }
+        }
+
         let last = other.unwrap_or_else(|| self.unspecified(span));
         arms.into_iter().rev().fold(last, |otherwise, (guard, value)| {
             let span = guard.span;

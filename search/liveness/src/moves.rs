@@ -38,8 +38,9 @@ pub(crate) enum Move {
     /// The states in which a fairness condition is enabled and the literal holds never occur: a behavior
     /// would stay in them forever without taking the action.
     Trap(usize, Option<Literal>),
-    /// The action of a strong fairness condition is never taken, so it is eventually never enabled.
-    Strong(usize),
+    /// The action of a strong fairness condition is never taken, so it is eventually never enabled. With a
+    /// direction, that holds for one assignment of its scope after the other.
+    Strong(usize, Option<Direction>),
 }
 
 /// The samples that satisfy the facts about a violating behavior.
@@ -118,7 +119,7 @@ impl<'a> Board<'a> {
         let rest = self.apply(next, &tail).ok()?.unwrap_or(tail);
         let is_moved = match next {
             Move::Settle(..) => true,
-            Move::Strong(usage) => !self.is_response(*usage),
+            Move::Strong(usage, _) => !self.is_response(*usage),
             Move::Enter(_) | Move::Keep(_) | Move::Trap(..) => false,
         };
         Some(Tail { start: rest.start.filter(|_| !is_moved), ..rest })
@@ -151,7 +152,7 @@ impl<'a> Board<'a> {
             Move::Keep(literals) => self.keep(tail, literals),
             Move::Settle(measure, precedence) => self.settle(tail, *measure, *precedence),
             Move::Trap(usage, literal) => self.trap(tail, *usage, *literal),
-            Move::Strong(usage) => self.strong(tail, *usage),
+            Move::Strong(usage, precedence) => self.strong(tail, *usage, *precedence),
         }
     }
 
@@ -390,10 +391,24 @@ impl<'a> Board<'a> {
         Ok(is_entered.then(|| self.restrict(tail, is_outside, |_| true)))
     }
 
-    fn strong(&self, tail: &Tail, usage: usize) -> Result<Option<Tail>, Obstacle> {
+    fn strong(
+        &self,
+        tail: &Tail,
+        usage: usize,
+        precedence: Option<Direction>,
+    ) -> Result<Option<Tail>, Obstacle> {
         let (scope, enabled) = (self.scope_of(tail, usage)?, &self.candidates.enabled[usage]);
-        let is_taken =
-            |edge: Edge| (0..self.width(scope, edge.from)).any(|slot| self.is_taken(usage, edge, slot));
+        let is_taken = |edge: Edge| {
+            let width = self.width(scope, edge.from);
+            let is_enabled =
+                |slot| [edge.from, edge.to].iter().any(|node| self.code(enabled, *node, slot) != 0);
+            let has_its_turn = |slot: usize| match precedence {
+                None => true,
+                Some(Direction::Ascending) => !(0..slot).any(is_enabled),
+                Some(Direction::Descending) => !(slot + 1..width).any(is_enabled),
+            };
+            (0..width).any(|slot| self.is_taken(usage, edge, slot) && has_its_turn(slot))
+        };
         if let Some((position, _)) = self.edges(tail).find(|(_, edge)| is_taken(*edge)) {
             return Err(Obstacle::Edge(position));
         }

@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 
 use lang::sort::Sort;
 use lang::typed::ExprKind;
-use vcgen::decompose::liveness::Direction;
+use vcgen::decompose::liveness::{ConditionKind, Direction};
 
 use crate::candidates::Measure;
 use crate::moves::{Board, Move, Obstacle, Tail};
@@ -98,9 +98,9 @@ impl<'a> Planner<'a> {
             goal.violation.conditions[usage.arguments.condition].kind.is_strong()
                 && (vocabulary.scopes[usage.scope].is_finite || board.is_response(*at))
         });
-        moves.extend(strong.map(|(at, _)| Move::Strong(at)));
+        moves.extend(strong.clone().map(|(at, _)| Move::Strong(at, None)));
         // A lemma `P ~> Q` saves the work of proving it again.
-        moves.sort_by_key(|it| !matches!(it, Move::Strong(usage) if board.is_response(*usage)));
+        moves.sort_by_key(|it| !matches!(it, Move::Strong(usage, _) if board.is_response(*usage)));
         let mut measures: Vec<usize> = (0..candidates.measures.len()).collect();
         measures.sort_by_key(|at| !refuted.is_empty() && !candidates.measures[*at].0.is_bounded());
         moves.extend(measures.into_iter().map(|at| Move::Settle(at, None)));
@@ -109,15 +109,23 @@ impl<'a> Planner<'a> {
             let fitting = usages().filter(|(_, usage)| scope == UNSCOPED || scope == usage.scope);
             moves.extend(fitting.map(|(at, _)| Move::Trap(at, Some(literal))));
         }
-        for (at, (measure, scope)) in candidates.measures.iter().enumerate() {
-            let binders = vocabulary.scopes[*scope].binders.as_slice();
+
+        let directions = |scope: usize| {
+            let binders = vocabulary.scopes[scope].binders.as_slice();
             let is_ordered = matches!(binders, [it] if board.table.program.sort_of(it.local) == Sort::Int);
-            if is_ordered && !matches!(measure, Measure::Sum(..)) {
-                moves.extend(
-                    [Direction::Ascending, Direction::Descending].map(|it| Move::Settle(at, Some(it))),
-                );
+            [Direction::Ascending, Direction::Descending].into_iter().filter(move |_| is_ordered)
+        };
+        for (at, (measure, scope)) in candidates.measures.iter().enumerate() {
+            if !matches!(measure, Measure::Sum(..)) {
+                moves.extend(directions(*scope).map(|it| Move::Settle(at, Some(it))));
             }
         }
+        for (at, usage) in strong {
+            if goal.violation.conditions[usage.arguments.condition].kind == ConditionKind::Strong {
+                moves.extend(directions(usage.scope).map(|it| Move::Strong(at, Some(it))));
+            }
+        }
+
         let moves = moves.into_iter().map(|it| (it, Cell::new(Obstacle::Rule))).collect();
         Self { board, moves, limit: Cell::new(MAX_STEPS), refuted }
     }

@@ -103,7 +103,7 @@ pub(crate) fn ban_text(board: &Board<'_>, banned: &Move) -> Option<String> {
     let text = |term: &Expr| print::formula(board.table.program, term);
     let atom = |literal: &Literal| text(&board.candidates.atoms[literal.atom].term);
     match banned {
-        Move::Enter(_) | Move::Trap(_, None) | Move::Strong(_) => None,
+        Move::Enter(_) | Move::Trap(_, None) | Move::Strong(..) => None,
         Move::Keep(literals) => literals.last().map(atom),
         Move::Trap(usage, Some(literal)) => {
             Some(format!("trap {usage} {} {}", literal.is_true, atom(literal)))
@@ -160,7 +160,8 @@ fn rule(board: &Board<'_>, played: &Move, tail: &Tail) -> Rule {
             });
             Rule::Trap(arguments(usage), region)
         }
-        Move::Strong(usage) => Rule::Strong(arguments(usage)),
+        Move::Strong(usage, None) => Rule::Strong(arguments(usage)),
+        Move::Strong(usage, Some(direction)) => Rule::StrongInOrder(arguments(usage), *direction),
     }
 }
 

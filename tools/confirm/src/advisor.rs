@@ -208,6 +208,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
     let in_goal: Vec<_> = premises().map(|it| &it.formula).chain([goal.formula]).map(symbols).collect();
     let is_in_slice =
         |symbol: &String| !symbol.starts_with("variable") || in_goal.iter().any(|it| it.contains(symbol));
+    let sums: BTreeSet<&str> = goal.hypotheses.iter().filter_map(|it| it.name.strip_prefix("sum ")).collect();
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
             hypothesis.name.strip_suffix('\'').map_or((hypothesis.name.as_str(), false), |name| (name, true));
@@ -220,6 +221,8 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
+            // Each unfolding of a sum gives its laws further terms.
+            _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if name.starts_with("order ") => {
                 selection > Selection::Core || goal.path[0] != "step"
             }

@@ -18,6 +18,7 @@ use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
 use vcgen::alpha::Key;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
+use vcgen::program::Recursion;
 
 use crate::tactics::tactics;
 use crate::type_invariants::type_invariants;
@@ -30,6 +31,8 @@ pub struct Outline {
     pub(crate) type_invariants: Vec<String>,
     /// Each recursive definition, with candidate measures.
     pub(crate) recursions: Vec<(String, Vec<String>)>,
+    /// Those of them that are sums over sets.
+    pub(crate) sums_over_sets: BTreeSet<String>,
     /// The proved theorems, in the order of their proofs.
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
@@ -136,6 +139,8 @@ impl Reader<'_> {
             };
             self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>())
         };
+        let program = &self.decomposition.program;
+        let is_sum = |id: &_| program.recursion(*id).is_some_and(Recursion::is_sum_over_set);
         let of_instances =
             tree.obligations.iter_enumerated().filter(|(_, it)| it.id.contains(".assumptions."));
         let inferred = tree.generated_invariants.iter().flat_map(|it| it.formulas.iter().zip(&it.conjuncts));
@@ -146,6 +151,11 @@ impl Reader<'_> {
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
             recursions: recursive.map(|operator| (operator.name.clone(), measures(operator))).collect(),
+            sums_over_sets: program
+                .recursive()
+                .filter(is_sum)
+                .map(|id| self.module.operators[id].name.clone())
+                .collect(),
             theorems: proved.into_iter().map(|(plan, verdict)| self.theorem(plan, verdict)).collect(),
             instance_cores: of_instances.map(|(idx, _)| self.core(idx)).collect(),
             ..empty

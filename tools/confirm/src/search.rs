@@ -107,8 +107,9 @@ impl Search<'_, '_> {
         let outline = self.outline;
         let brief = Portfolio { cores: &[], witnesses: &[], labels: &outline.labels, is_brief: true };
         for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
-            // The defining equation of a sum would only unfold it without end.
-            let _ = self.step(name, Rule::Sum, &[], brief).is_ok()
+            // The defining equation of a sum over a set would only unfold it without end.
+            let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
+            let _ = is_sum && outline.sums_over_sets.contains(name)
                 || measures.iter().any(|measure| {
                     self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
                 });

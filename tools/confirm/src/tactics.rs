@@ -48,6 +48,14 @@ impl Scope {
         if names.is_empty() { text.to_owned() } else { format!("LAMBDA {} : {text}", names.join(", ")) }
     }
 
+    /// The key that orders the values of a variable in a direction.
+    fn key(&self, name: &str, direction: Direction) -> String {
+        match direction {
+            Direction::Ascending => self.close(name),
+            Direction::Descending => self.close(&format!("0 - {name}")),
+        }
+    }
+
     /// Declares a variable of a tactic, and returns its name.
     fn declare(&mut self, tactic: &mut Tactic, local: LocalId, domain: &str) -> String {
         let name = format!("v{}_", self.0.len());
@@ -106,6 +114,12 @@ impl Writer<'_> {
             Rule::Strong(usage) => {
                 ("strong", self.condition(usage, TailRule::Strong(usage.condition), &mut scope.clone()))
             }
+            Rule::StrongInOrder(usage, direction) => {
+                let mut scope = scope.clone();
+                let tactic = self.condition(usage, TailRule::Strong(usage.condition), &mut scope);
+                let key = tactic.variables.first().map(|[name, _]| scope.key(name, *direction));
+                ("strong", Tactic { key, ..tactic })
+            }
             Rule::Fix(binder, predicate) => {
                 self.declare(&mut tactic, binder, scope);
                 ("fix", self.with_formula(tactic, TailRule::Fix, predicate, scope))
@@ -122,10 +136,7 @@ impl Writer<'_> {
         let mut tactic = Tactic::default();
         let names: Vec<String> =
             rank.binders.iter().map(|it| self.declare(&mut tactic, it, &mut scope)).collect();
-        tactic.key = rank.precedence.zip(names.first()).map(|(direction, name)| match direction {
-            Direction::Ascending => scope.close(name),
-            Direction::Descending => scope.close(&format!("0 - {name}")),
-        });
+        tactic.key = rank.precedence.zip(names.first()).map(|(direction, name)| scope.key(name, direction));
         let term = self.text(&rank.term, &scope.0);
         let (rule, term) = match &rank.order {
             Order::Truth => (TailRule::SettleTruth, term),

@@ -685,7 +685,7 @@ fn recursive_definition(
     let label = definition_label(program, operator, time);
     let selection = known.and_then(|known| {
         let Equation { binders, guard, .. } = known.equations.first()?;
-        let described = expr::implies(guard, known.selection.as_ref()?);
+        let described = expr::implies(guard, &known.selection.as_ref()?.items);
         let formula = rewritten(&expr::quantifier(Quantifier::Forall, binders.clone(), described));
         Some(Hypothesis {
             role: Role::Known,

@@ -78,6 +78,7 @@ pub(super) fn variables_of(
 }
 
 /// An abstract action to simulate: `\A x \in S : [][A]_v`, where `S` is constant.
+#[derive(Clone)]
 pub(crate) struct AbstractAction {
     /// The enclosing binders, with fresh variables.
     pub(crate) binders: Vec<Binder>,
@@ -253,7 +254,7 @@ fn liveness_claim(program: &Program, premises: &[Expr], binders: &[Binder], conc
 }
 
 /// The conjuncts of a conclusion, classified by their proof rules.
-#[derive(Default)]
+#[derive(Clone, Default)]
 struct Conclusion {
     init: Vec<Expr>,
     invariants: Vec<Expr>,
@@ -283,7 +284,18 @@ impl Conclusion {
                 self.liveness.push((binders.to_vec(), formula));
                 Ok(())
             }
-            ExprKind::Always(inner) => self.add_always(program, inner, binders),
+            ExprKind::Always(inner) => {
+                let mut safety = self.clone();
+                match safety.add_always(program, inner, binders) {
+                    Ok(()) => *self = safety,
+                    // The liveness rules follow a violating behavior through any number of nested boxes.
+                    Err(_) if !expr::mentions_next(program, inner) => {
+                        self.liveness.push((binders.to_vec(), formula))
+                    }
+                    Err(error) => return Err(error),
+                }
+                Ok(())
+            }
             _ if is_temporal(program, &formula) || expr::mentions_next(program, &formula) => {
                 Err(DecomposeError::UnsupportedTheorem { at: formula.span })
             }

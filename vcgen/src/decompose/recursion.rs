@@ -10,7 +10,7 @@ mod calls;
 pub(super) mod continuity;
 pub(crate) mod descent;
 mod measures;
-mod selections;
+pub(crate) mod selections;
 pub(crate) mod sums;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -22,14 +22,14 @@ use crate::alpha::{Key, is_alpha_equivalent, key};
 use crate::decompose::definition_label;
 use crate::expr;
 use crate::obligation::{Hypothesis, Obligation, ObligationKind};
-use crate::program::Program;
+use crate::program::{Program, Recursion};
 use crate::rewrite::rewrite_closed;
 use crate::vc::Origin;
 
 /// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
 
-/// The tier of the defining equations of sums.
+/// The tier of the defining equations of sums over sets.
 const LAST: u8 = 3;
 
 /// Maximum number of equation instances computed for one obligation.
@@ -88,9 +88,9 @@ fn origin(hypothesis: &Hypothesis) -> Origin {
     if hypothesis.belongs_to_goal() { Origin::Premise(label) } else { Origin::Known(label) }
 }
 
-/// Whether an operator is a sum. Sums have dedicated axioms, so their defining equations come last.
+/// Whether an operator is a sum over a set. The laws of sums say more, so its defining equations come last.
 fn is_sum(program: &Program, operator: OperatorId) -> bool {
-    program.recursion(operator).is_some_and(|known| known.adds.is_some())
+    program.recursion(operator).is_some_and(Recursion::is_sum_over_set)
 }
 
 /// The equations of an operator in terms of its twins.

@@ -340,7 +340,7 @@ impl<'p> Lowering<'p> {
         }
         let suffices = match (q, binders) {
             (Quantifier::Exists, [binder]) if polarity != Polarity::Asserted => {
-                self.has_extreme(binder, body, None).or_else(|| self.has_class_maximum(binder, body))
+                self.has_witness(binder, body)
             }
             _ => None,
         };
@@ -457,7 +457,10 @@ impl<'p> Lowering<'p> {
                 self.application(function, argument, e)
             }
             K::Cardinality(set) => vec![self.cardinality(set)],
-            K::Len(function) => vec![self.length(function)],
+            K::Len(function) => {
+                self.notice_sum(e);
+                vec![self.length(function)]
+            }
             K::Arithmetic(op, left, right) => vec![self.arithmetic(*op, left, right, e)],
             K::Negate(inner) => {
                 let inner = self.one(inner);

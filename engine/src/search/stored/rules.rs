@@ -42,6 +42,7 @@ enum Rule {
     Settle { binders: Vec<Bound>, term: usize, order: RankOrder, is_ascending: Option<bool> },
     Trap(Condition, Option<usize>),
     Strong(Condition),
+    StrongInOrder { condition: Condition, is_ascending: bool },
     Fix(Bound, usize),
     FixLeast(usize, usize),
 }
@@ -200,6 +201,10 @@ impl Table {
                 Rule::Trap(self.condition(usage), region.as_ref().map(|it| self.term(it)))
             }
             liveness::Rule::Strong(usage) => Rule::Strong(self.condition(usage)),
+            liveness::Rule::StrongInOrder(usage, direction) => Rule::StrongInOrder {
+                condition: self.condition(usage),
+                is_ascending: *direction == Direction::Ascending,
+            },
             liveness::Rule::Fix(binder, predicate) => Rule::Fix(self.binder(binder), self.term(predicate)),
             liveness::Rule::FixLeast(local, predicate) => {
                 Rule::FixLeast(self.local(*local), self.term(predicate))
@@ -255,13 +260,15 @@ impl Table {
                     RankOrder::Shrinking => Order::Shrinking,
                     RankOrder::Growing(set) => Order::Growing(self.read_term(*set)?),
                 },
-                precedence: is_ascending
-                    .map(|it| if it { Direction::Ascending } else { Direction::Descending }),
+                precedence: is_ascending.map(direction),
             }),
             Rule::Trap(usage, region) => {
                 liveness::Rule::Trap(self.read_condition(usage)?, self.read_optional(*region)?.pop())
             }
             Rule::Strong(usage) => liveness::Rule::Strong(self.read_condition(usage)?),
+            Rule::StrongInOrder { condition, is_ascending } => {
+                liveness::Rule::StrongInOrder(self.read_condition(condition)?, direction(*is_ascending))
+            }
             Rule::Fix(bound, predicate) => {
                 liveness::Rule::Fix(self.read_binder(*bound)?, self.read_term(*predicate)?)
             }
@@ -270,4 +277,8 @@ impl Table {
             }
         })
     }
+}
+
+fn direction(is_ascending: bool) -> Direction {
+    if is_ascending { Direction::Ascending } else { Direction::Descending }
 }

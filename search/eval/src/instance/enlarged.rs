@@ -33,16 +33,14 @@ impl Instance {
         larger
     }
 
-    /// The instance with each positive number among the constants increased.
+    /// The instance with each positive number among the constants changed.
     #[must_use]
-    pub fn with_larger_numbers(&self, increment: i64) -> Self {
-        let increase = |constant: &Constant| match constant {
-            Constant::Value(Value::Int(number @ 1..)) => {
-                Constant::Value(Value::Int(number.saturating_add(increment)))
-            }
+    pub fn with_numbers(&self, change: impl Fn(i64) -> i64) -> Self {
+        let changed = |constant: &Constant| match constant {
+            Constant::Value(Value::Int(number @ 1..)) => Constant::Value(Value::Int(change(*number))),
             Constant::Value(_) | Constant::Operator { .. } => constant.clone(),
         };
-        Self { constants: self.constants.iter().map(increase).collect(), ..self.clone() }
+        Self { constants: self.constants.iter().map(changed).collect(), ..self.clone() }
     }
 
     /// Whether the module's assumptions hold; `None` if none is false but some cannot be evaluated in time.

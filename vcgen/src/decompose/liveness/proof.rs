@@ -42,6 +42,8 @@ pub enum Rule {
     Trap(ConditionUse, Option<Expr>),
     /// A strong condition is never taken, so it is eventually never enabled.
     Strong(ConditionUse),
+    /// The same for one integer argument after the other: none is taken while those before it are disabled.
+    StrongInOrder(ConditionUse, Direction),
     /// Names a value of the binder that satisfies the predicate forever.
     Fix(Binder, Expr),
     /// Names the least natural number that satisfies the predicate, which never grows.

@@ -146,7 +146,8 @@ impl<'p> Checker<'p> {
                 Rule::Keep(predicate) => self.keep(&mut tail, predicate)?,
                 Rule::Settle(rank) => self.settle(&mut tail, rank)?,
                 Rule::Trap(usage, region) => self.trap(&mut tail, usage, region.as_ref())?,
-                Rule::Strong(usage) => self.strong(&mut tail, usage)?,
+                Rule::Strong(usage) => self.strong(&mut tail, usage, None)?,
+                Rule::StrongInOrder(usage, direction) => self.strong(&mut tail, usage, Some(*direction))?,
                 Rule::Fix(binder, predicate) => self.fix(&mut tail, binder, predicate)?,
                 Rule::FixLeast(local, predicate) => self.fix_least(&mut tail, *local, predicate)?,
             }
@@ -284,23 +285,38 @@ impl<'p> Checker<'p> {
 
     /// STRONG. A strong condition that is never taken is enabled only finitely often; move past the last
     /// time. Each argument has a time of its own, so there must be finitely many. For `P ~> Q` there is
-    /// no such time: if `Q` never holds, neither does `P`.
-    fn strong(&mut self, tail: &mut Tail<'p>, usage: &ConditionUse) -> Option<()> {
+    /// no such time: if `Q` never holds, neither does `P`. With a `precedence`, do so for one argument after the
+    /// other: each is never taken once those before it are never enabled.
+    fn strong(
+        &mut self,
+        tail: &mut Tail<'p>,
+        usage: &ConditionUse,
+        precedence: Option<Direction>,
+    ) -> Option<()> {
         let condition = self.instantiate(tail, &mut tail.terms.clone(), usage)?;
         if !condition.kind.is_strong() {
             return None;
         }
-        self.begin("strong", &self.narrator.starved(&condition));
+        self.begin("strong", &self.narrator.starved(&condition, precedence));
         let binders = &condition.binders;
         if condition.kind != ConditionKind::Response {
             self.require_finite(tail, binders);
             tail.start = None;
         }
-        self.require_step(tail, &expr::for_all(binders, expr::not(&self.expand(&condition.taken))));
-        tail.add_state_fact(
-            self.program,
-            expr::for_all(binders, expr::not(&self.expand(&condition.enabled))),
-        );
+
+        let is_disabled = expr::not(&self.expand(&condition.enabled));
+        let others_are_disabled = match (precedence, binders.as_slice(), condition.kind) {
+            (None, ..) => expr::bool(true, self.span),
+            (Some(direction), [binder], ConditionKind::Strong) => {
+                let stays =
+                    expr::and([is_disabled.clone(), tail.after(self.program, &is_disabled)], self.span);
+                self.preceding(tail, binder, direction, &stays)?
+            }
+            (Some(_), ..) => return None,
+        };
+        let is_idle = expr::not(&self.expand(&condition.taken));
+        self.require_step(tail, &expr::for_all(binders, expr::implies(&others_are_disabled, &is_idle)));
+        tail.add_state_fact(self.program, expr::for_all(binders, is_disabled));
         Some(())
     }
 

@@ -96,11 +96,18 @@ impl Narrator<'_> {
         }
     }
 
-    pub(super) fn starved(self, condition: &Condition) -> String {
+    pub(super) fn starved(self, condition: &Condition, precedence: Option<Direction>) -> String {
         let taken = self.taken(condition);
         if condition.kind == ConditionKind::Strong {
             let range = self.range("any of the finitely many", &condition.binders);
-            format!("{taken} is never taken{range}, so by strong fairness it is eventually never enabled")
+            let unless = match precedence {
+                None => "",
+                Some(Direction::Ascending) => " while it is disabled for all smaller ones",
+                Some(Direction::Descending) => " while it is disabled for all greater ones",
+            };
+            format!(
+                "{taken} is never taken{range}{unless}, so by strong fairness it is eventually never enabled"
+            )
         } else {
             let (range, cause) = (self.range("any", &condition.binders), self.quote(&condition.enabled));
             format!("{taken} never holds{range}, so neither does {cause}, which leads to it")

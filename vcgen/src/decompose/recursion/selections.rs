@@ -7,13 +7,22 @@
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, OperatorId, Quantifier, Time};
 
+use super::sums::{Sum, SumDefinition};
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// The description of `F[i]` for all `i`, in terms of the operator's parameters, if it is such a function.
-pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Option<Expr> {
+/// What is known of such a function, in terms of the operator's parameters.
+#[derive(Clone, Debug)]
+pub(crate) struct Selection {
+    /// The description of `F[i]` for all `i`.
+    pub(crate) items: Expr,
+    /// `Len(F[i])`, as a count.
+    pub(crate) length: SumDefinition,
+}
+
+pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Option<Selection> {
     let K::Function(index, body) = &program.module.operators[operator].body.kind else { return None };
     let K::Range(first, _) = &index.domain.as_ref()?.kind else { return None };
     let K::If(is_first, empty, step) = &body.kind else { return None };
@@ -101,5 +110,17 @@ pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Opt
         expr::implies(&is_shorter, &rejected),
         expr::quantifier(Quantifier::Exists, mappings.to_vec(), items),
     ];
-    Some(expr::for_all(std::slice::from_ref(index), expr::and(parts, span)))
+    let items = expr::for_all(std::slice::from_ref(index), expr::and(parts, span));
+
+    let (counted, j) = number_in(up_to(&i));
+    let sum = Sum {
+        set: up_to(&i),
+        guard: expr::is_in(&i, index.domain.as_ref()?),
+        superset: None,
+        element: counted.local,
+        summand: int(K::If(of(test, &j), one.clone(), int(K::Int(0)))),
+        base: int(K::Int(0)),
+    };
+    let variables = [&program.module.operators[operator].params[..], &[index.local]].concat();
+    Some(Selection { items, length: SumDefinition { variables, is_unprimed: true, sum } })
 }

@@ -1,71 +1,53 @@
-//! Recognizes recursive operators and functions that compute a sum over a finite set, independently of the
-//! order of its elements:
-//! `Sum(S) == IF S = {} THEN b ELSE LET x == CHOOSE x \in S : TRUE IN e(x) + Sum(S \ {x})`.
+//! The normal form of recursive sums and counts: a base value, plus a summand for each element of a finite set.
+//!
+//! A recursion has this form if it [traverses](traversal) one parameter, and adds a term for the current item either
+//! to the result of its call or to an accumulator. Addition is commutative and associative, so the order of the
+//! traversal does not matter.
+
+pub(crate) mod traversal;
 
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
+use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
+use self::traversal::{Traversal, range};
+use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 
-/// A recursive definition that is recognized as a sum.
-#[derive(Clone, Debug)]
-pub(crate) struct SumDefinition {
-    /// The parameters of the operator.
-    params: Vec<LocalId>,
-    /// Whether the expressions are unprimed, so that they must be primed for a primed application.
-    is_unprimed: bool,
-    /// The position of the set parameter; `None` for a function.
-    position: Option<usize>,
-    /// The domain, if a function is defined.
-    within: Option<SubsetDomain>,
-    /// The variable that stands for an element in the summand.
-    element: LocalId,
-    /// The term that is added for each element.
-    summand: Expr,
-    /// The value for the empty set.
-    base: Expr,
-}
-
-/// The domain of a summing function: all subsets, or the finite subsets, of a base set.
-#[derive(Clone, Debug)]
-pub(crate) struct SubsetDomain {
-    pub(crate) base_set: Expr,
-    /// Whether the domain has all subsets. In that case the recursion terminates only if the base set is
-    /// finite.
-    pub(crate) has_infinite_subsets: bool,
-}
-
-/// An application of a summing definition to a particular set.
+/// The value `base + summand(x1) + summand(x2) + ...` over the members of `set`, if that is finite and `guard` holds.
 #[derive(Clone, Debug)]
 pub(crate) struct Sum {
-    /// The application itself.
-    pub(crate) value: Expr,
-    /// The set that is summed over.
     pub(crate) set: Expr,
-    /// For a function, the domain to which `set` must belong.
-    pub(crate) within: Option<SubsetDomain>,
+    pub(crate) guard: Expr,
+    /// A further set that must be finite, because the sum is a function on all its subsets.
+    pub(crate) superset: Option<Expr>,
     /// The variable that stands for an element in the summand.
     pub(crate) element: LocalId,
-    /// The term that is added for each element.
     pub(crate) summand: Expr,
-    /// The value for the empty set.
     pub(crate) base: Expr,
+}
+
+/// A recursive definition whose value is a sum, or a sequence whose length is one.
+#[derive(Clone, Debug)]
+pub(crate) struct SumDefinition {
+    /// The parameters of the operator, followed by the argument if it is a function.
+    pub(super) variables: Vec<LocalId>,
+    /// Whether the expressions are unprimed, so that they must be primed for a primed application.
+    pub(super) is_unprimed: bool,
+    pub(super) sum: Sum,
 }
 
 /// Recognizes the definition of a recursive operator as a sum.
 pub(crate) fn recognize_sum(program: &Program, operator: OperatorId) -> Option<SumDefinition> {
     let definition = &program.module.operators[operator];
-    let sum = match &definition.body.kind {
-        ExprKind::Function(binder, body) => {
-            sum_over_argument(program, operator, Time::Now, &definition.params, binder, body)?
-        }
-        _ => sum_over_parameter(program, operator, Time::Now, &definition.params, &definition.body)?,
+    let (argument, body) = match &definition.body.kind {
+        ExprKind::Function(binder, body) => (Some(binder), body),
+        _ => (None, &definition.body),
     };
-    Some(SumDefinition { is_unprimed: true, ..sum })
+    Definition { program, operator, time: Time::Now, params: &definition.params, argument }.recognize(body)
 }
 
 /// Recognizes a sum in the post-state equation of an operator, in which next values are substituted.
@@ -100,93 +82,190 @@ pub(crate) fn recognize_primed_sum(
     };
     let ExprKind::Apply(id, args, Time::Next) = &applied.kind else { return None };
     let params: Vec<LocalId> = args.iter().map(name).collect::<Option<_>>().filter(|_| *id == operator)?;
-    match binder {
-        Some(binder) => sum_over_argument(program, operator, Time::Next, &params, binder, right),
-        None => sum_over_parameter(program, operator, Time::Next, &params, right),
-    }
+    Definition { program, operator, time: Time::Next, params: &params, argument: binder }.recognize(right)
 }
 
-/// Recognizes a sum over the argument of a function.
-fn sum_over_argument(
-    program: &Program,
+/// The left side of a recursive definition.
+struct Definition<'a> {
+    program: &'a Program,
     operator: OperatorId,
     time: Time,
-    params: &[LocalId],
-    Binder { local, domain }: &Binder,
-    body: &Expr,
-) -> Option<SumDefinition> {
-    if body.sort != Sort::Int || !is_set(program, *local) {
-        return None;
+    params: &'a [LocalId],
+    /// The argument, if a function is defined.
+    argument: Option<&'a Binder>,
+}
+
+impl Definition<'_> {
+    fn variables(&self) -> Vec<LocalId> {
+        self.params.iter().copied().chain(self.argument.map(|it| it.local)).collect()
     }
-    let within = Some(subset_domain(&unfold_all(program, domain.as_ref()?))?);
-    let call_argument = |e: &Expr| match &e.kind {
-        ExprKind::Index(function, argument) => {
-            is_self_call(function, operator, time, params, None).then(|| argument.clone())
+
+    fn recognize(&self, body: &Expr) -> Option<SumDefinition> {
+        if body.sort != Sort::Int {
+            return None;
         }
-        _ => None,
-    };
-    let (element, summand, base) =
-        match_sum_body(program, operator, &unfold_all(program, body), *local, &call_argument)?;
-    Some(SumDefinition {
-        params: params.to_vec(),
-        is_unprimed: false,
-        position: None,
-        within,
-        element,
-        summand,
-        base,
-    })
-}
+        let body = unfold_all(self.program, body);
+        let ExprKind::If(condition, then, otherwise) = &body.kind else { return None };
+        let (is_done, base, step) = if self.recurs(then) {
+            (negated(condition), otherwise, then)
+        } else {
+            (condition.clone(), then, otherwise)
+        };
 
-fn is_set(program: &Program, local: LocalId) -> bool {
-    matches!(program.sort_of(local), Sort::Set(_))
-}
-
-/// Recognizes a sum over one of the set parameters of an operator.
-fn sum_over_parameter(
-    program: &Program,
-    operator: OperatorId,
-    time: Time,
-    params: &[LocalId],
-    body: &Expr,
-) -> Option<SumDefinition> {
-    if body.sort != Sort::Int || !params.iter().any(|local| is_set(program, *local)) {
-        return None;
+        // A function is defined by recursion on its argument only.
+        let variables = self.variables();
+        let first = if self.argument.is_some() { self.params.len() } else { 0 };
+        let sum = variables[first..].iter().find_map(|param| self.sum_along(*param, &is_done, base, step))?;
+        Some(SumDefinition { variables, is_unprimed: self.time == Time::Now, sum })
     }
-    let body = unfold_all(program, body);
-    let candidates = params.iter().enumerate().filter(|(_, local)| is_set(program, **local));
-    for (position, local) in candidates {
-        let call_argument = |e: &Expr| match &e.kind {
-            ExprKind::Apply(_, args, _) if is_self_call(e, operator, time, params, Some(position)) => {
-                args.get(position).cloned()
+
+    /// Matches `IF is_done THEN base ELSE step` as a sum that traverses `param`.
+    fn sum_along(&self, param: LocalId, is_done: &Expr, base: &Expr, step: &Expr) -> Option<Sum> {
+        let (program, span) = (self.program, step.span);
+        let accumulator = match base.kind {
+            ExprKind::Local(id) if id != param && self.argument.is_none() && self.changes(step, id) => {
+                Some(id)
             }
             _ => None,
         };
-        if let Some((element, summand, base)) =
-            match_sum_body(program, operator, &body, *local, &call_argument)
+
+        let mut passed: Vec<Expr> = Vec::new();
+        let added = difference(step, &|part| self.recurs(part), &mut |call| {
+            let (next, added) = self.read_call(call, param, accumulator)?;
+            passed.push(next);
+            Some(added)
+        })?;
+        let next = passed.first().filter(|first| passed.iter().all(|it| is_alpha_equivalent(it, first)))?;
+        let traversed = program.local_expr(param);
+        let traversal = Traversal::of(program, &traversed, is_done, next)?;
+
+        let Sort::Set(element_sort) = &traversal.set.sort else { return None };
+        let element = program.fresh("x", (**element_sort).clone(), span);
+        let placeholder = program.fresh("item", traversal.current.sort.clone(), span);
+        let added = expr::replace(&added, &traversal.current, &program.local_expr(placeholder));
+        let base = match &traversal.last {
+            Some(last) => expr::substitute_one(program, base, param, last),
+            None => base.clone(),
+        };
+
+        // A call with other arguments need not terminate.
+        let varies = |e: &Expr| self.recurs(e) || expr::mentions_free(e, param);
+        let is_accumulated = |e: &Expr| accumulator.is_some_and(|id| expr::mentions_free(e, id));
+        if varies(&added)
+            || varies(&base)
+            || self.recurs(is_done)
+            || [&added, is_done].into_iter().any(is_accumulated)
         {
-            let (params, position) = (params.to_vec(), Some(position));
-            return Some(SumDefinition {
-                params,
-                is_unprimed: false,
-                position,
-                within: None,
-                element,
-                summand,
-                base,
-            });
+            return None;
         }
+
+        let (stays, superset) = match self.argument {
+            Some(binder) => traversal.stays_in(&traversed, &unfold_all(program, binder.domain.as_ref()?))?,
+            None => (expr::bool(true, span), None),
+        };
+        let mut item = program.local_expr(element);
+        if let Some(sequence) = traversal.sequence {
+            item = Expr::new(ExprKind::Index(sequence, item), traversal.current.sort.clone(), span);
+        }
+        let summand = expr::substitute_one(program, &added, placeholder, &item);
+        Some(Sum {
+            set: traversal.set,
+            guard: expr::and([traversal.guard, stays], span),
+            superset,
+            element,
+            summand,
+            base,
+        })
     }
-    None
+
+    /// The value that a recursive call passes for `param`, and what it adds to the accumulator. All other
+    /// variables must be passed unchanged.
+    fn read_call(&self, call: &Expr, param: LocalId, accumulator: Option<LocalId>) -> Option<(Expr, Expr)> {
+        let (mut next, mut added) = (None, zero(call));
+        for (variable, value) in self.arguments(call)? {
+            let is_variable = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == variable);
+            if variable == param {
+                next = Some(value);
+            } else if Some(variable) == accumulator {
+                let mentions = |part: &Expr| expr::mentions_free(part, variable);
+                added = difference(&value, &mentions, &mut |rest| is_variable(rest).then(|| zero(rest)))?;
+            } else if !is_variable(&value) {
+                return None;
+            }
+        }
+        Some((next?, added))
+    }
+
+    /// The value of each variable, if an expression is a recursive call.
+    fn arguments(&self, call: &Expr) -> Option<Vec<(LocalId, Expr)>> {
+        let (operator, args, time) = call_parts(call)?;
+        let variables = self.variables();
+        let is_call = (operator, time) == (self.operator, self.time) && args.len() == variables.len();
+        is_call.then(|| variables.into_iter().zip(args).collect())
+    }
+
+    /// Whether some recursive call passes another value for a variable.
+    fn changes(&self, body: &Expr, variable: LocalId) -> bool {
+        let is_changed = |(own, value): &(LocalId, Expr)| {
+            *own == variable && !matches!(value.kind, ExprKind::Local(id) if id == variable)
+        };
+        expr::any(body, &mut |part| self.arguments(part).is_some_and(|all| all.iter().any(is_changed)))
+    }
+
+    fn recurs(&self, e: &Expr) -> bool {
+        expr::any(e, &mut |it| matches!(it.kind, ExprKind::Apply(id, ..) if id == self.operator))
+    }
 }
 
-/// Whether an expression applies the operator to its own parameters, except at the position `but`.
-fn is_self_call(e: &Expr, operator: OperatorId, time: Time, params: &[LocalId], but: Option<usize>) -> bool {
-    let ExprKind::Apply(id, args, at) = &e.kind else { return false };
-    let same = |(position, (arg, param)): (usize, (&Expr, &LocalId))| {
-        Some(position) == but || matches!(arg.kind, ExprKind::Local(local) if local == *param)
+/// The operator of `Op(a, b)` or `Op(a)[b]`, with all these arguments.
+pub(crate) fn call_parts(call: &Expr) -> Option<(OperatorId, Vec<Expr>, Time)> {
+    let (applied, argument) = match &call.kind {
+        ExprKind::Index(function, argument) => (function, Some(argument)),
+        _ => (call, None),
     };
-    *id == operator && *at == time && args.iter().zip(params).enumerate().all(same)
+    let ExprKind::Apply(operator, args, time) = &applied.kind else { return None };
+    Some((*operator, args.iter().chain(argument).cloned().collect(), *time))
+}
+
+/// What an expression adds to an unknown number, which must occur once in each of its cases. `has_unknown` finds the
+/// parts that have it, and `of_leaf` gives the answer for a part that is neither a sum nor a conditional.
+fn difference(
+    e: &Expr,
+    has_unknown: &dyn Fn(&Expr) -> bool,
+    of_leaf: &mut dyn FnMut(&Expr) -> Option<Expr>,
+) -> Option<Expr> {
+    let kind = match &e.kind {
+        ExprKind::Arithmetic(operation @ (Arithmetic::Add | Arithmetic::Subtract), left, right) => {
+            let (open, fixed) = if has_unknown(left) { (left, right) } else { (right, left) };
+            let is_subtracted = *operation == Arithmetic::Subtract;
+            if has_unknown(fixed) || is_subtracted && !has_unknown(left) {
+                return None;
+            }
+
+            let rest = difference(open, has_unknown, of_leaf)?;
+            if matches!(rest.kind, ExprKind::Int(0)) && !is_subtracted {
+                return Some(fixed.clone());
+            }
+            ExprKind::Arithmetic(*operation, rest, fixed.clone())
+        }
+        ExprKind::If(condition, then, otherwise) if !has_unknown(condition) => ExprKind::If(
+            condition.clone(),
+            difference(then, has_unknown, of_leaf)?,
+            difference(otherwise, has_unknown, of_leaf)?,
+        ),
+        _ => return of_leaf(e),
+    };
+    Some(Expr::new(kind, Sort::Int, e.span))
+}
+
+fn zero(at: &Expr) -> Expr {
+    Expr::new(ExprKind::Int(0), Sort::Int, at.span)
+}
+
+fn negated(condition: &Expr) -> Expr {
+    let ExprKind::Compare(comparison, low, high) = &condition.kind else { return expr::not(condition) };
+    let opposite = if *comparison == Comparison::Less { Comparison::LessEqual } else { Comparison::Less };
+    expr::formula(ExprKind::Compare(opposite, high.clone(), low.clone()), condition.span)
 }
 
 /// Unfolds all operators in an expression that are not recursive.
@@ -200,137 +279,54 @@ fn unfold_all(program: &Program, e: &Expr) -> Expr {
     }
 }
 
-/// Matches `SUBSET S` or `{T \in SUBSET S : IsFiniteSet(T)}`. Both domains are closed under subsets.
-fn subset_domain(domain: &Expr) -> Option<SubsetDomain> {
-    match &domain.kind {
-        ExprKind::Powerset(whole) => {
-            Some(SubsetDomain { base_set: whole.clone(), has_infinite_subsets: true })
-        }
-        ExprKind::SetFilter(Binder { local, domain: Some(domain) }, condition) => {
-            let ExprKind::IsFinite(of) = &condition.kind else { return None };
-            let is_bound_set = matches!(of.kind, ExprKind::Local(id) if id == *local);
-            if is_bound_set {
-                subset_domain(domain).map(|parts| SubsetDomain { has_infinite_subsets: false, ..parts })
-            } else {
-                None
-            }
-        }
-        _ => None,
-    }
-}
-
-/// Matches the body of a sum, and returns the element variable, the summand and the base value.
-/// `call_argument` returns the set argument if an expression is a recursive call.
-fn match_sum_body(
-    program: &Program,
-    operator: OperatorId,
-    body: &Expr,
-    set: LocalId,
-    call_argument: &dyn Fn(&Expr) -> Option<Expr>,
-) -> Option<(LocalId, Expr, Expr)> {
-    let ExprKind::If(condition, then, otherwise) = &body.kind else { return None };
-    let (base, step) = match &condition.kind {
-        ExprKind::Not(inner) if is_empty(inner, set) => (otherwise, then),
-        _ if is_empty(condition, set) => (then, otherwise),
-        _ => return None,
-    };
-    let mut items = Vec::new();
-    summands(step, &mut items);
-    let calls: Vec<usize> =
-        (0..items.len()).filter(|position| call_argument(&items[*position]).is_some()).collect();
-    let [call] = calls.as_slice() else { return None };
-    let rest = call_argument(&items.remove(*call))?;
-    let ExprKind::Minus(whole, one) = &rest.kind else { return None };
-    let ExprKind::SetEnum(taken) = &one.kind else { return None };
-    let [taken] = taken.as_slice() else { return None };
-    if !matches!(whole.kind, ExprKind::Local(id) if id == set) || !is_arbitrary_element(taken, set) {
-        return None;
-    }
-    let element = program.fresh("x", taken.sort.clone(), taken.span);
-    let name = expr::local(element, taken.sort.clone(), taken.span);
-    let summand = items.into_iter().reduce(|left, right| {
-        let span = left.span;
-        Expr::new(ExprKind::Arithmetic(Arithmetic::Add, left, right), Sort::Int, span)
-    })?;
-    let summand = expr::replace(&summand, taken, &name);
-    // A call with other arguments need not terminate.
-    let calls_itself =
-        |e: &Expr| expr::any(e, &mut |it| matches!(it.kind, ExprKind::Apply(id, ..) if id == operator));
-    let mentions = |e: &Expr| expr::mentions_free(e, set) || calls_itself(e);
-    (!mentions(&summand) && !mentions(base)).then(|| (element, summand, base.clone()))
-}
-
-/// Matches `S = {}` and its rewritten form `\A x \in S : FALSE`.
-fn is_empty(condition: &Expr, set: LocalId) -> bool {
-    let is_the_set = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == set);
-    if let ExprKind::Quantifier(Quantifier::Forall, binders, body) = &condition.kind {
-        let over = |binder: &Binder| binder.domain.as_ref().is_some_and(is_the_set);
-        return expr::is_bool(body, false) && matches!(binders.as_slice(), [binder] if over(binder));
-    }
-    let ExprKind::Equal(left, right) = &condition.kind else { return false };
-    let is_none = |e: &Expr| matches!(&e.kind, ExprKind::SetEnum(items) if items.is_empty());
-    (is_the_set(left) && is_none(right)) || (is_none(left) && is_the_set(right))
-}
-
-/// Matches the choice of an arbitrary element: `CHOOSE x \in S : TRUE` or `CHOOSE x : x \in S`.
-fn is_arbitrary_element(taken: &Expr, set: LocalId) -> bool {
-    let ExprKind::Choose(binder, condition) = &taken.kind else { return false };
-    let is_the_set = |e: &Expr| matches!(e.kind, ExprKind::Local(id) if id == set);
-    match (&binder.domain, &condition.kind) {
-        (Some(domain), ExprKind::Bool(true)) => is_the_set(domain),
-        (None, ExprKind::In(element, of)) => {
-            is_the_set(of) && matches!(element.kind, ExprKind::Local(id) if id == binder.local)
-        }
-        _ => false,
-    }
-}
-
-fn summands(e: &Expr, into: &mut Vec<Expr>) {
-    match &e.kind {
-        ExprKind::Arithmetic(Arithmetic::Add, left, right) => {
-            summands(left, into);
-            summands(right, into);
-        }
-        _ => into.push(e.clone()),
-    }
-}
-
 impl SumDefinition {
-    /// Instantiates the sum for an application of the operator, or of the function that it defines.
-    pub(crate) fn instantiate(&self, program: &Program, value: &Expr) -> Option<Sum> {
-        let (applied, argument) = match &value.kind {
-            ExprKind::Index(function, argument) => (function, Some(argument)),
-            _ => (value, None),
-        };
-        let ExprKind::Apply(_, args, time) = &applied.kind else { return None };
-        let set = match (self.position, argument) {
-            (Some(position), None) => args.get(position)?,
-            (None, Some(argument)) => argument,
-            _ => return None,
-        };
-        let map: BTreeMap<LocalId, Expr> = self.params.iter().copied().zip(args.iter().cloned()).collect();
+    /// Whether it traverses a set. Unfolding such a definition only chooses arbitrary members.
+    pub(crate) fn is_over_set(&self) -> bool {
+        matches!(self.sum.set.kind, ExprKind::Local(_))
+    }
+
+    /// The sum for a call of the operator, or of the function that it defines.
+    pub(crate) fn instantiate(&self, program: &Program, args: &[Expr], time: Time) -> Option<Sum> {
+        if args.len() != self.variables.len() {
+            return None;
+        }
+        let map: BTreeMap<LocalId, Expr> = self.variables.iter().copied().zip(args.iter().cloned()).collect();
         let here_under = |known: &Known, part: &Expr| {
-            let part = if self.is_unprimed && *time == Time::Next {
-                expr::prime(program, part)
-            } else {
-                part.clone()
-            };
+            let is_next = self.is_unprimed && time == Time::Next;
+            let part = if is_next { expr::prime(program, part) } else { part.clone() };
             rewrite(program, known, &expr::substitute(program, &part, &map))
         };
         let here = |part: &Expr| here_under(&Known::default(), part);
+
+        let Sum { set, guard, superset, element, summand, base } = &self.sum;
+        let set = match set.kind {
+            ExprKind::Local(param) => map.get(&param)?.clone(),
+            _ => without_clamp(here(set)),
+        };
+
         // Only the summands of members count, and membership reduces `[x \in S |-> e][y]`.
         let mut of_member = Known::default();
-        of_member.assume(&rewrite_closed(program, &expr::is_in(&program.local_expr(self.element), set)));
+        of_member.assume(&rewrite_closed(program, &expr::is_in(&program.local_expr(*element), &set)));
         Some(Sum {
-            value: value.clone(),
-            set: set.clone(),
-            within: self
-                .within
-                .as_ref()
-                .map(|within| SubsetDomain { base_set: here(&within.base_set), ..*within }),
-            element: self.element,
-            summand: here_under(&of_member, &self.summand),
-            base: here(&self.base),
+            set,
+            guard: here(guard),
+            superset: superset.as_ref().map(here),
+            element: *element,
+            summand: here_under(&of_member, summand),
+            base: here(base),
         })
     }
+}
+
+/// `1..n` for `1..(IF 0 =< n THEN n ELSE 0)`, the indices of a constructed sequence. Both are empty if `n < 0`.
+fn without_clamp(set: Expr) -> Expr {
+    if let ExprKind::Range(low, high) = &set.kind
+        && let (ExprKind::Int(1), ExprKind::If(condition, length, none)) = (&low.kind, &high.kind)
+        && let ExprKind::Compare(Comparison::LessEqual, least, tested) = &condition.kind
+        && matches!((&least.kind, &none.kind), (ExprKind::Int(0), ExprKind::Int(0)))
+        && is_alpha_equivalent(tested, length)
+    {
+        return range(low, length);
+    }
+    set
 }

@@ -10,12 +10,12 @@ use lang::typed::{Binder, Expr, ExprKind, Form, LocalId};
 
 use super::{Lowering, Polarity, implies, not};
 use crate::alpha::is_alpha_equivalent;
-use crate::extremes::ClassMaximum;
+use crate::expr;
+use crate::extremes::extreme;
 use crate::lower::clauses::Labeled;
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
 use crate::vc::{Term, VcSort};
-use crate::{expr, extremes};
 
 const BOUND: &str = "bound!";
 
@@ -27,8 +27,9 @@ impl Lowering<'_> {
     /// the opposite case.
     pub(super) fn boundedness(&mut self, name: &Term, binder: &Binder, body: &Expr) -> Option<[Term; 2]> {
         let Term::App(symbol, args) = name else { return None };
-        let (bound, exceeds) = extremes::exceeds_bound(self.program, binder, body)?;
-        let exceeds = rewrite_closed(self.program, &exceeds);
+        let extreme = extreme(self.program, binder, body).filter(|it| !it.is_least)?;
+        let bound = self.program.fresh("bound", Sort::Int, body.span);
+        let exceeds = rewrite_closed(self.program, &extreme.exceeds(&self.program.local_expr(bound)));
         let sorts = self.vc.symbols[*symbol].args.clone();
         let predicate = self.symbol(format!("unbounded!{}", symbol.index()), sorts, VcSort::Bool);
         let unbounded = Term::App(predicate, args.clone());
@@ -40,16 +41,18 @@ impl Lowering<'_> {
         Some([not(unbounded), Self::quant(true, vars, axiom)])
     }
 
-    /// A sufficient condition for an existential in the goal that asks for the greatest element of a class,
-    /// such as the latest vote for a slot.
-    pub(super) fn has_class_maximum(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
-        if !self.is_in_goal || !self.bound.is_empty() {
+    /// A sufficient condition for an existential that is to be proved. Many compare their witness with other values
+    /// without asking for an extreme, so a guess is only tried in the goal, and if the rivals are selected.
+    pub(super) fn has_witness(&mut self, binder: &Binder, body: &Expr) -> Option<Term> {
+        let Some(extreme) = extreme(self.program, binder, body).filter(|it| !it.is_exact()) else {
+            return self.has_extreme(binder, body, None);
+        };
+        if !self.is_in_goal || !self.bound.is_empty() || !extreme.has_selected_rivals {
             return None;
         }
-        let ClassMaximum { is_closed, is_finite, bound, is_bounded } =
-            ClassMaximum::of(self.program, binder, body)?;
-        let [is_closed, is_finite] = [is_closed, rewrite_closed(self.program, &is_finite)]
-            .map(|part| self.formula(&part, Polarity::Refuted));
+
+        let bound = self.program.fresh("bound", Sort::Int, body.span);
+        let is_bounded = extreme.is_bounded_by(&self.program.local_expr(bound));
         let (vars, is_bounded) = self.binding(&[bound], |this| {
             let bound = this.local(bound);
             Term::And(vec![
@@ -57,7 +60,7 @@ impl Lowering<'_> {
                 this.formula(&is_bounded, Polarity::Refuted),
             ])
         });
-        Some(Term::And(vec![is_closed, Term::Or(vec![is_finite, Self::quant(false, vars, is_bounded)])]))
+        self.has_extreme(binder, body, Some(Self::quant(false, vars, is_bounded)))
     }
 
     /// Asserts `bound!` of the upper bounds in an obligation, if it needs a greatest element.

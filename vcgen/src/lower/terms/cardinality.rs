@@ -15,6 +15,7 @@
 mod diagram;
 mod majorities;
 mod quantified;
+mod reindexing;
 mod sums;
 
 use indexmap::{IndexMap, IndexSet};

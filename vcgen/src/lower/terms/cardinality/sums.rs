@@ -10,19 +10,20 @@
 //! 0 if the region is infinite. Each witness is an element of the region with the required property, if there
 //! is one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Expr, ExprKind, Form, LocalId, OperatorId, Time};
+use lang::typed::{Expr, ExprKind, Form, LocalId, OperatorId, Time};
 
 use super::diagram::{Region, region_in_area};
+use super::reindexing::{end_points, shifted_copies};
 use super::{arith, at_most};
 use crate::alpha::{Key, is_alpha_equivalent, key};
-use crate::decompose::{Sum, SumDefinition, definition_label, recognize_primed_sum};
+use crate::decompose::{Sum, SumDefinition, call_parts, definition_label, recognize_primed_sum};
 use crate::expr;
 use crate::lower::clauses::Labeled;
-use crate::lower::terms::{Lowering, equal, implies, not};
+use crate::lower::terms::{Lowering, Polarity, equal, implies, not};
 use crate::obligation::Obligation;
 use crate::rewrite::rewrite_closed;
 use crate::vc::{AUXILIARY, ArithOp, Term, VcSort};
@@ -44,9 +45,13 @@ const LABEL: &str = "background:sums";
 pub(super) struct Sums {
     /// The sum that each operator computes in the next state, if its definition there is a hypothesis.
     after: BTreeMap<OperatorId, SumDefinition>,
-    /// The sums without bound variables.
-    met: IndexMap<Key, Sum>,
-    /// The number of them that have been axiomatized.
+    /// The terms without bound variables that are sums.
+    met: IndexMap<Key, (Expr, Sum)>,
+    /// The Skolem constants in those of the goal.
+    named_in_goal: BTreeSet<LocalId>,
+    /// The operator whose definition is being lowered. Its calls there are not the obligation's own terms.
+    defined: Option<OperatorId>,
+    /// The number of sums that have been axiomatized.
     n_stated: usize,
     /// The axioms about individual elements, which few proofs need.
     of_elements: Vec<Term>,
@@ -97,35 +102,74 @@ impl Lowering<'_> {
         }
     }
 
+    /// Notes the label of the hypothesis that is lowered next.
+    pub(in crate::lower) fn enter_hypothesis(&mut self, label: &str) {
+        let program = self.program;
+        let is_defined = |operator: &OperatorId| {
+            program.recursion(*operator).is_some_and(|it| it.adds.is_some() || it.selection.is_some())
+                && [Time::Now, Time::Next]
+                    .iter()
+                    .any(|time| label.ends_with(&definition_label(program, *operator, *time)))
+        };
+        self.measured.sums.defined = program.recursive().find(is_defined);
+    }
+
     /// Records an application of a recursive operator or function that is a sum. Also records, for
     /// cardinality axioms, the integer sets that are passed to a non-recursive operator, such as a maximum.
     pub(in crate::lower::terms) fn notice_sum(&mut self, value: &Expr) {
         let program = self.program;
-        let applied = match &value.kind {
-            ExprKind::Index(function, _) => function,
-            _ => value,
+        let (call, is_length) = match &value.kind {
+            ExprKind::Len(sequence) => (sequence, true),
+            _ => (value, false),
         };
-        let ExprKind::Apply(operator, ref args, time) = applied.kind else { return };
+        let Some((operator, args, time)) = call_parts(call) else { return };
         if !program.is_recursive(operator) {
             let numbers = Sort::Set(Sort::Int.into());
-            for set in args.iter().filter(|arg| arg.sort == numbers && !arg.has(Form::Apply)) {
+            let params = args.iter().take(program.module.operators[operator].params.len());
+            for set in params.filter(|arg| arg.sort == numbers && !arg.has(Form::Apply)) {
                 self.notice_set(set.clone());
             }
         }
-        let Some(adds) = program.recursion(operator).and_then(|known| known.adds.as_ref()) else { return };
-        let after = self.measured.sums.after.get(&operator).filter(|_| time == Time::Next);
-        let adds = after.cloned().unwrap_or_else(|| adds.clone());
+
+        let is_own = self.measured.sums.defined != Some(operator);
+        let Some(recursion) = program.recursion(operator).filter(|_| is_own) else { return };
+        let definition = if is_length {
+            recursion.selection.as_ref().map(|it| &it.length)
+        } else {
+            self.measured.sums.after.get(&operator).filter(|_| time == Time::Next).or(recursion.adds.as_ref())
+        };
+        let Some(definition) = definition.cloned() else { return };
+
         self.symbols.cancel_recording();
-        let is_closed = self.parameters(value).is_empty()
-            && expr::free_locals(value).iter().all(|id| !self.env.contains_key(id));
-        let sum_key = key(value);
-        let is_full = self.measured.sums.met.len() >= MAX_SUMS;
-        if !is_closed || is_full || self.measured.sums.met.contains_key(&sum_key) {
-            return;
+        for instance in self.closed_instances(value) {
+            let (sums, sum_key) = (&mut self.measured.sums, key(&instance));
+            if sums.met.len() >= MAX_SUMS || sums.met.contains_key(&sum_key) {
+                continue;
+            }
+            if self.is_in_goal {
+                sums.named_in_goal.extend(expr::free_locals(&instance));
+            }
+
+            let call = if let ExprKind::Len(sequence) = &instance.kind { sequence } else { &instance };
+            let sum = call_parts(call).and_then(|(_, args, _)| definition.instantiate(program, &args, time));
+            sums.met.extend(sum.map(|sum| (sum_key, (instance.clone(), sum))));
         }
-        if let Some(sum) = adds.instantiate(program, value) {
-            self.measured.sums.met.insert(sum_key, sum);
+    }
+
+    /// A term, with the Skolem constants of the goal's sums in place of its bound variables.
+    fn closed_instances(&self, term: &Expr) -> Vec<Expr> {
+        let (program, mut instances) = (self.program, vec![term.clone()]);
+        let is_bound = |id: &LocalId| self.env.contains_key(id) || self.bound.contains(id);
+        for bound in expr::free_locals(term).into_iter().filter(is_bound) {
+            let names = self.measured.sums.named_in_goal.iter().copied();
+            let names = names.filter(|id| !is_bound(id) && program.sort_of(*id) == program.sort_of(bound));
+            let all_at = |name| {
+                let name = program.local_expr(name);
+                instances.iter().map(move |it| expr::substitute_one(program, it, bound, &name))
+            };
+            instances = names.flat_map(all_at).take(MAX_SUMS).collect();
         }
+        instances
     }
 
     /// Returns the axioms for the sums, if new ones have been recorded.
@@ -133,20 +177,18 @@ impl Lowering<'_> {
         if self.measured.sums.met.len() == self.measured.sums.n_stated {
             return Vec::new();
         }
-        let sums: Vec<Sum> = self.measured.sums.met.values().cloned().collect();
+        let mut sums: Vec<(Expr, Sum)> = self.measured.sums.met.values().cloned().collect();
+        sums.extend(shifted_copies(self.program, &sums));
         let mut sorts: Vec<Sort> = Vec::new();
-        for sum in &sums {
+        for (_, sum) in &sums {
             if !sorts.contains(&sum.set.sort) {
                 sorts.push(sum.set.sort.clone());
             }
         }
         let mut out = Vec::new();
         for sort in sorts {
-            let of_sort: Vec<&Sum> = sums.iter().filter(|sum| sum.set.sort == sort).collect();
+            let of_sort: Vec<&(Expr, Sum)> = sums.iter().filter(|(_, sum)| sum.set.sort == sort).collect();
             self.sums_of(&sort, &of_sort, &mut out);
-        }
-        for (whole, tail) in sums.iter().flat_map(|whole| sums.iter().map(move |tail| (whole, tail))) {
-            out.extend(self.shift_axiom(whole, tail));
         }
         self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
@@ -155,46 +197,11 @@ impl Lowering<'_> {
             .into()
     }
 
-    /// Relates a sum over `a..b` to one over `a..b - 1`, as over a sequence and its `Tail`: if each summand of the
-    /// second is the next one of the first, they differ by the summand at `a`.
-    fn shift_axiom(&mut self, whole: &Sum, tail: &Sum) -> Option<Term> {
-        let (ExprKind::Range(low, high), ExprKind::Range(tail_low, tail_high), None, None) =
-            (&whole.set.kind, &tail.set.kind, &whole.within, &tail.within)
-        else {
-            return None;
-        };
-        let int = |kind| Expr::new(kind, Sort::Int, high.span);
-        let before = int(ExprKind::Arithmetic(Arithmetic::Subtract, high.clone(), int(ExprKind::Int(1))));
-        if !is_alpha_equivalent(low, tail_low)
-            || !is_alpha_equivalent(&rewrite_closed(self.program, &before), tail_high)
-        {
-            return None;
-        }
-        let number = self.next_number();
-        let index = Term::App(
-            self.symbol(format!("{AUXILIARY}summand:{number}"), Vec::new(), VcSort::Int),
-            Vec::new(),
-        );
-        let (low, high) = (self.one(low), self.one(high));
-        let next = arith(ArithOp::Add, index.clone(), Term::Int(1));
-        let [first, shifted, own] = [(whole, &low), (whole, &next), (tail, &index)].map(|(sum, at)| {
-            self.with_local(sum.element, std::slice::from_ref(at), |this| this.one(&sum.summand))
-        });
-        let exception =
-            Term::And(vec![at_most(&low, &index), at_most(&next, &high), not(equal(own, shifted))]);
-        let [whole, tail] =
-            [whole, tail].map(|sum| arith(ArithOp::Sub, self.one(&sum.value), self.one(&sum.base)));
-        Some(Term::Or(vec![
-            not(at_most(&low, &high)),
-            exception,
-            equal(whole, arith(ArithOp::Add, first, tail)),
-        ]))
-    }
-
-    fn sums_of(&mut self, sort: &Sort, sums: &[&Sum], out: &mut Vec<Term>) {
+    fn sums_of(&mut self, sort: &Sort, sums: &[&(Expr, Sum)], out: &mut Vec<Term>) {
         let Sort::Set(inner) = sort else { return };
-        let mut sets: Vec<Expr> = sums.iter().map(|sum| sum.set.clone()).collect();
-        for sum in sums {
+        let mut sets: Vec<Expr> = sums.iter().map(|(_, sum)| sum.set.clone()).collect();
+        let ends = end_points(self.program, &sets);
+        for (_, sum) in sums {
             special_points(&sum.summand, sum.element, &mut |point| {
                 if point.sort != **inner {
                     return;
@@ -206,12 +213,13 @@ impl Lowering<'_> {
                 }
             });
         }
+        sets.extend(ends);
         // A set that is known to be finite may contain an index set.
         sets.extend(self.measured.closed.values().filter(|set| set.sort == *sort).cloned());
         let drawn = self.select_fitting_sets(None, &sets);
         let regions = self.diagram(&drawn.atoms, &drawn.sets, out);
         let mut summands: Vec<Summand> = Vec::new();
-        for sum in sums {
+        for (value, sum) in sums {
             let Some((_, area)) = drawn.sets.iter().find(|(set, _)| is_alpha_equivalent(set, &sum.set))
             else {
                 continue;
@@ -235,15 +243,15 @@ impl Lowering<'_> {
                 };
             }
             let set = self.one(&sum.set);
-            let mut premises = vec![self.is_finite_set(sort, set.clone())];
-            if let Some(within) = &sum.within {
-                premises.push(self.included_in(inner, &set, &within.base_set));
-                if within.has_infinite_subsets {
-                    let whole = self.one(&within.base_set);
-                    premises.push(self.is_finite_set(sort, whole));
-                }
+            let mut premises = vec![self.is_finite_set(sort, set)];
+            if !expr::is_bool(&sum.guard, true) {
+                premises.push(self.formula(&sum.guard, Polarity::Refuted));
             }
-            let value = self.one(&sum.value);
+            if let Some(superset) = &sum.superset {
+                let whole = self.one(superset);
+                premises.push(self.is_finite_set(sort, whole));
+            }
+            let value = self.one(value);
             out.push(implies(Term::And(premises), equal(value, total)));
         }
         let are_few = summands.len() <= MAX_COMPARED;

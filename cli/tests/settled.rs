@@ -1,0 +1,96 @@
+//! Tests of the verdicts that `prove` gives a TLC model without an inductive proof for its whole family: a complete
+//! search as the proof, and "proved if".
+
+use std::fs;
+
+use crate::program::{folder, run};
+
+/// A counter whose invariant is true but not inductive.
+const COUNTER: &str = "VARIABLE x\nInit == x = 0\nNext == x' = (x + 2 * Step) % 12\nInv == x # 7\n";
+
+/// Proves the module `M` with its invariant `Inv`.
+fn prove_with(name: &str, body: &str, config: &str, options: &[&str]) -> (i32, String) {
+    let stem = folder(&format!("settled-{name}")).join("M").display().to_string();
+    let module = format!("---- MODULE M ----\nEXTENDS Integers, FiniteSets, TLC\n{body}\n====\n");
+    fs::write(format!("{stem}.tla"), module).expect("a module");
+    let config = format!("INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n{config}\n");
+    fs::write(format!("{stem}.cfg"), config).expect("a configuration");
+    run(&[&[&stem, "--no-kernel"], options].concat())
+}
+
+fn prove(name: &str, body: &str, config: &str) -> (i32, String) {
+    prove_with(name, body, config, &[])
+}
+
+/// Proves [`COUNTER`] without inference, so that only the search can succeed.
+fn prove_without_inference(name: &str, definitions: &str, config: &str) -> (i32, String) {
+    prove_with(name, &format!("{definitions}\n{COUNTER}"), config, &["--no-infer"])
+}
+
+#[test]
+fn a_complete_search_proves_a_model_without_parameters() {
+    let (code, text) = prove_without_inference("closed", "Step == 3", "");
+    assert!(code == 0 && text.contains("model-check") && text.contains("for this model"), "{text}");
+}
+
+#[test]
+fn a_search_that_leaves_out_behaviors_is_no_proof() {
+    let cases = [
+        ("choice", r"Step == CHOOSE n \in {3, 4} : TRUE", ""),
+        ("arms", "Step == CASE 1 < 2 -> 3 [] 2 < 3 -> 4", ""),
+        ("draw", "Step == RandomElement({3})", ""),
+        ("parameter", "CONSTANT Step", "CONSTANT Step = 3"),
+        ("constraint", "Step == 3\nAll == TRUE", "CONSTRAINT All"),
+    ];
+    for (name, definitions, config) in cases {
+        let (_, text) = prove_without_inference(name, definitions, config);
+        assert!(text.contains("holds in all") && !text.contains("1 model-check"), "{name}: {text}");
+    }
+}
+
+#[test]
+fn a_bound_that_excludes_a_violation_is_named_but_not_assumed() {
+    let sentinel = "CONSTANT Top\nVARIABLES value, valid\nNone == 500\nInit == value = None /\\ valid = FALSE\n\
+                    Next == value' \\in 0..Top /\\ valid' = TRUE\nInv == valid => value # None";
+    let (code, text) = prove("sentinel", sentinel, "CONSTANT Top = 3");
+    assert!(code == 3 && text.contains("proved if `Top < None`"), "{text}");
+
+    let single = "CONSTANT Writer\nVARIABLE seen\nInit == seen = {}\n\
+                  Next == \\E w \\in Writer : seen' = seen \\cup {w}\nInv == \\A a, b \\in seen : a = b";
+    let (code, text) = prove("single", single, "CONSTANT Writer = {w}");
+    assert!(code == 3 && text.contains("proved if `\\A e1 \\in Writer"), "{text}");
+}
+
+#[test]
+fn an_interval_generalizes_to_intervals() {
+    let body =
+        "CONSTANT Level\nVARIABLE x\nInit == x \\in Level\nNext == x > 0 /\\ x' = x - 1\nInv == x \\in Level";
+    let (code, text) = prove("interval", body, "CONSTANT Level = {0, 1, 2}");
+    assert!(code == 0 && text.contains("all sizes of `Level`") && text.contains("Level = 0 .. k"), "{text}");
+
+    let (code, text) = prove("gap", body, "CONSTANT Level = {0, 2}");
+    assert_eq!(code, 1, "{text}");
+}
+
+#[test]
+fn strings_generalize_unless_the_module_names_one() {
+    let body = |first: &str| {
+        format!("CONSTANT Node\nVARIABLE x\nInit == {first}\nNext == x' \\in Node\nInv == x \\in Node")
+    };
+    let (code, text) = prove("unnamed", &body("x \\in Node"), "CONSTANT Node = {\"a\", \"b\"}");
+    assert!(code == 0 && text.contains("all sizes of `Node`"), "{text}");
+
+    let (code, text) = prove("named", &body("x = \"a\""), "CONSTANT Node = {\"a\", \"b\"}");
+    assert!(code == 0 && !text.contains("all sizes"), "{text}");
+}
+
+#[test]
+fn a_condition_of_definedness_is_inferred_like_a_property() {
+    let body = "CONSTANTS Seat, Nobody\nVARIABLES on, speaker, turns\n\
+                Init == on = FALSE /\\ speaker = Nobody /\\ turns = [s \\in Seat |-> 0]\n\
+                Take == \\E s \\in Seat : on' = TRUE /\\ speaker' = s /\\ turns' = [turns EXCEPT ![s] = 1]\n\
+                Drop == on' = FALSE /\\ speaker' = Nobody /\\ turns' = turns\nNext == Take \\/ Drop\n\
+                Inv == on => turns[speaker] = 1";
+    let (code, text) = prove("defined", body, "CONSTANTS Seat = {a, b} Nobody = Nobody");
+    assert!(code == 0 && text.contains("all sizes of `Seat`"), "{text}");
+}

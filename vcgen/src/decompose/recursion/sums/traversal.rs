@@ -1,0 +1,195 @@
+//! The ways in which a recursion visits each element of a finite set once: it removes members from a set, counts up
+//! or down, or removes items from one end of a sequence.
+//!
+//! Sound: where the guard holds, the stop condition is false of each value of the parameter that has elements
+//! left, and true of the one that has none. Each call removes exactly the element that its item comes from.
+
+use lang::sort::Sort;
+use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, Quantifier};
+
+use crate::alpha::is_alpha_equivalent;
+use crate::expr;
+use crate::program::Program;
+use crate::rewrite::{Known, rewrite, rewrite_closed};
+
+/// How a recursion consumes one of its parameters. All expressions are in terms of the parameters.
+pub(super) struct Traversal {
+    /// The elements that are left.
+    pub(super) set: Expr,
+    /// The condition under which the recursion visits them, besides their finiteness.
+    pub(super) guard: Expr,
+    /// The term of the body that denotes the current item.
+    pub(super) current: Expr,
+    /// The value of the parameter at the end, if it is a number.
+    pub(super) last: Option<Expr>,
+    /// The sequence, if the elements are its indices. Otherwise they are the items themselves.
+    pub(super) sequence: Option<Expr>,
+}
+
+impl Traversal {
+    /// Matches a recursion that stops if `is_done`, and otherwise passes `next` for `param`.
+    pub(super) fn of(program: &Program, param: &Expr, is_done: &Expr, next: &Expr) -> Option<Self> {
+        match &param.sort {
+            Sort::Set(_) => Self::of_set(param, is_done, next),
+            Sort::Int => Self::of_counter(program, param, is_done, next),
+            Sort::Function(index, item) if **index == Sort::Int => {
+                Self::of_sequence(program, param, item, is_done, next)
+            }
+            _ => None,
+        }
+    }
+
+    /// The condition that the parameter stays in the domain of a recursive function, and the set that must be
+    /// finite for that function to be defined.
+    pub(super) fn stays_in(&self, param: &Expr, domain: &Expr) -> Option<(Expr, Option<Expr>)> {
+        let subset =
+            |part: &Expr, whole: &Expr| expr::formula(K::SubsetEq(part.clone(), whole.clone()), param.span);
+        match (&self.last, &domain.kind) {
+            (Some(last), _) => {
+                Some((expr::and([subset(&self.set, domain), expr::is_in(last, domain)], param.span), None))
+            }
+            (None, K::SequenceSet(_)) => Some((expr::is_in(param, domain), None)),
+            (None, K::Powerset(whole)) => Some((subset(param, whole), Some(whole.clone()))),
+            (None, K::SetFilter(Binder { local, domain: Some(subsets) }, condition)) => {
+                let (K::Powerset(whole), K::IsFinite(of)) = (&subsets.kind, &condition.kind) else {
+                    return None;
+                };
+                matches!(of.kind, K::Local(id) if id == *local).then(|| (subset(param, whole), None))
+            }
+            (None, _) => None,
+        }
+    }
+
+    fn of_set(set: &Expr, is_done: &Expr, next: &Expr) -> Option<Self> {
+        let K::Minus(whole, one) = &next.kind else { return None };
+        let K::SetEnum(taken) = &one.kind else { return None };
+        let [current] = taken.as_slice() else { return None };
+
+        let is_traversal =
+            is_alpha_equivalent(whole, set) && is_empty(is_done, set) && is_any_member(current, set);
+        is_traversal.then(|| Self {
+            set: set.clone(),
+            guard: expr::bool(true, set.span),
+            current: current.clone(),
+            last: None,
+            sequence: None,
+        })
+    }
+
+    fn of_counter(program: &Program, counter: &Expr, is_done: &Expr, next: &Expr) -> Option<Self> {
+        let is_next = |step| {
+            is_alpha_equivalent(
+                &rewrite_closed(program, next),
+                &rewrite_closed(program, &plus(counter, step)),
+            )
+        };
+        let step = [-1, 1].into_iter().find(|step| is_next(*step))?;
+
+        let is_counter = |side: &Expr| is_alpha_equivalent(side, counter);
+        let last = match &is_done.kind {
+            K::Equal(left, right) if is_counter(left) => right.clone(),
+            K::Equal(left, right) if is_counter(right) => left.clone(),
+            K::Compare(comparison, low, high) => {
+                let (ahead, bound) = if step < 0 { (low, high) } else { (high, low) };
+                let last = if *comparison == Comparison::Less { plus(bound, step) } else { bound.clone() };
+                is_counter(ahead).then_some(last)?
+            }
+            _ => return None,
+        };
+        if expr::any(&last, &mut { is_counter }) {
+            return None;
+        }
+
+        let (set, guard) = if step < 0 {
+            (range(&plus(&last, 1), counter), at_most(&last, counter))
+        } else {
+            (range(counter, &plus(&last, -1)), at_most(counter, &last))
+        };
+        Some(Self { set, guard, current: counter.clone(), last: Some(last), sequence: None })
+    }
+
+    fn of_sequence(
+        program: &Program,
+        sequence: &Expr,
+        item: &Sort,
+        is_done: &Expr,
+        next: &Expr,
+    ) -> Option<Self> {
+        let span = sequence.span;
+        let int = |kind| Expr::new(kind, Sort::Int, span);
+        let (one, length) = (int(K::Int(1)), int(K::Len(sequence.clone())));
+        let at = |index: &Expr| Expr::new(K::Index(sequence.clone(), index.clone()), item.clone(), span);
+        let guard = expr::formula(K::IsSequence(sequence.clone()), span);
+
+        let mut known = Known::default();
+        known.assume(&guard);
+        let is_same = |known: &Known, left: &Expr, right: &Expr| {
+            is_alpha_equivalent(&rewrite(program, known, left), &rewrite(program, known, right))
+        };
+        let empty = Expr::new(K::Sequence(Vec::new()), sequence.sort.clone(), span);
+        let zero = int(K::Int(0));
+        let tests = [expr::equal(sequence, &empty), expr::equal(&length, &zero), at_most(&length, &zero)];
+        if !tests.iter().any(|test| is_same(&known, test, is_done)) {
+            return None;
+        }
+
+        let has_items =
+            tests.iter().map(|test| rewrite(program, &known, &expr::not(test))).collect::<Vec<_>>();
+        has_items.iter().for_each(|fact| known.assume(fact));
+        let local = program.fresh("i", Sort::Int, span);
+        let rest = |index: &Expr| {
+            let binder = Binder { local, domain: Some(range(&one, &plus(&length, -1))) };
+            Expr::new(K::Function(binder, at(index)), sequence.sort.clone(), span)
+        };
+        let index = program.local_expr(local);
+        let ends = [(rest(&plus(&index, 1)), &one), (rest(&index), &length)];
+        let (_, end) = ends.into_iter().find(|(rest, _)| is_same(&known, rest, next))?;
+
+        Some(Self {
+            set: range(&one, &length),
+            guard,
+            current: at(end),
+            last: None,
+            sequence: Some(sequence.clone()),
+        })
+    }
+}
+
+/// `number + step`, written with a positive literal.
+pub(crate) fn plus(number: &Expr, step: i128) -> Expr {
+    let int = |kind| Expr::new(kind, Sort::Int, number.span);
+    let operation = if step < 0 { Arithmetic::Subtract } else { Arithmetic::Add };
+    int(K::Arithmetic(operation, number.clone(), int(K::Int(step.abs()))))
+}
+
+pub(crate) fn range(low: &Expr, high: &Expr) -> Expr {
+    Expr::new(K::Range(low.clone(), high.clone()), Sort::Set(Sort::Int.into()), high.span)
+}
+
+fn at_most(low: &Expr, high: &Expr) -> Expr {
+    expr::formula(K::Compare(Comparison::LessEqual, low.clone(), high.clone()), high.span)
+}
+
+/// Matches `S = {}` and its rewritten form `\A x \in S : FALSE`.
+fn is_empty(condition: &Expr, set: &Expr) -> bool {
+    let is_the_set = |e: &Expr| is_alpha_equivalent(e, set);
+    if let K::Quantifier(Quantifier::Forall, binders, body) = &condition.kind {
+        let over = |binder: &Binder| binder.domain.as_ref().is_some_and(is_the_set);
+        return expr::is_bool(body, false) && matches!(binders.as_slice(), [binder] if over(binder));
+    }
+    let K::Equal(left, right) = &condition.kind else { return false };
+    let is_none = |e: &Expr| matches!(&e.kind, K::SetEnum(items) if items.is_empty());
+    (is_the_set(left) && is_none(right)) || (is_none(left) && is_the_set(right))
+}
+
+/// Matches the choice of an arbitrary element: `CHOOSE x \in S : TRUE` or `CHOOSE x : x \in S`.
+fn is_any_member(taken: &Expr, set: &Expr) -> bool {
+    let K::Choose(binder, condition) = &taken.kind else { return false };
+    match (&binder.domain, &condition.kind) {
+        (Some(domain), K::Bool(true)) => is_alpha_equivalent(domain, set),
+        (None, K::In(element, of)) => {
+            is_alpha_equivalent(of, set) && matches!(element.kind, K::Local(id) if id == binder.local)
+        }
+        _ => false,
+    }
+}
