@@ -216,16 +216,23 @@ fn laws_of_counted_filters() {
 
 #[test]
 fn laws_of_sums_over_indices() {
-    let down = r"RECURSIVE Down(_, _)
-Down(f, k) == IF k = 0 THEN 0 ELSE Down(f, k - 1) + f[k]";
-    let claim = r"N \in Nat /\ B \in [0..N -> Int] => \A i \in 1..N : Down([B EXCEPT ![i] = @ + 1], N) = Down(B, N) + 1";
-    assert_twins_are_not_confirmed(down, &[[claim, "1..N", "0..N"], [claim, "-> Int", "-> A"]]);
+    let down = r"VARIABLES f, n
+RECURSIVE Down(_, _)
+Down(g, k) == IF k = 0 THEN 0 ELSE Down(g, k - 1) + g[k]
+ASSUME N \in Nat
+Spec(S) == f = [i \in 0..N |-> 0] /\ n = 0 /\ [][\E i \in S : f' = [f EXCEPT ![i] = @ + 1] /\ n' = n + 1]_<<f, n>>";
+    let claim = r"Spec(1..N) => [](f \in [0..N -> Int] /\ n \in Int /\ Down(f, N) = n)";
+    assert_twins_are_not_confirmed(down, &[[claim, "1..N", "0..N"]]);
 
     let total = r"INSTANCE Sequences
+VARIABLES s, n
 RECURSIVE Total(_)
-Total(s) == IF s = <<>> THEN 0 ELSE Head(s) + Total(Tail(s))";
-    let claim = r"N \in Int /\ B \in Seq(Int) => Total(Append(B, N)) = Total(B) + N";
-    assert_twins_are_not_confirmed(total, &[[claim, "Seq(Int)", "[Nat -> Int]"], [claim, "+ N", "- N"]]);
+Total(t) == IF t = <<>> THEN 0 ELSE Head(t) + Total(Tail(t))
+Put(k) == s' = Append(s, k) /\ n' = n + k
+Get(i) == Len(s) > 1 /\ s' = Tail(s) /\ n' = n - s[i]
+Spec(i) == s = <<>> /\ n = 0 /\ [][Get(i) \/ \E k \in Int : Put(k)]_<<s, n>>";
+    let claim = r"Spec(1) => [](s \in Seq(Int) /\ n \in Int /\ Total(s) = n)";
+    assert_twins_are_not_confirmed(total, &[[claim, "Spec(1)", "Spec(2)"]]);
 }
 
 #[test]

@@ -62,7 +62,10 @@ pub(crate) fn sum_laws(
     Some([
         statement(
             "sum",
-            [law(&[&first], first.is_number()), law(&[&first, &second], first.differs_little(&second))],
+            [
+                law(&[&first], first.is_number()),
+                law(&[&first, &second], and([first.differs_little(&second), first.is_shifted(&second)])),
+            ],
         ),
         statement(
             "order",
@@ -193,6 +196,22 @@ impl Sum {
         let has_third = and([differs(&a), differs(&b), not(&are_all)]);
         let witnesses = and([not(&equal(&a, &b)), or([has_equation, has_third])]);
         not(&forall(&[a.clone(), b.clone()], not(&witnesses)))
+    }
+
+    /// If another sum over a range has the same summands from the second on, the totals differ by the first.
+    fn is_shifted(&self, other: &Self) -> Term {
+        if self.set.op != Op::Set(SetOp::Range) {
+            return truth(true);
+        }
+        let ([low, high], next) =
+            ([0, 1].map(|at| &self.set.args[at]), |x: &Term| arithmetic("+", x, &int(1)));
+        let is_rest = and([
+            at_most(low, high),
+            same_number(low, &other.set.args[0]),
+            same_number(high, &next(&other.set.args[1])),
+            other.all(|x| equal(&other.summand(x), &self.summand(&next(x)))),
+        ]);
+        implies(&is_rest, same_number(&self.total(), &arithmetic("+", &self.summand(low), &other.total())))
     }
 
     /// Smaller weights give a smaller total.
