@@ -247,8 +247,10 @@ fn an_infinite_state_is_shown_symbolically() {
     assert_eq!(code, 3, "{text}");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     let obligations = report["modules"][0]["obligations"].as_array().expect("a list");
+    let of_typing =
+        obligations.iter().filter(|one| one["id"].as_str().is_some_and(|id| id.contains("Typing")));
     let counterexamples: Vec<_> =
-        obligations.iter().map(|one| &one["counterexample"]).filter(|one| !one.is_null()).collect();
+        of_typing.map(|one| &one["counterexample"]).filter(|one| !one.is_null()).collect();
     assert_eq!(counterexamples.len(), 1, "{text}");
     assert_eq!(counterexamples[0]["confirmed"], true);
     let states = &counterexamples[0]["itf"]["states"];

@@ -44,7 +44,7 @@ pub fn prepare(
     prepare_for(Purpose::ModelChecking, sources, root, library, config)
 }
 
-/// [`prepare`], for either reading of `CASE`.
+/// [`prepare`], for either purpose of a search.
 pub(crate) fn prepare_for(
     purpose: Purpose,
     sources: &mut SourceMap,

@@ -162,12 +162,13 @@ fn true_and_needed(module: &Module, model: &ConfiguredModel, candidates: Vec<Can
 
 /// A formula with the bodies of its definitions that have no parameters in place of their names.
 fn without_names(module: &Module, formula: &Expr) -> Expr {
-    match &formula.kind {
-        ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
-            without_names(module, &module.operators[*operator].body)
-        }
-        _ => expr::map_children(formula, &mut |child| without_names(module, child)),
+    if let ExprKind::Apply(operator, args, _) = &formula.kind
+        && args.is_empty()
+        && !module.operators[*operator].recursive
+    {
+        return without_names(module, &module.operators[*operator].body);
     }
+    expr::map_children(formula, &mut |child| without_names(module, child))
 }
 
 fn add_assumption(module: &mut Module, Candidate { constant, text, formula, .. }: Candidate) {

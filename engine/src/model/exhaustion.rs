@@ -3,8 +3,8 @@
 //! Sound: without parameters, the family has only the configured model, whatever its model values are. If the
 //! search has visited all its states and steps, with none hidden by a constraint, a view or a symmetry, each
 //! configured property holds of every behavior. The checker evaluates as TLA+ does, and fails on an undefined
-//! expression, with two exceptions that are excluded here: it picks one value for a `CHOOSE` or a `CASE` that has
-//! several, and one outcome of a random draw.
+//! expression, with exceptions that are excluded here: it picks one value for a `CHOOSE` or a `CASE` that has
+//! several, and one outcome of a random draw, and it follows TLC where an instance substitutes into `ENABLED`.
 
 use checker::{Choice, Model, Outcome, Settings, Task};
 use lang::resolve::Purpose;

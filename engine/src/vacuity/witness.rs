@@ -77,8 +77,8 @@ fn witness_theorem_checks(
         if open.is_empty() || is_over() {
             break;
         }
-        let sampled = samples.of_size(&steps, Size { members, highest: 2 }, &|| stop.is_set());
-        let Some(sample) = most_typical(sampled.all.iter().filter(|it| it.is_confirmed)) else { continue };
+        let found = samples.of_size(&steps, Size { members, highest: 2 }, &|| stop.is_set());
+        let Some(sample) = most_typical(found.all.iter().filter(|it| it.is_confirmed)) else { continue };
 
         let evaluator = Evaluator::new(module, &sample.instance, Bounds::Strict).until(&is_over);
         for state in sample.states.iter().take_while(|_| !is_over()) {

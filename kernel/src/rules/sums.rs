@@ -47,11 +47,13 @@ pub(crate) fn sum_laws(
             let ((set, body), whole) = (open_fresh(value), &domain.args[0]);
             let guard = and([unary(Op::IsFinite, whole), binary(Op::Subset, &set, whole)]);
             let variables = [params, std::slice::from_ref(&set)].concat();
-            Sum::recognize(&call.op, &apply(call, &set), &variables, &set, &body, guard)
+            Sum::recognize(&call.op, &apply(call, &set), &variables, &set, &body, &guard)
                 .filter(|it| it.set == set)
         }
         _ if is_function => None,
-        _ => params.iter().find_map(|param| Sum::recognize(&call.op, call, params, param, body, truth(true))),
+        _ => {
+            params.iter().find_map(|param| Sum::recognize(&call.op, call, params, param, body, &truth(true)))
+        }
     }?;
 
     let (first, second) = (sum.renamed(), sum.renamed());
@@ -90,7 +92,7 @@ impl Sum {
         variables: &[Term],
         param: &Term,
         body: &Term,
-        guard: Term,
+        guard: &Term,
     ) -> Option<Self> {
         let (Op::If, [condition, then, otherwise]) = (&body.op, &body.args[..]) else { return None };
         let is_recursive = |term: &Term| term.subterms().iter().any(|it| it.op == *operator);

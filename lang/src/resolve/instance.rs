@@ -18,6 +18,7 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
+use super::Purpose;
 use super::Resolver;
 use super::errors::ResolveError;
 use super::overrides::OverrideSite;
@@ -341,6 +342,12 @@ impl<'a> Resolver<'a> {
             let plain = fixed
                 && is_renaming(&declared, &substitution)
                 && !self.may_capture_variables(found, &substitution);
+            if !plain && self.purpose == Purpose::Exhaustion && self.mentions_enabled(found) {
+                let what =
+                    "a substitution into `ENABLED`, which TLC does not evaluate as TLA+ does,".to_owned();
+                self.errors.push(ResolveError::Unsupported { what, at: instance.module.span, help: None });
+            }
+
             let mut marks = Vec::new();
             if !plain && (self.is_model_checking() || self.mentions_enabled(found)) {
                 for variable in declared.iter().filter(|declared| declared.variable) {

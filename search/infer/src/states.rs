@@ -126,16 +126,16 @@ impl<'a> Explorer<'a> {
         let [first, second] =
             if module.constants.iter().any(|entry| entry.sort == Sort::Int) { [3, 2] } else { [2, 3] };
         for (entry, highest) in [(size, first), (size, second), (size + 1, 4), (2, 2), (1, 2)] {
-            let sampled =
+            let of_size =
                 samples.of_size(self.steps, Size { members: entry, highest }, &|| self.stop.is_set());
-            trouble = trouble.or_else(|| sampled.error.clone());
-            if sampled.all.is_empty() && picked.is_empty() && configured.is_some() {
+            trouble = trouble.or_else(|| of_size.error.clone());
+            if of_size.all.is_empty() && picked.is_empty() && configured.is_some() {
                 // The assumptions are hard to satisfy by enumeration.
                 break;
             }
 
-            let typical = most_typical(sampled.all.iter()).map(|it| &it.instance);
-            for instance in sampled.all.iter().map(|it| it.instance.clone()) {
+            let typical = most_typical(of_size.all.iter()).map(|it| &it.instance);
+            for instance in of_size.all.iter().map(|it| it.instance.clone()) {
                 let is_typical = typical == Some(&instance);
                 let is_natural = is_typical && (entry >= size || picked.is_empty());
                 let is_like = |known: &Instance| {

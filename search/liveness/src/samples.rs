@@ -51,13 +51,13 @@ pub(crate) fn plan<'m>(module: &'m Module, goal: &Goal) -> SpecPlan<'m> {
 pub(crate) fn reachable(
     module: &Module,
     goal: &Goal,
-    samples: &Samples,
+    store: &Samples,
     configured: Option<&Instance>,
     is_over: &dyn Fn() -> bool,
 ) -> Vec<World> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
     let small = SIZES.iter().filter_map(|(size, highest, n_states)| {
-        Some((sampler.pick_instance(samples, *size, *highest)?, *n_states))
+        Some((sampler.pick_instance(store, *size, *highest)?, *n_states))
     });
     let mut picked: Vec<(Instance, usize)> = Vec::new();
     for (instance, n_states) in small.chain(configured.map(|it| (it.clone(), CONFIGURED_STATES))) {
@@ -94,12 +94,12 @@ pub(crate) fn reachable(
 pub(crate) fn small_instances(
     module: &Module,
     goal: &Goal,
-    samples: &Samples,
+    store: &Samples,
     is_over: &dyn Fn() -> bool,
 ) -> Vec<Instance> {
     let sampler = Sampler { module, goal, plan: &plan(module, goal), is_over };
     let mut instances: Vec<Instance> =
-        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(samples, size, size)).collect();
+        [2, 3].into_iter().filter_map(|size| sampler.pick_instance(store, size, size)).collect();
     instances.dedup_by(|one, other| one.constants == other.constants);
     instances
 }
@@ -130,8 +130,8 @@ struct Sampler<'a> {
 
 impl Sampler<'_> {
     /// The most typical instance of a size in which the constant sets are finite and not empty.
-    fn pick_instance(&self, samples: &Samples, members: u32, highest: u32) -> Option<Instance> {
-        let sampled = samples.of_size(self.plan, Size { members, highest: highest.into() }, self.is_over);
+    fn pick_instance(&self, store: &Samples, members: u32, highest: u32) -> Option<Instance> {
+        let sampled = store.of_size(self.plan, Size { members, highest: highest.into() }, self.is_over);
         let usual = sampled.all.iter().filter(|it| it.instance.is_finite() && !it.instance.has_empty_set());
         most_typical(usual).map(|it| it.instance.clone())
     }

@@ -290,7 +290,7 @@ impl Conclusion {
                     Ok(()) => *self = safety,
                     // The liveness rules follow a violating behavior through any number of nested boxes.
                     Err(_) if !expr::mentions_next(program, inner) => {
-                        self.liveness.push((binders.to_vec(), formula))
+                        self.liveness.push((binders.to_vec(), formula));
                     }
                     Err(error) => return Err(error),
                 }

@@ -79,6 +79,9 @@ struct Clausified {
     recording: Option<(Box<Recording>, FreshSymbols)>,
 }
 
+/// The templates that were recorded, each with the identity of its hypothesis.
+type NewTemplates = Vec<(TemplateKey, Template)>;
+
 /// Turns labeled formulas into labeled conjunctions of clauses. Also returns the new templates to cache.
 /// Returns `None` if the clauses of a formula are too large.
 ///
@@ -87,7 +90,7 @@ pub(super) fn clausify(
     vc: &mut Vc,
     labelled: Vec<Labeled>,
     instance_tier: u8,
-) -> Option<(Vec<LabeledHypothesis>, Vec<(TemplateKey, Template)>)> {
+) -> Option<(Vec<LabeledHypothesis>, NewTemplates)> {
     let mut clausifier = Clausifier { vc, count: 0, n_copied: 0, named: Vec::new(), made: Vec::new() };
     let all: Vec<Clausified> =
         labelled.into_iter().map(|it| clausifier.clausify_formula(it)).collect::<Option<_>>()?;

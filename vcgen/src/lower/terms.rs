@@ -278,7 +278,8 @@ impl<'p> Lowering<'p> {
 
     pub(super) fn formula(&mut self, e: &Expr, polarity: Polarity) -> Term {
         use ExprKind as K;
-        if let Some(test) = self.size_test(e, polarity).or_else(|| self.majority(e)) {
+        let test = self.size_test(e, polarity).or_else(|| self.majority(e));
+        if let Some(test) = test.or_else(|| self.unanimity(e, polarity)) {
             return test;
         }
         match &e.kind {

@@ -101,8 +101,10 @@ impl Search<'_, '_> {
         idx: ObligationIdx,
         effort: SearchEffort,
     ) -> Option<Counterexample> {
-        let mut found = None;
-        self.with_refuter(&[id], self.settings.search.or(self.settings.learning), |refuter, searches| {
+        // The search for a liveness proof learns from them, and is never turned off.
+        let of_liveness = (!self.pool.progress[&id].approach.liveness.is_empty()).then(|| self.share(100));
+        let (time, mut found) = (self.settings.search.or(self.settings.learning).or(of_liveness), None);
+        self.with_refuter(&[id], time, |refuter, searches| {
             found = refuter.counterexample(searches, idx, effort);
         });
         found

@@ -125,9 +125,10 @@ fn obligations<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Obligation<'a>> {
             reason: reason_word(verdict),
             detail,
             means: match &attempt.finding {
-                // Schema 1 has no word for it. The theorem's method names it.
-                Finding::Proved { means: ClosingMethod::ModelCheck, .. } => None,
-                Finding::Proved { means, .. } => Some(print::means(*means)),
+                // Schema 1 has no word for a model check. The theorem's method names it.
+                Finding::Proved { means, .. } => {
+                    (*means != ClosingMethod::ModelCheck).then(|| print::means(*means))
+                }
                 Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => None,
             },
             needed: needed.contains(obligation_idx),

@@ -66,8 +66,8 @@ pub fn find_witnesses(program: &Program, formulas: &[Expr], is_stopped: &dyn Fn(
     let samples = Samples::default();
 
     for size in SIZES {
-        let sampled = samples.of_size(&steps, size, is_stopped);
-        if let Some(sample) = most_typical(sampled.all.iter().filter(|it| it.is_confirmed)) {
+        let found = samples.of_size(&steps, size, is_stopped);
+        if let Some(sample) = most_typical(found.all.iter().filter(|it| it.is_confirmed)) {
             mark_witnessed(
                 SearchTask::unchecked(&steps, &sample.instance),
                 formulas,

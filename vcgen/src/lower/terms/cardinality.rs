@@ -276,6 +276,37 @@ impl Lowering<'_> {
         })
     }
 
+    /// Lowers the test that a filter of `S` is as large as `S`, together with what it says of a finite `S`: that all
+    /// members pass. That form needs no diagram, which a filter with bound variables does not get.
+    pub(super) fn unanimity(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
+        let orders = match &formula.kind {
+            ExprKind::Equal(left, right) => [(left, right), (right, left)],
+            ExprKind::Compare(Comparison::LessEqual, low, high) => [(low, high); 2],
+            _ => return None,
+        };
+        let all_pass = |(of_whole, of_part): (&Expr, &Expr)| {
+            let (ExprKind::Cardinality(whole), ExprKind::Cardinality(part)) = (&of_whole.kind, &of_part.kind)
+            else {
+                return None;
+            };
+            let ExprKind::SetFilter(binder, test) = &part.kind else { return None };
+            let is_of_whole = binder.domain.as_ref().is_some_and(|domain| key(domain) == key(whole));
+            is_of_whole.then(|| (whole.clone(), expr::for_all(std::slice::from_ref(binder), test.clone())))
+        };
+        let (whole, all_pass) =
+            orders.into_iter().find_map(all_pass).filter(|_| polarity != Polarity::Both)?;
+
+        let [left, right] = [orders[0].0, orders[0].1].map(|side| self.one(side));
+        let test =
+            if let ExprKind::Equal(..) = formula.kind { equal(left, right) } else { at_most(&left, &right) };
+        let (is_finite, all_pass) = (self.finite(&whole), self.formula(&all_pass, polarity));
+        Some(if polarity == Polarity::Asserted {
+            Term::And(vec![test, implies(is_finite, all_pass)])
+        } else {
+            Term::Or(vec![test, all_pass])
+        })
+    }
+
     fn is_finite_set(&mut self, sort: &Sort, element: Term) -> Term {
         let name = format!("finite:{}", self.sort_name(sort));
         self.predicate(&name, std::slice::from_ref(sort), vec![element])

@@ -133,9 +133,8 @@ impl Traversal {
             return None;
         }
 
-        let has_items =
-            tests.iter().map(|test| rewrite(program, &known, &expr::not(test))).collect::<Vec<_>>();
-        has_items.iter().for_each(|fact| known.assume(fact));
+        let has_items = rewrite(program, &known, &expr::and(tests.iter().map(expr::not), span));
+        known.assume(&has_items);
         let local = program.fresh("i", Sort::Int, span);
         let rest = |index: &Expr| {
             let binder = Binder { local, domain: Some(range(&one, &plus(&length, -1))) };
