@@ -39,6 +39,8 @@ fn a_search_that_leaves_out_behaviors_is_no_proof() {
         ("choice", r"Step == CHOOSE n \in {3, 4} : TRUE", ""),
         ("arms", "Step == CASE 1 < 2 -> 3 [] 2 < 3 -> 4", ""),
         ("draw", "Step == RandomElement({3})", ""),
+        ("order", "INSTANCE SequencesExt\nStep == SetToSeq({3, 4})[1]", ""),
+        ("divisor", r"Step == (-6) \div (-2)", ""),
         ("parameter", "CONSTANT Step", "CONSTANT Step = 3"),
         ("constraint", "Step == 3\nAll == TRUE", "CONSTRAINT All"),
     ];
@@ -46,6 +48,18 @@ fn a_search_that_leaves_out_behaviors_is_no_proof() {
         let (_, text) = prove_without_inference(name, definitions, config);
         assert!(text.contains("holds in all") && !text.contains("1 model-check"), "{name}: {text}");
     }
+}
+
+#[test]
+fn a_search_does_not_fix_a_variable_that_the_subscript_lacks() {
+    let stem = folder("settled-subscript").join("M").display().to_string();
+    let module = "---- MODULE M ----\nVARIABLES x, y\n\
+                  Spec == x = 0 /\\ y = 0 /\\ [][x' = x /\\ y' = y]_x\nInv == y # 1000\n====\n";
+    fs::write(format!("{stem}.tla"), module).expect("a module");
+    fs::write(format!("{stem}.cfg"), "SPECIFICATION Spec\nINVARIANT Inv\n").expect("a configuration");
+
+    let (code, text) = run(&[&stem]);
+    assert!(code != 0 && text.contains("holds in"), "{text}");
 }
 
 #[test]
@@ -82,6 +96,14 @@ fn strings_generalize_unless_the_module_names_one() {
 
     let (code, text) = prove("named", &body("x = \"a\""), "CONSTANT Node = {\"a\", \"b\"}");
     assert!(code == 0 && !text.contains("all sizes"), "{text}");
+}
+
+#[test]
+fn strings_keep_their_values_if_the_proof_needs_them() {
+    let body = "CONSTANT Node\nVARIABLE seen\nInit == seen = {}\nNext == \\E n \\in Node : seen' = seen \\cup {n}\n\
+                Inv == seen \\subseteq Node /\\ Cardinality(seen) =< 2";
+    let (code, text) = prove("counted", body, "CONSTANT Node = {\"a\", \"b\"}");
+    assert!(code == 0 && text.contains("for this model"), "{text}");
 }
 
 #[test]

@@ -6,6 +6,7 @@
 //! adds, such as that a set is finite.
 
 mod cached_proof;
+mod free_names;
 mod strict;
 mod unbounded;
 
@@ -56,6 +57,8 @@ use strict::prove_strictly;
 const TIME_LIMIT_FACTOR: u32 = 4;
 /// The share of that time, in percent, that the proof without bounding overrides may take.
 const UNBOUNDED_PERCENT: u32 = 75;
+/// The share that the proof for any sets of names may take.
+const FREE_NAMES_PERCENT: u32 = 25;
 /// The share after which the kernel stops too, unless all theorems are proved.
 const WITH_KERNEL_PERCENT: u32 = 115;
 
@@ -345,7 +348,10 @@ pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Resu
 fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
     let (allowed, stopwatch) = (search * TIME_LIMIT_FACTOR, Stopwatch::start());
-    let run = check_model(front, solving);
+    let has_free_names = front.stored.as_ref().is_some_and(|it| it.has_free_names);
+    let widened = has_free_names.then(|| free_names::widened(&front, &front.diagnostics)).flatten();
+    let run = check_model(widened.unwrap_or(front), solving);
+    let earlier = run.front.diagnostics.clone();
 
     let share = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
     let mut unbounded = unbounded::prove(&run, selection, solving, share(UNBOUNDED_PERCENT))?;
@@ -359,12 +365,35 @@ fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -
         unbounded.filter(|it| unbounded::is_better(it, &bounded)).unwrap_or(bounded)
     };
 
+    let time_limit = share(100).min(allowed * FREE_NAMES_PERCENT / 100);
+    run = free_names::prove(&run, &earlier, selection, solving, time_limit)?.unwrap_or(run);
+    if let Some((proof, model)) = run.proof.as_mut().zip(run.front.model.as_ref()) {
+        proof.stored.is_unbounded = !model.family().dropped.is_empty();
+        proof.stored.has_free_names = model.family().has_free_names;
+    }
+
     // A proof that has succeeded is worth the time to confirm it.
     let is_limited = run.model.is_some() && exit(&run) != ExitStatus::Proved;
     if let Some(proof) = run.proof.as_mut().filter(|_| is_limited) {
         proof.time_left = Some(share(WITH_KERNEL_PERCENT));
     }
     Ok(run)
+}
+
+/// The module of `original` for another family, unless it then has errors. `earlier` are its diagnostics before any
+/// proof.
+fn front_for(original: &Front, model: ConfiguredModel, earlier: &[Diagnostic]) -> Option<Front> {
+    let Front { file, sources, ast, library, .. } = original;
+    let loaded = LoadedModule::from_parsed(sources.clone(), ast.clone(), library.clone(), Some(model));
+    let mut other = front(file, loaded, original.times, Until::Typed);
+    (other.extras, other.stored) = (original.extras, original.stored.clone());
+    if other.has_errors() {
+        return None;
+    }
+
+    // Loading is not repeated, and neither are its warnings.
+    other.add_diagnostics(earlier.iter().filter(|it| it.severity != Severity::Error).cloned());
+    Some(other)
 }
 
 /// Proves a module whose model has been checked. The proof of a TLC model gives up at the time limit.

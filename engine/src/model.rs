@@ -250,6 +250,15 @@ impl ConfiguredModel {
         Some(Self { family: Arc::new(self.family.without_bounds()?), ..self.clone() })
     }
 
+    /// The same model with a family that leaves its sets of names free, if it has any.
+    pub fn with_free_names(&self) -> Option<Self> {
+        Some(Self {
+            family: Arc::new(self.family.with_free_names()?),
+            strength: Strength::Basic,
+            ..self.clone()
+        })
+    }
+
     /// The same family for a module with different behaviors, to which the model check does not apply.
     #[must_use]
     pub fn for_mutant(&self) -> Self {

@@ -68,8 +68,8 @@ pub enum Purpose {
     /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is
     /// unrestricted, and the definitions of standard modules are marked as [`Def::builtin`].
     ModelChecking,
-    /// The same, without the readings in which TLC departs from TLA+: a `CASE` with several true guards is undefined,
-    /// and an instance whose substitution may reach an `ENABLED` is an error.
+    /// The same, without the readings in which TLC departs from TLA+: a `CASE` with several true guards and a negative
+    /// divisor are undefined, and an instance whose substitution may reach an `ENABLED` is an error.
     Exhaustion,
 }
 

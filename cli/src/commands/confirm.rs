@@ -59,13 +59,13 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
         result.as_ref().is_ok_and(|it| it.0.status() == ExitStatus::Proved)
     };
     let (mut result, mut dropped) = (confirm(loaded.model.as_ref()), Vec::new());
-    // The certificate does not say whether its proof was made with the bounding overrides.
-    if let Some(unbounded) =
-        loaded.model.as_ref().filter(|_| !is_confirmed(&result)).and_then(ConfiguredModel::without_bounds)
-    {
-        let other = confirm(Some(&unbounded));
-        if is_confirmed(&other) {
-            (result, dropped) = (other, unbounded.family().dropped.clone());
+    // The certificate does not say which family its proof was made for.
+    let unbounded = loaded.model.as_ref().and_then(ConfiguredModel::without_bounds);
+    let with_free_names = loaded.model.iter().chain(&unbounded).filter_map(ConfiguredModel::with_free_names);
+    for model in unbounded.iter().cloned().chain(with_free_names) {
+        let other = (!is_confirmed(&result)).then(|| confirm(Some(&model)));
+        if let Some(other) = other.filter(is_confirmed) {
+            (result, dropped) = (other, model.family().dropped.clone());
         }
     }
     let (confirmation, untested) = result?;

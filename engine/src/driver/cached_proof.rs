@@ -26,8 +26,8 @@ fn place<'a>(front: &Front, selection: &Selection, solving: &Solving<'a>) -> Opt
 
     let files: Vec<&str> = front.sources.files.iter().map(|file| file.name.as_str()).collect();
     let path = std::path::absolute(&front.file).ok()?;
-    let dropped = front.model.as_ref().map(|model| &model.family().dropped);
-    let identity = format!("proof {:?}", (path, &front.ast.name.text, files, dropped, solving.is_strict));
+    let family = front.model.as_ref().map(|model| (&model.family().dropped, model.family().has_free_names));
+    let identity = format!("proof {:?}", (path, &front.ast.name.text, files, family, solving.is_strict));
     Some((cache, blake3::hash(identity.as_bytes()).to_hex().to_string()))
 }
 

@@ -9,12 +9,10 @@
 use std::time::Duration;
 
 use anyhow::Result;
-use lang::diag::Severity;
 
-use super::{Front, Run, Until, check_model, exit, prove_checked};
+use super::{Run, check_model, exit, front_for, prove_checked};
 use crate::attempt::Solving;
 use crate::exit::ExitStatus;
-use crate::load::LoadedModule;
 use crate::model::{CheckEnd, ConfiguredModel};
 use crate::select::Selection;
 use crate::verdict::TheoremStatus;
@@ -41,20 +39,11 @@ pub(super) fn prove(
     let model =
         front.model.as_ref().filter(|_| is_complete && solving.may_redecompose && !selection.is_sharded());
     let model = model.filter(|_| front.stored.as_ref().is_none_or(|it| it.is_empty() || it.is_unbounded));
-    let Some(model) = model.and_then(ConfiguredModel::without_bounds) else { return Ok(None) };
-    let Front { file, sources, ast, library, .. } = front;
-    let loaded = LoadedModule::from_parsed(sources.clone(), ast.clone(), library.clone(), Some(model));
-    let mut unbounded = super::front(file, loaded, front.times, Until::Typed);
-    (unbounded.extras, unbounded.stored) = (front.extras, front.stored.clone());
-    if unbounded.has_errors() {
-        return Ok(None);
-    }
+    let unbounded = model
+        .and_then(ConfiguredModel::without_bounds)
+        .and_then(|model| front_for(front, model, &front.diagnostics));
+    let Some(unbounded) = unbounded else { return Ok(None) };
 
-    // Loading is not repeated, and neither are its warnings.
-    let warnings = front.diagnostics.iter().filter(|it| it.severity != Severity::Error);
-    unbounded.add_diagnostics(warnings.cloned());
     tracing::info!("task: unbounded sets");
-    let mut run = prove_checked(check_model(unbounded, solving), selection, solving, time_limit)?;
-    run.proof.iter_mut().for_each(|proof| proof.stored.is_unbounded = true);
-    Ok(Some(run))
+    prove_checked(check_model(unbounded, solving), selection, solving, time_limit).map(Some)
 }

@@ -48,7 +48,7 @@ pub enum Strength {
     Relations,
     /// Larger lower bounds, and the coincidences between numbers and sets that counterexamples need.
     Bounds,
-    /// The configured values of numbers that determine no domain, and of sets of strings.
+    /// The configured values of numbers that determine no domain.
     Values,
     /// Upper bounds on sizes, and other conditions under which a report only says "proved if".
     Conditions,
@@ -381,9 +381,6 @@ impl CandidateGenerator<'_> {
             let differ = not(&equal(&first.1, &second.1));
             let formula = expr::quantifier(Quantifier::Exists, vec![first.0, second.0], differ);
             self.propose(Strength::Bounds, constant, formula);
-        }
-        if let Some(listed) = self.enclosing_set(items.iter(), element).filter(|_| is_of_strings) {
-            self.propose(Strength::Values, constant, equal(set, &listed));
         }
     }
 

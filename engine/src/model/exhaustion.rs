@@ -4,15 +4,25 @@
 //! search has visited all its states and steps, with none hidden by a constraint, a view or a symmetry, each
 //! configured property holds of every behavior. The checker evaluates as TLA+ does, and fails on an undefined
 //! expression, with exceptions that are excluded here: it picks one value for a `CHOOSE` or a `CASE` that has
-//! several, and one outcome of a random draw, and it follows TLC where an instance substitutes into `ENABLED`.
+//! several, also inside standard operators, and it follows TLC where an instance substitutes into `ENABLED`.
+
+use std::collections::BTreeSet;
 
 use checker::{Choice, Model, Outcome, Settings, Task};
+use lang::config::Config;
 use lang::resolve::Purpose;
+use lang::resolved::{Expr, ExprKind, Module};
+use lang::typed::VariableId;
 
 use super::assertions::find_builtin;
 use super::{CheckEnd, ConfiguredModel, backend};
 use crate::attempt::Solving;
 use crate::model_check::{self, Prepared};
+
+/// The standard modules and operators whose values TLA+ determines. The checker's versions of others may hide a random
+/// draw or an ambiguous choice, such as the order of `SetToSeq`.
+const DETERMINED: [&str; 8] =
+    ["Naturals!", "Integers!", "Sequences!", "FiniteSets!", "TLC!:>", "TLC!@@", "TLC!Assert", "TLC!Print"];
 
 impl ConfiguredModel {
     /// Whether a complete search shows that the configured property with this name is a theorem.
@@ -37,8 +47,8 @@ impl ConfiguredModel {
     /// Repeats a complete model check, such that an ambiguous `CHOOSE` or `CASE` is an error.
     fn is_exhausted(&self, solving: &Solving<'_>) -> bool {
         let (spec, config) = (&self.shared.spec, &self.configuration().config);
-        let is_random = |name: &str| name == "TLC!RandomElement" || name.starts_with("Randomization!");
-        if self.check(solving).end != CheckEnd::Complete || find_builtin(spec, config, is_random).is_some() {
+        let may_choose = |name: &str| !DETERMINED.iter().any(|prefix| name.starts_with(prefix));
+        if self.check(solving).end != CheckEnd::Complete || find_builtin(spec, config, may_choose).is_some() {
             return false;
         }
 
@@ -50,10 +60,50 @@ impl ConfiguredModel {
             config,
         );
         let Ok(Prepared { mut module, settings }) = prepared else { return false };
+        if !has_complete_subscripts(&module, config) {
+            return false;
+        }
+
         let settings = Settings { choice: Choice::Unique, ..settings };
         let Ok(task) = Task::configured(&mut module, config, &settings) else { return false };
 
         let report = backend::explore(&Model::new(module, task, &settings), 1, solving.stop);
         matches!(report.outcome, Outcome::Complete) && report.n_states > 0
     }
+}
+
+/// Whether each `[A]_v` of the specification lists all variables in `v`. Otherwise it allows steps that change the
+/// others at will, which the checker does not take.
+fn has_complete_subscripts(module: &Module, config: &Config) -> bool {
+    let name = config.specification.as_ref().map_or("Spec", |name| &name.text);
+    let specification =
+        module.names.get(name).filter(|_| config.specification.is_some() || config.next.is_none());
+
+    let (mut pending, mut seen) = (Vec::from_iter(specification), BTreeSet::new());
+    while let Some(expr) = pending.pop() {
+        if let ExprKind::ActionBox(_, subscript) = &expr.kind
+            && listed_variables(module, subscript).len() < module.variables.len()
+        {
+            return false;
+        }
+        if let ExprKind::Apply(id, ..) = expr.kind {
+            pending.extend(seen.insert(id).then_some(&module.defs[id].body));
+        }
+        expr.kind.for_each_child(|child| pending.push(child));
+    }
+    true
+}
+
+/// The variables that are components of a tuple, at any depth.
+fn listed_variables(module: &Module, subscript: &Expr) -> BTreeSet<VariableId> {
+    if let ExprKind::Apply(id, args, _) = &subscript.kind
+        && args.is_empty()
+        && !module.defs[*id].recursive
+    {
+        return listed_variables(module, &module.defs[*id].body);
+    }
+    if let ExprKind::Tuple(items) = &subscript.kind {
+        return items.iter().flat_map(|item| listed_variables(module, item)).collect();
+    }
+    if let ExprKind::Variable(id, _) = subscript.kind { [id].into() } else { BTreeSet::new() }
 }

@@ -31,6 +31,10 @@ pub struct Family {
     bounds: Vec<Binding>,
     /// The bounding overrides that do not apply, as the configuration writes them.
     pub dropped: Vec<String>,
+    /// The kept bindings of constants to sets of strings that the module never names, with these sets.
+    names: Vec<(Binding, Value)>,
+    /// Whether such sets are generalized.
+    pub(crate) has_free_names: bool,
 }
 
 impl Family {
@@ -53,19 +57,16 @@ impl Family {
                 family.overridden.insert(unqualified(name).to_owned());
             }
             match value {
-                Some(value)
-                    if is_constant
-                        && (has_model_value(&value)
-                            || has_number(&value)
-                            || is_set_of_names(&value, &named)) =>
-                {
+                Some(value) if is_constant && (has_model_value(&value) || has_number(&value)) => {
                     family.values.insert(name.clone(), value);
                 }
                 Some(value) if has_model_value(&value) && is_defined(&module, name) => {
                     family.values.insert(name.clone(), value);
                     family.bindings.push(Binding { to: Replacement::Constant, ..binding.clone() });
                 }
-                Some(_) | None => {
+                value => {
+                    let names = value.filter(|value| is_constant && is_set_of_names(value, &named));
+                    family.names.extend(names.map(|value| (binding.clone(), value)));
                     family.kept.extend(binding_text(binding));
                     family.bindings.push(binding.clone());
                     let is_bound = !is_declared(name) && replaces_infinite_set(&module, binding);
@@ -100,6 +101,17 @@ impl Family {
         }
         family.kept.retain(|text| !family.dropped.contains(text));
         (!self.bounds.is_empty()).then_some(family)
+    }
+
+    /// The family in which the sets of names are generalized like sets of model values, if there are any.
+    pub(super) fn with_free_names(&self) -> Option<Self> {
+        let mut family = Self { has_free_names: true, ..self.clone() };
+        for (freed, value) in std::mem::take(&mut family.names) {
+            family.bindings.retain(|binding| *binding != freed);
+            family.kept.retain(|text| Some(text) != binding_text(&freed).as_ref());
+            family.values.insert(freed.name.text, value);
+        }
+        (!self.names.is_empty()).then_some(family)
     }
 
     /// Whether the configuration gives some generalized constant a value.

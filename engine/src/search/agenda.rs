@@ -339,7 +339,7 @@ impl Search<'_, '_> {
 
     /// Proves a configured property by the model check, if that has covered everything that the theorem states.
     pub(super) fn prove_by_model_check(&mut self, goal: GoalId) -> Result<()> {
-        // The checker takes a variable that the subscript of the specification lacks to be unchanged.
+        // A theorem that the prover rejects may not mean what the checker has checked.
         let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
         let (name, stop) = (self.pool.name(goal), self.stop.clone());
         let is_settled = self.settings.may_redecompose

@@ -37,6 +37,9 @@ pub struct StoredProof {
     /// Whether it is about the model without its bounding overrides.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_unbounded: bool,
+    /// Whether it is about any sets of names, rather than the configured ones.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_free_names: bool,
     /// Whether the sources have changed since it was found. Its strong assumptions may then be unnecessary.
     #[serde(skip)]
     pub is_outdated: bool,

@@ -10,11 +10,11 @@ use super::extract::MAX_TERMS;
 use super::modules::Primitive;
 use super::prime::{error, unsupported};
 use super::scope::Meaning;
-use super::{Resolver, name};
+use super::{Purpose, Resolver, name};
 use crate::ast;
 use crate::resolved::{Expr, ExprKind, Level, Name};
 use crate::source::Span;
-use crate::typed::{BuiltinSet, Quantifier, Time};
+use crate::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
 
 /// Subexpressions nested deeper than this become definitions, so that no later pass overflows the stack.
 pub(super) const MAX_DEPTH: usize = 250;
@@ -464,6 +464,17 @@ impl<'a> Resolver<'a> {
         let mut args = args.into_iter();
         let kind = match (primitive, args.next(), args.next()) {
             (Primitive::Set(set), _, _) => ExprKind::Builtin(set),
+            (Primitive::Arithmetic(op @ Arithmetic::Divide), Some(a), Some(b))
+                if self.purpose == Purpose::Exhaustion =>
+            {
+                let zero = self.make(ExprKind::Int(0), span);
+                let is_positive = self.make(ExprKind::Compare(Comparison::Less, zero, b.clone()), span);
+                ExprKind::If(
+                    is_positive,
+                    self.make(ExprKind::Arithmetic(op, a, b), span),
+                    self.unspecified(span),
+                )
+            }
             (Primitive::Arithmetic(op), Some(a), Some(b)) => ExprKind::Arithmetic(op, a, b),
             (Primitive::Compare(op), Some(a), Some(b)) => ExprKind::Compare(op, a, b),
             (Primitive::Swapped(op), Some(a), Some(b)) => ExprKind::Compare(op, b, a),

@@ -18,12 +18,11 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::Purpose;
-use super::Resolver;
 use super::errors::ResolveError;
 use super::overrides::OverrideSite;
 use super::prime::{free_locals, meaning_of, unsupported};
 use super::scope::{Entry, Instance, Meaning, NestedModule, ResolutionRole};
+use super::{Purpose, Resolver};
 use crate::ast;
 use crate::ids::Id;
 use crate::near::near;

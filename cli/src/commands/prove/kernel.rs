@@ -170,9 +170,9 @@ fn confirmed_entry(run: &Run) -> String {
     let proved: Vec<&str> =
         theorems.filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(it, _)| &*it.name).collect();
     let assumed: Vec<_> = decomposition.flat_map(|it| &it.program.module.implicit_assumptions).collect();
-    let dropped = run.model.as_ref().map(|model| &model.dropped);
+    let family = run.front.model.as_ref().map(|model| (&model.family().dropped, &model.family().kept));
 
-    let claims = format!("{:?}", (hash_sources(&run.front.sources), proved, assumed, dropped));
+    let claims = format!("{:?}", (hash_sources(&run.front.sources), proved, assumed, family));
     format!("confirmed {} {STAGES} {claims}", cache_entry(run))
 }
 
