@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::Result;
+use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::samples::Size;
 use eval::specification::SafetySpec;
@@ -21,6 +22,9 @@ use crate::search::solve::AttemptOptions;
 
 /// The sizes of the instances in whose states a formula is evaluated.
 const SIZES: [Size; 2] = [Size { members: 3, highest: 3 }, Size { members: 2, highest: 2 }];
+
+/// The work on one formula in the instances of one size, in percent of `--search`.
+const EVALUATION_PERCENT: u32 = 1;
 
 impl Search<'_, '_> {
     /// The conditions of the well-definedness obligations that a derivation does not prove cheaply, if it has
@@ -49,8 +53,8 @@ impl Search<'_, '_> {
         self.assumptions.restricted(self.pool.decomposition.program.module_with_locals(), &assumptions)
     }
 
-    /// For each formula, whether it is true in all sampled states of a goal's specification, or `None` if it cannot
-    /// be evaluated in some.
+    /// For each formula, whether it is true in the sampled states of a goal's specification, as far as the budget
+    /// reaches, or `None` if it cannot be evaluated in some.
     pub(super) fn truths_in_samples(&mut self, goal: GoalId, formulas: &[Expr]) -> Vec<Option<bool>> {
         let mut truths = vec![Some(true); formulas.len()];
         let subject = self.pool.subjects(goal).into_iter().next();
@@ -61,14 +65,16 @@ impl Search<'_, '_> {
         let (module, is_stopped) = (self.module_for_conditions(goal), || self.stop.is_set());
         let steps = SpecPlan::new(&module, &SafetySpec { init: subject.init, next: subject.next });
         for size in SIZES {
-            for sample in &self.front.samples.of_size(&steps, size, &is_stopped).all {
-                let evaluator = Evaluator::new(&module, &sample.instance, Bounds::Bounded).until(&is_stopped);
-                for (formula, truth) in formulas.iter().zip(&mut truths).filter(|(_, it)| **it == Some(true))
-                {
+            let sampled = self.front.samples.of_size(&steps, size, &is_stopped);
+            for (formula, truth) in formulas.iter().zip(&mut truths).filter(|(_, it)| **it == Some(true)) {
+                let budget = Budget::new(self.share(EVALUATION_PERCENT));
+                for sample in &sampled.all {
+                    let evaluator =
+                        Evaluator::new(&module, &sample.instance, Bounds::Bounded).until(&is_stopped);
+                    let states = sample.states.iter().take_while(|_| !budget.is_exhausted() && !is_stopped());
                     let value =
                         |state| evaluator.formula(formula, Moment { now: Some(state), next: None }).ok();
-                    *truth =
-                        sample.states.iter().map(value).find(|it| *it != Some(true)).unwrap_or(Some(true));
+                    *truth = states.map(value).find(|it| *it != Some(true)).unwrap_or(*truth);
                 }
             }
         }
@@ -80,6 +86,10 @@ impl Search<'_, '_> {
     pub(in crate::search) fn correct_remedies(&mut self, goal: GoalId, id: DerivationId) {
         let failed: BTreeSet<ObligationIdx> = self.failed_obligations(id).into_iter().collect();
         for idx in failed {
+            if self.stop.is_set() {
+                break;
+            }
+
             let undefined = self.pool.decomposition.tree.obligations[idx].undefined.as_ref();
             let Some(Remedy::Invariant(suggested)) = undefined.and_then(|it| it.remedy.clone()) else {
                 continue;

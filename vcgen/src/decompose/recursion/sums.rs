@@ -160,7 +160,9 @@ impl Definition<'_> {
         }
 
         let (stays, superset) = match self.argument {
-            Some(binder) => traversal.stays_in(&traversed, &unfold_all(program, binder.domain.as_ref()?))?,
+            Some(binder) => {
+                traversal.stays_in(program, &traversed, &unfold_all(program, binder.domain.as_ref()?))?
+            }
             None => (expr::bool(true, span), None),
         };
         let mut item = program.local_expr(element);

@@ -40,13 +40,25 @@ impl Traversal {
     }
 
     /// The condition that the parameter stays in the domain of a recursive function, and the set that must be
-    /// finite for that function to be defined.
-    pub(super) fn stays_in(&self, param: &Expr, domain: &Expr) -> Option<(Expr, Option<Expr>)> {
+    /// finite for that function to be defined. It is defined only if the recursion ends for its whole domain.
+    pub(super) fn stays_in(
+        &self,
+        program: &Program,
+        param: &Expr,
+        domain: &Expr,
+    ) -> Option<(Expr, Option<Expr>)> {
         let subset =
             |part: &Expr, whole: &Expr| expr::formula(K::SubsetEq(part.clone(), whole.clone()), param.span);
         match (&self.last, &domain.kind) {
             (Some(last), _) => {
-                Some((expr::and([subset(&self.set, domain), expr::is_in(last, domain)], param.span), None))
+                let K::Local(counter) = param.kind else { return None };
+                let ends = expr::and(
+                    [self.guard.clone(), subset(&self.set, domain), expr::is_in(last, domain)],
+                    param.span,
+                );
+                let any = Binder { local: program.fresh_like(counter), domain: Some(domain.clone()) };
+                let ends = expr::substitute_one(program, &ends, counter, &program.local_expr(any.local));
+                Some((expr::and([expr::is_in(param, domain), expr::for_all(&[any], ends)], param.span), None))
             }
             (None, K::SequenceSet(_)) => Some((expr::is_in(param, domain), None)),
             (None, K::Powerset(whole)) => Some((subset(param, whole), Some(whole.clone()))),
