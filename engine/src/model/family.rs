@@ -65,8 +65,8 @@ impl Family {
                     family.bindings.push(Binding { to: Replacement::Constant, ..binding.clone() });
                 }
                 value => {
-                    let names = value.filter(|value| is_constant && is_set_of_names(value, &named));
-                    family.names.extend(names.map(|value| (binding.clone(), value)));
+                    let set = value.filter(|value| is_constant && is_set_of_names(value, &named));
+                    family.names.extend(set.map(|value| (binding.clone(), value)));
                     family.kept.extend(binding_text(binding));
                     family.bindings.push(binding.clone());
                     let is_bound = !is_declared(name) && replaces_infinite_set(&module, binding);
