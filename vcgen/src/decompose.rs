@@ -62,7 +62,7 @@ pub(crate) use property::{AbstractAction, Property, classify_theorem, is_tempora
 pub use recheck::{NEXT_VALUE_LABEL_PREFIX, rewrite_step_obligation};
 pub(crate) use recursion::descent::{self, Descent};
 pub(crate) use recursion::selections::Selection;
-pub(crate) use recursion::sums::{Sum, SumDefinition, call_parts, recognize_primed_sum, traversal};
+pub(crate) use recursion::sums::{Sum, SumDefinition, call_parts, recognize_primed_sum};
 pub(crate) use specification::Specification;
 pub use structured_proof::{BY_STEPS, may_follow_steps};
 pub use subject::{SpecPosition, Subject};

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId};
+use lang::typed::{Arithmetic, Binder, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId};
 
 use crate::program::Program;
 
@@ -90,6 +90,18 @@ pub fn equal(left: &Expr, right: &Expr) -> Expr {
 /// Membership.
 pub fn is_in(element: &Expr, set: &Expr) -> Expr {
     formula(ExprKind::In(element.clone(), set.clone()), element.span)
+}
+
+/// `number + step`, written with a positive literal.
+pub(crate) fn plus(number: &Expr, step: i128) -> Expr {
+    let int = |kind| Expr::new(kind, Sort::Int, number.span);
+    let operation = if step < 0 { Arithmetic::Subtract } else { Arithmetic::Add };
+    int(ExprKind::Arithmetic(operation, number.clone(), int(ExprKind::Int(step.abs()))))
+}
+
+/// `low..high`.
+pub(crate) fn range(low: &Expr, high: &Expr) -> Expr {
+    Expr::new(ExprKind::Range(low.clone(), high.clone()), Sort::Set(Sort::Int.into()), high.span)
 }
 
 /// `DOMAIN f`, if it is a function.

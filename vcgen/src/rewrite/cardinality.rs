@@ -146,7 +146,7 @@ impl Rewriter<'_> {
         let K::Range(low, high) = &domain.kind else { return None };
         let shifted =
             without_increments(body, binder.local).filter(|_| expr::mentions_free(body, binder.local))?;
-        let longer = K::Range(low.clone(), offset(high, Arithmetic::Add));
+        let longer = K::Range(low.clone(), expr::plus(high, 1));
         let same = |kind| Expr::new(kind, domain.sort.clone(), domain.span);
         let whole = same(K::SetFilter(Binder { local: binder.local, domain: Some(same(longer)) }, shifted));
         let whole = self.rewrite(&whole);
@@ -326,7 +326,7 @@ impl Rewriter<'_> {
         }
         let rest = match &domain.kind {
             K::Range(low, high) if is_alpha_equivalent(high, &value) => {
-                let before = self.rewrite(&offset(high, Arithmetic::Subtract));
+                let before = self.rewrite(&expr::plus(high, -1));
                 Expr::new(K::Range(low.clone(), before), domain.sort.clone(), domain.span)
             }
             _ => domain.clone(),
@@ -407,12 +407,6 @@ fn compared_value(formula: &Expr, local: LocalId) -> Option<Expr> {
         found
     }
     search(formula, local, &mut Vec::new())
-}
-
-/// `e + 1` or `e - 1`.
-fn offset(e: &Expr, op: Arithmetic) -> Expr {
-    let int = |kind| Expr::new(kind, Sort::Int, e.span);
-    int(ExprKind::Arithmetic(op, e.clone(), int(ExprKind::Int(1))))
 }
 
 /// Replaces `local + 1` by `local`, if that variable occurs only in this form.

@@ -4,14 +4,14 @@
 //! to the result of its call or to an accumulator. Addition is commutative and associative, so the order of the
 //! traversal does not matter.
 
-pub(crate) mod traversal;
+mod traversal;
 
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use self::traversal::{Traversal, range};
+use self::traversal::Traversal;
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
@@ -328,7 +328,7 @@ fn without_clamp(set: Expr) -> Expr {
         && matches!((&least.kind, &none.kind), (ExprKind::Int(0), ExprKind::Int(0)))
         && is_alpha_equivalent(tested, length)
     {
-        return range(low, length);
+        return expr::range(low, length);
     }
     set
 }

@@ -5,10 +5,10 @@
 //! left, and true of the one that has none. Each call removes exactly the element that its item comes from.
 
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, Quantifier};
+use lang::typed::{Binder, Comparison, Expr, ExprKind as K, Quantifier};
 
 use crate::alpha::is_alpha_equivalent;
-use crate::expr;
+use crate::expr::{self, plus, range};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
 
@@ -164,17 +164,6 @@ impl Traversal {
             sequence: Some(sequence.clone()),
         })
     }
-}
-
-/// `number + step`, written with a positive literal.
-pub(crate) fn plus(number: &Expr, step: i128) -> Expr {
-    let int = |kind| Expr::new(kind, Sort::Int, number.span);
-    let operation = if step < 0 { Arithmetic::Subtract } else { Arithmetic::Add };
-    int(K::Arithmetic(operation, number.clone(), int(K::Int(step.abs()))))
-}
-
-pub(crate) fn range(low: &Expr, high: &Expr) -> Expr {
-    Expr::new(K::Range(low.clone(), high.clone()), Sort::Set(Sort::Int.into()), high.span)
 }
 
 fn at_most(low: &Expr, high: &Expr) -> Expr {

@@ -9,8 +9,7 @@ use lang::typed::{Arithmetic, Expr, ExprKind as K};
 
 use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::decompose::Sum;
-use crate::decompose::traversal::{plus, range};
-use crate::expr;
+use crate::expr::{self, plus, range};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 

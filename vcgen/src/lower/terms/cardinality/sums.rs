@@ -131,8 +131,8 @@ impl Lowering<'_> {
             }
         }
 
-        let is_own = self.measured.sums.defined != Some(operator);
-        let Some(recursion) = program.recursion(operator).filter(|_| is_own) else { return };
+        let is_being_defined = self.measured.sums.defined == Some(operator);
+        let Some(recursion) = program.recursion(operator).filter(|_| !is_being_defined) else { return };
         let definition = if is_length {
             recursion.selection.as_ref().map(|it| &it.length)
         } else {
