@@ -63,6 +63,36 @@ fn a_search_does_not_fix_a_variable_that_the_subscript_lacks() {
 }
 
 #[test]
+fn a_search_proves_liveness_only_if_a_fair_behavior_exists() {
+    let prove = |name: &str, starts: &str, fairness: &str, target: u32| {
+        let stem = folder(&format!("settled-{name}")).join("M").display().to_string();
+        let module = format!(
+            "---- MODULE M ----\nEXTENDS Integers\nVARIABLE x\nOther == x = 1 /\\ x' = 7\n\
+             Next == x # 1 /\\ x' = IF x % 2 = 0 THEN x \\div 2 ELSE 3 * x + 1\n\
+             Spec == x \\in {starts} /\\ [][Next]_x /\\ {fairness}\nLive == <>(x = {target})\n====\n"
+        );
+        fs::write(format!("{stem}.tla"), module).expect("a module");
+        let config = "SPECIFICATION Spec\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n";
+        fs::write(format!("{stem}.cfg"), config).expect("a configuration");
+        run(&[&stem, "--no-kernel"])
+    };
+
+    let (code, text) = prove("fair", "{27}", "WF_x(Next)", 1);
+    assert!(code == 0 && text.contains("1 model-check"), "{text}");
+
+    for (name, condition) in [("missing-action", "WF_x(Other)"), ("unreachable", "[]<>(x = 9)")] {
+        let (code, text) = prove(name, "{27}", &format!("WF_x(Next) /\\ {condition}"), 11111);
+        assert!(
+            code != 0 && text.contains("holds in all") && !text.contains("1 model-check"),
+            "{name}: {text}"
+        );
+    }
+
+    let (_, text) = prove("partly-fair", "{0, 27}", "WF_x(Next) /\\ WF_x(Other)", 0);
+    assert!(text.contains("1 model-check") && text.contains("may hold only vacuously"), "{text}");
+}
+
+#[test]
 fn a_bound_that_excludes_a_violation_is_named_but_not_assumed() {
     let sentinel = "CONSTANT Top\nVARIABLES value, valid\nNone == 500\nInit == value = None /\\ valid = FALSE\n\
                     Next == value' \\in 0..Top /\\ valid' = TRUE\nInv == valid => value # None";

@@ -9,7 +9,7 @@ use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{Expr, ExprKind, Level};
 use lang::source::Span;
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
 
 use super::backend::{SHORT_DIVISOR, explore};
 use super::{ParsedSpec, instances, theorems};
@@ -34,10 +34,16 @@ pub(crate) fn mark_vacuous(
     let mut of_configuration = None;
     let Decomposition { program, tree, .. } = decomposition;
     for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems) {
-        let is_proved = verdict.status == TheoremStatus::Proved;
-        let Some(goal) = tree.liveness.iter().find(|goal| is_proved && goal.id.0 == plan.fact) else {
+        // A proof by the model check has no liveness goal, but it relies on fairness too.
+        let goal = tree.liveness.iter().find(|goal| goal.id.0 == plan.fact);
+        let is_checked_property = plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK)
+            && front.model.as_ref().is_some_and(|model| {
+                model.configuration().config.properties.iter().any(|it| it.text == plan.name)
+            });
+        if verdict.status != TheoremStatus::Proved || (goal.is_none() && !is_checked_property) {
             continue;
-        };
+        }
+
         let fact = &program.module.facts[plan.fact];
         let find = |spec: &ParsedSpec, base: &Config| {
             let (spec, config) = theorems::model_of(spec, base, fact)?;
@@ -49,12 +55,12 @@ pub(crate) fn mark_vacuous(
                 .get_or_insert_with(|| find(&model.shared.spec, &model.family_config()))
                 .clone(),
             Some(model) => find(&model.shared.spec, &model.family_config()),
-            None => {
+            None => goal.and_then(|goal| {
                 let instances = liveness::small_instances(program, goal, &front.samples, &|| stop.is_set());
                 let models =
                     instances.iter().filter_map(|it| instances::as_model(front, &program.module, it));
                 models.take(MAX_INSTANCES).find_map(|model| find(&model.spec, &model.config))
-            }
+            }),
         };
         let Some(MissingAction { span, trace, has_behaviors }) = missing else { continue };
         let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
@@ -73,6 +79,13 @@ pub(crate) fn mark_vacuous(
         }
     }
     warnings
+}
+
+/// The property `TRUE ~> FALSE`, which every fair behavior violates.
+pub(super) fn no_behavior(span: Span) -> Named {
+    let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, span));
+    let formula = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, span);
+    Named { name: String::new(), formula }
 }
 
 /// A fair action that the next-state action lacks.
@@ -118,9 +131,7 @@ fn find_missing_action(mut spec: ParsedSpec, config: &Config, stop: &Stop) -> Op
             matches!(avoided, Outcome::Complete)
         };
         if !stop.is_set() && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided()) {
-            let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, action.span));
-            let has_none = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, action.span);
-            let (_, behaviors) = check(Task { liveness: vec![named(&has_none)], ..base.clone() });
+            let (_, behaviors) = check(Task { liveness: vec![no_behavior(action.span)], ..base.clone() });
             return Some(MissingAction {
                 has_behaviors: matches!(behaviors, Outcome::Violation(_)),
                 span: action.span,
