@@ -19,7 +19,7 @@ use tests::{examples, expectations, files, read, read_file, root};
 
 /// The theorems of an example that the kernel confirms when a certificate tries every rule on each of them.
 ///
-/// A comment `\* step: NAME RULE FORMULA` adds a step before these.
+/// A comment `\* step: NAME RULE FORMULA` adds a step before these. `BY` separates several formulas.
 fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
     let step = |subject: &str, rule, formulas| Step {
         subject: subject.to_owned(),
@@ -31,7 +31,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
     let written = block.lines().filter_map(|line| line.strip_prefix("\\* step: ")).map(|line| {
         let words: Vec<&str> = line.splitn(3, ' ').collect();
         let rule = serde_json::from_value(words[1].into()).expect("the name of a rule");
-        step(words[0], rule, words[2..].iter().map(|it| (*it).to_owned()).collect())
+        step(words[0], rule, words[2..].iter().flat_map(|it| it.split(" BY ")).map(str::to_owned).collect())
     });
     let written: Vec<Step> = written.collect();
     let formulas: Vec<String> = written.iter().flat_map(|step| step.formulas.clone()).collect();

@@ -15,6 +15,7 @@ mod focus;
 mod golden;
 mod infer;
 mod kernel;
+mod laws;
 mod liveness;
 mod mutants;
 mod picture;

@@ -96,7 +96,7 @@ fn a_fair_action_that_next_lacks_makes_only_liveness_vacuous() {
         "{text}"
     );
     assert!(
-        text.ends_with("VACUOUS: the next-state action lacks a fair action; 1 of 2 theorems proved\n"),
+        text.ends_with("VACUOUS: the specification has no fair behavior; 1 of 2 theorems proved\n"),
         "{text}"
     );
 }

@@ -80,10 +80,12 @@ fn a_search_proves_liveness_only_if_a_fair_behavior_exists() {
     let (code, text) = prove("fair", "{27}", "WF_x(Next)", 1);
     assert!(code == 0 && text.contains("1 model-check"), "{text}");
 
-    for (name, condition) in [("missing-action", "WF_x(Other)"), ("unreachable", "[]<>(x = 9)")] {
+    for (name, condition) in
+        [("missing-action", "WF_x(Other)"), ("unreachable", "[]<>(x = 9)"), ("left", "<>[](x = 27)")]
+    {
         let (code, text) = prove(name, "{27}", &format!("WF_x(Next) /\\ {condition}"), 11111);
         assert!(
-            code != 0 && text.contains("holds in all") && !text.contains("1 model-check"),
+            code == 7 && text.contains("`Live` is vacuous") && text.contains("has no fair behavior"),
             "{name}: {text}"
         );
     }

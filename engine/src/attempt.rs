@@ -565,7 +565,10 @@ fn solver_job(program: &Program, obligation: &Obligation, solving: &Solving<'_>)
         u32::MAX
     } else if is_branch_check {
         BRANCH_CHECK_BUDGET
-    } else if matches!(obligation.kind, ObligationKind::Continuity { .. }) {
+    } else if matches!(
+        obligation.kind,
+        ObligationKind::Continuity { .. } | ObligationKind::Postcondition { .. }
+    ) {
         // These are conjectures, and those that are true are nearly always easy.
         CHEAP_BUDGET
     } else {

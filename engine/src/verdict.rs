@@ -244,7 +244,7 @@ pub(crate) fn required_obligations(
 }
 
 /// Whether an obligation that a proof uses may be attempted, because it or its whole theorem is selected.
-/// Continuity lemmas, termination lemmas and auxiliary invariants are conjectured by the prover and may be false,
+/// Continuity lemmas, lemmas about recursions and auxiliary invariants are conjectured by the prover and may be false,
 /// so they are always attempted when used.
 pub fn is_selected_with_owner(
     decomposition: &Decomposition,
@@ -270,7 +270,12 @@ pub(crate) fn is_selected_in(
             || found.conjuncts.iter().any(|it| it.obligations.contains(&obligation_idx))
     });
     if is_auxiliary
-        || matches!(obligation.kind, ObligationKind::Termination { .. } | ObligationKind::Continuity { .. })
+        || matches!(
+            obligation.kind,
+            ObligationKind::Termination { .. }
+                | ObligationKind::Postcondition { .. }
+                | ObligationKind::Continuity { .. }
+        )
     {
         return true;
     }

@@ -43,6 +43,7 @@ pub fn kind_name(kind: &ObligationKind) -> &'static str {
         ObligationKind::Implication => "implication",
         ObligationKind::Induction => "induction",
         ObligationKind::Termination { .. } => "termination",
+        ObligationKind::Postcondition { .. } => "postcondition",
         ObligationKind::Vacuity => "vacuity",
     }
 }

@@ -73,6 +73,8 @@ pub enum Rule {
     WellFounded,
     /// The recursive definition terminates. The formula is a measure, a function of its parameters.
     Recursion,
+    /// The first formula, which is about the recursive definition, holds by induction on the second, a measure.
+    Postcondition,
     /// The recursive definitions with this name are sums over finite sets, and have the laws of those.
     Sum,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.

@@ -198,8 +198,9 @@ impl<'a> Checker<'a> {
 
     /// Applies a step. It has succeeded if [`Discharged::open`] is empty.
     pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
-        let subject =
-            self.subject(&step.subject).filter(|_| !matches!(step.rule, Rule::Recursion | Rule::Sum));
+        let subject = self
+            .subject(&step.subject)
+            .filter(|_| !matches!(step.rule, Rule::Recursion | Rule::Postcondition | Rule::Sum));
         let result = self.reduce(step, subject).map(|(goals, statements)| {
             let Self { loaded, translator, discharger, .. } = self;
             let discharged = discharger.discharge(&goals, advisor, &mut |text, scope| {
@@ -236,6 +237,7 @@ impl<'a> Checker<'a> {
         let first = step.formulas.first().map_or("", String::as_str);
         match step.rule {
             Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
+            Rule::Postcondition => return self.postcondition(name, &step.formulas),
             Rule::Sum => return self.sums(name).map(|laws| (Vec::new(), laws)),
             _ => {}
         }
@@ -295,6 +297,21 @@ impl<'a> Checker<'a> {
         let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
         let [termination, equation] = rules::recursion(&call, &params, &body, is_function, measure)?;
         Ok((rules::deduction(&termination, &self.known), equation))
+    }
+
+    /// Reduces a step with [`Rule::Postcondition`] to the goals of its induction.
+    fn postcondition(
+        &mut self,
+        name: &str,
+        formulas: &[String],
+    ) -> Result<(Vec<Goal>, Vec<Statement>), String> {
+        let [claim, measure] = formulas else { return Err("the rule takes two formulas".to_owned()) };
+        let claim = as_formula(formula(self.loaded, &mut self.translator, claim, &[])?);
+        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
+
+        let name = format!("postcondition {} of {name}", self.known.len());
+        let goals = rules::deduction(&rules::well_founded(&name, &claim, measure)?, &self.known);
+        Ok((goals, vec![Statement::new(&name, &claim)?]))
     }
 
     /// The laws of a step with [`Rule::Sum`].

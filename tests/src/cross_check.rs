@@ -251,6 +251,7 @@ fn claim_checks<'a>(run: &'a Run, tally: &mut CrossCheckStats) -> Vec<ClaimCheck
             | ObligationKind::Continuity { .. }
             | ObligationKind::Implication
             | ObligationKind::Termination { .. }
+            | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => Arc::as_ptr(claim).addr(),
         };
         let check = claims.entry(key).or_insert_with(|| {

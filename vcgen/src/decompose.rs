@@ -61,6 +61,7 @@ pub use goal::Leaf;
 pub(crate) use property::{AbstractAction, Property, classify_theorem, is_temporal};
 pub use recheck::{NEXT_VALUE_LABEL_PREFIX, rewrite_step_obligation};
 pub(crate) use recursion::descent::{self, Descent};
+pub use recursion::postconditions::Postcondition;
 pub(crate) use recursion::selections::Selection;
 pub(crate) use recursion::sums::{Sum, SumDefinition, call_parts, recognize_primed_sum};
 pub(crate) use specification::Specification;

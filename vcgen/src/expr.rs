@@ -9,7 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Arithmetic, Binder, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId};
+use lang::typed::{
+    Arithmetic, Binder, BuiltinSet, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId,
+};
 
 use crate::program::Program;
 
@@ -100,7 +102,7 @@ pub(crate) fn plus(number: &Expr, step: i128) -> Expr {
 }
 
 /// `low..high`.
-pub(crate) fn range(low: &Expr, high: &Expr) -> Expr {
+pub fn range(low: &Expr, high: &Expr) -> Expr {
     Expr::new(ExprKind::Range(low.clone(), high.clone()), Sort::Set(Sort::Int.into()), high.span)
 }
 
@@ -437,4 +439,34 @@ pub fn visit_reachable<'e>(
         visit(node);
         false
     });
+}
+
+/// `\E binder : body`.
+pub(crate) fn exists(binder: Binder, body: Expr) -> Expr {
+    quantifier(Quantifier::Exists, vec![binder], body)
+}
+
+/// `Len(s) \in Nat` and `DOMAIN s = 1..Len(s)`, which say in TLA+ that a function is a sequence.
+pub fn sequence_formulas(function: &Expr) -> [Expr; 2] {
+    let (span, numbers) = (function.span, Sort::Set(Sort::Int.into()));
+    let length = Expr::new(ExprKind::Len(function.clone()), Sort::Int, span);
+    let naturals = Expr::new(ExprKind::Builtin(BuiltinSet::Nat), numbers.clone(), span);
+    let indices = range(&Expr::new(ExprKind::Int(1), Sort::Int, span), &length);
+
+    [
+        is_in(&length, &naturals),
+        equal(&Expr::new(ExprKind::Domain(function.clone()), numbers, span), &indices),
+    ]
+}
+
+/// The same formula, in which the outermost quantifiers bind new variables.
+pub(crate) fn with_fresh_binders(program: &Program, formula: &Expr) -> Expr {
+    let ExprKind::Quantifier(kind, binders, body) = &formula.kind else {
+        return map_children(formula, &mut |child| with_fresh_binders(program, child));
+    };
+    let fresh: Vec<Binder> =
+        binders.iter().map(|it| Binder { local: program.fresh_like(it.local), ..it.clone() }).collect();
+    let map =
+        binders.iter().zip(&fresh).map(|(old, new)| (old.local, program.local_expr(new.local))).collect();
+    quantifier(*kind, fresh, substitute(program, body, &map))
 }

@@ -28,3 +28,6 @@ pub mod step_limit;
 pub mod trail;
 pub mod vc;
 mod well_definedness;
+
+/// The first-order laws that verification conditions include, as a TLA+ module.
+pub const LAWS: &str = include_str!("Laws.tla");

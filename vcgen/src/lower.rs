@@ -171,6 +171,7 @@ fn lower_formulas<'p>(
     if labelled.len() > n_stated {
         lowering.state_sizes(last_tier.max(REMOTE), &mut labelled);
     }
+    lowering.state_remainders(&mut labelled);
     lowering.name_declared(declared);
     lowering.flush(EXTRA, &mut labelled);
     if let Some(distinct) = lowering.strings_differ() {
@@ -215,6 +216,7 @@ fn instance_tier(kind: &ObligationKind) -> u8 {
         ObligationKind::Implication
         | ObligationKind::Induction
         | ObligationKind::Termination { .. }
+        | ObligationKind::Postcondition { .. }
         | ObligationKind::Vacuity => 1,
     }
 }

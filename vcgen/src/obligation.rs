@@ -477,6 +477,11 @@ pub enum ObligationKind {
         /// The operator.
         operator: String,
     },
+    /// The result of a recursive definition has a property, if the results of its calls do.
+    Postcondition {
+        /// The operator.
+        operator: String,
+    },
     /// Must not be provable.
     Vacuity,
 }
@@ -526,6 +531,12 @@ impl ObligationKind {
                 "this recursive call decreases the measure".to_owned(),
                 "this recursive call may not decrease the measure, so it may not terminate".to_owned(),
                 "this recursive call does not decrease the measure".to_owned(),
+            ],
+            Self::Postcondition { operator } => [
+                format!("postcondition of `{operator}`"),
+                "the result has this property if those of the recursive calls do".to_owned(),
+                "the result may not have this property".to_owned(),
+                "the result does not have this property".to_owned(),
             ],
             Self::Vacuity => [
                 "vacuity".to_owned(),

@@ -71,6 +71,11 @@ pub fn formula(program: &Program, formula: &Expr) -> String {
 /// A formula as text that can be added to the module: definitions that have no name there, such as those of a
 /// `LET`, are expanded, and no bound variable has the name of anything else in its scope.
 pub fn source_formula(program: &Program, formula: &Expr) -> String {
+    source_lambda(program, &[], formula)
+}
+
+/// Like [`source_formula`], as a `LAMBDA` if there are parameters.
+pub fn source_lambda(program: &Program, params: &[LocalId], formula: &Expr) -> String {
     let formula = with_unnamed_expanded(program, formula);
 
     let module = &program.module;
@@ -78,10 +83,25 @@ pub fn source_formula(program: &Program, formula: &Expr) -> String {
     let operators = module.operators.iter().map(|operator| &operator.name);
     let mut taken: Vec<String> = symbols.chain(operators).cloned().collect();
     let mut names = BTreeMap::new();
+    for param in params {
+        let name = unused_name(program, *param, &taken);
+        taken.push(name.clone());
+        names.insert(*param, name);
+    }
+    let head = taken[taken.len() - params.len()..].join(", ");
     name_bound_variables(program, &formula, &mut taken, &mut names);
 
     let name = |local| names.get(&local).cloned().unwrap_or_else(|| program.local(local).name.clone());
-    print_typed::expr_naming(module, &name, &formula)
+    let body = print_typed::expr_naming(module, &name, &formula);
+    if params.is_empty() { body } else { format!("LAMBDA {head} : {body}") }
+}
+
+fn unused_name(program: &Program, local: LocalId, taken: &[String]) -> String {
+    let mut name = program.local(local).name.replace(|it: char| !it.is_alphanumeric(), "_");
+    while taken.contains(&name) {
+        name.push('_');
+    }
+    name
 }
 
 fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
@@ -95,7 +115,14 @@ fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
             return with_unnamed_expanded(program, &program.unfold(*id, args, *time));
         }
     }
-    crate::expr::map_children(formula, &mut |child| with_unnamed_expanded(program, child))
+
+    let expanded = crate::expr::map_children(formula, &mut |child| with_unnamed_expanded(program, child));
+    match &expanded.kind {
+        ExprKind::IsSequence(function) => {
+            crate::expr::and(crate::expr::sequence_formulas(function), formula.span)
+        }
+        _ => expanded,
+    }
 }
 
 fn name_bound_variables(
@@ -106,10 +133,7 @@ fn name_bound_variables(
 ) {
     let n_taken = taken.len();
     for binder in formula.binders() {
-        let mut name = program.local(binder.local).name.replace(|it: char| !it.is_alphanumeric(), "_");
-        while taken.contains(&name) {
-            name.push('_');
-        }
+        let name = unused_name(program, binder.local, taken);
         taken.push(names.entry(binder.local).or_insert(name).clone());
     }
 

@@ -31,7 +31,7 @@ use lang::typed::{
     VariableId,
 };
 
-use crate::decompose::{Descent, SumDefinition};
+use crate::decompose::{Descent, Postcondition, SumDefinition};
 use crate::enabled::expand_enabled;
 use crate::expr;
 use crate::growth::{UnfoldedSize, UnfoldedSizes};
@@ -100,6 +100,10 @@ pub struct Recursion {
     pub(crate) selection: Option<crate::decompose::Selection>,
     /// The positions of the arguments that the measure mentions.
     pub measured: Vec<usize>,
+    /// The measure in terms of the arguments, if it is one integer.
+    pub measure: Option<Expr>,
+    /// The conjectures about its result.
+    pub postconditions: Vec<Postcondition>,
     /// The relation between the arguments of a call and those of the calls nested in it.
     pub(crate) descent: Descent,
     /// The obligations on which the equations depend: each recursive call decreases a measure.
@@ -208,7 +212,10 @@ impl Program {
 
     /// Changes the dependencies of the equations of each recursive operator.
     pub(crate) fn map_recursion_sources(&mut self, change: impl Fn(&mut [Source])) {
-        self.recursion.values_mut().for_each(|recursion| change(&mut recursion.sources));
+        for recursion in self.recursion.values_mut() {
+            change(&mut recursion.sources);
+            recursion.postconditions.iter_mut().for_each(|it| change(&mut it.sources));
+        }
     }
 
     /// The module with all locals, in which the formulas of obligations can be evaluated.

@@ -95,6 +95,7 @@ fn claim_key(kind: &ObligationKind, claim: &Arc<OriginalFormula>) -> usize {
         | ObligationKind::Continuity { .. }
         | ObligationKind::Implication
         | ObligationKind::Termination { .. }
+        | ObligationKind::Postcondition { .. }
         | ObligationKind::Vacuity => Arc::as_ptr(claim).addr(),
     }
 }

@@ -3,7 +3,6 @@
 //!
 //! Soundness: the evaluator confirms the assumptions and the whole trace.
 
-use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 
 use budget::Budget;
@@ -15,12 +14,12 @@ use eval::search::{
 };
 use eval::specification::{SafetySpec, invariance_claim};
 use eval::successors::SpecPlan;
-use lang::typed::{Expr, ExprKind, Module};
-use vcgen::expr::visit_reachable;
+use lang::typed::{Expr, Module};
 
 use super::ViolatingTrace;
 use super::search::SearchLimits;
 use crate::model::ConfiguredModel;
+use crate::scope::sizes::named_numbers;
 
 /// The size of the largest sets, and the largest increase of a number.
 const LARGEST: u8 = 12;
@@ -67,16 +66,9 @@ pub(crate) fn find_violation(
 
 /// The least number beyond the enlargements that a theorem depends on by name, such as `Missing == 9999`.
 fn least_sentinel(module: &Module, theorem: &Expr) -> Option<i64> {
-    let mut numbers = BTreeSet::new();
-    visit_reachable(module, [theorem], |e| {
-        if let ExprKind::Apply(operator, ..) = e.kind
-            && let ExprKind::Int(number) = module.operators[operator].body.kind
-        {
-            numbers
-                .extend(i64::try_from(number).ok().filter(|it| (LARGEST.into()..=MAX_SENTINEL).contains(it)));
-        }
-    });
-    numbers.pop_first()
+    let mut numbers =
+        named_numbers(module, [theorem]).into_iter().filter_map(|(it, _)| i64::try_from(it).ok());
+    numbers.find(|it| (LARGEST.into()..=MAX_SENTINEL).contains(it))
 }
 
 /// Looks for a trace to a state that falsifies a predicate, and returns it with the position of that predicate.

@@ -424,6 +424,7 @@ fn targets<'a>(
                 ObligationKind::Implication | ObligationKind::Induction => Subject::Implication,
                 ObligationKind::Continuity { .. }
                 | ObligationKind::Termination { .. }
+                | ObligationKind::Postcondition { .. }
                 | ObligationKind::Vacuity => continue,
             };
             let position = *positions.entry(address(claim)).or_insert_with(|| {

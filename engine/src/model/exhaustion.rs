@@ -15,7 +15,6 @@ use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::VariableId;
 
 use super::assertions::find_builtin;
-use super::fairness::no_behavior;
 use super::{CheckEnd, ConfiguredModel, backend};
 use crate::attempt::Solving;
 use crate::model_check::{self, Prepared};
@@ -68,18 +67,7 @@ impl ConfiguredModel {
         let settings = Settings { choice: Choice::Unique, ..settings };
         let Ok(task) = Task::configured(&mut module, config, &settings) else { return false };
 
-        let explore =
-            |task: Task| backend::explore(&Model::new(module.clone(), task, &settings), 1, solving.stop);
-
-        // Without a fair behavior, each liveness property would hold vacuously.
-        if let Some(condition) = task.fairness.first().filter(|_| !task.liveness.is_empty()) {
-            let witness = Task { liveness: vec![no_behavior(condition.span)], ..task.clone() };
-            if !matches!(explore(witness).outcome, Outcome::Violation(_)) {
-                return false;
-            }
-        }
-
-        let report = explore(task);
+        let report = backend::explore(&Model::new(module, task, &settings), 1, solving.stop);
         matches!(report.outcome, Outcome::Complete) && report.n_states > 0
     }
 }

@@ -1,15 +1,17 @@
-//! Finds liveness theorems that hold only because a fair action is missing from the next-state action.
+//! Finds liveness theorems that hold only because their specification has no fair behavior, or because a fair action is
+//! missing from the next-state action.
 //!
 //! Such a fairness condition removes the behaviors in which the action stays enabled, instead of making it happen.
 //! An action is missing if, in a finite model, it is enabled where no step takes it, and either no step ever takes
 //! it or no fair behavior passes through such a state. If no fair behavior is left at all, the theorem is vacuous.
 
-use checker::{Deadlock, FairAction, Model, Named, Outcome, Task, Violation, ViolationKind};
+use checker::{Deadlock, FairAction, Model, Named, Outcome, Settings, Task, Violation, ViolationKind};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
-use lang::resolved::{Expr, ExprKind, Level};
+use lang::resolved::{Expr, ExprKind, Level, Module};
 use lang::source::Span;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
+use vcgen::obligation::TheoremPlan;
 
 use super::backend::{SHORT_DIVISOR, explore};
 use super::{ParsedSpec, instances, theorems};
@@ -21,7 +23,7 @@ use crate::verdict::{TheoremStatus, Verdicts};
 /// The number of small instances that are tried for a module without a configuration.
 const MAX_INSTANCES: usize = 2;
 
-/// Marks the proved liveness theorems without a fair behavior as vacuous, with the missing action in their diagnostic
+/// Marks the proved liveness theorems without a fair behavior as vacuous, with the cause in their diagnostic
 /// (`rejection`). Returns warnings for the missing actions that leave some behaviors.
 pub(crate) fn mark_vacuous(
     front: &Front,
@@ -33,10 +35,15 @@ pub(crate) fn mark_vacuous(
     // The configured properties share their specification.
     let mut of_configuration = None;
     let Decomposition { program, tree, .. } = decomposition;
+
+    // A model that has been searched completely once can be searched again.
+    let is_checked = |plan: &TheoremPlan| plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK);
+    let divisor = if tree.theorems.iter().any(is_checked) { 1 } else { SHORT_DIVISOR };
+
     for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems) {
         // A proof by the model check has no liveness goal, but it relies on fairness too.
         let goal = tree.liveness.iter().find(|goal| goal.id.0 == plan.fact);
-        let is_checked_property = plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK)
+        let is_checked_property = is_checked(plan)
             && front.model.as_ref().is_some_and(|model| {
                 model.configuration().config.properties.iter().any(|it| it.text == plan.name)
             });
@@ -47,10 +54,9 @@ pub(crate) fn mark_vacuous(
         let fact = &program.module.facts[plan.fact];
         let find = |spec: &ParsedSpec, base: &Config| {
             let (spec, config) = theorems::model_of(spec, base, fact)?;
-            find_missing_action(spec, &config, stop)
+            FairModel::new(spec, &config, divisor, stop)?.find_fault()
         };
-
-        let missing = match &front.model {
+        let fault = match &front.model {
             Some(model) if model.is_configured(&plan.name) => of_configuration
                 .get_or_insert_with(|| find(&model.shared.spec, &model.family_config()))
                 .clone(),
@@ -62,82 +68,134 @@ pub(crate) fn mark_vacuous(
                 models.take(MAX_INSTANCES).find_map(|model| find(&model.spec, &model.config))
             }),
         };
-        let Some(MissingAction { span, trace, has_behaviors }) = missing else { continue };
-        let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
-        let finding = if has_behaviors { "may hold only vacuously" } else { "is vacuous" };
-        let message =
-            format!("`{}` {finding}: the next-state action lacks the fair action `{action}`", plan.name);
-        let error = Diagnostic::error(Code("vacuous"), message, span, "enabled where no step takes it")
-            .note("so its fairness condition only rules out the behaviors in which it stays enabled")
-            .note(format!("it is enabled at the end of this trace\n{trace}"))
-            .help("add it to the next-state action, or remove its fairness condition");
-        if has_behaviors {
-            warnings.push(error.warning());
-        } else {
+        let Some(fault) = fault else { continue };
+
+        // Another instance may satisfy a condition that a small one does not.
+        let is_vacuous = match fault {
+            Fault::MissingAction { has_behaviors, .. } => !has_behaviors,
+            Fault::NoBehavior(_) => front.model.is_some(),
+        };
+        let error = fault.diagnostic(front, &plan.name, is_vacuous);
+        if is_vacuous {
             plan.rejection = Some(error);
             verdict.status = TheoremStatus::Vacuous;
+        } else {
+            warnings.push(error.warning());
         }
     }
     warnings
 }
 
-/// The property `TRUE ~> FALSE`, which every fair behavior violates.
-pub(super) fn no_behavior(span: Span) -> Named {
-    let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, span));
-    let formula = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, span);
-    Named { name: String::new(), formula }
-}
-
-/// A fair action that the next-state action lacks.
+/// A reason to doubt that a liveness theorem says anything.
 #[derive(Clone)]
-struct MissingAction {
-    span: Span,
-    /// A trace to a state in which it is enabled.
-    trace: String,
-    /// Whether the specification has a fair behavior nevertheless.
-    has_behaviors: bool,
+enum Fault {
+    /// The next-state action lacks a fair action, which is enabled at the end of the trace.
+    MissingAction { span: Span, trace: String, has_behaviors: bool },
+    /// No behavior satisfies all temporal conjuncts of the specification, of which these are the locations.
+    NoBehavior(Vec<Span>),
 }
 
-fn find_missing_action(mut spec: ParsedSpec, config: &Config, stop: &Stop) -> Option<MissingAction> {
-    let Prepared { mut module, settings } =
-        model_check::prepare(&mut spec.sources, &spec.root, &spec.library, config).ok()?;
-    let configured = Task::configured(&mut module, config, &settings).ok()?;
-    let actions = configured.fair_actions(&mut module);
-
-    // The constraints are left out, since a proof ignores them.
-    let Task { behavior, fairness, .. } = configured;
-    let base = Task { behavior, fairness, deadlock: Deadlock::Allow, ..Task::default() };
-    let named = |formula: &Expr| Named { name: String::new(), formula: formula.clone() };
-    let check = |task: Task| {
-        let model = Model::new(module.clone(), task, &settings);
-        let outcome = explore(&model, SHORT_DIVISOR, stop).outcome;
-        (model, outcome)
-    };
-
-    let mut suspects: Vec<&FairAction> = actions.iter().collect();
-    while !suspects.is_empty() {
-        let invariants = suspects.iter().map(|action| named(&action.is_subaction)).collect();
-        let (model, outcome) = check(Task { invariants, ..base.clone() });
-        let Outcome::Violation(Violation { kind: ViolationKind::Invariant, position, trace, .. }) = outcome
-        else {
-            return None;
-        };
-
-        let action = suspects.remove(position);
-        let (_, never) =
-            check(Task { action_properties: vec![named(&action.is_never_taken)], ..base.clone() });
-        let is_avoided = || {
-            let (_, avoided) = check(Task { liveness: vec![named(&action.is_avoided)], ..base.clone() });
-            matches!(avoided, Outcome::Complete)
-        };
-        if !stop.is_set() && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided()) {
-            let (_, behaviors) = check(Task { liveness: vec![no_behavior(action.span)], ..base.clone() });
-            return Some(MissingAction {
-                has_behaviors: matches!(behaviors, Outcome::Violation(_)),
-                span: action.span,
-                trace: trace.render(&model).trim_end().to_owned(),
-            });
+impl Fault {
+    fn diagnostic(self, front: &Front, theorem: &str, is_vacuous: bool) -> Diagnostic {
+        let finding = if is_vacuous { "is vacuous" } else { "may hold only vacuously" };
+        match self {
+            Self::MissingAction { span, trace, .. } => {
+                let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
+                let message =
+                    format!("`{theorem}` {finding}: the next-state action lacks the fair action `{action}`");
+                Diagnostic::error(Code("vacuous"), message, span, "enabled where no step takes it")
+                    .note("so its fairness condition only rules out the behaviors in which it stays enabled")
+                    .note(format!("it is enabled at the end of this trace\n{trace}"))
+                    .help("add it to the next-state action, or remove its fairness condition")
+            }
+            Self::NoBehavior(conjuncts) => {
+                let message =
+                    format!("`{theorem}` {finding}: no behavior of the model satisfies its specification");
+                let label = "no behavior satisfies this, together with the other conjuncts";
+                Diagnostic::error(Code("vacuous"), message, conjuncts[conjuncts.len() - 1], label)
+                    .help("remove the temporal conjuncts one by one, to find those that contradict the steps")
+            }
         }
     }
-    None
+}
+
+/// A finite model of a specification with its fairness conditions. The constraints are left out, since a proof
+/// ignores them.
+struct FairModel<'s> {
+    module: Module,
+    settings: Settings,
+    base: Task,
+    actions: Vec<FairAction>,
+    /// Divides the budget of each search.
+    divisor: u8,
+    stop: &'s Stop,
+}
+
+fn unnamed(formula: &Expr) -> Named {
+    Named { name: String::new(), formula: formula.clone() }
+}
+
+impl<'s> FairModel<'s> {
+    fn new(mut spec: ParsedSpec, config: &Config, divisor: u8, stop: &'s Stop) -> Option<Self> {
+        let Prepared { mut module, settings } =
+            model_check::prepare(&mut spec.sources, &spec.root, &spec.library, config).ok()?;
+        let configured = Task::configured(&mut module, config, &settings).ok()?;
+        let actions = configured.fair_actions(&mut module);
+
+        let Task { behavior, fairness, .. } = configured;
+        let base = Task { behavior, fairness, deadlock: Deadlock::Allow, ..Task::default() };
+        Some(Self { module, settings, base, actions, divisor, stop })
+    }
+
+    fn check(&self, task: Task) -> (Model, Outcome) {
+        let model = Model::new(self.module.clone(), task, &self.settings);
+        let outcome = explore(&model, self.divisor, self.stop).outcome;
+        (model, outcome)
+    }
+
+    /// Checks `TRUE ~> FALSE`, which every fair behavior violates.
+    fn search_for_behavior(&self, span: Span) -> Outcome {
+        let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, span));
+        let formula = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, span);
+        self.check(Task { liveness: vec![unnamed(&formula)], ..self.base.clone() }).1
+    }
+
+    fn find_fault(&self) -> Option<Fault> {
+        self.find_missing_action().or_else(|| {
+            let conjuncts: Vec<Span> = self.base.fairness.iter().map(|it| it.span).collect();
+            let has_none = matches!(self.search_for_behavior(*conjuncts.first()?), Outcome::Complete);
+            has_none.then_some(Fault::NoBehavior(conjuncts))
+        })
+    }
+
+    fn find_missing_action(&self) -> Option<Fault> {
+        let mut suspects: Vec<&FairAction> = self.actions.iter().collect();
+        while !suspects.is_empty() {
+            let invariants = suspects.iter().map(|action| unnamed(&action.is_subaction)).collect();
+            let (model, outcome) = self.check(Task { invariants, ..self.base.clone() });
+            let Outcome::Violation(Violation { kind: ViolationKind::Invariant, position, trace, .. }) =
+                outcome
+            else {
+                return None;
+            };
+
+            let action = suspects.remove(position);
+            let action_properties = vec![unnamed(&action.is_never_taken)];
+            let (_, never) = self.check(Task { action_properties, ..self.base.clone() });
+            let is_avoided = || {
+                let liveness = vec![unnamed(&action.is_avoided)];
+                matches!(self.check(Task { liveness, ..self.base.clone() }).1, Outcome::Complete)
+            };
+            if !self.stop.is_set()
+                && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided())
+            {
+                return Some(Fault::MissingAction {
+                    has_behaviors: matches!(self.search_for_behavior(action.span), Outcome::Violation(_)),
+                    span: action.span,
+                    trace: trace.render(&model).trim_end().to_owned(),
+                });
+            }
+        }
+        None
+    }
 }

@@ -111,3 +111,19 @@ impl Sizing {
         sizing
     }
 }
+
+/// The numbers that formulas depend on by name, such as `Missing == 9999`, in ascending order with their names.
+pub(crate) fn named_numbers<'m>(
+    module: &'m Module,
+    formulas: impl IntoIterator<Item = &'m Expr>,
+) -> Vec<(i128, Expr)> {
+    let mut found = BTreeMap::new();
+    visit_reachable(module, formulas, |e| {
+        if let ExprKind::Apply(operator, args, _) = &e.kind
+            && let (ExprKind::Int(number), []) = (&module.operators[*operator].body.kind, &args[..])
+        {
+            found.entry((*number, *operator)).or_insert_with(|| e.clone());
+        }
+    });
+    found.into_iter().map(|((number, _), name)| (number, name)).collect()
+}

@@ -7,3 +7,4 @@ pub(super) mod counterexamples;
 mod definedness;
 pub(super) mod invariants;
 pub(super) mod liveness;
+mod preconditions;

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use anyhow::Result;
+use lang::ids::Id;
 use lang::typed::ImplicitAssumptionKind;
 use solver::backend::{Limits, UnknownReason};
 use solver::discharge::Round;
@@ -281,8 +282,13 @@ impl Search<'_, '_> {
         unit: &dyn Fn(ObligationIdx) -> usize,
     ) -> Result<BTreeSet<usize>> {
         let all = &self.pool.decomposition.tree.obligations;
+        let first_index = required.first().map_or(0, |idx| idx.index());
         let mut open: Vec<ObligationIdx> =
             required.iter().copied().filter(|idx| !self.pool.is_proved(*idx)).collect();
+        if !self.pool.derivation(id).is_theorem {
+            // Failures cluster in one action or one conjunct. In this order, the first small batches sample all.
+            open.sort_by_key(|idx| (idx.index() - first_index).reverse_bits());
+        }
         // An obligation that has failed before is the most likely to fail again.
         open.sort_by_key(|idx| {
             (!self.pool.attempts.contains_key(idx), all[*idx].closed.is_none(), all[*idx].undefined.is_some())

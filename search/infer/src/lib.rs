@@ -42,5 +42,5 @@ pub use expr::{fresh_name, is_plain_name, used_names};
 pub use judge::{Effort, Formula, Gaps, InvariantForm, Judge, Proposal, ProverCounterexample};
 pub use protocol::{Demand, Protocol, is_type_constraint};
 pub use session::{Options, Problem, Request, SearchEnd, Session, Storage};
-pub use typing::types_in_text;
+pub use typing::{type_parts, types_in_text};
 pub use vocabulary::sums::sum_definition;

@@ -260,13 +260,18 @@ impl Protocol {
     /// The predicates without parameters that are neither properties nor the initial predicate, and that are
     /// defined before a position.
     pub(crate) fn other_predicates(&self, module: &Module, before: Option<Span>) -> Vec<Expr> {
-        let stated = self.safety_spec.init.iter().chain(&self.written);
-        let stated: Vec<String> = stated.map(|predicate| print(module, predicate)).collect();
+        let stated: Vec<String> = self.written.iter().map(|predicate| print(module, predicate)).collect();
         let is_other = |predicate: &&Expr| {
             before.is_none_or(|end| predicate.span.file != end.file || predicate.span.start < end.start)
                 && !stated.contains(&print(module, predicate))
+                && !self.is_initial(module, predicate)
         };
         self.predicates.iter().filter(is_other).cloned().collect()
+    }
+
+    /// Whether a predicate is the initial predicate, or one of its conjuncts.
+    pub(crate) fn is_initial(&self, module: &Module, predicate: &Expr) -> bool {
+        self.safety_spec.init.iter().any(|part| print(module, part) == print(module, predicate))
     }
 
     /// The theorems that state a claim.

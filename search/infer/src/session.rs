@@ -124,6 +124,8 @@ pub struct Problem {
     pub instance_names: Vec<String>,
     /// More formulas whose parts conjuncts may use.
     pub phrases: Vec<Expr>,
+    /// Formulas with free variables that conjuncts may use as atoms.
+    pub atoms: Vec<Expr>,
     /// A position in the module after which no predicate may be mentioned.
     pub predicates_before: Option<Span>,
 }
@@ -175,8 +177,16 @@ impl<'a> Storage<'a> {
         stop: &Stop,
         is_late: Arc<AtomicBool>,
     ) -> Prepared<'a> {
-        let Problem { mut module, protocol, samples, configured, instance_names, phrases, predicates_before } =
-            problem;
+        let Problem {
+            mut module,
+            protocol,
+            samples,
+            configured,
+            instance_names,
+            phrases,
+            atoms,
+            predicates_before,
+        } = problem;
         let mut phrase_sources = vec![protocol.next.clone()];
         phrase_sources.extend(phrases);
         phrase_sources.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
@@ -186,7 +196,7 @@ impl<'a> Storage<'a> {
         let other_sources: Vec<Expr> =
             assumed.map(|it| &it.statement).chain([&protocol.init]).cloned().collect();
         let names: Vec<&str> = instance_names.iter().map(String::as_str).collect();
-        let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources, &names);
+        let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources, &atoms, &names);
 
         let bounded = BoundedClaims::new(&mut module, &protocol);
         let (relaxed, flag) = (relax_choices(&module), stop.clone());

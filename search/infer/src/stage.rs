@@ -201,6 +201,10 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 claims = ClaimHandling::MustBeImplied;
                 continue;
             }
+            // No counterexample is known, so the selection stays open while others are tried.
+            if !is_close {
+                self.defer(&selection, form, gaps.open.len() + gaps.n_skipped);
+            }
             if failed.is_empty() {
                 let Some(costliest) =
                     supports.into_iter().max_by_key(|id| self.session.chooser.pool.candidate(*id).cost)

@@ -21,17 +21,15 @@ use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
 use vcgen::decompose::{Decomposition, Leaf, Subject, is_constant};
-use vcgen::expr::{and, formula, visit_reachable};
+use vcgen::expr::{and, visit_reachable};
 use vcgen::stack::with_large_stack;
 
-use crate::candidate::{BoundVariable, Candidate};
-use crate::expr::{fresh_for, local_expr, may_be_infinite};
+use crate::candidate::Candidate;
 use crate::judge::Formula;
 use crate::pretty::readable_formula;
 use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
-use crate::vocabulary::roles::Part;
 use guess::{Observed, TypeGuesser};
 
 /// A type invariant.
@@ -98,37 +96,7 @@ fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<Var
     variables
 }
 
-/// The variable that holds a counted set, or the set from which that is selected.
-fn counted_variable(module: &Module, set: &Expr) -> Option<VariableId> {
-    match &set.kind {
-        K::Variable(id, _) => Some(*id),
-        K::Index(function, _) => counted_variable(module, function),
-        K::SetFilter(binder, _) => counted_variable(module, binder.domain.as_ref()?),
-        K::Apply(id, ..) if !module.operators[*id].recursive => {
-            counted_variable(module, &module.operators[*id].body)
-        }
-        _ => None,
-    }
-}
-
-/// The statement that a variable is a finite set, or that all values of a function are.
-fn finiteness(module: &Module, vocabulary: &Vocabulary, id: VariableId) -> Option<Candidate> {
-    let Symbol { sort, span, .. } = module.variables[id].clone();
-    let (mut set, mut bound_variables) = (Expr::new(K::Variable(id, Time::Now), sort, span), Vec::new());
-    let (mut roles, mut role) = (vocabulary.roles.clone(), vocabulary.variables[id]);
-    while let Sort::Function(from, to) = set.sort.clone() {
-        let local = *vocabulary.bound_variables[&from].get(bound_variables.len())?;
-        let domain = Expr::new(K::Domain(set.clone()), Sort::Set(from), span);
-        bound_variables.push(BoundVariable { local, set: domain, role: roles.part(role, Part::Argument) });
-        role = roles.part(role, Part::Result);
-        set = Expr::new(K::Index(set, local_expr(module, local)), (*to).clone(), span);
-    }
-    let literals = vec![(formula(K::IsFinite(set.clone()), span), true)];
-    matches!(set.sort, Sort::Set(_)).then_some(Candidate { bound_variables, literals, cost: 0 })
-}
-
-/// Finds a type constraint for each variable, and states that a set is finite if a step chooses a number that is
-/// fresh for it, or if it is counted and its type may be infinite.
+/// Finds a type constraint for each variable, and states which of its sets are finite.
 pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
@@ -157,6 +125,7 @@ pub(crate) fn infer_type_invariant(
     let mut predicates: Vec<_> = protocol
         .predicates
         .iter()
+        .filter(|predicate| !protocol.is_initial(module, predicate))
         .cloned()
         .map(|definition| (conjuncts(module, "typing", &definition), definition))
         .collect();
@@ -178,16 +147,17 @@ pub(crate) fn infer_type_invariant(
             invariant.added.extend(is_new.then(|| AddedType::of_formula(module, predicate)));
         }
     }
+    let guesser = |span| TypeGuesser {
+        module,
+        vocabulary,
+        evaluators: &evaluators,
+        roles: vocabulary.roles.clone(),
+        span,
+    };
     for id in &missing - &uninterpreted_variables(module, protocol) {
         let span = module.variables[id].span;
         let observed: Observed<'_> = states().map(|(instance_id, state)| (instance_id, &state[id])).collect();
-        let mut shapes = TypeGuesser {
-            module,
-            vocabulary,
-            evaluators: &evaluators,
-            roles: vocabulary.roles.clone(),
-            span,
-        };
+        let mut shapes = guesser(span);
         let variable = Expr::new(K::Variable(id, Time::Now), module.variables[id].sort.clone(), span);
         let Some(set) = shapes.guess_type(&variable.sort, vocabulary.variables[id], &observed) else {
             for clause in shapes.describe_parts(&variable, vocabulary.variables[id], &observed, &[]) {
@@ -201,19 +171,13 @@ pub(crate) fn infer_type_invariant(
         };
         invariant.add(AddedType::of_formula(module, Expr::new(constraint, Sort::Bool, span)));
     }
+
     // No finite instance has a counterexample that asks for these.
-    let mut finite = BTreeSet::new();
-    let claims = protocol.claims.iter().map(|claim| &claim.formula);
-    visit_reachable(module, claims.chain([&protocol.next]), |e| {
-        finite.extend(fresh_for(module, e));
-        if let K::Cardinality(set) = &e.kind
-            && may_be_infinite(module, &set.sort)
-        {
-            finite.extend(counted_variable(module, set));
+    for (id, Symbol { sort, span, .. }) in module.variables.iter_enumerated() {
+        let variable = Expr::new(K::Variable(id, Time::Now), sort.clone(), *span);
+        for clause in guesser(*span).describe_finite(&variable, vocabulary.variables[id], &[]) {
+            invariant.added.push(AddedType::of_clause(module, vocabulary, &clause, protocol.next.span));
         }
-    });
-    for clause in finite.into_iter().filter_map(|id| finiteness(module, vocabulary, id)) {
-        invariant.added.push(AddedType::of_clause(module, vocabulary, &clause, protocol.next.span));
     }
     tracing::debug!("inferred types: {:#?}", invariant.added.iter().map(|it| &it.text).collect::<Vec<_>>());
     invariant
@@ -239,4 +203,14 @@ pub fn types_in_text(decomposition: &Decomposition, subject: &Subject) -> Vec<Le
     }
     all.retain(|leaf| !is_constant(program, &leaf.formula));
     all
+}
+
+/// The facts that a type consists of: domains, lower bounds, upper bounds and so on. Some may be inductive although
+/// the whole is not.
+pub fn type_parts(decomposition: &Decomposition, whole: &Leaf) -> Vec<Leaf> {
+    let parts = decomposition.conjuncts(&whole.formula);
+    if parts.len() == 1 {
+        return Vec::new();
+    }
+    parts.into_iter().zip(1..).map(|(leaf, number)| leaf.named(&format!("{}.{number}", whole.name))).collect()
 }

@@ -115,6 +115,9 @@ pub(crate) struct Vocabulary {
     /// all are built with the same constant domain.
     pub(crate) sequences: BTreeSet<Role>,
     pub(crate) partial: BTreeSet<Role>,
+    /// The roles of the members of the sets that must be finite: those that are counted, traversed by a recursion,
+    /// or avoided by a fresh value.
+    pub(crate) measured: BTreeSet<Role>,
     /// The names that the module gives to bound variables of each role.
     pub(crate) binder_names: BTreeMap<Role, Vec<String>>,
     /// Whether the module uses `Cardinality` or `IsFiniteSet`.
@@ -128,13 +131,14 @@ pub(crate) struct Vocabulary {
     pub(crate) sums: BTreeMap<Sort, OperatorId>,
 }
 
-/// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also comes
-/// from `other_sources`. Adds the bound variables that it needs to the module. The definitions of the named
+/// Extracts the vocabulary. Predicates and terms come from `phrase_sources` and `atoms` only; everything else also
+/// comes from `other_sources`. Adds the bound variables that it needs to the module. The definitions of the named
 /// `instances` keep their names, which gives the solver better triggers than their bodies.
 pub(crate) fn extract_vocabulary(
     module: &mut Module,
     phrase_sources: &[Expr],
     other_sources: &[Expr],
+    atoms: &[Expr],
     instances: &[&str],
 ) -> Vocabulary {
     let mut flow = FlowAnalysis::new(module);
@@ -143,6 +147,7 @@ pub(crate) fn extract_vocabulary(
             flow.analyze(formula, collects_phrases);
         }
     }
+    atoms.iter().for_each(|atom| flow.analyze_atom(atom));
     let notes = flow.facts;
     let mut extracted = words::build_vocabulary(module, notes, instances);
     visit_reachable(module, phrase_sources, |e| {

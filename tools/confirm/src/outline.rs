@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
-use engine::attempt::{Finding, Solving};
+use engine::attempt::{Attempt, Finding, Solving};
 use engine::driver::{self, Proof, Run, Until};
 use engine::load::LoadedModule;
 use engine::resources::StageTimes;
@@ -14,11 +14,11 @@ use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId};
+use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId};
 use vcgen::alpha::Key;
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{Decomposition, Postcondition};
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
-use vcgen::program::Recursion;
+use vcgen::program::{Equation, Recursion};
 
 use crate::tactics::tactics;
 use crate::type_invariants::type_invariants;
@@ -31,7 +31,9 @@ pub struct Outline {
     pub(crate) type_invariants: Vec<String>,
     /// Each recursive definition, with candidate measures.
     pub(crate) recursions: Vec<(String, Vec<String>)>,
-    /// Those of them that are sums over sets.
+    /// The postconditions that proofs use, each with its definition and its measure.
+    pub(crate) postconditions: Vec<(String, [String; 2])>,
+    /// Those definitions that are sums over sets.
     pub(crate) sums_over_sets: BTreeSet<String>,
     /// The proved theorems, in the order of their proofs.
     pub(crate) theorems: Vec<TheoremOutline>,
@@ -130,14 +132,16 @@ impl Reader<'_> {
             .implicit_assumptions
             .iter()
             .filter(|it| it.about != ImplicitAssumptionKind::Variable && !it.theorems.is_empty());
-        let recursive = self.module.operators.iter().filter(|operator| operator.recursive);
-        let measures = |operator: &typed::Operator| {
+        let measures = |id: OperatorId| {
+            let operator = &self.module.operators[id];
             let argument = if let ExprKind::Function(binder, _) = &operator.body.kind {
                 Some(binder.local)
             } else {
                 None
             };
-            self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>())
+            let mut all = self.measures(&operator.params.iter().copied().chain(argument).collect::<Vec<_>>());
+            all.extend(self.guarded_measure(id));
+            all
         };
         let program = &self.decomposition.program;
         let is_sum = |id: &_| program.recursion(*id).is_some_and(Recursion::is_sum_over_set);
@@ -150,7 +154,11 @@ impl Reader<'_> {
             labels: inferred.map(|(formula, conjunct)| (name(formula), conjunct.name.clone())).collect(),
             assumptions: assumed.map(|it| it.statement.clone()).collect(),
             type_invariants: type_invariants(self.module),
-            recursions: recursive.map(|operator| (operator.name.clone(), measures(operator))).collect(),
+            recursions: program
+                .recursive()
+                .map(|id| (self.module.operators[id].name.clone(), measures(id)))
+                .collect(),
+            postconditions: program.recursive().flat_map(|id| self.postconditions(id)).collect(),
             sums_over_sets: program
                 .recursive()
                 .filter(is_sum)
@@ -160,6 +168,35 @@ impl Reader<'_> {
             instance_cores: of_instances.map(|(idx, _)| self.core(idx)).collect(),
             ..empty
         }
+    }
+
+    /// The prover's measure of a recursive definition, as a certificate formula that is no number outside the guard.
+    fn guarded_measure(&self, operator: OperatorId) -> Option<String> {
+        let program = &self.decomposition.program;
+        let recursion = program.recursion(operator)?;
+        let (Equation { binders, guard, .. }, measure) =
+            (recursion.equations.last()?, recursion.measure.as_ref()?);
+
+        let names: Vec<LocalId> = binders.iter().map(|it| it.local).collect();
+        let none = Expr::new(ExprKind::Bool(false), Sort::Int, measure.span);
+        let guarded = Expr::new(ExprKind::If(guard.clone(), measure.clone(), none), Sort::Int, measure.span);
+        Some(vcgen::print::source_lambda(program, &names, &guarded))
+    }
+
+    /// The postconditions of a recursive definition that the prover has needed and proved.
+    fn postconditions(&self, operator: OperatorId) -> Vec<(String, [String; 2])> {
+        let program = &self.decomposition.program;
+        let is_proved = |source: &Source| {
+            source.obligation().and_then(|idx| self.proof.attempts.get(&idx)).is_some_and(Attempt::is_proved)
+        };
+        let all = program.recursion(operator).into_iter().flat_map(|it| &it.postconditions);
+
+        let step = |it: &Postcondition| {
+            let formulas =
+                [vcgen::print::source_formula(program, &it.statement), self.guarded_measure(operator)?];
+            Some((self.module.operators[operator].name.clone(), formulas))
+        };
+        all.filter(|it| it.sources.iter().all(is_proved)).filter_map(step).collect()
     }
 
     /// The position of a theorem's proof among the steps of the search, unless all are proved as written.
@@ -261,6 +298,7 @@ impl Reader<'_> {
             | ObligationKind::Implication
             | ObligationKind::Induction
             | ObligationKind::Termination { .. }
+            | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => String::new(),
         };
         Core { id: obligations[idx].id.clone(), branch, labels }

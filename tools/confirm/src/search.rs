@@ -78,6 +78,7 @@ fn search_without(
 fn formulas(outline: &Outline) -> Vec<String> {
     let mut all: BTreeSet<&String> = outline.type_invariants.iter().collect();
     all.extend(outline.recursions.iter().flat_map(|(_, measures)| measures));
+    all.extend(outline.postconditions.iter().flat_map(|(_, formulas)| formulas));
     for theorem in &outline.theorems {
         all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
         all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
@@ -113,6 +114,10 @@ impl Search<'_, '_> {
                 || measures.iter().any(|measure| {
                     self.step(name, Rule::Recursion, std::slice::from_ref(measure), brief).is_ok()
                 });
+        }
+
+        for (name, formulas) in &outline.postconditions {
+            let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
         }
 
         // Liveness theorems fail more often, so they come last, unless others need them.

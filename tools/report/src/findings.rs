@@ -480,7 +480,9 @@ fn diagnostic_code(kind: &ObligationKind) -> Code {
         ObligationKind::Initiation => Code("not-initial"),
         ObligationKind::Consecution { .. } | ObligationKind::Continuity { .. } => Code("not-inductive"),
         ObligationKind::Simulation { .. } => Code("not-simulated"),
-        ObligationKind::Implication | ObligationKind::Induction => Code("not-implied"),
+        ObligationKind::Implication | ObligationKind::Induction | ObligationKind::Postcondition { .. } => {
+            Code("not-implied")
+        }
         ObligationKind::Termination { .. } => Code("not-terminating"),
         ObligationKind::Vacuity => Code("contradiction"),
     }

@@ -233,8 +233,8 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         ExitStatus::Vacuous => match dead_actions(run, proof).as_deref() {
             Some(names @ [_]) => format!("VACUOUS: {proved}, but {} is never enabled", listed(names)),
             Some(names) => format!("VACUOUS: {proved}, but {} are never enabled", listed(names)),
-            None if proof.contradictions.is_empty() && has_missing_fair_action(run, proof) => {
-                format!("VACUOUS: the next-state action lacks a fair action; {proved}")
+            None if proof.contradictions.is_empty() && lacks_fair_behavior(run, proof) => {
+                format!("VACUOUS: the specification has no fair behavior; {proved}")
             }
             None => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
         },
@@ -261,7 +261,7 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
 }
 
 /// Whether a theorem is vacuous for a reason of its own, which is that of a fairness condition.
-fn has_missing_fair_action(run: &Run, proof: &Proof) -> bool {
+fn lacks_fair_behavior(run: &Run, proof: &Proof) -> bool {
     let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
     plans
         .zip(&proof.verdicts.theorems)
@@ -374,6 +374,7 @@ pub fn group_heading(kind: &ObligationKind) -> String {
         ObligationKind::Implication => "implication".to_owned(),
         ObligationKind::Induction => "induction".to_owned(),
         ObligationKind::Termination { operator } => format!("termination of {operator}"),
+        ObligationKind::Postcondition { operator } => format!("postconditions of {operator}"),
         ObligationKind::Vacuity => "vacuity".to_owned(),
     }
 }

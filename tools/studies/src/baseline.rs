@@ -288,6 +288,7 @@ impl Digests {
             ObligationKind::Continuity { .. }
             | ObligationKind::Induction
             | ObligationKind::Termination { .. }
+            | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => return None,
         };
         let claim = obligation.original.as_ref()?;

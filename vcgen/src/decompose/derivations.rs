@@ -25,7 +25,7 @@ use crate::expr;
 use crate::obligation::{
     Alternative, Closed, ClosingMethod, ObligationIdx, ObligationKind, ProofTree, Source, TheoremPlan,
 };
-use crate::program::{Importer, Program};
+use crate::program::{Importer, Program, Recursion};
 use crate::stack::with_large_stack;
 use crate::step_limit::StepLimit;
 
@@ -318,12 +318,17 @@ impl Decomposition {
         Some(index)
     }
 
-    /// The open obligations that belong to no derivation: that recursions terminate, and that assumptions are well
+    /// The open obligations that belong to no derivation: that recursions terminate and have their postconditions, and that assumptions are well
     /// defined.
     pub fn shared_obligations(&self) -> BTreeSet<ObligationIdx> {
         let recursions = self.program.recursive().filter_map(|id| self.program.recursion(id));
-        let terminations = recursions.flat_map(|it| &it.sources).filter_map(Source::obligation);
-        let all = terminations.chain(self.decomposer.assumption_conditions.obligations());
+        let of_results = |it: &'_ Recursion| {
+            it.postconditions.iter().flat_map(|it| it.sources.clone()).collect::<Vec<_>>()
+        };
+        let sources = recursions.flat_map(|it| [it.sources.clone(), of_results(it)].concat());
+        let all = sources
+            .filter_map(|it| it.obligation())
+            .chain(self.decomposer.assumption_conditions.obligations());
         all.filter(|idx| self.tree.obligations[*idx].closed.is_none()).collect()
     }
 

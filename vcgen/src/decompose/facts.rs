@@ -604,13 +604,13 @@ pub(crate) fn definitions<'f>(
         let open = found.iter().filter(|(at, _)| !out.contains_key(*at));
         open.min_by_key(|(_, tier)| **tier).map(|(at, tier)| (*at, *tier))
     };
-    let mut selections = Vec::new();
+    let mut descriptions = Vec::new();
     while let Some(((operator, time), tier_found)) = nearest(&found, &out) {
         let definition = &program.module.operators[operator];
         let current = program.applied(operator, time);
         if definition.recursive {
-            let (hypothesis, selection) = recursive_definition(program, step, operator, time, tier_found);
-            selections.extend(selection);
+            let (hypothesis, of_results) = recursive_definition(program, step, operator, time, tier_found);
+            descriptions.extend(of_results);
             collect_operators(&hypothesis.formula, tier.max(tier_found), &mut found);
             out.insert((operator, time), hypothesis);
             continue;
@@ -645,20 +645,20 @@ pub(crate) fn definitions<'f>(
         );
     }
     out.into_values()
-        .chain(selections)
+        .chain(descriptions)
         .filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true))
         .collect()
 }
 
 /// Returns the equations of a recursive operator, which depend on its termination; `TRUE` if it has no
-/// measure. The second hypothesis describes the values of a function that selects the items of a sequence.
+/// measure. The other hypotheses describe its results.
 fn recursive_definition(
     program: &Program,
     step: Option<&Step<'_>>,
     operator: OperatorId,
     time: Time,
     tier: u8,
-) -> (Hypothesis, Option<Hypothesis>) {
+) -> (Hypothesis, Vec<Hypothesis>) {
     let definition = &program.module.operators[operator];
     let read = |part: &Expr| match (time, step) {
         (Time::Now, _) => part.clone(),
@@ -695,6 +695,18 @@ fn recursive_definition(
             tier,
         })
     });
+    let postconditions = known.iter().flat_map(|known| &known.postconditions).map(|it| Hypothesis {
+        role: Role::Known,
+        label: format!("{} of {label}", it.name),
+        formula: rewritten(&it.statement),
+        sources: it.sources.clone(),
+        tier,
+    });
+    let of_results = selection.into_iter().chain(postconditions).collect();
+
+    // Postconditions get a stage without the equations, whose instances would swamp theirs.
+    let has_postconditions = known.is_some_and(|it| !it.postconditions.is_empty());
+    let tier = if has_postconditions { tier.max(super::tier::ALL) } else { tier };
     (
         Hypothesis {
             role: Role::Known,
@@ -703,7 +715,7 @@ fn recursive_definition(
             sources,
             tier,
         },
-        selection,
+        of_results,
     )
 }
 

@@ -5,23 +5,31 @@
 //! recursive operator. For each call `Op(y)` in the body of `Op(x)`, an obligation states that, under the
 //! path condition of the call, `y` has a smaller measure than `x` and satisfies the guard of the equation. By
 //! well-founded recursion, the equation then has a unique solution wherever its guard holds.
+//!
+//! A walk along pointers of the state terminates only in some states. There, those formulas are part of the guard
+//! instead, and each use of the equation must show them.
 
 mod calls;
 pub(super) mod continuity;
 pub(crate) mod descent;
+mod extrema;
 mod measures;
+pub(crate) mod postconditions;
 pub(crate) mod selections;
 pub(crate) mod sums;
+mod traversal;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::diag::Diagnostic;
 use lang::ids::Id;
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, FactKind, LocalId, OperatorId, Quantifier, Time};
+use lang::source::Span;
+use lang::typed::{Binder, Expr, ExprKind, FactKind, LocalId, Operator, OperatorId, Quantifier, Time};
 
 use self::calls::{RecursiveCall, calls_including_dropped};
 use self::measures::{Measure, guess_measure};
+use self::postconditions::{Postcondition, conjectures};
 use super::errors::DecomposeError;
 use super::facts::{FactLibrary, definitions};
 use super::goal::split_into_cases;
@@ -29,7 +37,7 @@ use super::recheck::{CaseStatements, SplitFormula};
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use crate::expr;
-use crate::obligation::{Closed, ClosingMethod, ObligationKind, Source};
+use crate::obligation::{Closed, ClosingMethod, Hypothesis, NodeId, ObligationKind, Role, Source};
 use crate::program::{Equation, Program, Recursion};
 use crate::rewrite::{Known, rewrite_closed};
 
@@ -111,74 +119,174 @@ fn prove_termination(
     out: &mut TreeBuilder,
     assumptions: &FactLibrary,
     operator: OperatorId,
-) -> Result<Recursion, (lang::source::Span, &'static str)> {
+) -> Result<Recursion, (Span, &'static str)> {
     let definition = analyze_definition(program, operator)?;
     let measure = guess_measure(program, &definition)?;
-    let name = program.module.operators[operator].name.clone();
-    let span = program.module.operators[operator].span;
-    let root = out.add_root(&name, span);
-    let node = out.child(root, "terminates", "termination", span);
-    let kind = ObligationKind::Termination { operator: name };
+    let Operator { name, span, .. } = &program.module.operators[operator];
+    let root = out.add_root(name, *span);
+    let mut equations = equations(program, &definition, &measure);
+
+    let goals = definition
+        .calls
+        .iter()
+        .map(|call| (termination_goal(program, &definition, &measure, call), call.span));
     let mut sources = Vec::new();
-    for (position, call) in definition.calls.iter().enumerate() {
-        let goal = termination_goal(program, &definition, &measure, call);
-        let number = (position + 1).to_string();
+    if measure.follows_pointers(&definition) {
+        let terminates = rewrite_closed(program, &expr::and(goals.map(|(goal, _)| goal), *span));
+        let terminates = expr::with_fresh_binders(program, &terminates);
+        equations[0].guard = expr::and([terminates, equations[0].guard.clone()], *span);
+    } else {
+        let node = out.child(root, "terminates", "termination", *span);
+        let kind = ObligationKind::Termination { operator: name.clone() };
+        let prover =
+            Prover { program, assumptions, node, kind, lemmas: Vec::new(), dependencies: Vec::new() };
+        for ((goal, span), number) in goals.zip(1..) {
+            sources.extend(prover.add_cases(out, &format!("{number}"), "recursive call", goal, span));
+        }
+    }
+
+    let mut recursion = Recursion {
+        equations,
+        is_function: definition.domain.is_some(),
+        adds: sums::recognize_sum(program, operator),
+        selection: definition.domain.as_ref().and_then(|_| selections::describe_selection(program, operator)),
+        measured: measure.positions(&definition.arguments),
+        measure: measure.number(),
+        descent: descent::call_invariant(program, &definition, &measure),
+        postconditions: Vec::new(),
+        sources,
+    };
+    // Sums and selections are described completely.
+    if recursion.adds.is_none() && recursion.selection.is_none() {
+        recursion.postconditions =
+            add_postconditions(program, out, assumptions, root, &definition, &recursion);
+    }
+    Ok(recursion)
+}
+
+/// Adds the obligations of the conjectures about the result of a definition.
+fn add_postconditions(
+    program: &Program,
+    out: &mut TreeBuilder,
+    assumptions: &FactLibrary,
+    root: NodeId,
+    definition: &RecursiveDefinition,
+    recursion: &Recursion,
+) -> Vec<Postcondition> {
+    let equation = &recursion.equations[recursion.equations.len() - 1];
+    let conjectures = conjectures(program, definition.operator, equation);
+    if conjectures.is_empty() {
+        return Vec::new();
+    }
+
+    let Operator { name, span, .. } = &program.module.operators[definition.operator];
+    let mut prover = Prover {
+        program,
+        assumptions,
+        node: out.child(root, "result", "postconditions", *span),
+        kind: ObligationKind::Postcondition { operator: name.clone() },
+        lemmas: Vec::new(),
+        dependencies: recursion.sources.clone(),
+    };
+
+    let mut postconditions = Vec::new();
+    for conjecture in conjectures {
+        let step = conjecture.step(program, definition, equation);
+        let sources = prover.add_cases(out, conjecture.name, "postcondition", step, *span);
+        let statement = conjecture.statement(equation);
+
+        let (label, formula) = (conjecture.name.to_owned(), rewrite_closed(program, &statement));
+        prover.lemmas.push(Hypothesis {
+            role: Role::Known,
+            label,
+            formula,
+            sources: sources.clone(),
+            tier: tier::NEAR,
+        });
+        postconditions.push(Postcondition { name: conjecture.name, statement, sources });
+    }
+    postconditions
+}
+
+/// Generates obligations about a recursive definition. Its own equations are not recorded yet, so their proofs cannot
+/// be circular.
+struct Prover<'a> {
+    program: &'a Program,
+    assumptions: &'a FactLibrary,
+    node: NodeId,
+    kind: ObligationKind,
+    /// Further hypotheses.
+    lemmas: Vec<Hypothesis>,
+    dependencies: Vec<Source>,
+}
+
+impl Prover<'_> {
+    /// Adds an obligation for each case of a goal.
+    fn add_cases(
+        &self,
+        out: &mut TreeBuilder,
+        name: &str,
+        title: &str,
+        goal: Expr,
+        span: Span,
+    ) -> Vec<Source> {
+        let Self { program, assumptions, node, .. } = *self;
         let draft = |hypotheses, goal, is_closed: bool| DraftObligation {
-            kind: kind.clone(),
+            kind: self.kind.clone(),
             hypotheses,
             goal,
-            dependencies: Vec::new(),
+            dependencies: self.dependencies.clone(),
             closed: is_closed.then(|| Closed { means: ClosingMethod::Rewriting, used: Vec::new() }),
-            span: call.span,
+            span,
             action: None,
             original: None,
         };
+
         let found = split_into_cases(program, &Known::default(), None, &goal);
         let mut added: CaseStatements = Vec::new();
         if found.is_empty() {
-            let stated = expr::bool(true, call.span);
-            let draft = draft(Vec::new(), stated.clone(), true);
-            added.push((out.add_obligation(node, &number, "recursive call", draft), stated));
+            let stated = expr::bool(true, span);
+            added.push((
+                out.add_obligation(node, name, title, draft(Vec::new(), stated.clone(), true)),
+                stated,
+            ));
         }
         for case in found {
             let mut all = case.premise_hypotheses();
+            all.extend(self.lemmas.iter().cloned());
             all.extend(assumptions.constant_facts(program, |_| tier::FACTS));
             let formulas = all.iter().map(|hypothesis| (&hypothesis.formula, tier::FACTS));
-            // The operator's own equations are not recorded yet, so the proof cannot be circular.
             let definitions = definitions(program, None, &case.goal, tier::NEAR, formulas);
             all.extend(definitions);
+
             let is_closed = expr::is_bool(&case.goal, true) || case.known.contradictory();
-            let segments: Vec<String> =
-                std::iter::once(number.clone()).chain(case.segments.iter().cloned()).collect();
-            let stated = case.statement();
-            let draft = draft(all, case.goal, is_closed);
-            let obligation = out.add_obligation(node, &segments.join("."), "recursive call", draft);
+            let segments: Vec<&str> =
+                [name].into_iter().chain(case.segments.iter().map(String::as_str)).collect();
+            let obligation = out.add_obligation(
+                node,
+                &segments.join("."),
+                title,
+                draft(all, case.goal.clone(), is_closed),
+            );
             out.record_trail(program, obligation, &goal, [&case.trail, &[]]);
-            added.push((obligation, stated));
+            added.push((obligation, case.statement()));
         }
-        sources.extend(added.iter().map(|(case, _)| Source::Obligation(*case)));
+
+        let sources = added.iter().map(|(case, _)| Source::Obligation(*case)).collect();
         out.record_split(|| SplitFormula {
             node,
-            name: number,
-            kind: kind.clone(),
+            name: name.to_owned(),
+            kind: self.kind.clone(),
             goal,
             time: Time::Now,
             branch: None,
             templates: BTreeMap::new(),
             before: Default::default(),
             cases: added,
-            span: call.span,
+            span,
         });
+        sources
     }
-    Ok(Recursion {
-        equations: equations(program, &definition, &measure),
-        is_function: definition.domain.is_some(),
-        adds: sums::recognize_sum(program, operator),
-        selection: definition.domain.as_ref().and_then(|_| selections::describe_selection(program, operator)),
-        measured: measure.positions(&definition.arguments),
-        descent: descent::call_invariant(program, &definition, &measure),
-        sources,
-    })
 }
 
 /// Analyzes a definition as a recursive function that is only applied to arguments, or else as a recursive
@@ -186,7 +294,7 @@ fn prove_termination(
 fn analyze_definition(
     program: &Program,
     operator: OperatorId,
-) -> Result<RecursiveDefinition, (lang::source::Span, &'static str)> {
+) -> Result<RecursiveDefinition, (Span, &'static str)> {
     let params = program.module.operators[operator].params.clone();
     let (written, body) = (&program.module.operators[operator].body, program.rewritten_body(operator));
     if let ExprKind::Function(Binder { local, domain: Some(domain) }, inner) = &body.kind
@@ -242,7 +350,7 @@ fn parameter_premise(program: &Program, definition: &RecursiveDefinition, measur
     expr::and(measure.premise(params).cloned(), definition.body.span)
 }
 
-fn argument(program: &Program, local: LocalId, span: lang::source::Span) -> Expr {
+fn argument(program: &Program, local: LocalId, span: Span) -> Expr {
     expr::local(local, program.sort_of(local), span)
 }
 

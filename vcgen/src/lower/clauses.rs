@@ -36,6 +36,9 @@ pub(super) const INTEGERS: &str = "(integers)";
 /// The name prefix of the predicates that name quantified disjuncts.
 pub(super) const PART: &str = "part!";
 
+/// The name prefix of a quantifier inside one that has its triggers.
+const NESTED: &str = "nested";
+
 /// At most this many clauses come from distributing one disjunction over conjunctions.
 const MAX_PRODUCT: usize = 12;
 /// The number of terms that may be copied for one formula. Each nested equivalence or conditional doubles them.
@@ -150,6 +153,25 @@ pub(super) fn clausify(
         }
     }
     Some((out, templates))
+}
+
+/// The conjuncts of a formula that have triggers already, and the rest of it.
+fn split_triggered(formula: Term) -> (Vec<Quant>, Term) {
+    let has_triggers = |it: &Term| matches!(it, Term::Quant(quant) if !quant.triggers.is_empty());
+    let conjuncts = match formula {
+        Term::And(items) if items.iter().any(has_triggers) => items,
+        single if has_triggers(&single) => vec![single],
+        other => return (Vec::new(), other),
+    };
+
+    let (mut triggered, mut rest) = (Vec::new(), Vec::new());
+    for conjunct in conjuncts {
+        match conjunct {
+            Term::Quant(quant) if !quant.triggers.is_empty() => triggered.push(*quant),
+            other => rest.push(other),
+        }
+    }
+    (triggered, and(rest))
 }
 
 /// Gives a quantifier a unique name derived from `label`.
@@ -435,13 +457,11 @@ impl Clausifier<'_> {
                 return Some(Clausified { label, tier, origin, parts, recording: None });
             }
         };
-        // A formula that already has triggers is used unchanged.
-        if matches!(&formula, Term::Quant(quant) if !quant.triggers.is_empty()) {
-            let parts = vec![TemplatePart::Whole(formula)];
-            return Some(Clausified { label, tier, origin, parts, recording: None });
-        }
         self.made.clear();
         self.n_copied = 0;
+        let (triggered, formula) = split_triggered(formula);
+        let mut parts: Vec<_> =
+            triggered.into_iter().map(|it| TemplatePart::Whole(self.skolemized(it))).collect();
         let mut found = self.clauses(formula, true, &[]);
         if self.n_copied > MAX_COPIED {
             return None;
@@ -453,8 +473,21 @@ impl Clausifier<'_> {
         }
         found.retain(|clause| clause.body != Term::Bool(true));
         let recording = recording.map(|recording| (recording, std::mem::take(&mut self.made)));
-        let parts = found.into_iter().map(TemplatePart::Clause).collect();
+        parts.extend(found.into_iter().map(TemplatePart::Clause));
         Some(Clausified { label, tier, origin, parts, recording })
+    }
+
+    /// A formula that has its triggers, with the clauses of its body if that has quantifiers.
+    fn skolemized(&mut self, mut quant: Quant) -> Term {
+        if has_quantifier(&quant.body) {
+            let mut n_nested = 0;
+            let clauses = self.clauses(quant.body, true, &quant.vars);
+            quant.body = and(clauses
+                .into_iter()
+                .map(|it| quantified(self.vc, it, NESTED, None, &mut n_nested))
+                .collect());
+        }
+        Term::Quant(Box::new(quant))
     }
 
     /// Declares a fresh symbol with the given name prefix.

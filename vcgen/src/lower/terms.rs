@@ -11,6 +11,7 @@ pub(super) mod declared;
 mod equality;
 mod indices;
 mod instances;
+mod laws;
 mod membership;
 mod miniscoping;
 mod names;
@@ -111,6 +112,8 @@ pub(super) struct Lowering<'p> {
     counts_few: bool,
     /// Whether the goal is being lowered.
     pub(super) is_in_goal: bool,
+    /// Whether a law is being lowered. Its terms stay as they are written, and ask for no further laws.
+    is_in_law: bool,
 }
 
 fn not(term: Term) -> Term {
@@ -145,6 +148,7 @@ impl<'p> Lowering<'p> {
             quantified_sorts: BTreeSet::new(),
             measured: MeasuredSets::default(),
             is_in_goal: false,
+            is_in_law: false,
             has_lengths: contains_form(obligation, Form::Length),
             counts_few: contains_form(obligation, Form::SmallCardinality),
         }
@@ -278,8 +282,7 @@ impl<'p> Lowering<'p> {
 
     pub(super) fn formula(&mut self, e: &Expr, polarity: Polarity) -> Term {
         use ExprKind as K;
-        let test = self.size_test(e, polarity).or_else(|| self.majority(e));
-        if let Some(test) = test.or_else(|| self.unanimity(e, polarity)) {
+        if let Some(test) = self.comparison_of_size(e, polarity) {
             return test;
         }
         match &e.kind {
@@ -301,7 +304,7 @@ impl<'p> Lowering<'p> {
             K::Quantifier(q, binders, body) => self.quantifier(*q, binders, body, polarity),
             K::In(element, set) => {
                 let terms = self.term(element);
-                self.membership(&element.sort, &terms, set, polarity)
+                self.member_of(&element.sort, &terms, set, polarity)
             }
             K::Equal(left, right) => self.equality(left, right, polarity),
             K::IsFinite(set) => self.finite(set),
@@ -325,22 +328,32 @@ impl<'p> Lowering<'p> {
         }
     }
 
+    /// Lowers a membership. A law uses the name of a constructed set, as the Venn diagrams do.
+    fn member_of(&mut self, sort: &Sort, element: &[Term], set: &Expr, polarity: Polarity) -> Term {
+        if self.is_in_law {
+            self.in_atom(sort, element, set)
+        } else {
+            self.membership(sort, element, set, polarity)
+        }
+    }
+
     fn one_of(&mut self, e: &Expr) -> Term {
         self.term_of(e).into_iter().next().unwrap_or(Term::Bool(true))
     }
 
     fn quantifier(&mut self, q: Quantifier, binders: &[Binder], body: &Expr, polarity: Polarity) -> Term {
         if polarity == Polarity::Asserted
+            && !self.is_in_law
             && let Some(miniscoped) = miniscoping::miniscope(q, binders, body)
         {
             return self.formula(&miniscoped, polarity);
         }
         self.note_sorts(q, binders, polarity);
-        if let (Quantifier::Forall, [binder]) = (q, binders) {
+        if let (Quantifier::Forall, [binder], false) = (q, binders, self.is_in_law) {
             self.notice(binder, body);
         }
         let suffices = match (q, binders) {
-            (Quantifier::Exists, [binder]) if polarity != Polarity::Asserted => {
+            (Quantifier::Exists, [binder]) if polarity != Polarity::Asserted && !self.is_in_law => {
                 self.has_witness(binder, body)
             }
             _ => None,
@@ -353,7 +366,7 @@ impl<'p> Lowering<'p> {
                 if let Some(domain) = &binder.domain {
                     let element = this.local(binder.local);
                     let sort = this.program.sort_of(binder.local);
-                    guards.push(this.membership(&sort, &element, domain, guard_polarity));
+                    guards.push(this.member_of(&sort, &element, domain, guard_polarity));
                 }
             }
             (guards, this.formula(body, polarity))

@@ -1,16 +1,13 @@
 //! Candidates that narrow the family by more than a proof may: sizes, and comparisons with the module's own numbers.
 //! A theorem that needs one is not proved, and its report says "proved if".
 
-use std::collections::BTreeSet;
-
 use lang::sort::Sort;
-use lang::typed::{Comparison, Expr, ExprKind};
-use vcgen::alpha::key;
-use vcgen::expr::{self, equal, not, visit_reachable};
+use lang::typed::Comparison;
+use vcgen::expr::{self, equal, not};
 
 use super::{CandidateGenerator, GeneralizedConstant, Strength};
 use crate::model::backend::Value;
-use crate::scope::sizes::statements;
+use crate::scope::sizes::{named_numbers, statements};
 
 /// The largest set whose size is bounded by listing its members.
 const MAX_LISTED: usize = 4;
@@ -24,7 +21,7 @@ impl CandidateGenerator<'_> {
 
         let numbers: Vec<&GeneralizedConstant<'_>> =
             constants.iter().filter(|it| it.number().is_some()).collect();
-        for bound in self.named_numbers() {
+        for (_, bound) in named_numbers(self.module, statements(self.module)).into_iter().rev() {
             for number in &numbers {
                 self.propose(
                     Strength::Conditions,
@@ -52,22 +49,6 @@ impl CandidateGenerator<'_> {
         for constant in constants {
             self.upper_bound(constant);
         }
-    }
-
-    /// The definitions of numbers, such as `Missing == 9999`, the greatest first.
-    fn named_numbers(&self) -> Vec<Expr> {
-        let (module, mut seen, mut found) = (&*self.module, BTreeSet::new(), Vec::new());
-        visit_reachable(module, statements(module), |e| {
-            if let ExprKind::Apply(operator, ..) = e.kind
-                && let ExprKind::Int(number) = module.operators[operator].body.kind
-                && module.operators[operator].params.is_empty()
-                && seen.insert(key(e))
-            {
-                found.push((number, e.clone()));
-            }
-        });
-        found.sort_by_key(|(number, _)| std::cmp::Reverse(*number));
-        found.into_iter().map(|(_, name)| name).collect()
     }
 
     /// Proposes that a number or a set is no larger than in the configuration.

@@ -29,7 +29,7 @@ impl Tried {
 
 impl Search<'_, '_> {
     /// Proves types for the variables that influence a goal: those that are stated or that fit the samples, and
-    /// where these fail, those that the text of the actions suggests.
+    /// where these fail, their parts and those that the text of the actions suggests.
     pub(in crate::search) fn prove_types(&mut self, goal: GoalId, round: Round) -> Result<()> {
         if !self.settings.may_infer {
             return Ok(());
@@ -53,7 +53,10 @@ impl Search<'_, '_> {
                 continue;
             }
 
-            let mut weaker = infer::types_in_text(&self.pool.decomposition, &target.subject);
+            let decomposition = &self.pool.decomposition;
+            let mut weaker: Vec<Leaf> =
+                dropped.iter().flat_map(|it| infer::type_parts(decomposition, it)).collect();
+            weaker.extend(infer::types_in_text(decomposition, &target.subject));
             weaker.retain(|leaf| !self.pool.variables(leaf).is_disjoint(&untyped));
             new = self.untried(target, weaker, round);
             // A type may have failed only because that of another variable did.

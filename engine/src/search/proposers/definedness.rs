@@ -17,7 +17,7 @@ use vcgen::decompose::DerivationId;
 use vcgen::obligation::{ObligationIdx, Remedy};
 
 use crate::search::Search;
-use crate::search::pool::GoalId;
+use crate::search::pool::{Assumptions, GoalId};
 use crate::search::solve::AttemptOptions;
 
 /// The sizes of the instances in whose states a formula is evaluated.
@@ -49,8 +49,12 @@ impl Search<'_, '_> {
 
     /// The module in which conditions can be evaluated, under the assumptions of a goal.
     pub(super) fn module_for_conditions(&self, goal: GoalId) -> Module {
-        let assumptions = &self.pool.goals[goal].assumptions | self.assumptions.granted();
-        self.assumptions.restricted(self.pool.decomposition.program.module_with_locals(), &assumptions)
+        self.module_with_locals(&(&self.pool.goals[goal].assumptions | self.assumptions.granted()))
+    }
+
+    /// The module in which the formulas of obligations can be evaluated, with only these implicit assumptions.
+    pub(super) fn module_with_locals(&self, assumptions: &Assumptions) -> Module {
+        self.assumptions.restricted(self.pool.decomposition.program.module_with_locals(), assumptions)
     }
 
     /// For each formula, whether it is true in the sampled states of a goal's specification, as far as the budget

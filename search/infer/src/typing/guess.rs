@@ -41,6 +41,15 @@ impl TypeGuesser<'_> {
 
     /// Builds a set that contains the observed values and generalizes them.
     pub(super) fn guess_type(&mut self, sort: &Sort, role: Role, observed: &Observed<'_>) -> Option<Expr> {
+        // A constant set of sets or tuples, such as the edges of a graph, says more than the types of their parts.
+        if matches!(sort, Sort::Set(_) | Sort::Tuple(_))
+            && !observed.is_empty()
+            && let Some((set, _)) =
+                self.constant_sets(sort, role).into_iter().find(|it| has_all(it, observed))
+        {
+            return Some(set);
+        }
+
         let kind = match sort {
             Sort::Bool => K::Builtin(BuiltinSet::Boolean),
             Sort::Int | Sort::Str | Sort::Uninterpreted(_) => return self.scalar_type(sort, role, observed),
@@ -121,9 +130,6 @@ impl TypeGuesser<'_> {
             .filter(|(_, entry)| entry.role == role && entry.body.sort == *sort);
         let literals: Vec<Expr> = literals.map(|(_, entry)| entry.body.clone()).collect();
         let is_counter = self.vocabulary.counters.contains(&role);
-        let has_all = |(_, members): &ConstantSet| {
-            observed.iter().all(|(instance_id, value)| members[*instance_id].contains(value))
-        };
         let known = self.constant_sets(sort, role);
         let mut tried = known.clone();
         for (set, members) in &known {
@@ -153,7 +159,7 @@ impl TypeGuesser<'_> {
             .into_iter()
             .map(|(set, _)| set)
             .chain((!literals.is_empty()).then(|| self.set(K::SetEnum(literals), sort)));
-        tried.into_iter().find(has_all).map(|(set, _)| set).or_else(|| match sort {
+        tried.into_iter().find(|it| has_all(it, observed)).map(|(set, _)| set).or_else(|| match sort {
             Sort::Int => Some(self.number_type(observed, is_counter)),
             _ => all.reduce(|others, entry| self.set(K::Union(others, entry), sort)),
         })
@@ -190,10 +196,7 @@ impl TypeGuesser<'_> {
         if let Some(domain) = self.constant_domain(from, role, observed) {
             return Some(self.set(K::FunctionSet(domain, range), sort));
         }
-        let are_sequences = all_functions(observed, &|_, entries| {
-            entries.iter().zip(1..).all(|((key, _), at)| *key == Value::Int(at))
-        });
-        (*from == Sort::Int && are_sequences).then(|| self.set(K::SequenceSet(range), sort))
+        (*from == Sort::Int && are_sequences(observed)).then(|| self.set(K::SequenceSet(range), sort))
     }
 
     /// The constant set that is the domain of all observed functions of a role.
@@ -272,6 +275,10 @@ impl TypeGuesser<'_> {
     }
 }
 
+fn has_all((_, members): &ConstantSet, observed: &Observed<'_>) -> bool {
+    observed.iter().all(|(instance, value)| members[*instance].contains(value))
+}
+
 /// The arguments and results of a function.
 type Entries = [(Value, Value)];
 
@@ -280,4 +287,11 @@ fn all_functions(observed: &Observed<'_>, fits: &dyn Fn(InstanceId, &Entries) ->
     observed
         .iter()
         .all(|(instance, value)| matches!(value, Value::Function(entries) if fits(*instance, entries)))
+}
+
+/// Whether all observed values are sequences.
+pub(super) fn are_sequences(observed: &Observed<'_>) -> bool {
+    all_functions(observed, &|_, entries| {
+        entries.iter().zip(1..).all(|((key, _), at)| *key == Value::Int(at))
+    })
 }

@@ -6,11 +6,11 @@
 
 use lang::sort::Sort;
 use lang::typed::{Expr, ExprKind as K};
-use vcgen::expr::{equal, is_in};
+use vcgen::expr::{equal, is_in, sequence_formulas};
 
-use super::guess::{Observed, TypeGuesser};
+use super::guess::{Observed, TypeGuesser, are_sequences};
 use crate::candidate::{BoundVariable, Candidate};
-use crate::expr::{formula, local_expr, part_sorts, project};
+use crate::expr::{formula, local_expr, may_be_infinite, part_sorts, project};
 use crate::vocabulary::roles::{Part, Role};
 
 /// The maximum number of nested quantifiers.
@@ -32,16 +32,19 @@ impl TypeGuesser<'_> {
                     (self.roles.part(role, Part::Argument), self.parts(observed, Part::Argument));
                 let domain = self.set(K::Domain(term.clone()), from);
                 let constant = self.constant_domain(from, role, observed);
+                let is_sequence = self.vocabulary.sequences.contains(&role) && are_sequences(observed);
                 let bound = match &constant {
-                    Some(set) => Some(equal(&domain, set)),
-                    None => self
-                        .guess_type(from, key_role, &keys)
-                        .map(|set| formula(K::SubsetEq(domain.clone(), set), term)),
+                    Some(set) => vec![equal(&domain, set)],
+                    None if is_sequence => sequence_formulas(term).into(),
+                    None => {
+                        let keys = self.guess_type(from, key_role, &keys);
+                        Vec::from_iter(keys.map(|set| formula(K::SubsetEq(domain.clone(), set), term)))
+                    }
                 };
                 let (key, inner) = self.bind(constant.unwrap_or(domain), from, key_role, scope);
                 let result = Expr::new(K::Index(term.clone(), key), (**to).clone(), term.span);
                 let results = self.describe(&result, role, Part::Result, observed, &inner);
-                bound.map(|it| clause(it, scope)).into_iter().chain(results).collect()
+                bound.into_iter().map(|it| clause(it, scope)).chain(results).collect()
             }
             Sort::Set(of) => {
                 let element_role = self.roles.part(role, Part::Element);
@@ -49,14 +52,7 @@ impl TypeGuesser<'_> {
                 self.describe(&element, role, Part::Element, observed, &inner)
             }
             Sort::Record(_) | Sort::Tuple(_) => {
-                let is_in_all = |at: &usize| match term.sort {
-                    Sort::Record(id) => {
-                        self.module.sorts.records[id].shapes.iter().all(|shape| shape.contains(at))
-                    }
-                    _ => true,
-                };
-                let fields: Vec<usize> =
-                    (0..part_sorts(self.module, &term.sort).len()).filter(is_in_all).collect();
+                let fields = self.common_fields(&term.sort);
                 let describe = |at| {
                     self.describe(&project(self.module, term, at), role, Part::Field(at), observed, scope)
                 };
@@ -80,6 +76,52 @@ impl TypeGuesser<'_> {
             Some(set) => vec![clause(is_in(term, &set), scope)],
             None => self.describe_parts(term, role, &observed, scope),
         }
+    }
+
+    /// Clauses that say that the sets in `term` are finite, if the module needs that of sets with such members.
+    pub(super) fn describe_finite(
+        &mut self,
+        term: &Expr,
+        role: Role,
+        scope: &[BoundVariable],
+    ) -> Vec<Candidate> {
+        match &term.sort {
+            _ if scope.len() == MAX_DEPTH => Vec::new(),
+            Sort::Function(from, to) => {
+                let [key_role, result_role] =
+                    [Part::Argument, Part::Result].map(|it| self.roles.part(role, it));
+                let (key, inner) = self.bind(self.set(K::Domain(term.clone()), from), from, key_role, scope);
+                let result = Expr::new(K::Index(term.clone(), key), (**to).clone(), term.span);
+                self.describe_finite(&result, result_role, &inner)
+            }
+            Sort::Set(of) => {
+                let element_role = self.roles.part(role, Part::Element);
+                let is_needed = self.vocabulary.measured.contains(&element_role)
+                    && may_be_infinite(self.module, &term.sort);
+                let own = is_needed.then(|| clause(formula(K::IsFinite(term.clone()), term), scope));
+
+                let (element, inner) = self.bind(term.clone(), of, element_role, scope);
+                own.into_iter().chain(self.describe_finite(&element, element_role, &inner)).collect()
+            }
+            Sort::Record(_) | Sort::Tuple(_) => {
+                let mut clauses = Vec::new();
+                for at in self.common_fields(&term.sort) {
+                    let field_role = self.roles.part(role, Part::Field(at));
+                    clauses.extend(self.describe_finite(&project(self.module, term, at), field_role, scope));
+                }
+                clauses
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// The positions of the fields that all records or tuples of a sort have.
+    fn common_fields(&self, sort: &Sort) -> Vec<usize> {
+        let is_in_all = |at: &usize| match sort {
+            Sort::Record(id) => self.module.sorts.records[*id].shapes.iter().all(|shape| shape.contains(at)),
+            _ => true,
+        };
+        (0..part_sorts(self.module, sort).len()).filter(is_in_all).collect()
     }
 
     /// A new variable that ranges over a set, and the scope with it.

@@ -22,7 +22,7 @@ use vcgen::expr::free_locals;
 
 use super::WordKind;
 use super::roles::{Part, Role, Roles};
-use crate::expr::is_scalar;
+use crate::expr::{fresh_for, is_scalar};
 
 /// The maximum number of operator calls that are unfolded.
 const MAX_CALLS: usize = 5_000;
@@ -51,6 +51,9 @@ pub(super) struct FlowFacts {
     pub(super) counters: Vec<Role>,
     pub(super) sequences: Vec<Role>,
     pub(super) partial: Vec<Role>,
+    pub(super) measured: Vec<Role>,
+    /// The atoms that the caller has suggested.
+    pub(super) atoms: Vec<Occurrence>,
     /// The role of each function that is built or chosen, with its domain if that is a constant set.
     pub(super) function_domains: Vec<(Role, Option<Expr>)>,
     pub(super) uses_cardinality: bool,
@@ -116,12 +119,38 @@ impl<'m> FlowAnalysis<'m> {
                 self.record_function(member, Some(from));
             }
             K::Constant(_) => self.record_domain(e, role),
+            K::Cardinality(_) | K::IsFinite(_) => self.record_measured(e, &parts),
+            K::Apply(id, ..) if self.module.operators[*id].recursive => self.record_measured(e, &parts),
+            K::Choose(..) => {
+                for id in fresh_for(self.module, e) {
+                    let member = self.facts.roles.part(self.facts.variables[id], Part::Element);
+                    self.facts.measured.push(member);
+                }
+            }
             _ => {}
         }
         if collects_phrases && e.n_nodes() <= MAX_PARTS && self.reads.of(e, Time::Next).is_empty() {
             self.record_occurrence(e, WordKind::Phrase, role, parts);
         }
         role
+    }
+
+    /// Analyzes a formula that is to become a word as a whole.
+    pub(super) fn analyze_atom(&mut self, atom: &Expr) {
+        let role = self.analyze(atom, false);
+        self.record_occurrence(atom, WordKind::Phrase, role, Vec::new());
+        self.facts.atoms.extend(self.facts.occurrences.pop());
+    }
+
+    /// Records that the operands of an expression must be finite, as far as they are sets.
+    fn record_measured(&mut self, e: &Expr, operands: &[Role]) {
+        let mut roles = operands.iter();
+        e.for_each_child(&mut |operand| {
+            if let (Sort::Set(_), Some(role)) = (&operand.sort, roles.next()) {
+                let member = self.facts.roles.part(*role, Part::Element);
+                self.facts.measured.push(member);
+            }
+        });
     }
 
     fn is_rigid(&self, e: &Expr) -> bool {

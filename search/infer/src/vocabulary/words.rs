@@ -22,11 +22,11 @@ use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
 use super::loops::{loop_of_guard, partial_results, prefix_bound, replace_bound};
 use super::roles::{Part, Role};
 use super::senders::counts_of_senders;
-use super::sequences::concatenation;
+use super::sequences::{QUEUE, concatenation};
 use super::weaken::weaken_quorum_condition;
 use super::windows::{generalize_lookup, window_of_guard};
 use super::{RecordForm, Vocabulary, Word, WordId, WordKind};
-use crate::expr::{fresh_for, is_literal, is_plain_name, is_scalar, local_expr, unfold_call};
+use crate::expr::{fresh_for, is_literal, is_plain_name, is_scalar, local_expr, part_sorts, unfold_call};
 use crate::protocol::is_type_constraint;
 
 /// The maximum number of parameters of a word.
@@ -37,6 +37,8 @@ const PARTS_PER_COST: u32 = 10;
 const UNFOLDED_PARTS_PER_COST: u32 = 25;
 const MAX_UNFOLDINGS: usize = 3;
 const MAX_PREDICATE_COST: u32 = 5;
+/// The cost of an atom from a weakest precondition, whatever its size. Some invariant must imply that precondition.
+const SUGGESTED_ATOM_COST: u32 = 1;
 
 /// Builds the vocabulary, except for the bound variables of conjuncts.
 pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instances: &[&str]) -> Vocabulary {
@@ -60,6 +62,11 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instan
         vocabulary: found,
         known,
     };
+    for atom in std::mem::take(&mut words.facts.atoms) {
+        if let Some(word) = words.generalize(&atom.expr, &atom) {
+            words.add(Word { cost: SUGGESTED_ATOM_COST, ..word });
+        }
+    }
     for usage in [WordKind::Literal, WordKind::Domain, WordKind::Phrase] {
         occurrences
             .iter()
@@ -203,20 +210,57 @@ impl VocabularyBuilder<'_> {
                 by_item.entry(self.facts.roles.part(role, Part::Result)).or_default().insert(role, expr);
             }
         }
-        for by_role in by_item.values() {
+
+        let all: Vec<(Role, Role, &Expr)> = (by_item.iter())
+            .flat_map(|(item, by_role)| by_role.iter().map(|(role, like)| (*item, *role, *like)))
+            .collect();
+        for (item, by_role) in &by_item {
             let Some((role, like)) = by_role.iter().nth(1) else { continue };
             for n_parts in 2..by_role.len().clamp(3, MAX_PARAMS) {
-                if let Some((body, params)) = concatenation(self.module, &like.sort, n_parts, like.span) {
-                    self.reads = Reads::new(self.module);
-                    self.add(Word::phrase(
-                        body,
-                        params.iter().map(|param| (*param, *role)).collect(),
-                        *role,
-                        0,
-                    ));
+                self.add_concatenation(*role, like, n_parts, None);
+            }
+
+            for (record, queue_role, queue) in &all {
+                for field in self.projectable_fields((*record, queue), (*item, like)) {
+                    for n_parts in 2..(by_role.len() + 1).min(MAX_PARAMS) {
+                        self.add_concatenation(*role, like, n_parts, Some((*queue_role, &queue.sort, field)));
+                    }
                 }
             }
         }
+    }
+
+    /// The fields of the items of a queue that fit the items of a sequence. Each comes with the role of its items.
+    fn projectable_fields(&mut self, queue: (Role, &Expr), sequence: (Role, &Expr)) -> Vec<usize> {
+        let (Sort::Function(_, record), Sort::Function(_, item)) = (&queue.1.sort, &sequence.1.sort) else {
+            return Vec::new();
+        };
+        let fields = part_sorts(self.module, record).into_iter().enumerate();
+        let fits = |(at, sort): &(usize, Sort)| {
+            *sort == **item && self.facts.roles.part(queue.0, Part::Field(*at)) == sequence.0
+        };
+        fields.filter(fits).map(|(at, _)| at).collect()
+    }
+
+    fn add_concatenation(
+        &mut self,
+        role: Role,
+        like: &Expr,
+        n_parts: usize,
+        queue: Option<(Role, &Sort, usize)>,
+    ) {
+        let projected = queue.map(|(_, sort, field)| (sort, field));
+        let Some((body, params)) = concatenation(self.module, &like.sort, n_parts, projected, like.span)
+        else {
+            return;
+        };
+        self.reads = Reads::new(self.module);
+
+        let mut params: Vec<(LocalId, Role)> = params.into_iter().map(|param| (param, role)).collect();
+        if let Some((of_queue, ..)) = queue {
+            params[QUEUE].1 = of_queue;
+        }
+        self.add(Word::phrase(body, params, role, 0));
     }
 
     /// Adds the predicate `x \in S` for each operand `S` of a union of constant sets, such as a type with a
@@ -469,6 +513,7 @@ impl VocabularyBuilder<'_> {
             counters,
             sequences,
             partial,
+            measured,
             function_domains,
             uses_cardinality: has_sizes,
             ..
@@ -478,7 +523,8 @@ impl VocabularyBuilder<'_> {
             written.entry(roles.root(role)).or_default().push(self.module.locals[binder.local].name.clone());
         }
         let roots = |all: Vec<Role>| all.into_iter().map(|role| roles.root(role)).collect::<BTreeSet<_>>();
-        let [counters, sequences, mut partial] = [counters, sequences, partial].map(roots);
+        let [counters, sequences, mut partial, measured] =
+            [counters, sequences, partial, measured].map(roots);
         partial.retain(|role| {
             let built = function_domains.iter().filter(|(of, _)| roles.root(*of) == *role);
             let domains: BTreeSet<Option<String>> =
@@ -493,6 +539,7 @@ impl VocabularyBuilder<'_> {
             counters,
             sequences,
             partial,
+            measured,
             binder_names: written,
             uses_cardinality: has_sizes,
             ..self.vocabulary

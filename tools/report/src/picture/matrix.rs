@@ -143,6 +143,7 @@ fn obligations(tree: &ProofTree, proof: &Proof, plan: &TheoremPlan) -> Vec<Oblig
             | ObligationKind::Implication
             | ObligationKind::Induction
             | ObligationKind::Termination { .. }
+            | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => false,
         };
         is_shown && engine::verdict::root_node(tree, obligation.node) == plan.node
@@ -160,6 +161,7 @@ fn helper_row_name(kind: &ObligationKind) -> String {
         | ObligationKind::Implication
         | ObligationKind::Induction
         | ObligationKind::Termination { .. }
+        | ObligationKind::Postcondition { .. }
         | ObligationKind::Vacuity => "others".to_owned(),
     }
 }

@@ -5,7 +5,7 @@
 //!   conditions.
 //! - A lexicographic pair of such integers.
 //! - A finite set that loses elements.
-//! - The length of a sequence.
+//! - The length of a sequence, or the total length of several that take turns to shrink.
 //!
 //! Each order is well founded. The measure is guessed from the syntax of the calls, and the termination
 //! obligations check the guess.
@@ -53,6 +53,26 @@ impl Measure {
         let Order::Set(_, Some(finite)) = &self.order else { return None };
         let free = expr::free_locals(finite);
         (!free.is_empty() && free.iter().all(|local| params.contains(local))).then_some(finite)
+    }
+
+    /// The measure as one integer, unless it is lexicographic. That of a set is its size.
+    pub(super) fn number(&self) -> Option<Expr> {
+        match &self.order {
+            Order::Numbers(numbers) => numbers.first().filter(|_| numbers.len() == 1).cloned(),
+            Order::Set(set, _) => Some(Expr::new(ExprKind::Cardinality(set.clone()), Sort::Int, set.span)),
+        }
+    }
+
+    /// Whether an integer argument is replaced by a value from the state, as in a walk along pointers. Such a
+    /// recursion can terminate only in some states.
+    pub(super) fn follows_pointers(&self, definition: &RecursiveDefinition) -> bool {
+        let measured = self.positions(&definition.arguments);
+        let is_pointer = |call: &RecursiveCall, position: &usize| {
+            pointer_table(&call.args[*position], definition.arguments[*position]).is_some()
+        };
+        definition.domain.is_none()
+            && matches!(self.order, Order::Numbers(_))
+            && definition.calls.iter().any(|call| measured.iter().any(|position| is_pointer(call, position)))
     }
 
     /// Returns the positions of the arguments that the measure mentions.
@@ -113,6 +133,16 @@ impl Measure {
             }
         }
     }
+}
+
+/// The function `f` of the state, if an integer is `f[argument]` or one of its fields.
+fn pointer_table(value: &Expr, argument: LocalId) -> Option<&Expr> {
+    let entry = if let ExprKind::Field(record, _) = &value.kind { record } else { value };
+    let ExprKind::Index(table, key) = &entry.kind else { return None };
+    let is_pointer = is_integer(value)
+        && matches!(key.kind, ExprKind::Local(id) if id == argument)
+        && matches!(table.kind, ExprKind::Variable(..));
+    is_pointer.then_some(table)
 }
 
 fn int(value: i128, span: Span) -> Expr {
@@ -202,7 +232,9 @@ pub(super) fn guess_measure(
     }
     for slot in &numbers {
         if all(slot, &[Change::Down, Change::Other]) {
-            return Ok(decreasing_measure(program, definition, slot));
+            let mut measure = decreasing_measure(program, definition, slot);
+            measure.guards.extend(is_in_pointer_tables(definition, &slot.term));
+            return Ok(measure);
         }
     }
     for slot in slots.iter().filter(|slot| matches!(slot.term.sort, Sort::Set(_))) {
@@ -214,6 +246,11 @@ pub(super) fn guess_measure(
         if all(slot, &[Change::Other]) {
             return Ok(length_measure(program, definition, slot));
         }
+    }
+    let shrinking = slots.iter().filter(|slot| may_be_sequence(&slot.term.sort));
+    let shrinking: Vec<_> = shrinking.filter(|slot| slot.changes.contains(&Change::Other)).collect();
+    if let Some(measure) = total_length_measure(&shrinking).filter(|_| definition.domain.is_none()) {
+        return Ok(measure);
     }
     let never_decreases =
         |call: &usize| slots.iter().all(|slot| matches!(slot.changes[*call], Change::Same | Change::Up));
@@ -462,6 +499,27 @@ fn length_measure(program: &Program, definition: &RecursiveDefinition, slot: &Me
         measure.guards.insert(0, is_sequence);
     }
     measure
+}
+
+/// Builds the measure `Len(s) + Len(t)`, for several sequences.
+fn total_length_measure(slots: &[&MeasureCandidate]) -> Option<Measure> {
+    let span = slots.get(1)?.term.span;
+    let lengths = slots.iter().map(|slot| Expr::new(ExprKind::Len(slot.term.clone()), Sort::Int, span));
+    let total =
+        lengths.reduce(|a, b| Expr::new(ExprKind::Arithmetic(Arithmetic::Add, a, b), Sort::Int, span))?;
+
+    let guards =
+        slots.iter().map(|slot| expr::formula(ExprKind::IsSequence(slot.term.clone()), span)).collect();
+    Some(Measure { order: Order::Numbers(vec![total]), guards })
+}
+
+/// The guards that an argument is in the domain of each function in which its next value is looked up.
+fn is_in_pointer_tables(definition: &RecursiveDefinition, argument: &Expr) -> Vec<Expr> {
+    let ExprKind::Local(local) = argument.kind else { return Vec::new() };
+    let Some(position) = definition.arguments.iter().position(|it| *it == local) else { return Vec::new() };
+
+    let tables = definition.calls.iter().filter_map(|call| pointer_table(&call.args[position], local));
+    tables.filter_map(expr::domain).map(|domain| expr::is_in(argument, &domain)).collect()
 }
 
 fn set_measure(definition: &RecursiveDefinition, slot: &MeasureCandidate) -> Measure {

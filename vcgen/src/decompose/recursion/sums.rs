@@ -1,17 +1,15 @@
 //! The normal form of recursive sums and counts: a base value, plus a summand for each element of a finite set.
 //!
-//! A recursion has this form if it [traverses](traversal) one parameter, and adds a term for the current item either
+//! A recursion has this form if it [traverses](super::traversal) one parameter, and adds a term for the current item either
 //! to the result of its call or to an accumulator. Addition is commutative and associative, so the order of the
 //! traversal does not matter.
-
-mod traversal;
 
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
 use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, LocalId, OperatorId, Quantifier, Time};
 
-use self::traversal::Traversal;
+use super::traversal::Traversal;
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;
 use crate::program::Program;
@@ -105,12 +103,7 @@ impl Definition<'_> {
             return None;
         }
         let body = unfold_all(self.program, body);
-        let ExprKind::If(condition, then, otherwise) = &body.kind else { return None };
-        let (is_done, base, step) = if self.recurs(then) {
-            (negated(condition), otherwise, then)
-        } else {
-            (condition.clone(), then, otherwise)
-        };
+        let (is_done, base, step) = conditional_recursion(&body, self.operator)?;
 
         // A function is defined by recursion on its argument only.
         let variables = self.variables();
@@ -139,22 +132,16 @@ impl Definition<'_> {
         let traversed = program.local_expr(param);
         let traversal = Traversal::of(program, &traversed, is_done, next)?;
 
-        let Sort::Set(element_sort) = &traversal.set.sort else { return None };
-        let element = program.fresh("x", (**element_sort).clone(), span);
-        let placeholder = program.fresh("item", traversal.current.sort.clone(), span);
-        let added = expr::replace(&added, &traversal.current, &program.local_expr(placeholder));
-        let base = match &traversal.last {
-            Some(last) => expr::substitute_one(program, base, param, last),
-            None => base.clone(),
-        };
+        let (element, summand) = traversal.at_any_element(program, &added, param)?;
+        let base = traversal.at_end(program, base, param);
 
         // A call with other arguments need not terminate.
         let varies = |e: &Expr| self.recurs(e) || expr::mentions_free(e, param);
         let is_accumulated = |e: &Expr| accumulator.is_some_and(|id| expr::mentions_free(e, id));
-        if varies(&added)
+        if self.recurs(&summand)
             || varies(&base)
             || self.recurs(is_done)
-            || [&added, is_done].into_iter().any(is_accumulated)
+            || [&summand, is_done].into_iter().any(is_accumulated)
         {
             return None;
         }
@@ -165,11 +152,6 @@ impl Definition<'_> {
             }
             None => (expr::bool(true, span), None),
         };
-        let mut item = program.local_expr(element);
-        if let Some(sequence) = traversal.sequence {
-            item = Expr::new(ExprKind::Index(sequence, item), traversal.current.sort.clone(), span);
-        }
-        let summand = expr::substitute_one(program, &added, placeholder, &item);
         Some(Sum {
             set: traversal.set,
             guard: expr::and([traversal.guard, stays], span),
@@ -217,6 +199,16 @@ impl Definition<'_> {
     fn recurs(&self, e: &Expr) -> bool {
         expr::any(e, &mut |it| matches!(it.kind, ExprKind::Apply(id, ..) if id == self.operator))
     }
+}
+
+/// The stop condition, the base case and the step of `IF is_done THEN base ELSE step`, in either order.
+pub(super) fn conditional_recursion(body: &Expr, operator: OperatorId) -> Option<(Expr, &Expr, &Expr)> {
+    let ExprKind::If(condition, then, otherwise) = &body.kind else { return None };
+    Some(if expr::any(then, &mut |it| matches!(it.kind, ExprKind::Apply(id, ..) if id == operator)) {
+        (negated(condition), otherwise, then)
+    } else {
+        (condition.clone(), then, otherwise)
+    })
 }
 
 /// The operator of `Op(a, b)` or `Op(a)[b]`, with all these arguments.
@@ -271,13 +263,21 @@ fn negated(condition: &Expr) -> Expr {
 }
 
 /// Unfolds all operators in an expression that are not recursive.
-fn unfold_all(program: &Program, e: &Expr) -> Expr {
+pub(super) fn unfold_all(program: &Program, e: &Expr) -> Expr {
     let e = expr::map_children(e, &mut |child| unfold_all(program, child));
     match &e.kind {
         ExprKind::Apply(id, args, time) if !program.is_recursive(*id) => {
             unfold_all(program, &program.unfold(*id, args, *time))
         }
         _ => e,
+    }
+}
+
+impl Sum {
+    /// The sum of `summand` over a set, with nothing else added.
+    pub(crate) fn plain(set: &Expr, element: LocalId, summand: Expr) -> Self {
+        let guard = expr::bool(true, set.span);
+        Self { set: set.clone(), guard, superset: None, element, summand, base: zero(set) }
     }
 }
 

@@ -14,19 +14,22 @@
 
 mod diagram;
 mod majorities;
+mod points;
 mod quantified;
 mod reindexing;
 mod sums;
 
 use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind, Quantifier};
+use lang::typed::{Binder, Comparison, Expr, ExprKind, Quantifier};
 
 use self::majorities::Majorities;
 use self::sums::Sums;
 use super::super::clauses::Labeled;
+use super::laws::Law;
 use super::{Lowering, Polarity, equal, implies, not};
 use crate::alpha::{Key, key};
+use crate::decompose::tier::REMOTE;
 use crate::expr;
 use crate::rewrite::rewrite_closed;
 use crate::size_test::{SizeTest, comprehension_base};
@@ -129,6 +132,9 @@ impl Lowering<'_> {
     /// Records that a set is measured.
     fn measure(&mut self, set: &Expr) {
         self.symbols.cancel_recording();
+        if self.is_in_law {
+            return;
+        }
         if self.parameters(set).is_empty() {
             self.measured.closed.entry(key(set)).or_insert_with(|| set.clone());
         } else {
@@ -237,14 +243,23 @@ impl Lowering<'_> {
     /// `Cardinality(set)`.
     pub(super) fn cardinality(&mut self, set: &Expr) -> Term {
         self.measure(set);
-        self.measured.is_counting = true;
+        self.measured.is_counting |= !self.is_in_law;
         let element = self.one(set);
         self.cardinality_of(&set.sort, element)
     }
 
+    /// Lowers the comparisons of sizes that have a simpler form.
+    pub(super) fn comparison_of_size(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
+        if self.is_in_law {
+            return None;
+        }
+        let test = self.size_test(formula, polarity).or_else(|| self.majority(formula));
+        test.or_else(|| self.unanimity(formula, polarity))
+    }
+
     /// Lowers a [`SizeTest`] of a comprehension to an equivalent formula that does not measure it: the test about
     /// its members decides, unless the set is infinite.
-    pub(super) fn size_test(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
+    fn size_test(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
         let test = SizeTest::of(formula)?;
         let base = comprehension_base(test.set)?;
         let members = rewrite_closed(self.program, &test.about_members(self.program)?);
@@ -278,7 +293,7 @@ impl Lowering<'_> {
 
     /// Lowers the test that a filter of `S` is as large as `S`, together with what it says of a finite `S`: that all
     /// members pass. That form needs no diagram, which a filter with bound variables does not get.
-    pub(super) fn unanimity(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
+    fn unanimity(&mut self, formula: &Expr, polarity: Polarity) -> Option<Term> {
         let orders = match &formula.kind {
             ExprKind::Equal(left, right) => [(left, right), (right, left)],
             ExprKind::Compare(Comparison::LessEqual, low, high) => [(low, high); 2],
@@ -337,11 +352,19 @@ impl Lowering<'_> {
         }
         self.measure_parts();
         let sets: Vec<Expr> = self.measured.closed.values().cloned().collect();
+        let nonlinear: Vec<Term> = sets.iter().flat_map(|set| self.nonlinear_laws(set)).collect();
+        if !nonlinear.is_empty() {
+            into.push(Labeled::axiom(LABEL, tier.max(REMOTE), Term::And(nonlinear)));
+        }
+
         let mut stated = Vec::new();
         for set in &sets {
             stated.extend(self.constructor_axioms(set));
-            stated.extend(self.last_index_axiom(set, &sets));
-            stated.extend(self.one_element_axiom(set));
+            // A filter that is the only one of its sort is compared with no other.
+            let is_rival = |it: &&Expr| it.sort == set.sort && matches!(it.kind, ExprKind::SetFilter(..));
+            if seen.2 && sets.iter().filter(is_rival).count() > 1 {
+                stated.extend(self.memberships_of_points(set));
+            }
         }
         let mut by_sort: IndexMap<String, Vec<Expr>> = IndexMap::new();
         for set in sets {
@@ -356,7 +379,7 @@ impl Lowering<'_> {
         let pairs: Vec<Term> = by_sort
             .values()
             .flat_map(|sets| sets.iter().take(if seen.2 { MAX_COMPARED } else { 0 }))
-            .map(|set| self.two_element_axiom(set))
+            .flat_map(|set| self.laws_of_sets(Law::TwoMembers, &[set], &[]))
             .collect();
         if !pairs.is_empty() {
             into.push(Labeled::axiom(LABEL, tier.max(1), Term::And(pairs)));
@@ -403,117 +426,79 @@ impl Lowering<'_> {
         }
     }
 
+    /// A group of laws about these sets and elements.
+    fn laws_of_sets(&mut self, group: Law, sets: &[&Expr], elements: &[&Expr]) -> Vec<Term> {
+        let sorts: Vec<&Sort> = sets
+            .iter()
+            .filter_map(|it| if let Sort::Set(member) = &it.sort { Some(&**member) } else { None })
+            .collect();
+        self.laws(group, &sorts, &[sets, elements].concat())
+    }
+
     /// The axioms that relate the size and finiteness of a constructed set to those of its operands.
     fn constructor_axioms(&mut self, set: &Expr) -> Vec<Term> {
         use ExprKind as K;
-        if !matches!(
-            set.kind,
+        match &set.kind {
+            // A diagram implies these, but has room for few sets.
+            K::Union(rest, one) | K::Minus(rest, one) => {
+                let group = if matches!(set.kind, K::Union(..)) { Law::OneMore } else { Law::OneLess };
+                match &one.kind {
+                    K::SetEnum(items) if items.len() == 1 => self.laws_of_sets(group, &[rest], &[&items[0]]),
+                    _ => Vec::new(),
+                }
+            }
+            K::SetMap(_, binders) if binders.iter().any(|it| it.domain.is_none()) => Vec::new(),
             K::SetMap(..)
-                | K::Powerset(_)
-                | K::BigUnion(_)
-                | K::Product(_)
-                | K::RecordSet(..)
-                | K::FunctionSet(..)
-        ) {
-            return Vec::new();
+            | K::BigUnion(_)
+            | K::Powerset(_)
+            | K::Product(_)
+            | K::RecordSet(..)
+            | K::FunctionSet(..) => self.schematic_axioms(set),
+            _ => Vec::new(),
         }
-        let element = self.one(set);
-        let finite = self.is_finite_set(&set.sort, element.clone());
-        let size = self.cardinality_of(&set.sort, element);
-        let of = parts(set);
-        let mut premises = Vec::new();
-        let mut sizes = Vec::new();
-        for part in &of {
-            let element = self.one(part);
-            premises.push(self.is_finite_set(&part.sort, element.clone()));
-            sizes.push(self.cardinality_of(&part.sort, element));
+    }
+
+    /// The laws that give the size of a constructed set as a product or a power, which solvers are weak on.
+    fn nonlinear_laws(&mut self, set: &Expr) -> Vec<Term> {
+        match &set.kind {
+            ExprKind::Powerset(of) => self.laws_of_sets(Law::Powerset, &[of], &[]),
+            ExprKind::Product(sets) if sets.len() == 2 => {
+                self.laws_of_sets(Law::Product, &[&sets[0], &sets[1]], &[])
+            }
+            ExprKind::FunctionSet(from, to) => self.laws_of_sets(Law::Functions, &[from, to], &[]),
+            _ => Vec::new(),
         }
-        let premise = Term::And(premises.clone());
-        let mut out = Vec::new();
-        match (&set.kind, sizes.as_slice()) {
-            (K::SetMap(image, binders), _) => {
-                if binders.len() != of.len() {
-                    return out;
-                }
-                out.push(implies(premise.clone(), finite));
-                if let ([binder], [of_size]) = (binders.as_slice(), sizes.as_slice()) {
-                    out.push(implies(premise.clone(), at_most(&size, of_size)));
-                    let injective = self.injective(image, binder);
-                    out.push(implies(Term::And(vec![premise, injective]), equal(size, of_size.clone())));
-                }
+    }
+
+    /// The finiteness of a set whose operands are finite, and the size of an image.
+    fn schematic_axioms(&mut self, set: &Expr) -> Vec<Term> {
+        let mut finite_with_size = |set: &Expr| {
+            let element = self.one(set);
+            (self.is_finite_set(&set.sort, element.clone()), self.cardinality_of(&set.sort, element))
+        };
+        let (finite, size) = finite_with_size(set);
+        let (premises, sizes): (Vec<Term>, Vec<Term>) = parts(set).iter().map(finite_with_size).unzip();
+        let premise = Term::And(premises);
+
+        match (&set.kind, set.binders(), sizes.as_slice()) {
+            (ExprKind::SetMap(image, _), [binder], [of_size]) => {
+                let injective = self.injective(image, binder);
+                vec![
+                    implies(premise.clone(), finite),
+                    implies(premise.clone(), at_most(&size, of_size)),
+                    implies(Term::And(vec![premise, injective]), equal(size, of_size.clone())),
+                ]
             }
-            (K::Powerset(_), [of_size]) => {
-                out.push(equal(finite, premise.clone()));
-                let power = self.power(&Term::Int(2), of_size);
-                out.push(implies(premise, equal(size, power)));
-            }
-            (K::BigUnion(sets), _) => {
-                let vars = self.fresh_vars(&set.sort);
-                let var_terms: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
-                let Some(element) = var_terms.first().cloned() else { return out };
-                let is_member = self.membership(&set.sort, &var_terms, sets, Polarity::Both);
-                let is_finite = self.is_finite_set(&set.sort, element);
+            (ExprKind::BigUnion(sets), ..) => {
+                let (vars, member) = self.set_variable(&set.sort);
+                let is_member =
+                    self.membership(&set.sort, std::slice::from_ref(&member), sets, Polarity::Both);
+                let is_finite = self.is_finite_set(&set.sort, member);
                 let members = Self::quant(true, vars, implies(is_member, is_finite));
-                out.push(implies(Term::And(vec![premise, members]), finite));
+                vec![implies(Term::And(vec![premise, members]), finite)]
             }
-            (K::Product(_), [left, right]) => {
-                let product = arith(ArithOp::Mul, left.clone(), right.clone());
-                out.push(implies(premise, Term::And(vec![finite, equal(size, product)])));
-            }
-            (K::FunctionSet(..), [from, to]) => {
-                let power = self.power(to, from);
-                let none = equal(from.clone(), Term::Int(0));
-                let number = Term::Ite(Box::new(none), Box::new(Term::Int(1)), Box::new(power));
-                out.push(implies(premise, Term::And(vec![finite, equal(size, number)])));
-            }
-            _ => out.push(implies(premise, finite)),
+            _ => vec![implies(premise, finite)],
         }
-        out
-    }
-
-    /// The size of `S \cup {e}` or `S \ {e}` for a finite `S`. A diagram implies it, but has room for few sets.
-    fn one_element_axiom(&mut self, set: &Expr) -> Option<Term> {
-        let (ExprKind::Union(rest, one) | ExprKind::Minus(rest, one)) = &set.kind else { return None };
-        let ExprKind::SetEnum(items) = &one.kind else { return None };
-        let [element] = &items[..] else { return None };
-        let is_member =
-            self.formula(&rewrite_closed(self.program, &expr::is_in(element, rest)), Polarity::Both);
-        let [inside, outside] = if matches!(set.kind, ExprKind::Union(..)) { [0, 1] } else { [-1, 0] };
-        let change = Term::Ite(is_member.into(), Term::Int(inside).into(), Term::Int(outside).into());
-        let [(was_finite, old), (is_finite, new)] = [rest, set].map(|it| {
-            let term = self.one(it);
-            (self.is_finite_set(&set.sort, term.clone()), self.cardinality_of(&set.sort, term))
-        });
-        Some(implies(was_finite, Term::And(vec![is_finite, equal(new, arith(ArithOp::Add, old, change))])))
-    }
-
-    /// The size of `{k \in a..b : P(k)}` is that of `{k \in a..b - 1 : P(k)}`, plus 1 if `a =< b` and `P(b)`: both
-    /// sets are finite, and differ at most in `b`. It is stated if a filter of the shorter range is measured too.
-    fn last_index_axiom(&mut self, set: &Expr, measured: &[Expr]) -> Option<Term> {
-        use ExprKind as K;
-        let K::SetFilter(Binder { local, domain: Some(range) }, condition) = &set.kind else { return None };
-        let K::Range(low, high) = &range.kind else { return None };
-        let int = |kind| Expr::new(kind, Sort::Int, set.span);
-        let before = int(K::Arithmetic(Arithmetic::Subtract, high.clone(), int(K::Int(1))));
-        let before = rewrite_closed(self.program, &before);
-        let shorter = Expr::new(K::Range(low.clone(), before), range.sort.clone(), range.span);
-        let is_of_shorter = |other: &Expr| matches!(&other.kind, K::SetFilter(Binder { domain: Some(of), .. }, _) if key(of) == key(&shorter));
-        if !measured.iter().any(is_of_shorter) {
-            return None;
-        }
-        let rest = K::SetFilter(Binder { local: *local, domain: Some(shorter) }, condition.clone());
-        let [whole, rest] = [set.clone(), Expr::new(rest, set.sort.clone(), set.span)].map(|it| {
-            let element = self.one(&it);
-            self.cardinality_of(&set.sort, element)
-        });
-        let has_last = [
-            expr::formula(K::Compare(Comparison::LessEqual, low.clone(), high.clone()), set.span),
-            expr::substitute_one(self.program, condition, *local, high),
-        ];
-        let has_last = rewrite_closed(self.program, &expr::and(has_last, set.span));
-        let has_last = self.formula(&has_last, Polarity::Both);
-        let last = Term::Ite(has_last.into(), Term::Int(1).into(), Term::Int(0).into());
-        Some(equal(whole, arith(ArithOp::Add, rest, last)))
     }
 
     /// The formula that `image` is injective, for use as a premise.
@@ -534,39 +519,9 @@ impl Lowering<'_> {
         self.formula(&injective, Polarity::Refuted)
     }
 
-    /// A finite set has two distinct elements if and only if its size is at least 2.
-    fn two_element_axiom(&mut self, set: &Expr) -> Term {
-        let Sort::Set(inner) = &set.sort else { return Term::Bool(true) };
-        let set_term = self.one(set);
-        let (finite, size) =
-            (self.is_finite_set(&set.sort, set_term.clone()), self.cardinality_of(&set.sort, set_term));
-        let has_two = at_least(&size, 2);
-        let different = |this: &mut Self| {
-            let (mut vars, left) = this.element_variable(inner);
-            let (more, right) = this.element_variable(inner);
-            vars.extend(more);
-            let members = [this.in_atom(inner, &left, set), this.in_atom(inner, &right, set)];
-            let same = this.components_equal(inner, &left, &right, Polarity::Asserted);
-            (vars, members, same)
-        };
-        let (vars, [left, right], same) = different(self);
-        let premise = Term::And(vec![finite.clone(), left, right]);
-        let up = Self::quant(true, vars, implies(premise, Term::Or(vec![same, has_two.clone()])));
-        let (vars, [left, right], same) = different(self);
-        let witnesses = Self::quant(false, vars, Term::And(vec![left, right, not(same)]));
-        Term::And(vec![up, implies(Term::And(vec![finite, has_two]), witnesses)])
-    }
-
     fn element_variable(&mut self, sort: &Sort) -> (Vec<(VarId, VcSort)>, Vec<Term>) {
         let vars = self.fresh_vars(sort);
         let var_terms = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
         (vars, var_terms)
-    }
-
-    fn included_in(&mut self, inner: &Sort, set: &Term, whole: &Expr) -> Term {
-        let (vars, element) = self.element_variable(inner);
-        let is_member = self.member(inner, &element, set.clone());
-        let in_whole = self.in_atom(inner, &element, whole);
-        Self::quant(true, vars, implies(is_member, in_whole))
     }
 }

@@ -98,7 +98,9 @@ impl Lowering<'_> {
         if is_new {
             // The axiom quantifies over the parameters itself, so the outer bindings do not apply.
             let saved = std::mem::take(&mut self.bound);
+            let was_in_law = std::mem::take(&mut self.is_in_law);
             let (vars, body) = self.binding(&parameters, |this| this.defining(&described));
+            self.is_in_law = was_in_law;
             self.bound = saved;
             if let Some(body) = body {
                 self.axioms.push((format!("definition:{name}"), Self::quant(true, vars, body)));

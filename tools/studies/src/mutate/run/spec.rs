@@ -23,6 +23,7 @@ pub(super) fn final_property_indices(run: &Run) -> Vec<usize> {
                     | ObligationKind::Induction
                     | ObligationKind::Simulation { .. }
                     | ObligationKind::Termination { .. }
+                    | ObligationKind::Postcondition { .. }
                     | ObligationKind::Vacuity => false,
                 }
             })

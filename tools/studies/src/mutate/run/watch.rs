@@ -37,6 +37,7 @@ impl FailureWatch {
             // a termination proof may be proved another way.
             ObligationKind::Continuity { .. }
             | ObligationKind::Termination { .. }
+            | ObligationKind::Postcondition { .. }
             | ObligationKind::Vacuity => false,
         });
         Self {

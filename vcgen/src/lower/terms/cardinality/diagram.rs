@@ -294,7 +294,7 @@ impl Lowering<'_> {
         Term::And(literals)
     }
 
-    pub(super) fn in_atom(&mut self, inner: &Sort, element: &[Term], atom: &Expr) -> Term {
+    pub(in crate::lower::terms) fn in_atom(&mut self, inner: &Sort, element: &[Term], atom: &Expr) -> Term {
         use ExprKind as K;
         match &atom.kind {
             K::SetEnum(items) => match items.as_slice() {

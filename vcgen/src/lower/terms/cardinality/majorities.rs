@@ -105,10 +105,13 @@ impl Lowering<'_> {
     /// A *quorum* is a majority that is a subset of the finite set `whole`, and any two quorums intersect.
     fn intersection_axioms(&mut self, whole: &Expr, inner: &Sort) -> [Term; 2] {
         let (vars, part) = self.set_variable(&whole.sort);
+        let (element_vars, element) = self.element_variable(inner);
+        let is_within =
+            implies(self.member(inner, &element, part.clone()), self.in_atom(inner, &element, whole));
         let premises = vec![
             self.majority_predicate("majority", whole, part.clone()),
             self.finite(whole),
-            self.included_in(inner, &part, whole),
+            Self::quant(true, element_vars, is_within),
         ];
         let is_quorum = self.majority_predicate("quorum", whole, part);
         let quorums = Self::quant(true, vars, implies(Term::And(premises), is_quorum));

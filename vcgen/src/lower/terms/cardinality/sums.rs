@@ -1,5 +1,5 @@
-//! Axioms for sums over finite sets, that is, for recursive definitions recognized as sums
-//! ([`SumDefinition`]).
+//! Axioms for sums over finite sets: recursive definitions that are recognized as sums ([`SumDefinition`]), and, where
+//! they may be compared with those, the sizes of filters and the multiples of sizes.
 //!
 //! The index sets of the sums in a verification condition (VC), and the single points at which functions are
 //! updated, divide their sort into Venn regions, as for cardinalities. Each region has an integer for its
@@ -12,14 +12,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind, Form, LocalId, OperatorId, Time};
+use lang::typed::{Comparison, Expr, ExprKind, Form, LocalId, OperatorId, Time};
 
 use super::diagram::{Region, region_in_area};
 use super::reindexing::{end_points, shifted_copies};
 use super::{arith, at_most};
-use crate::alpha::{Key, is_alpha_equivalent, key};
+use crate::alpha::{AlphaEquivalent, Key, is_alpha_equivalent, key};
 use crate::decompose::{Sum, SumDefinition, call_parts, definition_label, recognize_primed_sum};
 use crate::expr;
 use crate::lower::clauses::Labeled;
@@ -47,6 +47,8 @@ pub(super) struct Sums {
     after: BTreeMap<OperatorId, SumDefinition>,
     /// The terms without bound variables that are sums.
     met: IndexMap<Key, (Expr, Sum)>,
+    /// The products without bound variables.
+    products: IndexMap<Key, Expr>,
     /// The Skolem constants in those of the goal.
     named_in_goal: BTreeSet<LocalId>,
     /// The operator whose definition is being lowered. Its calls there are not the obligation's own terms.
@@ -65,7 +67,7 @@ struct Summand {
 }
 
 impl Summand {
-    /// Whether the summands mention a common variable or constant, other than the summation variable.
+    /// Whether one summand is constant, or both mention a common variable or constant besides the summation variable.
     fn shares_symbols(&self, other: &Self) -> bool {
         let names = |of: &Self| {
             let mut names = Vec::new();
@@ -82,7 +84,8 @@ impl Summand {
             names
         };
         let mentioned = names(self);
-        names(other).iter().any(|name| mentioned.contains(name))
+        [self, other].iter().any(|it| !expr::mentions_free(&it.value, it.element))
+            || names(other).iter().any(|name| mentioned.contains(name))
     }
 }
 
@@ -156,6 +159,58 @@ impl Lowering<'_> {
         }
     }
 
+    /// Records a product, which may be the sum of a constant.
+    pub(in crate::lower::terms) fn notice_product(&mut self, product: &Expr) {
+        let has_sums =
+            self.program.recursive().any(|id| self.program.recursion(id).is_some_and(|it| it.adds.is_some()));
+        if has_sums && !self.is_in_law {
+            self.symbols.cancel_recording();
+            if !expr::free_locals(product).iter().any(|id| self.env.contains_key(id)) {
+                self.measured.sums.products.entry(key(product)).or_insert_with(|| product.clone());
+            }
+        }
+    }
+
+    /// The other terms that are sums over a set: `Cardinality({x \in S : P})` adds 1 for each member with `P`, and
+    /// `c * Cardinality(S)` adds `c` for each member. So does `c * n` for `1..n`, if `n` is natural.
+    fn implicit_sums(&self, set: &Expr) -> Vec<(Expr, Sum)> {
+        let int = |kind| Expr::new(kind, Sort::Int, set.span);
+        let mut sums = Vec::new();
+        for filter in self.measured.closed.values().filter(|_| self.measured.is_counting) {
+            if let ExprKind::SetFilter(binder, condition) = &filter.kind
+                && binder.domain.as_ref().is_some_and(|it| is_alpha_equivalent(it, set))
+            {
+                let summand =
+                    int(ExprKind::If(condition.clone(), int(ExprKind::Int(1)), int(ExprKind::Int(0))));
+                sums.push((
+                    int(ExprKind::Cardinality(filter.clone())),
+                    Sum::plain(set, binder.local, summand),
+                ));
+            }
+        }
+
+        let Sort::Set(member) = &set.sort else { return sums };
+        let size = match &set.kind {
+            ExprKind::Range(low, high) if matches!(low.kind, ExprKind::Int(1)) => high.clone(),
+            _ => int(ExprKind::Cardinality(set.clone())),
+        };
+        let guard = expr::formula(
+            ExprKind::Compare(Comparison::LessEqual, int(ExprKind::Int(0)), size.clone()),
+            set.span,
+        );
+        for product in self.measured.sums.products.values() {
+            let ExprKind::Arithmetic(_, left, right) = &product.kind else { continue };
+            if let Some((_, factor)) =
+                [(left, right), (right, left)].into_iter().find(|it| is_alpha_equivalent(it.0, &size))
+            {
+                let sum =
+                    Sum::plain(set, self.program.fresh("x", (**member).clone(), set.span), factor.clone());
+                sums.push((product.clone(), Sum { guard: guard.clone(), ..sum }));
+            }
+        }
+        sums
+    }
+
     /// A term, with the Skolem constants of the goal's sums in place of its bound variables.
     fn closed_instances(&self, term: &Expr) -> Vec<Expr> {
         let (program, mut instances) = (self.program, vec![term.clone()]);
@@ -174,10 +229,15 @@ impl Lowering<'_> {
 
     /// Returns the axioms for the sums, if new ones have been recorded.
     pub(super) fn add_sum_axioms(&mut self, tier: u8) -> Vec<Labeled> {
-        if self.measured.sums.met.len() == self.measured.sums.n_stated {
+        let mut sums: Vec<(Expr, Sum)> = self.measured.sums.met.values().cloned().collect();
+        let sets: IndexSet<AlphaEquivalent> =
+            sums.iter().map(|(_, it)| AlphaEquivalent(it.set.clone())).collect();
+        sums.extend(sets.iter().flat_map(|set| self.implicit_sums(&set.0)));
+        sums.truncate(MAX_SUMS);
+        if sums.len() == std::mem::replace(&mut self.measured.sums.n_stated, sums.len()) {
             return Vec::new();
         }
-        let mut sums: Vec<(Expr, Sum)> = self.measured.sums.met.values().cloned().collect();
+
         sums.extend(shifted_copies(self.program, &sums));
         let mut sorts: Vec<Sort> = Vec::new();
         for (_, sum) in &sums {
@@ -190,7 +250,6 @@ impl Lowering<'_> {
             let of_sort: Vec<&(Expr, Sum)> = sums.iter().filter(|(_, sum)| sum.set.sort == sort).collect();
             self.sums_of(&sort, &of_sort, &mut out);
         }
-        self.measured.sums.n_stated = self.measured.sums.met.len();
         let later = std::mem::take(&mut self.measured.sums.of_elements);
         [(tier, out), (tier.max(LATE), later)]
             .map(|(tier, known)| Labeled::axiom(LABEL, tier, Term::And(known)))

@@ -5,7 +5,7 @@
 //! left, and true of the one that has none. Each call removes exactly the element that its item comes from.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Comparison, Expr, ExprKind as K, Quantifier};
+use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Quantifier};
 
 use crate::alpha::is_alpha_equivalent;
 use crate::expr::{self, plus, range};
@@ -19,11 +19,11 @@ pub(super) struct Traversal {
     /// The condition under which the recursion visits them, besides their finiteness.
     pub(super) guard: Expr,
     /// The term of the body that denotes the current item.
-    pub(super) current: Expr,
+    current: Expr,
     /// The value of the parameter at the end, if it is a number.
-    pub(super) last: Option<Expr>,
+    last: Option<Expr>,
     /// The sequence, if the elements are its indices. Otherwise they are the items themselves.
-    pub(super) sequence: Option<Expr>,
+    sequence: Option<Expr>,
 }
 
 impl Traversal {
@@ -37,6 +37,36 @@ impl Traversal {
             }
             _ => None,
         }
+    }
+
+    /// A term about the current item, for any element instead, with the variable that stands for this. Returns `None`
+    /// if the term depends on the parameter in another way.
+    pub(super) fn at_any_element(
+        &self,
+        program: &Program,
+        term: &Expr,
+        param: LocalId,
+    ) -> Option<(LocalId, Expr)> {
+        let Sort::Set(sort) = &self.set.sort else { return None };
+        let element = program.fresh("x", (**sort).clone(), term.span);
+        let placeholder = program.fresh("item", self.current.sort.clone(), term.span);
+        let term = expr::replace(term, &self.current, &program.local_expr(placeholder));
+        if expr::mentions_free(&term, param) {
+            return None;
+        }
+
+        let mut item = program.local_expr(element);
+        if let Some(sequence) = &self.sequence {
+            item = Expr::new(K::Index(sequence.clone(), item), self.current.sort.clone(), term.span);
+        }
+        Some((element, expr::substitute_one(program, &term, placeholder, &item)))
+    }
+
+    /// The value of a term in the last call, as far as the parameter is known there.
+    pub(super) fn at_end(&self, program: &Program, term: &Expr, param: LocalId) -> Expr {
+        self.last
+            .as_ref()
+            .map_or_else(|| term.clone(), |last| expr::substitute_one(program, term, param, last))
     }
 
     /// The condition that the parameter stays in the domain of a recursive function, and the set that must be
