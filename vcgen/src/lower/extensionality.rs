@@ -14,20 +14,21 @@ use lang::ids::Id;
 use super::EXTRA;
 use super::clauses::{PART, SKOLEM, each_child};
 use super::terms::{DOMAIN, NAME};
+use crate::decompose::tier::ALL;
 use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, SymbolKind, Term, VarId, Vc, VcSort};
 
-/// The label of the axioms.
+/// The labels of the axioms.
 const LABEL: &str = "background:extensionality";
+const KEYS_LABEL: &str = "background:extensionality of keys";
 
 /// The name prefixes of symbols that need no axiom: accessors of contents, and symbols introduced by
 /// lowering. Leaving out an axiom is always sound.
-const CONTENTS: [&str; 12] = [
+const CONTENTS: [&str; 11] = [
     NAME,
     SKOLEM,
     PART,
     DOMAIN,
     "in:",
-    "apply:",
     "Len:",
     "sequence:",
     "finite:",
@@ -72,16 +73,21 @@ pub(super) fn add_extensionality_axioms(vc: &mut Vc) {
     }
     let mut next = next_variable(vc);
     let mut witnesses: BTreeMap<VcSort, Vec<SymbolId>> = BTreeMap::new();
-    let mut formulas = Vec::new();
+    let (mut of_keys, mut others) = (Vec::new(), Vec::new());
     for ((symbol, position), _) in positions.into_iter().filter(|(_, occurrences)| occurrences.differ()) {
         let sort = vc.symbols[symbol].args[position];
         let of = &contents[&sort];
         let witness = witnesses.entry(sort).or_insert_with(|| difference(vc, sort, of)).clone();
-        formulas.push(axiom(vc, symbol, position, of, &witness, &mut next));
+        let is_key = vc.symbols[symbol].kind == SymbolKind::Application;
+        if is_key { &mut of_keys } else { &mut others }
+            .push(axiom(vc, symbol, position, of, &witness, &mut next));
     }
-    if !formulas.is_empty() {
-        let formula = Term::And(formulas);
-        vc.hypotheses.push(LabeledHypothesis::axiom(LABEL, EXTRA, formula));
+
+    // Each update of a function compares keys, so that axiom is needed often.
+    for (label, tier, formulas) in [(KEYS_LABEL, ALL, of_keys), (LABEL, EXTRA, others)] {
+        if !formulas.is_empty() {
+            vc.hypotheses.push(LabeledHypothesis::axiom(label, tier, Term::And(formulas)));
+        }
     }
 }
 
@@ -118,8 +124,11 @@ fn collect_arguments(
         Term::App(symbol, args) => {
             let of = &vc.symbols[*symbol];
             let is_predicate = of.result == VcSort::Bool;
-            if !CONTENTS.iter().any(|prefix| of.name.starts_with(prefix)) {
-                for (position, arg) in args.iter().enumerate() {
+            // The function of an application is its last argument. The keys before it need the axiom.
+            let is_application = of.kind == SymbolKind::Application;
+            if is_application || !CONTENTS.iter().any(|prefix| of.name.starts_with(prefix)) {
+                for (position, arg) in args.iter().enumerate().take(args.len() - usize::from(is_application))
+                {
                     if contents.contains_key(&of.args[position]) && !matches!(arg, Term::Var(_)) {
                         let occurrences = into.entry((*symbol, position)).or_default();
                         if !is_predicate || known != Some(false) {

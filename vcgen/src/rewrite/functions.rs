@@ -68,6 +68,13 @@ impl Rewriter<'_> {
                 let value = expr::substitute_one(self.program, body, binder.local, argument);
                 self.rewrite_to(expr, &value)
             }
+            // An equation of sets would be expanded into inclusions, from which the solver gets no congruence.
+            K::Except(_, index, _)
+                if matches!(index.sort, Sort::Set(_))
+                    && !crate::alpha::is_alpha_equivalent(argument, index) =>
+            {
+                expr.clone()
+            }
             K::Except(base, index, value) => {
                 let domain = Sort::Set(argument.sort.clone().into());
                 let domain = Expr::new(K::Domain(base.clone()), domain, expr.span);

@@ -100,11 +100,22 @@ impl TypeGuesser<'_> {
 
     /// The finite constant sets whose elements have this role, smallest first.
     fn constant_sets(&mut self, sort: &Sort, role: Role) -> Vec<ConstantSet> {
+        // Sets fit if their members do.
+        let content = |roles: &mut Roles, role| match sort {
+            Sort::Set(_) => roles.part(role, Part::Element),
+            _ => role,
+        };
+        let wanted = content(&mut self.roles, role);
+        let mut is_of_role = |set| {
+            let member = self.roles.part(set, Part::Element);
+            content(&mut self.roles, member) == wanted
+        };
+
         let sets = self.vocabulary.words.iter().filter(|word| {
             word.params.is_empty()
                 && word.variables.is_empty()
                 && matches!(&word.body.sort, Sort::Set(of) if **of == *sort)
-                && self.roles.part(word.role, Part::Element) == role
+                && is_of_role(word.role)
         });
         let sets: Vec<Expr> = sets.map(|word| word.body.clone()).collect();
         let mut found: Vec<ConstantSet> = sets.into_iter().filter_map(|set| self.evaluate_set(set)).collect();
