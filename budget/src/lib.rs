@@ -1,4 +1,5 @@
-//! The limits of a search: a deterministic [`Budget`] of work, a [`stop`] flag, and the processor [`clock`].
+//! The limits of a search: a deterministic [`Budget`] of work, a [`stop`] flag, the processor [`clock`], and
+//! the stacks of [`threads`].
 //!
 //! Each thread counts its *work*: evaluation steps, gates, resource units and so on, at the rates of [`Work`].
 //! Work is expressed as the time that it takes on a typical machine, but it depends on neither the machine nor
@@ -6,6 +7,7 @@
 
 pub mod clock;
 pub mod stop;
+pub mod threads;
 
 use std::cell::Cell;
 use std::time::Duration;

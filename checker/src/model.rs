@@ -73,6 +73,8 @@ pub struct Task {
     pub liveness: Vec<Named>,
     /// The conjuncts of the specification besides `Init` and `[][Next]_vars`. They define the fair behaviors.
     pub fairness: Vec<Expr>,
+    /// A specification of the module with one of its fairness conditions, if `INIT` and `NEXT` are used instead.
+    pub unused_fairness: Option<Named>,
     /// A state that violates one of these is checked, but not counted or expanded.
     pub constraints: Vec<Named>,
     /// A state reached by a step that violates one of these is checked, but not counted or expanded.

@@ -24,6 +24,12 @@ pub fn interpret(model: &Model, expr: &Expr, now: &[Value], next: &[Value]) -> R
     Interpreter::new(model, now, next).evaluate(expr)
 }
 
+/// The false conjunct of a formula, with the members for which it is false.
+pub(crate) struct Culprit {
+    pub(crate) span: Span,
+    pub(crate) bindings: Vec<(String, Value)>,
+}
+
 /// Checks that the trace is a behavior of the model, and that the formula is false at its end. Also returns
 /// the false conjunct of the formula.
 ///
@@ -33,7 +39,7 @@ pub(crate) fn confirm(
     model: &Model,
     trace: &Trace,
     violated: Option<(&Expr, ViolationKind)>,
-) -> (Confirmation, Option<Span>) {
+) -> (Confirmation, Option<Culprit>) {
     let states: Vec<&[Value]> = trace.steps.iter().map(|step| step.state.as_slice()).collect();
     let mut steps: Vec<[&[Value]; 2]> = states.windows(2).map(|pair| [pair[0], pair[1]]).collect();
     let closing = trace.cycle.as_ref().and_then(|cycle| cycle.closing.as_deref());
@@ -68,7 +74,9 @@ pub(crate) fn confirm(
                 ([], _) => [&[], &[]],
             };
             answers.push((formula.span, truth(formula, end), false));
-            culprit = Some(Interpreter::new(model, end[0], end[1]).false_conjunct(formula));
+            let interpreter = || Interpreter::new(model, end[0], end[1]);
+            let conjunct = interpreter().false_conjunct(formula);
+            culprit = Some(Culprit { span: conjunct.span, bindings: interpreter().false_instance(conjunct) });
         }
         (None, _) => {}
     }

@@ -66,7 +66,7 @@ pub struct Violation {
     pub trace: Trace,
     /// The verdict of the reference interpreter on the trace.
     pub confirmation: Confirmation,
-    /// For a lasso: the values of the variables that `\A` binds around the false conjunct.
+    /// The values of the variables that `\A` binds, for which the conjunct is false.
     pub bindings: Vec<(String, Value)>,
     /// For a lasso: the weak fairness conditions that would exclude it if they were strong.
     pub starved: Vec<Starved>,
@@ -217,9 +217,8 @@ impl Violation {
 
     /// The violation as a diagnostic, without its trace.
     pub fn diagnostic(&self) -> Diagnostic {
-        let of_lasso = format!("false of this behavior{}", for_values(&self.bindings));
         let (code, label) = match self.kind {
-            ViolationKind::Liveness => (Code("violated"), of_lasso.as_str()),
+            ViolationKind::Liveness => (Code("violated"), "false of this behavior"),
             ViolationKind::Invariant | ViolationKind::InitialProperty => {
                 (Code("violated"), "false in the last state")
             }
@@ -230,6 +229,7 @@ impl Violation {
             }
             ViolationKind::Impossible => (Code("violated"), "never true"),
         };
+        let label = format!("{label}{}", for_values(&self.bindings));
         let error = self.explain_fairness(Diagnostic::error(code, self.headline(), self.span, label));
         match self.confirmation {
             Confirmation::Confirmed => error,
@@ -279,7 +279,16 @@ impl Report {
     pub fn diagnostics(&self, model: &Model) -> Vec<Diagnostic> {
         let mut found = Vec::new();
         match &self.outcome {
-            Outcome::Violation(violation) => return vec![violation.diagnostic()],
+            Outcome::Violation(violation) => {
+                let unused = model.task.unused_fairness.as_ref().filter(|_| violation.trace.cycle.is_some());
+                return vec![unused.map_or(violation.diagnostic(), |Named { name, formula }| {
+                    let error =
+                        violation.diagnostic().because(formula.span, "the configuration leaves this out");
+                    error.help(format!(
+                        "`INIT` and `NEXT` have no fairness: write `SPECIFICATION {name}` instead"
+                    ))
+                })];
+            }
             Outcome::EvaluationError(error, trace) if trace.steps.is_empty() => {
                 return vec![error.diagnostic()];
             }

@@ -98,6 +98,22 @@ impl Trace {
         out
     }
 
+    /// The initial state, and each step with only the variables that it changes, on one line each.
+    pub fn render_changes(&self, model: &Model) -> String {
+        let mut out = String::new();
+        let mut before: &[Value] = &[];
+        for (number, step) in self.steps.iter().enumerate() {
+            let values = model.variables().zip(&step.state).enumerate();
+            let changed = values.filter(|(position, (_, value))| before.get(*position) != Some(value));
+            let changed: Vec<String> =
+                changed.map(|(_, (name, value))| format!("{name} = {value}")).collect();
+
+            let _ = writeln!(out, "{number}. {}: {}", step.label, changed.join(", "));
+            before = &step.state;
+        }
+        out
+    }
+
     /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in
     /// the first state. A lasso has the field `loop`.
     pub fn to_itf(&self, model: &Model) -> Json {

@@ -6,6 +6,7 @@
 pub mod baseline;
 mod caching;
 mod conform;
+mod conjuncts;
 mod extract;
 mod help;
 mod kernel;
@@ -25,14 +26,22 @@ mod model_check;
 mod reporting;
 
 pub use conform::Conform;
+pub use conjuncts::{AnswerFormat, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
 
-/// Proves invariants of TLA+ protocols, without written proofs.
+/// paxprove checks a TLA+ model as TLC does, then tries to prove its invariants and liveness
+/// properties for any number of processes, with no written proof.
+///
+/// Examples:
+///   paxprove Lock.tla                    check the model in Lock.cfg, and prove its properties
+///   paxprove model-check Lock.tla        only explore the states of the model
+///   paxprove try Lock.tla 'CONJUNCT'     judge a conjunct that the proof may lack
 #[derive(Debug, Parser)]
 #[command(
     name = "paxprove",
+    verbatim_doc_comment,
     version = version(),
     arg_required_else_help = true,
     args_conflicts_with_subcommands = true,
@@ -77,6 +86,8 @@ pub enum Command {
     ModelCheck(ModelCheck),
     /// Infer conjuncts that make an invariant inductive, and prove it
     Infer(Infer),
+    /// Judge conjuncts of your own: false, not inductive, not proved, or proved
+    Try(Try),
     /// Prove, and write an HTML report with proof tree, graphs and counterexamples
     Report(Report),
     /// Prove, and draw theorem or conjunct dependencies, or the action-conjunct matrix
@@ -105,6 +116,8 @@ pub enum Command {
     Doctor,
     /// Run the language server (LSP) on standard input and output
     Lsp(Lsp),
+    /// Serve coding agents over the Model Context Protocol, on standard input and output
+    Mcp,
     /// Print shell completions
     Completions {
         /// The shell
@@ -293,9 +306,21 @@ pub struct Prove {
     /// Use the solver to recheck the obligations that were proved without it
     #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
     pub recheck: bool,
+    /// Fail on a warning with this code, or on any with `warnings`; may be repeated
+    #[arg(long, value_name = "CODE", value_parser = warning_code, help_heading = None::<&str>, hide_short_help = true)]
+    pub deny: Vec<String>,
     /// Kernel options.
     #[command(flatten)]
     pub kernel: KernelOptions,
+}
+
+/// Parses a value of `--deny`.
+fn warning_code(text: &str) -> Result<String, String> {
+    if text == report::caveats::ALL_WARNINGS || engine::stdlib::error_page(text).is_some() {
+        Ok(text.to_owned())
+    } else {
+        Err("no diagnostic has this code; `paxprove explain` lists the codes".to_owned())
+    }
 }
 
 /// The output format of commands that print diagnostics.

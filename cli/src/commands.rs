@@ -7,6 +7,7 @@ pub mod certify;
 pub mod check;
 pub mod confirm;
 pub mod conform;
+pub mod conjuncts;
 pub mod doctor;
 pub mod explain;
 pub mod extract;
@@ -14,6 +15,7 @@ pub mod graph;
 pub mod infer;
 pub mod list;
 pub mod lsp;
+pub mod mcp;
 pub mod merge;
 pub mod model_check;
 pub mod mutate;
@@ -27,6 +29,7 @@ pub mod table;
 pub mod vacuity;
 pub mod worker;
 
+mod overwrite;
 mod sanitize;
 
 use std::io::{self, IsTerminal, Write};
@@ -96,6 +99,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Table(args)) => table::run(args, style, supervisor),
         Some(Command::ModelCheck(args)) => model_check::run(args, style, supervisor),
         Some(Command::Infer(args)) => infer::run(args, style, supervisor),
+        Some(Command::Try(args)) => conjuncts::run(args, style, supervisor),
         Some(Command::Report(args)) => report::run(args, supervisor),
         Some(Command::Graph(args)) => graph::run(args, style, supervisor),
         Some(Command::Vacuity(args)) => vacuity::run(args, style, supervisor),
@@ -110,6 +114,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Baseline(args)) => baseline::run(args, style, supervisor),
         Some(Command::Doctor) => doctor::run(supervisor),
         Some(Command::Lsp(args)) => lsp::run(args),
+        Some(Command::Mcp) => Ok(mcp::run()),
         Some(Command::Completions { shell }) => Ok(pages::completions(*shell)),
         Some(Command::Man) => pages::man(),
         Some(Command::SolveWorker) => return worker::run(),

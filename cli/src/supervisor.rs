@@ -24,8 +24,6 @@ use signal_hook::iterator::Signals;
 use crate::args::Global;
 use crate::progress::{ProgressForm, ProgressState};
 
-/// The stack size of the worker thread, large because trees can be deep. Only touched pages use memory.
-const STACK_BYTES: usize = 1 << 30;
 /// The interval at which interrupts and limits are polled.
 const TICK: Duration = Duration::from_millis(50);
 /// How long a command may keep running after a stop request before a message asks the user to wait.
@@ -137,7 +135,7 @@ impl Supervisor {
     /// the last progress status.
     pub fn supervise(&self, work: impl FnOnce() -> ExitStatus + Send + 'static) -> ExitStatus {
         let (done, ended) = mpsc::channel();
-        let thread = thread::Builder::new().name("work".to_owned()).stack_size(STACK_BYTES);
+        let thread = budget::threads::builder().name("work".to_owned());
         let thread = match thread.spawn(move || done.send(work())) {
             Ok(thread) => thread,
             Err(error) => {

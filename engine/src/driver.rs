@@ -34,11 +34,13 @@ use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
 use crate::configuration;
 use crate::confirmation::Confirmation;
+use crate::conjuncts::Answer;
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
 use crate::evidence::cross_check::find_disagreements;
 use crate::exit::ExitStatus;
 use crate::imported::ImportedModules;
+use crate::impossible_strings::impossible_strings;
 use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Strength};
 use crate::model::outcome::ModelOutcome;
@@ -49,6 +51,7 @@ use crate::resources::{StageTimes, timed};
 use crate::search::stored::StoredProof;
 use crate::search::{self, Conclusion, Problem, Results};
 use crate::select::Selection;
+use crate::stop::Reason;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::verdict::{self, Verdicts};
 use strict::prove_strictly;
@@ -83,6 +86,8 @@ pub struct Front {
     pub extras: Extras,
     /// The proof that a run starts from; by default, the last one in the cache.
     pub stored: Option<StoredProof>,
+    /// Whether a run only [judges](crate::conjuncts) its invariants together, and searches for no other proof.
+    pub is_judged: bool,
     /// Its small instances, with some of their states.
     pub samples: Arc<Samples>,
     /// The errors and warnings, in display order.
@@ -105,6 +110,7 @@ impl Front {
             decomposition: None,
             extras: self.extras,
             stored: self.stored.clone(),
+            is_judged: self.is_judged,
             samples: Arc::default(),
             diagnostics: self.diagnostics.clone(),
             times: self.times,
@@ -168,6 +174,12 @@ pub struct Proof {
     pub stored: StoredProof,
     /// For each theorem that is violated with other constants, by its fact, conditions under which it is proved.
     pub proved_if: BTreeMap<usize, Vec<String>>,
+    /// The limit that has ended the search before every theorem was proved.
+    pub limit: Option<RunLimit>,
+    /// The codes of the warnings that the user has made errors, and that the run has.
+    pub denied: Vec<String>,
+    /// What keeps each unproved theorem from its proof, by its fact, if the run only judges conjuncts.
+    pub(crate) answers: BTreeMap<usize, Answer>,
     /// The processor time that the kernel's default run may take, if the run has a limit.
     pub time_left: Option<Duration>,
     /// The implicit assumptions that theorems need and that were not added.
@@ -176,6 +188,15 @@ pub struct Proof {
     pub recheck: Option<RecheckResults>,
     /// The kernel's result, if it has run.
     pub kernel: Option<Confirmation>,
+}
+
+/// A limit that ends a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RunLimit {
+    /// The work or the time that `--search` allows.
+    Search,
+    /// The run was canceled.
+    Stopped(Reason),
 }
 
 /// The exit status for one module.
@@ -193,7 +214,13 @@ pub fn exit_of_proof(run: &Run) -> ExitStatus {
         (true, true) => ExitStatus::Undecided,
         (true, false) => ExitStatus::Usage,
     };
-    let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
+    let of_proof = run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| {
+        proof.verdicts.exit().and(if proof.denied.is_empty() {
+            ExitStatus::Proved
+        } else {
+            ExitStatus::Undecided
+        })
+    });
     of_proof.and(of_errors).and(run.model.as_ref().map_or(ExitStatus::Proved, |it| it.status))
 }
 
@@ -307,6 +334,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     if let (Some(typed), Some(model)) = (&mut typed, &model) {
         assumptions::add_model_assumptions(typed, model, model.strength);
     }
+    diagnostics.extend(typed.iter().flat_map(|typed| impossible_strings(typed, model.as_ref())));
     diagnostics.extend(refused.into_iter().flat_map(|refused| refused.diagnostics));
     diagnostics.sort_by_key(Diagnostic::sort_key);
     diagnostics.dedup();
@@ -320,6 +348,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         decomposition: None,
         extras: until.extras(),
         stored: None,
+        is_judged: false,
         samples: Arc::default(),
         diagnostics,
         times,
@@ -397,7 +426,7 @@ fn front_for(original: &Front, model: ConfiguredModel, earlier: &[Diagnostic]) -
 }
 
 /// Proves a module whose model has been checked. The proof of a TLC model gives up at the time limit.
-fn prove_checked(
+pub(crate) fn prove_checked(
     mut run: Run,
     selection: &Selection,
     solving: &Solving<'_>,
@@ -409,12 +438,9 @@ fn prove_checked(
     // A selection asks about particular obligations, whatever the model does.
     let is_settled = selection.is_everything()
         && (outcome.is_violated()
-            || run
-                .front
-                .typed
-                .as_ref()
-                .zip(run.front.model.as_ref())
-                .is_some_and(|(typed, model)| outcome.rejects_all_theorems(typed, model)));
+            || run.front.typed.as_ref().zip(run.front.model.as_ref()).is_some_and(|(typed, model)| {
+                outcome.has_slip(typed) || outcome.rejects_all_theorems(typed, model)
+            }));
     if !is_settled {
         run = prove_theorems(run.front, selection, solving, time_limit)?;
     }
@@ -472,6 +498,8 @@ fn prove_theorems(
         mut results,
         stored,
         proved_if,
+        limit,
+        answers,
         warnings,
         mut times,
     } = search::prove(problem, solving)?;
@@ -519,6 +547,9 @@ fn prove_theorems(
         imports: others,
         stored,
         proved_if,
+        limit,
+        denied: Vec::new(),
+        answers,
         time_left: None,
         withheld: Vec::new(),
         recheck: None,

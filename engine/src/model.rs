@@ -14,6 +14,7 @@ pub mod assumptions;
 mod backend;
 mod cached_check;
 mod coincidences;
+mod each_invariant;
 mod exhaustion;
 pub mod facts;
 pub(crate) mod fairness;
@@ -42,6 +43,9 @@ use crate::configuration::Configuration;
 use crate::load::LoadedModule;
 use crate::stop::Stop;
 use crate::wording::{counted, grouped};
+
+/// The start of the note of a diagnostic that shows a trace of the model.
+pub const TRACE: &str = "the trace is\n";
 
 /// A configured model; cheap to clone. Clones share the model check and the evaluated assumptions.
 #[derive(Clone, Debug)]
@@ -92,6 +96,8 @@ pub struct ModelCheck {
     pub liveness: Vec<String>,
     /// The trace of a violation, in the ITF format.
     pub itf: Option<serde_json::Value>,
+    /// The error with its trace, if a step has left a variable unassigned. A proof need not fail for that.
+    pub(crate) unassigned: Vec<Diagnostic>,
 }
 
 /// How a model check ended.
@@ -121,6 +127,7 @@ impl ModelCheck {
             diagnostics: Vec::new(),
             liveness: Vec::new(),
             itf: None,
+            unassigned: Vec::new(),
         }
     }
 
@@ -169,15 +176,20 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
         loaded.diagnostics.extend(named.diagnostics);
         config = Config { invariants: named.value.invariants, properties: Vec::new(), ..config };
     }
+    prepare_for(loaded, &config);
+}
+
+/// Like [`prepare`], for a changed copy of the module's configuration.
+pub(crate) fn prepare_for(loaded: &mut LoadedModule, config: &Config) {
     let has_errors = loaded.diagnostics.iter().any(|found| found.severity == Severity::Error);
     if let (Some(configuration), false) = (loaded.configuration.clone(), has_errors) {
-        let unavailable = backend::validate(loaded, &config);
+        let unavailable = backend::validate(loaded, config);
         let spec = ParsedSpec {
             sources: loaded.sources.clone(),
             root: loaded.root.clone(),
             library: loaded.library.clone(),
         };
-        let family = Arc::new(Family::new(&spec, &config));
+        let family = Arc::new(Family::new(&spec, config));
         let shared = SharedModel {
             configuration: Configuration { config: config.clone(), ..configuration },
             spec,
@@ -195,7 +207,7 @@ pub fn prepare(loaded: &mut LoadedModule, invariants: &[String]) {
             stop: Stop::default(),
         });
     }
-    match config::theorems(&config, &loaded.root, &loaded.library) {
+    match config::theorems(config, &loaded.root, &loaded.library) {
         Ok(theorems) => loaded.root.units.extend(theorems),
         Err(errors) => {
             // The model checker has reported some of these names already.
@@ -295,6 +307,18 @@ impl ConfiguredModel {
             }),
         };
         check.get_or_init(run).clone()
+    }
+
+    /// The configured invariants that a short check finds false or undefined, each with its trace. The check of the
+    /// others then stands for [`Self::check`].
+    pub(crate) fn violated_invariants(&self, solving: &Solving<'_>) -> Vec<(ast::Name, Diagnostic)> {
+        if self.shared.unavailable.is_some() {
+            return Vec::new();
+        }
+        let (violated, rest) =
+            each_invariant::check(&self.shared.spec, &self.configuration().config, solving.stop);
+        self.shared.check.get_or_init(|| rest);
+        violated
     }
 
     /// Whether a brief check finds that the configured model violates a theorem of its module.

@@ -15,6 +15,7 @@ mod conclusion;
 mod dependencies;
 mod inductive;
 pub mod inductive_subset;
+mod judging;
 mod pool;
 mod proposers;
 mod solve;
@@ -41,6 +42,7 @@ use crate::resources::{StageTimes, timed};
 use crate::select::Selection;
 use crate::stop::Stop;
 use crate::verdict::{TheoremStatus, Verdicts};
+pub use conclusion::INFERENCE;
 pub(crate) use conclusion::{Conclusion, Results};
 
 /// The share of the time limit, in percent, after which the search only explains its failures.
@@ -128,6 +130,12 @@ pub(crate) fn prove(problem: Problem<'_>, solving: &Solving<'_>) -> Result<Concl
 
     let mut search = start(module, decomposition, front.times);
     search.set_stop(solving.stop);
+    if front.is_judged {
+        search.is_plain_model = true;
+        search.replay(stored)?;
+        let answers = search.judge_theorems()?;
+        return Ok(Conclusion { answers, ..search.conclude(false)? });
+    }
     if search.is_plain_model {
         return search.run_within(stored, time_limit);
     }

@@ -17,9 +17,10 @@ use solver::worker::WorkerCommand;
 
 use crate::attempt::Solving;
 use crate::cache::Cache;
+use crate::conjuncts::{self, Judgment};
 use crate::driver::{self, Front, Run, Until};
 use crate::event::Tell;
-use crate::load::load_from;
+use crate::load::{LoadedModule, load_from};
 use crate::options::Options;
 use crate::resources::{StageTimes, timed};
 use crate::select::Selection;
@@ -49,8 +50,7 @@ impl Session {
     pub fn analyse(&self, root: Text, others: &dyn SourceProvider, until: Until) -> Result<Front> {
         let mut times = StageTimes::default();
         let name = root.name.clone();
-        let mut loaded = timed(&mut times.parse, || load_from(root, others))?;
-        configuration::attach(&mut loaded, Path::new(&name), None);
+        let mut loaded = timed(&mut times.parse, || load_with_configuration(root, others))?;
         model::prepare(&mut loaded, &[]);
         Ok(driver::front(Path::new(&name), loaded, times, until))
     }
@@ -59,6 +59,19 @@ impl Session {
     /// means that a query could not be written to a file.
     pub fn prove(&self, front: Front, selection: &Selection, stop: &Stop, on_event: Tell<'_>) -> Result<Run> {
         driver::prove(front, selection, &self.solving(stop, on_event))
+    }
+
+    /// Judges the saved conjuncts of a module with its properties, if it has any.
+    pub fn judge_saved_conjuncts(
+        &self,
+        root: Text,
+        others: &dyn SourceProvider,
+        stop: &Stop,
+    ) -> Result<Option<Judgment>> {
+        let name = root.name.clone();
+        let loaded = load_with_configuration(root, others)?;
+        let judge = || conjuncts::judge(Path::new(&name), &loaded, &[], &self.solving(stop, &|_| {}));
+        conjuncts::has_saved_conjuncts(&loaded.root).then(judge).transpose()
     }
 
     /// The solver context of this session, for callers that make their own queries.
@@ -98,4 +111,11 @@ impl Session {
     pub fn cache(&self) -> Option<&Cache> {
         self.cache.as_ref()
     }
+}
+
+fn load_with_configuration(root: Text, others: &dyn SourceProvider) -> Result<LoadedModule> {
+    let name = root.name.clone();
+    let mut loaded = load_from(root, others)?;
+    configuration::attach(&mut loaded, Path::new(&name), None);
+    Ok(loaded)
 }

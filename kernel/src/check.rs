@@ -21,9 +21,6 @@ use crate::smt::TriggerPolicy;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
 use crate::translate::Translator;
 
-/// The stack size for the recursion over terms. Only touched pages use memory.
-const STACK_BYTES: usize = 512 << 20;
-
 /// The kernel's result for a module.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
@@ -125,13 +122,14 @@ impl<'a> Kernel<'a> {
     ) -> Result<Report, LoadError> {
         let loaded = load::load(self.source, name, &self.assumptions, formulas)?;
         // Terms are interned in a thread-local table, so a new thread frees them when the module is done.
+        let stack_bytes = self.solver.stack_bytes();
         let run = || {
             let mut checker = Checker::new(&loaded, self)?;
             prove(&mut checker);
             Ok(checker.finish())
         };
         let (report, exports) = std::thread::scope(|scope| {
-            let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, run);
+            let thread = std::thread::Builder::new().stack_size(stack_bytes).spawn_scoped(scope, run);
             let thread = thread.map_err(|error| LoadError::new(format!("cannot start a thread: {error}")))?;
             thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
         })?;

@@ -36,6 +36,11 @@ pub trait Solver: Sync {
     fn is_exhausted(&self) -> bool {
         false
     }
+
+    /// The stack size of the thread that encodes the queries, whose terms are deep.
+    fn stack_bytes(&self) -> usize {
+        512 << 20
+    }
 }
 
 /// Proposes how to query the solver. It is not trusted.

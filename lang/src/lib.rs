@@ -12,7 +12,7 @@ pub mod copied_text;
 pub mod decode;
 pub mod diag;
 pub mod ids;
-mod near;
+pub mod near;
 mod notation;
 pub mod parse;
 pub mod pluscal;

@@ -1,7 +1,7 @@
 //! Spelling suggestions for unknown names.
 
 /// The candidate closest to `name`, if it is within edit distance 2 (1 for short names).
-pub(crate) fn near<'a>(name: &str, candidates: impl IntoIterator<Item = &'a String>) -> Option<&'a String> {
+pub fn near<'a>(name: &str, candidates: impl IntoIterator<Item = &'a String>) -> Option<&'a String> {
     let length = name.chars().count();
     let allowed = if length <= 3 { 1 } else { 2 };
     candidates

@@ -29,8 +29,6 @@ use crate::script::Script;
 const MAGIC: [u8; 4] = *b"pxw1";
 /// Longer frames are rejected as corrupt.
 const MAX_FRAME: u32 = 1 << 30;
-/// The stack size for decoding and solving deep terms; only the pages that are touched use memory.
-const STACK_BYTES: usize = 256 << 20;
 /// Address space that a worker needs in addition to the solver's memory limit: stacks, code, allocator
 /// reserves.
 const ADDRESS_SLACK_MB: u64 = 1536;
@@ -66,7 +64,7 @@ struct Reply {
 /// longer waits for the result. The caller should then exit the process.
 pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> io::Result<()> {
     let (requests, inbox) = mpsc::channel::<Vec<u8>>();
-    thread::Builder::new().stack_size(STACK_BYTES).spawn(move || {
+    budget::threads::builder().spawn(move || {
         for bytes in inbox {
             let start = process_time();
             let result = handle_request(&bytes);

@@ -6,7 +6,8 @@ use lang::typed::Arithmetic;
 use super::{Compiler, Form, Operand, tlc};
 use crate::heap::{Class, Id, Kind};
 use crate::ir::{Node, Primitive as P};
-use crate::machine::{Abort, Eval, Machine};
+use crate::machine::{Abort, Eval, Failure, Machine};
+use crate::report::ErrorKind;
 
 impl Compiler<'_> {
     /// Code that applies a function to the values of `N` operands.
@@ -215,6 +216,9 @@ impl Compiler<'_> {
     }
 }
 
+/// The one problem of arithmetic that is a limit of the checker, and no fault of the module.
+const OVERFLOW: &str = "the result does not fit into 64 bits";
+
 #[inline]
 fn calculate(operator: Arithmetic, a: i64, b: i64) -> Result<i64, &'static str> {
     let result = match operator {
@@ -230,7 +234,7 @@ fn calculate(operator: Arithmetic, a: i64, b: i64) -> Result<i64, &'static str> 
         Arithmetic::Power if b < 0 || (a, b) == (0, 0) => return Err("this power is undefined"),
         Arithmetic::Power => u32::try_from(b).ok().and_then(|b| a.checked_pow(b)),
     };
-    result.ok_or("the result does not fit into 64 bits")
+    result.ok_or(OVERFLOW)
 }
 
 #[inline]
@@ -238,7 +242,11 @@ fn arithmetic(m: &mut Machine<'_>, operator: Arithmetic, a: Id, b: Id) -> Eval<I
     let (a, b) = (m.int(a)?, m.int(b)?);
     match calculate(operator, a, b) {
         Ok(result) => Ok(m.heap.int(result)),
-        Err(problem) => Err(m.fail(format!("{problem}: the operands are {a} and {b}"))),
+        Err(problem) => {
+            let kind = if problem == OVERFLOW { ErrorKind::Unsupported } else { ErrorKind::Undefined };
+            let message = format!("{problem}: the operands are {a} and {b}");
+            Err(m.abort(Failure::Error { kind, message, span: None }))
+        }
     }
 }
 

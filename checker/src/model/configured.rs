@@ -51,6 +51,9 @@ impl Task {
         }
         let Reader { module, mut errors, fairness } = reader;
         task.fairness = fairness;
+        if config.specification.is_none() && config.next.is_some() && !task.liveness.is_empty() {
+            task.unused_fairness = fair_specification(module);
+        }
         for (id, constant) in module.constants.iter_enumerated() {
             // `NEW F(_)` in a theorem is a constant too, but not one of the module's names.
             let is_declared = module.declared_constants.contains(&id);
@@ -232,6 +235,19 @@ impl Reader<'_> {
         self.fairness = of_form(Form::Liveness).map(|part| part.formula.clone()).collect();
         Some(Behavior { init: conjunction(init, Level::State), next: conjunction(next, Level::Action) })
     }
+}
+
+/// The name of a specification of the module that has fairness conditions, with the first of them.
+fn fair_specification(module: &mut Module) -> Option<Named> {
+    let mut temporal = module.names.clone();
+    temporal.retain(|_, formula| formula.level == Level::Temporal);
+
+    temporal.into_iter().find_map(|(name, formula)| {
+        let parts = split(module, &formula);
+        let first = |form| parts.iter().find(|part| part.form == form);
+        let fairness = first(Form::Initial).and(first(Form::Box)).and(first(Form::Liveness))?;
+        Some(Named { name, formula: fairness.formula.clone() })
+    })
 }
 
 fn conjunction(mut items: Vec<Expr>, level: Level) -> Expr {

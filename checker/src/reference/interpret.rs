@@ -81,7 +81,7 @@ impl<'a> Interpreter<'a> {
     }
 
     /// The innermost conjunct that makes a formula false, through definitions without parameters.
-    pub(super) fn false_conjunct(&self, formula: &'a Expr) -> Span {
+    pub(super) fn false_conjunct(&self, formula: &'a Expr) -> &'a Expr {
         match &formula.kind {
             K::And(items) => items.iter().find(|item| self.evaluate(item) == Ok(Bool(false))),
             K::Apply(id, args, Time::Now) if args.is_empty() && self.spend(FUEL / 100, formula).is_ok() => {
@@ -89,7 +89,32 @@ impl<'a> Interpreter<'a> {
             }
             _ => None,
         }
-        .map_or(formula.span, |inner| self.false_conjunct(inner))
+        .map_or(formula, |inner| self.false_conjunct(inner))
+    }
+
+    /// Values of the variables that `\A` binds in a false formula, for which it is false.
+    pub(super) fn false_instance(&self, mut formula: &'a Expr) -> Vec<(String, Value)> {
+        let (mut env, mut values) = (Env::default(), Vec::new());
+        while self.spend(FUEL / 100, formula).is_ok() {
+            let is_false = |part: &'a Expr, env: &Env<'a>| self.truth(part, env) == Ok(false);
+            let inner = match &formula.kind {
+                K::And(items) => items.iter().find(|it| is_false(it, &env)).map(|it| (it, env.clone())),
+                K::Implies(_, conclusion) => Some((conclusion, env.clone())),
+                K::Quantifier(Quantifier::Forall, binders, body) => {
+                    let instances = self.bindings(binders, &env, formula).unwrap_or_default();
+                    let found = instances.into_iter().find(|it| is_false(body, it));
+                    let bound = found.iter().flat_map(|it| &it.locals[env.locals.len()..]);
+                    values.extend(bound.filter_map(|(local, thunk)| {
+                        Some((self.model.module.locals[*local].text.clone(), thunk.value.get()?.clone()))
+                    }));
+                    found.map(|it| (body, it))
+                }
+                _ => self.unfold(formula, &env),
+            };
+            let Some(inner) = inner else { break };
+            (formula, env) = inner;
+        }
+        values
     }
 
     fn spend(&self, steps: usize, at: &Expr) -> Outcome<()> {

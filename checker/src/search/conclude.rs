@@ -108,8 +108,8 @@ impl Search<'_> {
         } else {
             confirm(self.model, &trace, Some((formula, kind)))
         };
-        let span = culprit.unwrap_or(formula.span);
-        Violation { position, confirmation, ..Violation::new(kind, name.clone(), span, trace) }
+        let (span, bindings) = culprit.map_or((formula.span, Vec::new()), |it| (it.span, it.bindings));
+        Violation { position, confirmation, bindings, ..Violation::new(kind, name.clone(), span, trace) }
     }
 
     fn lasso_outcome(&self, lasso: Lasso, trace: Trace) -> Outcome {

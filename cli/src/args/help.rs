@@ -11,11 +11,11 @@ use super::Cli;
 
 /// The commands, grouped by purpose.
 const GROUPS: [(&str, &[&str]); 6] = [
-    ("Main commands", &["prove", "explain", "model-check", "infer"]),
+    ("Main commands", &["prove", "explain", "model-check", "infer", "try"]),
     ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
     ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform", "extract"]),
     ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
-    ("Editor and shell", &["lsp", "completions"]),
+    ("Editor and shell", &["lsp", "mcp", "completions"]),
     ("Other", &["doctor", "man", "help"]),
 ];
 
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn a_newcomer_sees_four_commands_on_one_screen() {
+    fn a_newcomer_sees_the_main_commands_on_one_screen() {
         let short = command().render_help().to_string();
         assert!(short.lines().count() <= 40, "{short}");
         assert!(short.contains("\n  prove        Prove the theorems of modules\n"), "{short}");

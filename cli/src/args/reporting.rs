@@ -105,6 +105,8 @@ pub enum SchemaOf {
     Simulate,
     /// `infer --format json`.
     Infer,
+    /// `try --format json`.
+    Try,
     /// `mutate --format json`.
     Mutate,
     /// A line of `mutate --out FILE`.

@@ -3,14 +3,11 @@
 //!
 //! Invariant: a module is overwritten only after its new text is proved and a backup is made.
 
-use std::fs;
-use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use annotate::InferenceOutcome;
 use annotate::edit::ModuleEdit;
-use anyhow::{Context as _, Result, bail};
+use anyhow::Result;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
@@ -21,8 +18,8 @@ use report::infer::{InferenceReport, render_json, render_short, render_text, sta
 use report::text::{Style, render_diagnostics};
 
 use super::Output;
+use super::overwrite::overwrite_module;
 use crate::args::{Format, Infer};
-use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::worker_command;
 use crate::supervisor::Supervisor;
@@ -118,35 +115,4 @@ fn report_model(args: &Infer, run: &Run, style: Style) -> Result<Output> {
         Format::Json => report::infer::render_model_check_json(&run.front.file.display().to_string(), run)?,
     };
     Ok(Output { text, status: exit(run) })
-}
-
-/// Overwrites a module, preserving its line endings, and returns the path of the backup.
-fn overwrite_module(file: &Path, text: &str) -> Result<PathBuf> {
-    if file == Path::new("-") {
-        bail!("`--write` needs a file, not standard input");
-    }
-    let old = fs::read(file).with_context(|| format!("cannot read `{}`", file.display()))?;
-    let backup = write_backup(file, &old)?;
-    let has_returns = old.windows(2).any(|pair| pair == b"\r\n");
-    let text = if has_returns { text.replace('\n', "\r\n") } else { text.to_owned() };
-    emit::write(file, &text)?;
-    Ok(backup)
-}
-
-/// Writes a backup under the first unused name of `FILE.orig`, `FILE.orig2`, and so on.
-fn write_backup(file: &Path, old: &[u8]) -> Result<PathBuf> {
-    let names = std::iter::once(String::new()).chain((2..).map(|number: u32| number.to_string()));
-    for number in names {
-        let path = PathBuf::from(format!("{}.orig{number}", file.display()));
-        match fs::File::options().write(true).create_new(true).open(&path) {
-            Ok(mut new) => {
-                std::io::Write::write_all(&mut new, old)
-                    .with_context(|| format!("cannot write `{}`", path.display()))?;
-                return Ok(path);
-            }
-            Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
-            Err(error) => return Err(error).with_context(|| format!("cannot write `{}`", path.display())),
-        }
-    }
-    bail!("cannot find an unused name for a backup of `{}`", file.display())
 }

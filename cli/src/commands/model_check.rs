@@ -25,6 +25,7 @@ use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::load_configured;
 use engine::resources::allow_huge_pages;
+use engine::stop::Reason;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
 use refute::UnrollResult;
@@ -139,7 +140,7 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
     };
     watcher.finish();
     match checked? {
-        Ok(checked) => checked.output(args, style, started.elapsed()),
+        Ok(checked) => checked.output(args, style, started.elapsed(), supervisor.stop.reason()),
         Err(SetupErrors { sources, errors }) => {
             Ok(Output { text: render_diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
         }
@@ -186,7 +187,13 @@ impl ModelCheckResult {
         itf
     }
 
-    fn output(&self, args: &ModelCheck, style: Style, time: Duration) -> Result<Output> {
+    fn output(
+        &self,
+        args: &ModelCheck,
+        style: Style,
+        time: Duration,
+        stop: Option<Reason>,
+    ) -> Result<Output> {
         let itf = |trace: &Trace| serde_json::to_string_pretty(&self.itf(trace)).map(|text| text + "\n");
         let trace =
             self.report.trace().or(self.report.deadlock.as_ref().filter(|_| self.configuration.is_some()));
@@ -194,7 +201,7 @@ impl ModelCheckResult {
             fs::write(file, itf(trace)?).with_context(|| format!("cannot write `{}`", file.display()))?;
         }
         let file = module_path(&args.file).display().to_string();
-        let summary = Summary { checked: self, args, file, status: self.status(args), time };
+        let summary = Summary { checked: self, args, file, status: self.status(args), time, stop };
         let text = match args.format {
             TraceFormat::Human => text::render(&summary, style),
             TraceFormat::Json => json::render(&summary)?,
@@ -275,4 +282,6 @@ struct Summary<'a> {
     file: String,
     status: ExitStatus,
     time: Duration,
+    /// Why the run was interrupted, if it was.
+    stop: Option<Reason>,
 }

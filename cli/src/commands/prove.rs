@@ -59,6 +59,9 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         stream: is_streamed.then_some(&stream),
     };
     let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
+    for run in &mut runs {
+        report::caveats::deny_warnings(run, &args.deny);
+    }
 
     // The kernel checks whole theorems.
     let is_whole = wanted.only.is_empty() && args.shard.is_none();

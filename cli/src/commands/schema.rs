@@ -23,6 +23,7 @@ fn schema(of: SchemaOf) -> Schema {
         SchemaOf::Vacuity => titled::<report::vacuity::Report<'_>>("paxprove vacuity --format json"),
         SchemaOf::Simulate => titled::<model_check::json::Report<'_>>("paxprove simulate --format json"),
         SchemaOf::Infer => titled::<report::infer::Report<'_>>("paxprove infer --format json"),
+        SchemaOf::Try => titled::<report::conjuncts::Report<'_>>("paxprove try --format json"),
         SchemaOf::Mutate => titled::<report::mutate::Report<'_>>("paxprove mutate --format json"),
         SchemaOf::MutateOut => titled::<studies::mutate::record::Line>("a line of paxprove mutate --out"),
         SchemaOf::Stability => titled::<stability::Report<'_>>("paxprove stability --format json"),

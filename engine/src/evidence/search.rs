@@ -29,8 +29,6 @@ use crate::driver::Front;
 use crate::event::EarlyCounterexample;
 use crate::verdict::{ObligationVerdict, Verdicts};
 
-/// The stack size of a search thread; formulas are deep.
-const STACK_BYTES: usize = 256 << 20;
 /// The maximum number of goals that are searched for one report.
 const MAX_GOALS: usize = 24;
 /// Between solver rounds (passes with growing budgets), the searches of one effort end after this many have
@@ -372,7 +370,7 @@ impl Refuter<'_> {
         };
         thread::scope(|scope| {
             for _ in 0..limits.n_workers.min(queries.len()) {
-                if thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).is_err() {
+                if budget::threads::builder().spawn_scoped(scope, work).is_err() {
                     // The threads that did start take over its share.
                     break;
                 }

@@ -15,12 +15,12 @@ use checker::{
 };
 use lang::ast;
 use lang::config::{self, Config};
-use lang::diag::Diagnostic;
+use lang::diag::{Code, Diagnostic};
 use lang::parse;
 use lang::source::{SourceMap, Span};
 
 use super::coincidences::NeighborCheck;
-use super::{CheckEnd, ModelCheck, ParsedSpec};
+use super::{CheckEnd, ModelCheck, ParsedSpec, TRACE};
 use crate::attempt::Solving;
 use crate::load::{LoadedModule, add_standard};
 use crate::model_check::{self, Prepared};
@@ -75,16 +75,22 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         Ok(searched) => searched,
         Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
     };
-    let end = check_end(&model, &report);
+    result_of(&model, &report)
+}
+
+/// The result of a search, as the prover sees it.
+pub(super) fn result_of(model: &Model, report: &Report) -> ModelCheck {
+    let (end, mut diagnostics) = (check_end(model, report), diagnostics_with_traces(model, report));
     if let CheckEnd::NotChecked(reason) = end {
-        return ModelCheck::not_checked(reason);
+        diagnostics.retain(|it| it.code == Code("not-assigned"));
+        return ModelCheck { unassigned: diagnostics, ..ModelCheck::not_checked(reason) };
     }
 
-    let (mut diagnostics, mut itf) = (diagnostics_with_traces(&model, &report), None);
+    let mut itf = None;
     match (&end, &report.outcome) {
         (CheckEnd::InternalError(_), _) => diagnostics.clear(),
         (_, Outcome::Violation(Violation { trace, .. })) if !trace.steps.is_empty() => {
-            itf = Some(trace.to_itf(&model));
+            itf = Some(trace.to_itf(model));
         }
         _ => {}
     }
@@ -94,6 +100,7 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         diagnostics,
         liveness: model.task().liveness_names(),
         itf,
+        unassigned: Vec::new(),
     }
 }
 
@@ -208,7 +215,7 @@ fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {
     // The violation, the error or the deadlock comes first.
     let trace = report.trace().or(report.deadlock.as_ref()).filter(|trace| !trace.steps.is_empty());
     if let (Some(trace), Some(first)) = (trace, diagnostics.first_mut()) {
-        first.notes.push(format!("the trace is\n{}", trace.render(model).trim_end()));
+        first.notes.push(format!("{TRACE}{}", trace.render(model).trim_end()));
     }
     let is_after_search =
         matches!(report.outcome, Outcome::Violation(Violation { kind: ViolationKind::Impossible, .. }));

@@ -22,7 +22,7 @@ pub struct Family {
     /// The bindings that the module is resolved with.
     pub(crate) bindings: Vec<Binding>,
     /// The configured value of each constant that stays a constant.
-    pub(super) values: BTreeMap<String, Value>,
+    pub(crate) values: BTreeMap<String, Value>,
     /// The bindings that keep their values, as the configuration writes them.
     pub kept: Vec<String>,
     /// The definitions that are replaced, without the prefix of an instance.

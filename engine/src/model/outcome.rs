@@ -12,8 +12,9 @@ use std::collections::BTreeSet;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
 use vcgen::obligation::{TheoremPlan, VacuitySubject};
+use vcgen::step_limit::StepLimit;
 
 use super::assertions::find_assertion;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, facts, theorems};
@@ -106,6 +107,23 @@ impl ModelOutcome {
     /// Whether the configured model violates something.
     pub fn is_violated(&self) -> bool {
         self.status == ExitStatus::Refuted
+    }
+
+    /// Whether the model check has met a mistake that no proof can outweigh: an undefined expression, or a variable
+    /// that an action forgets and a theorem needs. Reports the second with its trace.
+    pub(crate) fn has_slip(&mut self, module: &Module) -> bool {
+        let is_unprovable = || {
+            let approach = |_| Approach::default();
+            let decomposed =
+                decompose_within(module, StepLimit::default(), Extras::default(), &approach).value;
+            let mut rejections = decomposed.tree.theorems.iter().flat_map(|plan| &plan.rejection);
+            rejections.any(|it| it.code == Code("no-next-value"))
+        };
+        if !self.check.unassigned.is_empty() && is_unprovable() {
+            self.check.unassigned.clone().into_iter().for_each(|error| self.fail(error));
+            return true;
+        }
+        matches!(self.check.end, CheckEnd::EvaluationError(_))
     }
 
     /// Whether a counterexample for some member of the family may not apply to the configured model.

@@ -3,12 +3,12 @@
 //! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state
 //! that satisfies all candidates is in no inductive subset. The solver would drop both anyway, at a higher cost.
 
-use std::convert::Infallible;
 use std::time::Duration;
 
 use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
+use eval::replay::Counterexample;
 use eval::specification::SafetySpec;
 use eval::successors::{SpecPlan, Stepper, formulas};
 use eval::value::State;
@@ -16,7 +16,6 @@ use lang::typed::{Expr, Module};
 use refute::{Gate, StepProblem, StepSolver};
 use vcgen::decompose::{Leaf, Subject};
 
-use super::inductive_subset::{self, Answer};
 use crate::stop::Stop;
 
 /// The number of states of each instance in which a candidate is evaluated.
@@ -54,14 +53,14 @@ impl Filter<'_> {
     }
 
     /// On one instance, removes and returns the candidates that some step falsifies from a state that
-    /// satisfies the `known` invariants, the `types` and all remaining candidates. The evaluator confirms each
-    /// such step.
+    /// satisfies the `known` invariants, the `types` and all remaining candidates, each with such a step. The
+    /// evaluator confirms it. A candidate whose step satisfies all candidates gets that one.
     pub(super) fn drop_not_inductive(
         &self,
         candidates: &mut Vec<Leaf>,
         known: &[Leaf],
         types: &[Leaf],
-    ) -> Vec<Leaf> {
+    ) -> Vec<(Leaf, Counterexample)> {
         let Some((instance, _)) = self.samples.first() else { return Vec::new() };
         let spec = SafetySpec { init: self.subject.init.clone(), next: self.subject.next.clone() };
         let ((_, next), plan) = (formulas(self.module, &spec), SpecPlan::new(self.module, &spec));
@@ -81,24 +80,39 @@ impl Filter<'_> {
 
         let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
         let stepper = Stepper::new(&plan, instance);
-        let mut falsified = |candidates: &[Leaf]| {
-            let after: Vec<Gate> = candidates.iter().map(|it| step.after(&it.raw)).collect();
+        let mut falsifying_step = |held: &[Leaf], wanted: &[Leaf]| {
+            let after: Vec<Gate> = wanted.iter().map(|it| step.after(&it.raw)).collect();
             let mut assumed = vec![step.is_taken(), !step.all(&after)];
-            assumed.extend(candidates.iter().chain(known).map(|it| step.before(&it.raw)));
+            assumed.extend(held.iter().chain(known).map(|it| step.before(&it.raw)));
             if is_over() || step.is_incomplete() || !step.is_satisfiable(&assumed, CONFLICTS)? {
                 return None;
             }
 
             let (before, after) = step.states()?;
             stepper.step_to(&before, &after)?;
-            let is_assumed = !candidates.iter().any(|it| is_false(&evaluator, it, &before));
-            let positions = (0..candidates.len()).filter(|at| is_false(&evaluator, &candidates[*at], &after));
-            is_assumed.then(|| positions.collect())
+            (!held.iter().any(|it| is_false(&evaluator, it, &before))).then_some((before, after))
         };
 
-        let ask_circuit =
-            |candidates: &[Leaf]| Ok(falsified(candidates).map_or(Answer::Unknown, Answer::Failed));
-        let Ok(outcome) = inductive_subset::find::<_, Infallible>(candidates, |_| false, ask_circuit);
-        outcome.dropped
+        // Each pass assumes the candidates that the last has left.
+        let mut dropped = Vec::new();
+        loop {
+            let held = candidates.clone();
+            while let Some((before, after)) = falsifying_step(&held, candidates) {
+                let falsified: Vec<Leaf> =
+                    candidates.extract_if(.., |it| is_false(&evaluator, it, &after)).collect();
+                if falsified.is_empty() {
+                    break;
+                }
+                let states = Counterexample {
+                    instance: (*instance).clone(),
+                    before: Some(before),
+                    after: Some(after),
+                };
+                dropped.extend(falsified.into_iter().map(|leaf| (leaf, states.clone())));
+            }
+            if candidates.len() == held.len() {
+                return dropped;
+            }
+        }
     }
 }

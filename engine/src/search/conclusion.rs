@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use anyhow::Result;
 use budget::Budget;
+use infer::SearchEnd;
 use lang::diag::{Code, Diagnostic};
 use lang::typed::Module;
 use solver::discharge::{POSTPONED, Round};
@@ -13,9 +14,11 @@ use vcgen::decompose::{Decomposition, DerivationId, FOUND};
 use vcgen::obligation::{ObligationIdx, VacuitySubject};
 
 use super::Search;
-use super::pool::{Assumptions, GoalId, Group, Origin, Status};
+use super::pool::{Assumptions, GoalId, Group, Inference, Origin, Status};
 use super::stored::StoredProof;
 use crate::attempt::{Attempt, Finding, Withdrawn};
+use crate::conjuncts::Answer;
+use crate::driver::RunLimit;
 use crate::evidence::Evidence;
 use crate::evidence::search::{SearchEffort, Searches};
 use crate::imported::{self, ImportedModules};
@@ -23,12 +26,15 @@ use crate::model::assumptions::Strength;
 use crate::resources::StageTimes;
 use crate::select::Selection;
 use crate::verdict::{self, AlternativeChoices, Verdicts};
-use crate::wording::listed;
+use crate::wording::{counted, listed};
 
 /// The work of the larger searches that explain the failures of a plain TLC model, in percent of `--search`.
 const EXPLANATION_PERCENT: u32 = 20;
 /// The reason of an obligation that the time limit has cut off.
 const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
+
+/// The start of the note that says why inference has stopped.
+pub const INFERENCE: &str = "inference ";
 
 /// The result of a search.
 pub(crate) struct Conclusion {
@@ -42,6 +48,10 @@ pub(crate) struct Conclusion {
     pub(crate) stored: StoredProof,
     /// For each theorem that is violated with other constants, conditions under which it is proved.
     pub(crate) proved_if: BTreeMap<usize, Vec<String>>,
+    /// The limit that has ended the search, if a goal is open.
+    pub(crate) limit: Option<RunLimit>,
+    /// For a run that only judges conjuncts, the answer for each theorem, by its fact.
+    pub(crate) answers: BTreeMap<usize, Answer>,
     pub(crate) warnings: Vec<Diagnostic>,
     pub(crate) times: StageTimes,
 }
@@ -220,12 +230,19 @@ impl Search<'_, '_> {
         let check = self.consistency_check(&assumptions);
         self.complete_attempts(&theorems, check, is_out_of_time)?;
 
-        let (stored, notes) = (self.store(&reported), self.notes(is_out_of_time));
+        let (stored, mut notes) = (self.store(&reported), self.notes());
+        notes.extend(self.inference_note());
+        let is_spent = is_out_of_time || self.has_spent_budget();
+        let limit = self.stop.reason().map(RunLimit::Stopped).or(is_spent.then_some(RunLimit::Search));
+        let limit = limit.filter(|_| self.pool.goals.ids().any(|goal| self.is_open(goal)));
+
         let mut warnings = self.pool.decomposition.take_warnings();
         if is_out_of_time && unattempted.len() == theorems.len() {
             warnings.push(out_of_time_warning(self.front.ast.name.span));
         }
-        Ok(self.into_conclusion(&theorems, &reported, check, &assumptions).with(stored, notes, warnings))
+        let mut conclusion = self.into_conclusion(&theorems, &reported, check, &assumptions);
+        conclusion.decomposition.tree.notes.extend(notes);
+        Ok(Conclusion { stored, limit, warnings, ..conclusion })
     }
 
     /// These derivations, with the groups that they assume.
@@ -325,13 +342,15 @@ impl Search<'_, '_> {
             },
             stored: StoredProof::default(),
             proved_if,
+            limit: None,
+            answers: BTreeMap::new(),
             warnings: Vec::new(),
             times: self.times,
         }
     }
 
-    /// Notes that name the auxiliary invariants of the proofs, and the limit that has ended the search.
-    fn notes(&mut self, is_out_of_time: bool) -> Vec<String> {
+    /// Notes that name the auxiliary invariants of the proofs.
+    fn notes(&mut self) -> Vec<String> {
         let stated = if self.pool.groups.is_empty() { BTreeSet::new() } else { self.theorem_conjuncts() };
         let program = &self.pool.decomposition.program;
 
@@ -372,13 +391,28 @@ impl Search<'_, '_> {
             }
             notes.push(note);
         }
-        if self.pool.goals.ids().any(|goal| self.is_open(goal)) && (is_out_of_time || self.has_spent_budget())
-        {
-            let limit = if is_out_of_time { "time" } else { "budget" };
-            notes
-                .push(format!("the search for a proof ran out of {limit}; a larger `--search` goes further"));
-        }
         notes
+    }
+
+    /// Says what inference has tried for the first open goal that had it, and why it has stopped.
+    fn inference_note(&self) -> Option<String> {
+        let mut open = self.pool.goals.ids().filter(|goal| self.is_open(*goal));
+        let (goal, inference) = open.find_map(|goal| Some((goal, self.pool.goals[goal].inference?)))?;
+        let name = self.pool.name(goal);
+
+        let Inference::Searched { end, n_candidates } = inference else {
+            return Some(format!("{INFERENCE}could not generate states of the specification of `{name}`"));
+        };
+        let why = match end {
+            SearchEnd::Unfinished => "its budget ran out",
+            SearchEnd::Exhausted => "no other conjunct of its grammar would help",
+            SearchEnd::Inductive => "small instances have no counterexample to induction",
+            SearchEnd::Proved | SearchEnd::Violated => return None,
+        };
+        Some(format!(
+            "{INFERENCE}tried {} for `{name}`, and stopped: {why}",
+            counted(n_candidates, "conjunct")
+        ))
     }
 
     fn is_conjunct_of(&self, goal: GoalId, conjunct: &vcgen::decompose::Leaf) -> bool {
@@ -423,13 +457,6 @@ impl Search<'_, '_> {
         let all = groups.flat_map(|group| group.conjuncts.iter().map(move |conjunct| (group, conjunct)));
         all.filter(|(group, it)| group.origin == Origin::Inferred || labels.contains(it.name.as_str()))
             .collect()
-    }
-}
-
-impl Conclusion {
-    fn with(mut self, stored: StoredProof, notes: Vec<String>, warnings: Vec<Diagnostic>) -> Self {
-        self.decomposition.tree.notes.extend(notes);
-        Self { stored, warnings, ..self }
     }
 }
 

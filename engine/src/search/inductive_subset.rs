@@ -1,5 +1,5 @@
 //! Finds the largest inductive subset of some candidate invariants, by dropping those that fail (Houdini). The
-//! oracle may be a circuit, the solver or the kernel.
+//! oracle is the solver or the kernel.
 
 use std::collections::BTreeSet;
 

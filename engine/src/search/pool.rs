@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use infer::SearchEnd;
 use lang::ids::{IdVec, define_id};
 use lang::typed::{FactKind, Time, VariableId};
 use solver::discharge::Round;
@@ -15,6 +16,7 @@ use vcgen::obligation::ObligationIdx;
 
 use super::solve::Tactic;
 use crate::attempt::{Attempt, Withdrawn};
+use crate::evidence::ViolatingTrace;
 use crate::evidence::search::Searches;
 use crate::imported::ImportedModules;
 use crate::verdict::ChosenAlternative;
@@ -47,10 +49,23 @@ pub(super) struct Goal {
     pub(super) proved_if: Assumptions,
     /// Whether inference knows a counterexample to its induction.
     pub(super) is_not_inductive: bool,
+    /// How the last inference for it has ended, if it has had one.
+    pub(super) inference: Option<Inference>,
+    /// The last trace that violates it.
+    pub(super) trace: Option<ViolatingTrace>,
     /// The position of its next task on the agenda.
     pub(super) next_task: usize,
     /// Its specifications, once they are needed.
     pub(super) subjects: Option<Vec<Subject>>,
+}
+
+/// The end of inference for a goal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Inference {
+    /// No reachable states could be generated.
+    WithoutSamples,
+    /// It has searched, and its session has this many candidates.
+    Searched { end: SearchEnd, n_candidates: usize },
 }
 
 /// How far a derivation has come.
@@ -145,6 +160,8 @@ impl Pool {
             is_false: false,
             proved_if: Assumptions::new(),
             is_not_inductive: false,
+            inference: None,
+            trace: None,
             next_task: 0,
             subjects: None,
         };

@@ -268,6 +268,29 @@ impl Parser {
             // TLC does not resolve escapes here.
             return Ok(Value::Str(token.text[1..token.text.len() - 1].to_owned()));
         }
+
+        let first = self.word_value()?;
+        match first {
+            Value::Int(low) if self.eat("..") => self.range_from(low),
+            Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Model(_) | Value::Set(_) => Ok(first),
+        }
+    }
+
+    /// The set `low..high`, after the dots. TLC has no such syntax.
+    fn range_from(&mut self, low: i128) -> Parsed<Value> {
+        let dots = self.last;
+        let Value::Int(high) = self.word_value()? else {
+            return Err(invalid("a range must end in a number", self.last, "").help(VALUES).into());
+        };
+        if high.saturating_sub(low) >= MAX_RANGE {
+            let error = invalid(format!("this range has more than {MAX_RANGE} members"), dots, "");
+            return Err(error.help("define it in the module and use `<-`").into());
+        }
+        Ok(Value::Set((low..=high).map(Value::Int).collect()))
+    }
+
+    /// A number, a Boolean or a model value.
+    fn word_value(&mut self) -> Parsed<Value> {
         let sign = if self.eat("-") { "-" } else { "" };
         let Ok(word) = self.identifier() else {
             return self.expected("a value").map_err(|error| error.help(VALUES).into());
@@ -285,7 +308,10 @@ impl Parser {
     }
 }
 
-const VALUES: &str = "a configuration can write numbers, strings, Booleans, model values and sets of these; define any \
+/// The most members of a range.
+const MAX_RANGE: i128 = 10_000;
+
+const VALUES: &str = "a configuration can write numbers, ranges, strings, Booleans, model values and sets of these; define any \
                       other value in the module and use `<-`";
 
 fn is_keyword(token: &Name) -> bool {

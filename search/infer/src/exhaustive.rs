@@ -19,7 +19,7 @@ use crate::judge::{Effort, Judge};
 use crate::result::{Outcome, PartialResult};
 use crate::session::{Options, Prepared, Problem, STAGES, Session, Storage};
 use crate::stage::{StageContext, StageOutcome};
-use crate::states::{Explorer, STACK_BYTES};
+use crate::states::Explorer;
 use crate::violation::ViolationSearch;
 
 /// The proof of the unedited module may take the total time divided by one of these numbers: the first if its
@@ -108,7 +108,7 @@ fn search_with_violations<'a>(
     };
 
     thread::scope(|scope| {
-        let deep_search = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, deep_search)?;
+        let deep_search = budget::threads::builder().spawn_scoped(scope, deep_search)?;
         let outcome = match instances {
             Ok(instances) if natural.is_some() => Session::sample(storage, inputs, explorer, instances)
                 .and_then(|mut session| search(&mut session, judge)),

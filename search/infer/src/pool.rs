@@ -6,6 +6,8 @@
 //! with the states that they have visited.
 
 use std::collections::BTreeSet;
+use std::num::NonZero;
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use budget::Budget;
@@ -22,7 +24,7 @@ use crate::candidate::Candidate;
 use crate::pretty::readable_formula;
 use crate::result::Violation;
 use crate::separate::{Clause, InternedState, Language, Separator};
-use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR, STACK_BYTES};
+use crate::states::{Explorer, InstanceId, InstanceSet, SAMPLE_DIVISOR};
 use crate::vocabulary::WordId;
 
 /// The initial and the maximum number of sample states of the first instance.
@@ -159,6 +161,10 @@ impl<'a> Pool<'a> {
     pub(crate) fn has_infinite_function(&self) -> bool {
         let first = self.swarms.first().and_then(|(swarm, _)| swarm.states().next());
         first.is_some_and(|state| state.iter().any(has_infinite_function))
+    }
+
+    pub(crate) fn n_candidates(&self) -> usize {
+        self.candidates.len()
     }
 
     pub(crate) fn candidate(&self, id: CandidateId) -> &Candidate {
@@ -377,15 +383,19 @@ impl<'a> Pool<'a> {
         let (explorer, n_states, n_good) = (self.explorer, self.n_states, self.separator.n_good());
         let mut swarms: Vec<_> =
             self.instance_ids().map(|id| (id, self.n_reached(id), Default::default())).collect();
+        let queue = Mutex::new(self.swarms.iter_mut().zip(&mut swarms));
+        let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
+        let walk = || {
+            while let Some(((swarm, divisor), (_, _, violated))) = next() {
+                *violated = budget::measure(|| explorer.walk(swarm, n_states / *divisor));
+            }
+        };
         thread::scope(|scope| {
-            for ((swarm, divisor), (_, _, violated)) in self.swarms.iter_mut().zip(&mut swarms) {
-                let walk = move || *violated = budget::measure(|| explorer.walk(swarm, n_states / *divisor));
-                thread::Builder::new()
-                    .stack_size(STACK_BYTES)
-                    .spawn_scoped(scope, walk)
-                    .expect("a thread starts");
+            for _ in 0..thread::available_parallelism().map_or(1, NonZero::get) {
+                budget::threads::builder().spawn_scoped(scope, walk).expect("a thread starts");
             }
         });
+
         for (id, n_known, (violated, work)) in swarms {
             budget::charge(work);
             let swarm = &self.swarms[id.index()].0;

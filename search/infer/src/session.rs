@@ -339,6 +339,11 @@ impl<'a> Session<'a> {
         self.chooser.pool.samples()
     }
 
+    /// The number of candidate conjuncts that have been generated.
+    pub fn n_candidates(&self) -> usize {
+        self.chooser.pool.n_candidates()
+    }
+
     /// The type invariant: the claims that give types, and the inferred ones.
     pub fn types(&self) -> Vec<Formula> {
         let types = (0..self.claims.of_states.len()).filter(|claim| self.claims.is_type(*claim));

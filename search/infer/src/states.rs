@@ -28,8 +28,6 @@ use crate::session::Options;
 
 /// Sampling the states of one size may take the total time divided by this number.
 pub(crate) const TIME_DIVISOR: u32 = 15;
-/// The stack size of an evaluator thread, which must hold deeply nested formulas.
-pub(crate) const STACK_BYTES: usize = 256 << 20;
 /// The number of states on which relaxed choices are tested.
 const RELAXED_STATES: usize = 1_000;
 /// The divisors of the sample size, relative to the first instance: for the preferred instance of each other

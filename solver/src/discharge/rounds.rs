@@ -20,9 +20,6 @@ use super::{CHEAP_BUDGET, CallCache, Discharged, Job, NotProved, Outcome};
 use crate::backend::{Backend, Limits, SolverError, UnknownReason};
 use crate::panic_text;
 
-/// The stack size of a worker thread; only the pages that are touched use memory.
-const STACK_BYTES: usize = 256 << 20;
-
 /// A theorem is abandoned once this many of its conditions have failed with their full budget.
 const MAX_FAILURES: usize = 4;
 /// The number of conditions in the first batch of the last two rounds. A batch in which most are proved is
@@ -245,7 +242,7 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
             let mut n_started = 0;
             for worker_idx in 0..self.backends.len().min(wanted.len()) {
                 let work = &work;
-                let thread = thread::Builder::new().stack_size(STACK_BYTES);
+                let thread = budget::threads::builder();
                 n_started += usize::from(thread.spawn_scoped(scope, move || work(worker_idx)).is_ok());
             }
             if n_started == 0 {

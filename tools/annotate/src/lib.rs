@@ -3,9 +3,11 @@
 //! - `unused` makes predicates available that no theorem mentions.
 //! - [`edit`] builds the text that states the conjuncts.
 //! - `judge` has `proof` run the prover on the edited module.
+//! - [`conjuncts`] saves the conjuncts of `paxprove try`, proved or not, as definitions.
 //!
 //! Invariant: conjuncts count as an invariant only if the prover proves the edited text.
 
+pub mod conjuncts;
 pub mod edit;
 mod judge;
 mod proof;

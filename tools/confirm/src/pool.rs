@@ -134,6 +134,10 @@ impl Pool {
 }
 
 impl Solver for Pool {
+    fn stack_bytes(&self) -> usize {
+        *budget::threads::STACK_BYTES
+    }
+
     fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
         let key = |Query { script, rlimit, mbqi, depth }: &Query| {
             blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).to_hex().to_string()

@@ -1,6 +1,8 @@
 //! Describes a counterexample: the finite instance, the state, the action and its changes, the formula that
 //! is false and why, and whether the state is reachable.
 
+pub(crate) mod brief;
+
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
@@ -70,6 +72,8 @@ pub struct Violation {
     pub last_action: Option<String>,
     /// The constants, the initial state, each step with its changes, and the evaluation of the formula.
     pub lines: Vec<String>,
+    /// The initial state and each step, as its title with the values that it sets.
+    pub steps: Vec<(String, Vec<String>)>,
 }
 
 /// A variable with its value.
@@ -120,7 +124,7 @@ pub fn describe_counterexample(
         _ if obligation.undefined.is_some() => {}
         Some((image, why)) => (description.image, description.evaluation) = (image, why),
         None => {
-            description.evaluation = explain_falsity(module, &names, obligation, fact, counterexample)
+            description.evaluation = explain_falsity(module, &names, obligation.span, fact, counterexample)
                 .map(|it| it.lines)
                 .unwrap_or_default();
         }
@@ -129,7 +133,7 @@ pub fn describe_counterexample(
     description.reachability =
         reach.map(|reach| describe_reachability(reach, &instance.integers, !description.image.is_empty()));
     if let Some(Reachability::Violated(violating_trace)) = reach {
-        description.violation = violation(module, obligation, fact, violating_trace);
+        description.violation = violation(module, obligation.span, fact, violating_trace);
         let names = Names::new(module, &violating_trace.instance);
         if violating_trace.is_other_instance {
             let on = format_constants(module, &violating_trace.instance, &names).join(", ");
@@ -146,13 +150,8 @@ pub fn describe_counterexample(
     description
 }
 
-/// Describes a trace that violates the theorem at index `fact`.
-fn violation(
-    module: &Module,
-    obligation: &Obligation,
-    fact: usize,
-    run: &ViolatingTrace,
-) -> Option<Violation> {
+/// Describes a trace that violates the theorem at index `fact`, preferably at its conjunct `at`.
+fn violation(module: &Module, at: Span, fact: usize, run: &ViolatingTrace) -> Option<Violation> {
     let ViolatingTrace { instance, trace, .. } = run;
     let names = Names::new(module, instance);
     let (before, after) = match trace.states.as_slice() {
@@ -167,18 +166,20 @@ fn violation(
     let initial: Vec<String> =
         initial.map(|(it, value)| format!("{} = {}", it.name, names.value(value))).collect();
     push_block(&mut lines, "initial state", &initial);
+    let mut steps = vec![("Init".to_owned(), initial)];
     for (number, (label, states)) in (1..).zip(trace.labels.iter().zip(trace.states.windows(2))) {
-        lines.push(format!("  {number}. {}", format_action(&names, label)));
-        lines.extend(
-            state_changes(module, &names, &states[0], &states[1]).iter().map(|it| format!("    {it}")),
-        );
+        let (action, changes) =
+            (format_action(&names, label), state_changes(module, &names, &states[0], &states[1]));
+        lines.push(format!("  {number}. {action}"));
+        lines.extend(changes.iter().map(|it| format!("    {it}")));
+        steps.push((action, changes));
     }
     let (property, span) = if let Some((image, why)) = refinement_image(module, &names, fact, &end) {
         push_block(&mut lines, "abstract image of the last step", &image);
         push_block(&mut lines, "evaluation", &why);
-        (format!("refinement `{}`", module.facts[fact].name), obligation.span)
+        (format!("refinement `{}`", module.facts[fact].name), at)
     } else {
-        let why = explain_falsity(module, &names, obligation, fact, &end)?;
+        let why = explain_falsity(module, &names, at, fact, &end)?;
         push_block(&mut lines, "evaluation", &why.lines);
         (format!("invariant `{}`", why.name), why.span)
     };
@@ -186,7 +187,13 @@ fn violation(
         0 => format!("{property} is violated in an initial state"),
         n_steps => format!("{property} is violated after {}", counted(n_steps, "step")),
     };
-    Some(Violation { message, span, last_action: trace.labels.last().map(|it| it.action.clone()), lines })
+    Some(Violation {
+        message,
+        span,
+        last_action: trace.labels.last().map(|it| it.action.clone()),
+        lines,
+        steps,
+    })
 }
 
 /// Appends a heading with indented items, unless there are none.
@@ -241,12 +248,11 @@ fn find_action(
     found.map(|label| format_action(names, &label))
 }
 
-/// Explains why a conjunct of the theorem is false: the obligation's own conjunct if that is false, otherwise
-/// the first false one.
+/// Explains why a conjunct of the theorem is false: the conjunct `at` if that is false, otherwise the first false one.
 fn explain_falsity(
     module: &Module,
     names: &Names<'_>,
-    obligation: &Obligation,
+    at: Span,
     fact: usize,
     counterexample: &Counterexample,
 ) -> Option<FalseConjunct> {
@@ -272,11 +278,11 @@ fn explain_falsity(
         .filter(|part| evaluator.formula(&part.formula, moment) == Ok(false))
         .map(|part| (part.name, explainer.explain(&part.formula, moment)))
         .collect();
-    let is_about = |reason: &Reason| covers_obligation(reason, obligation);
+    let is_about = |reason: &Reason| covers(reason, at);
     let (name, reason) = reasons.iter().find(|(_, reason)| is_about(reason)).or(reasons.first())?;
     let mut lines = Vec::new();
     write_reason(reason, Some(name), 0, &mut lines);
-    let span = if is_about(reason) { obligation.span } else { reason.span };
+    let span = if is_about(reason) { at } else { reason.span };
     Some(FalseConjunct { name: name.clone(), span, lines })
 }
 
@@ -323,11 +329,11 @@ fn refinement_image(
     Some((seen, why))
 }
 
-/// Whether an explanation includes a subformula within the obligation's span.
-fn covers_obligation(reason: &Reason, obligation: &Obligation) -> bool {
-    let (inner, outer) = (obligation.span, reason.span);
+/// Whether an explanation includes a subformula within a span.
+fn covers(reason: &Reason, inner: Span) -> bool {
+    let outer = reason.span;
     (outer.file == inner.file && inner.start <= outer.start && outer.end <= inner.end)
-        || reason.parts.iter().any(|part| covers_obligation(part, obligation))
+        || reason.parts.iter().any(|part| covers(part, inner))
 }
 
 /// Renders an explanation as indented lines. Pass-through nodes, such as the body of a quantifier, get no

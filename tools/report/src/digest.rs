@@ -1,5 +1,5 @@
 //! Selects the findings (errors and warnings) that the human-readable report shows in full: one per cause, in
-//! order of priority. The others get one line each.
+//! order of priority. The others are only counted.
 //!
 //! Findings about obligations share a cause if they concern the same action or the same conjunct: when ten
 //! actions falsify one conjunct, or one action falsifies ten, the user should read one counterexample first.
@@ -20,8 +20,8 @@ use super::findings::{Finding, Priority, detailed_findings};
 pub struct Digest {
     /// The findings shown in full.
     pub full: Vec<Diagnostic>,
-    /// The messages of the remaining findings.
-    pub rest: Vec<String>,
+    /// The number of the remaining findings.
+    pub n_others: usize,
     /// The obligation of the most important finding, with its priority.
     pub first: Option<(ObligationIdx, Priority)>,
 }
@@ -54,7 +54,7 @@ pub fn select_findings(run: &Run, request: &Request, show_all: bool) -> Digest {
             seen.extend(causes);
             digest.full.push(finding.flatten(request).diagnostic);
         } else if !digest.full.iter().any(|shown| shown.message == finding.diagnostic.message) {
-            digest.rest.push(finding.diagnostic.message);
+            digest.n_others += 1;
         }
     }
     digest

@@ -3,10 +3,13 @@
 
 pub mod assumptions;
 pub mod baseline;
+pub mod caveats;
+pub mod conjuncts;
 pub mod counterexample;
 pub mod digest;
 pub mod explanation;
 pub mod findings;
+mod first_failure;
 pub mod github;
 pub mod github_summary;
 pub mod graph;

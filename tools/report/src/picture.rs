@@ -39,8 +39,10 @@ pub struct Picture {
     pub figures: Option<Statistics>,
     /// The theorems, in source order.
     pub theorems: Vec<Theorem>,
-    /// Errors, warnings and notes.
+    /// Errors and warnings.
     pub stories: Vec<FindingView>,
+    /// Remarks on the proof, such as the inferred invariant.
+    pub notes: Vec<String>,
     /// A matrix of conjuncts by actions for each invariant whose proof by induction was attempted.
     pub matrices: Vec<Matrix>,
     /// The actions in the matrices, with their definitions.
@@ -84,6 +86,7 @@ pub fn picture(run: &Run, request: &Request) -> Picture {
         figures: overview::statistics(run),
         theorems: overview::theorems(run),
         stories,
+        notes: run.front.decomposition.iter().flat_map(|it| it.tree.notes.clone()).collect(),
         matrices: matrix::matrices(run),
         actions: overview::actions(run),
         helps: graphs::conjunct_graphs(run),

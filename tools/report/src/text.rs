@@ -15,6 +15,7 @@ use engine::imported;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
 use engine::recheck::{RecheckOutcome, RecheckResults};
+use engine::search::INFERENCE;
 use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
 use engine::wording::{counted, listed, reason_text};
 use indexmap::{IndexMap, IndexSet};
@@ -32,15 +33,13 @@ use super::findings::{Priority, run_level_problems};
 use super::json::status_name;
 use super::model::{family_note, proved_suffix, untested_line};
 use super::totals::{Totals, format_method_counts};
-use super::{Request, describe_verdict};
+use super::{Request, caveats, describe_verdict, first_failure};
 
 /// Number of obligations listed under `hardest:`.
 const N_HARDEST: usize = 3;
 
 /// Length of a note, in bytes, beyond which only `-v` shows its formulas.
 const MAX_NOTE: usize = 200;
-/// Number of findings (errors and warnings) listed by their message only.
-const MAX_OTHER_FINDINGS: usize = 8;
 
 /// Verbosity and color settings of a human-readable report.
 #[derive(Clone, Copy, Debug)]
@@ -63,27 +62,40 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
         if !request.printed_models.contains(&run.front.file) {
             out.extend(run.model.as_ref().and_then(model_line));
         }
-        out.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
+        let is_short = style.detail == 1 && first_failure::applies(run);
+        let (brief, full): (Vec<Diagnostic>, Vec<Diagnostic>) =
+            run.front.diagnostics.iter().cloned().partition(|it| is_short && it.severity != Severity::Error);
+        out.push_str(&render_diagnostics(&run.front.sources, &full, style));
+        for diagnostic in &brief {
+            first_failure::write_headline(&mut out, diagnostic);
+        }
+
         if let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) {
             let _ = writeln!(out, "{}: module {}\n", run.front.file.display(), run.front.ast.name.text);
             for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-                write_theorem(&mut out, decomposition, proof, plan, verdict, style);
+                write_theorem(&mut out, plan, verdict);
+                if !is_short {
+                    write_details(&mut out, decomposition, proof, plan, verdict, style);
+                }
             }
             out.push('\n');
-            let Digest { full, rest, first } = select_findings(run, request, style.detail > 1);
-            out.push_str(&render_diagnostics(&run.front.sources, &full, style));
-            if !rest.is_empty() {
-                out.push_str("other findings (`-v` shows details):\n");
-                for message in rest.iter().take(MAX_OTHER_FINDINGS) {
-                    let _ = writeln!(out, "  {message}");
+
+            let first = if is_short {
+                let first = first_failure::write(&mut out, run, request);
+                first.and_then(|it| Some((it.obligation?, it.priority)))
+            } else {
+                let Digest { full, n_others, first } = select_findings(run, request, style.detail > 1);
+                out.push_str(&render_diagnostics(&run.front.sources, &full, style));
+                if n_others > 0 {
+                    let _ = writeln!(out, "`-v` shows {}\n", counted(n_others, "more finding"));
                 }
-                if rest.len() > MAX_OTHER_FINDINGS {
-                    let _ = writeln!(out, "  and {} more", rest.len() - MAX_OTHER_FINDINGS);
-                }
-                out.push('\n');
-            }
-            write_totals(&mut out, run, proof, decomposition, style);
-            next_steps(&mut out, run, request, first);
+                write_totals(&mut out, run, proof, decomposition, style);
+                write_unproved(&mut out, proof, decomposition);
+                first
+            };
+            out.extend(
+                first.and_then(|first| next_step(run, request, first)).map(|it| format!("next: {it}\n")),
+            );
         } else if let Some(outcome) = &run.model {
             out.push_str(&render_diagnostics(&run.front.sources, &outcome.diagnostics, style));
         }
@@ -141,8 +153,9 @@ pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
     }
     if status == ExitStatus::Proved {
         line += &crate::kernel::suffix(run);
+        line += &caveats::model_check_suffix(run);
     }
-    line
+    line + &caveats::warnings_suffix(run) + caveats::limit_suffix(run)
 }
 
 /// With a configuration, the verdict line names the models that the proof covers, and so lists the assumptions.
@@ -152,6 +165,11 @@ fn lists_assumptions(run: &Run, status: ExitStatus) -> bool {
 
 fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
     let of_proof = proof_verdict(run, status);
+    let is_whole = |proof: &Proof| proof.verdicts.exit() == ExitStatus::Proved;
+    if let Some(denial) = caveats::denial(run).filter(|_| run.proof.as_ref().is_some_and(is_whole)) {
+        return format!("DENIED: {denial}, although the theorems are proved{}", proved_suffix(run));
+    }
+
     let Some(outcome) = &run.model else {
         return if status == ExitStatus::Proved { of_proof + &proved_suffix(run) } else { of_proof };
     };
@@ -283,14 +301,7 @@ fn dead_actions(run: &Run, proof: &Proof) -> Option<Vec<String>> {
     (!names.is_empty()).then(|| names.into_iter().collect())
 }
 
-fn write_theorem(
-    out: &mut String,
-    decomposition: &Decomposition,
-    proof: &Proof,
-    plan: &TheoremPlan,
-    verdict: &TheoremVerdict,
-    style: Style,
-) {
+fn write_theorem(out: &mut String, plan: &TheoremPlan, verdict: &TheoremVerdict) {
     if verdict.status == TheoremStatus::NotSelected {
         return;
     }
@@ -302,6 +313,20 @@ fn write_theorem(
         status_label(&verdict.status),
         counted(verdict.needed.len(), "obligation"),
     );
+}
+
+/// Writes the liveness proof of a theorem, and with `-v` its obligations.
+fn write_details(
+    out: &mut String,
+    decomposition: &Decomposition,
+    proof: &Proof,
+    plan: &TheoremPlan,
+    verdict: &TheoremVerdict,
+    style: Style,
+) {
+    if verdict.status == TheoremStatus::NotSelected {
+        return;
+    }
     for line in liveness_argument(decomposition, plan) {
         let _ = writeln!(out, "  {line}");
     }
@@ -543,9 +568,8 @@ fn statistics(out: &mut String, run: &Run, proof: &Proof, decomposition: &Decomp
     let _ = writeln!(out, "{}, {}", counted(n_hints, "hint"), counted(size.proof, "line") + " of proof");
 }
 
-/// Names the theorems that are not proved, by status, and the command that helps most with the first finding.
-fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(ObligationIdx, Priority)>) {
-    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return };
+/// Names the theorems that are not proved, by status.
+fn write_unproved(out: &mut String, proof: &Proof, decomposition: &Decomposition) {
     let mut by_status: IndexMap<&str, Vec<String>> = IndexMap::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
         if verdict.status.exit() != ExitStatus::Proved {
@@ -555,28 +579,36 @@ fn next_steps(out: &mut String, run: &Run, request: &Request, first: Option<(Obl
     for (status, names) in by_status {
         let _ = writeln!(out, "{status}: {}", listed(&names));
     }
-    let Some((obligation_idx, weight)) = first else { return };
-    let obligation = &decomposition.tree.obligations[obligation_idx];
+}
+
+/// The command that helps most with the first finding.
+fn next_step(run: &Run, request: &Request, (idx, priority): (ObligationIdx, Priority)) -> Option<String> {
+    let tree = &run.front.decomposition.as_ref()?.tree;
+    let obligation = &tree.obligations[idx];
     let is_induction = matches!(obligation.kind, ObligationKind::Consecution { .. });
-    let next = match weight {
-        Priority::Refutation => {
-            format!("fix the specification or the property, then `{}`", request.command("", &run.front.file))
-        }
+    let has_inferred = run.model.is_some() && tree.notes.iter().any(|note| note.starts_with(INFERENCE));
+    let command = |prefix: &str| request.command(prefix, &run.front.file);
+
+    Some(match priority {
+        Priority::Refutation => format!("fix the specification or the property, then `{}`", command("")),
         Priority::OutsideModel => {
-            let command = request.command("", &run.front.file);
-            format!("exclude the trace with an `ASSUME`, or weaken the property, then `{command}`")
+            format!("exclude the trace with an `ASSUME`, or weaken the property, then `{}`", command(""))
+        }
+        Priority::Counterexample | Priority::Undecided if has_inferred && request.invariants.is_empty() => {
+            format!("`{} 'CONJUNCT'...` judges conjuncts of your own within seconds", command("try "))
         }
         Priority::Counterexample if is_induction => {
-            format!("`{}` searches for the missing conjuncts", request.command("infer ", &run.front.file))
+            format!("`{}` searches for the missing conjuncts", command("infer "))
         }
         // `explain` has no `--invariant`.
         Priority::Counterexample | Priority::Undecided if request.invariants.is_empty() => {
             let explain = format!("explain {} ", crate::shell_quote(&obligation.id));
-            format!("`{}` shows the goal and its hypotheses", request.command(&explain, &run.front.file))
+            format!("`{}` shows the goal and its hypotheses", command(&explain))
         }
-        Priority::Counterexample | Priority::Undecided | Priority::Other | Priority::Consequence => return,
-    };
-    let _ = writeln!(out, "next: {next}");
+        Priority::Counterexample | Priority::Undecided | Priority::Other | Priority::Consequence => {
+            return None;
+        }
+    })
 }
 
 fn write_recheck(out: &mut String, rechecked: &RecheckResults, style: Style) {

@@ -7,10 +7,13 @@
 
 use std::collections::BTreeMap;
 
+use engine::conjuncts::{Answer, Judgment, Origin};
 use engine::driver::{Front, Proof, Run};
 use engine::verdict::{ObligationVerdict, TheoremStatus};
 use gen_lsp_types::{Location, Position, Range, Uri};
+use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
+use report::conjuncts::Explained;
 use report::findings;
 use report::picture::texts::declaration;
 use serde::Serialize;
@@ -204,6 +207,29 @@ pub(crate) fn marks(run: &Run) -> Vec<Mark> {
     marks
 }
 
+/// A mark for each saved conjunct, and a diagnostic with the evidence for each that is not proved.
+pub(crate) fn of_conjuncts(Judgment { run, judged, .. }: &Judgment) -> (Vec<Mark>, Vec<Diagnostic>) {
+    let (mut marks, mut diagnostics) = (Vec::new(), Vec::new());
+    for conjunct in judged.iter().filter(|it| it.origin == Origin::Definition) {
+        let explained = Explained::of(run, conjunct);
+        let hover = format!("`{}`: {}", conjunct.name, explained.headline());
+
+        let code = match conjunct.answer {
+            Answer::Violated(_) | Answer::False(_) => Some(Code("violated")),
+            Answer::NotInductive(_) | Answer::NotProved(_) => Some(Code("not-inductive")),
+            Answer::Proved(_) => None,
+        };
+        let warning = |code| Diagnostic::error(code, hover.clone(), conjunct.span, "").warning();
+        diagnostics
+            .extend(code.map(|code| explained.evidence.into_iter().fold(warning(code), Diagnostic::note)));
+
+        let at = range(&run.front.sources, conjunct.span);
+        let status = if code.is_some() { Status::Failed } else { Status::Proved };
+        marks.push(Mark { range: at, whole: at, status, kind: CONJUNCT, hover, parts: Vec::new() });
+    }
+    (marks, diagnostics)
+}
+
 struct MarkBuilder<'r> {
     run: &'r Run,
     proof: &'r Proof,
@@ -242,6 +268,7 @@ impl MarkBuilder<'_> {
         let mut parts: Vec<Part> = obligations.iter().map(|idx| self.part(*idx)).collect();
         parts.sort_by_key(|part| part.status);
         let n_proved = parts.iter().filter(|part| part.status == Status::Proved).count();
+        let count = format!("{n_proved} of {} obligations proved", parts.len());
         let front = &self.run.front;
         let whole = if kind == CONJUNCT { None } else { declaration(front, span) };
         Mark {
@@ -249,8 +276,29 @@ impl MarkBuilder<'_> {
             whole: range(&front.sources, whole.unwrap_or(span)),
             status: parts.iter().map(|part| part.status).min().unwrap_or(Status::Proved),
             kind,
-            hover: format!("{n_proved} of {} obligations proved", parts.len()),
+            hover: if kind == CONJUNCT { format!("{}; {count}", self.answer(obligations)) } else { count },
             parts,
+        }
+    }
+
+    /// The state of a conjunct with these obligations, in the words of `paxprove try`.
+    fn answer(&self, obligations: &[ObligationIdx]) -> &'static str {
+        let verdicts = || obligations.iter().filter_map(|idx| self.proof.verdicts.obligations.get(idx));
+        let refutations = || {
+            verdicts()
+                .filter_map(|it| if let ObligationVerdict::Refuted(found) = it { Some(found) } else { None })
+        };
+
+        if refutations().any(|it| it.refutes_theorem) {
+            "false"
+        } else if refutations().next().is_some() {
+            "not inductive"
+        } else if verdicts().filter(|it| matches!(it, ObligationVerdict::Proved(_))).count()
+            < obligations.len()
+        {
+            "not proved"
+        } else {
+            "proved"
         }
     }
 

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use anyhow::{Context, Result};
 use crossbeam_channel::Sender;
@@ -27,9 +26,6 @@ use crate::documents::Documents;
 use crate::findings::diagnostic;
 use crate::marks::{self, Mark};
 
-/// The stack size of a proof thread, large because syntax trees may be deep. Only the pages that it touches
-/// use memory.
-const STACK_BYTES: usize = 1 << 30;
 /// Progress is reported once per this many verification conditions.
 const STEP: usize = 8;
 
@@ -43,7 +39,7 @@ pub(crate) enum ProofEvent {
     Begun(Vec<Mark>),
     /// `n_done` of `n_all` verification conditions are done.
     Done { n_done: usize, n_all: usize },
-    /// A theorem is violated; the proof goes on.
+    /// A theorem is violated, or a saved conjunct is not proved; the proof goes on.
     Violated(Box<Diagnostic>),
     /// The proof has finished.
     Ended(Result<ProofResult>),
@@ -91,7 +87,7 @@ impl Proofs {
             file: file.to_owned(),
             news: self.news.clone(),
         };
-        let thread = thread::Builder::new().name("proof".to_owned()).stack_size(STACK_BYTES);
+        let thread = budget::threads::builder().name("proof".to_owned());
         thread.spawn(move || work.run()).context("cannot start a thread")?;
         self.running.insert(file.to_owned(), (id, stop));
         Ok(id)
@@ -145,6 +141,14 @@ impl ProofJob {
         let known = analyse(Until::Typed)?.diagnostics;
         let front = analyse(Until::Obligations)?;
         self.send(ProofEvent::Begun(marks::pending_marks(&front)));
+
+        // The answers for saved conjuncts come within seconds, and so before the proof.
+        let (conjunct_marks, of_conjuncts) = self.judge_conjuncts()?;
+        if !conjunct_marks.is_empty() {
+            self.send(ProofEvent::Begun([marks::pending_marks(&front), conjunct_marks.clone()].concat()));
+            of_conjuncts.iter().for_each(|found| self.send(ProofEvent::Violated(Box::new(found.clone()))));
+        }
+
         let (n_all, n_done) = (AtomicUsize::new(0), AtomicUsize::new(0));
         let on_event = |event: Event<'_>| match event {
             Event::Expected(names) => {
@@ -185,10 +189,26 @@ impl ProofJob {
             .chain(added_notes(&run))
             .chain(found.map(|finding| finding.flatten(&whole).diagnostic));
         Ok(ProofResult {
-            diagnostics: found.map(|found| diagnostic(sources, &self.documents, root, &found)).collect(),
-            marks: marks::marks(&run),
+            diagnostics: found
+                .map(|found| diagnostic(sources, &self.documents, root, &found))
+                .chain(of_conjuncts)
+                .collect(),
+            marks: [marks::marks(&run), conjunct_marks].concat(),
             conclusion: conclusion(&run),
         })
+    }
+
+    /// The marks and the diagnostics for the saved conjuncts of the document.
+    fn judge_conjuncts(&self) -> Result<(Vec<Mark>, Vec<Diagnostic>)> {
+        let (root, loader) =
+            self.documents.root_and_loader(&self.file).context("the document is not open")?;
+        let Some(judgment) = self.session.judge_saved_conjuncts(root, &loader, &self.stop)? else {
+            return Ok(Default::default());
+        };
+
+        let (front, (marks, found)) = (&judgment.run.front, marks::of_conjuncts(&judgment));
+        let convert = |found| diagnostic(&front.sources, &self.documents, front.ast.name.span, found);
+        Ok((marks, found.iter().map(convert).collect()))
     }
 }
 

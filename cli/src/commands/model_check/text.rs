@@ -5,6 +5,7 @@ use std::ops::RangeInclusive;
 
 use checker::{Limit, Outcome};
 use engine::exit::ExitStatus;
+use engine::stop::Reason;
 use engine::wording::{counted, listed};
 use refute::{UnrollEnd, UnrollResult};
 use report::text::{Style, render_diagnostics};
@@ -173,6 +174,9 @@ fn describe_limit(limit: Limit, summary: &Summary<'_>) -> String {
         Limit::Depth => format!("stopped at depth {} (`--depth`)", summary.checked.report.depth),
         Limit::Time | Limit::Steps => format!("stopped after {} s (`--timeout`)", args.timeout),
         Limit::Memory => format!("stopped before exceeding {} MB (`--memory`)", args.memory),
+        Limit::Interrupted if summary.stop == Some(Reason::Deadline) => {
+            "stopped by `--time-limit`".to_owned()
+        }
         Limit::Interrupted => "interrupted".to_owned(),
         Limit::Exit => "stopped by `TLCSet(\"exit\", TRUE)`".to_owned(),
     }

@@ -5,7 +5,6 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
-use std::thread;
 use std::time::Duration;
 
 use ::kernel::Solver as _;
@@ -105,7 +104,7 @@ impl KernelRun<'_> {
         let (source, solver) = (confirm::source(&run.front), Arc::clone(&pool));
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
-        thread::Builder::new().stack_size(STACK_BYTES).spawn(search).context("cannot start a thread")?;
+        budget::threads::builder().spawn(search).context("cannot start a thread")?;
         let mut found = self.wait(&receiver, budget.map(|budget| time_limit(run, budget)));
         let is_exhausted = pool.is_exhausted() || matches!(found, Ok(None));
         stop.set(Reason::Time);
@@ -148,9 +147,6 @@ impl KernelRun<'_> {
         Ok(None)
     }
 }
-
-/// The stack on which the kernel resolves the module.
-const STACK_BYTES: usize = 32 << 20;
 
 /// The name under which the cache has the results of the kernel's last queries for a module.
 fn cache_entry(run: &Run) -> String {

@@ -131,7 +131,11 @@ impl Search<'_, '_> {
     }
 
     /// Runs a filter on the samples of a target, if it has any.
-    fn with_filter(&mut self, target: &Target, run: impl FnOnce(&Filter<'_>) -> Vec<Leaf>) -> Vec<Leaf> {
+    pub(in crate::search) fn with_filter<T>(
+        &mut self,
+        target: &Target,
+        run: impl FnOnce(&Filter<'_>) -> Vec<T>,
+    ) -> Vec<T> {
         let Some(session) = self.sessions.get(target).filter(|_| !target.subject.has_state_constraint) else {
             return Vec::new();
         };
@@ -161,7 +165,9 @@ impl Search<'_, '_> {
         let known: Vec<Leaf> = self.proved_conjuncts(target).into_values().collect();
         let mut dropped = self.with_filter(target, |filter| {
             let mut dropped = filter.drop_false(&mut candidates);
-            dropped.extend(filter.drop_not_inductive(&mut candidates, &known, &types));
+            dropped.extend(
+                filter.drop_not_inductive(&mut candidates, &known, &types).into_iter().map(|it| it.0),
+            );
             dropped
         });
         tracing::debug!(n_left = candidates.len(), n_dropped = dropped.len(), "filtered candidates");

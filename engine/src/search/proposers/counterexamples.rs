@@ -238,6 +238,7 @@ impl Search<'_, '_> {
         goal: GoalId,
         violation: &ViolatingTrace,
     ) -> Result<()> {
+        self.pool.goals[goal].trace = Some(violation.clone());
         let is_tried = |id: &DerivationId| self.pool.progress[id].round.is_some();
         let Some(id) = self.pool.latest(goal).filter(is_tried).or_else(|| self.derive_written(goal)) else {
             return Ok(());

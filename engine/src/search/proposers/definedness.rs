@@ -53,7 +53,7 @@ impl Search<'_, '_> {
     }
 
     /// The module in which the formulas of obligations can be evaluated, with only these implicit assumptions.
-    pub(super) fn module_with_locals(&self, assumptions: &Assumptions) -> Module {
+    pub(in crate::search) fn module_with_locals(&self, assumptions: &Assumptions) -> Module {
         self.assumptions.restricted(self.pool.decomposition.program.module_with_locals(), assumptions)
     }
 

@@ -26,7 +26,7 @@ use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
 use crate::search::Search;
 use crate::search::inductive::{Target, Trial};
-use crate::search::pool::{Assumptions, GoalId, Origin, Status};
+use crate::search::pool::{Assumptions, GoalId, Inference, Origin, Status};
 use crate::search::solve::Effort;
 
 /// The scale of the work that sampling may do, in percent of `--search`.
@@ -204,7 +204,7 @@ impl<'s> Search<'_, 's> {
     }
 
     /// Makes sure that a target has a session without a violation, unless that is impossible.
-    fn open_session(&mut self, target: &Target) -> Result<()> {
+    pub(in crate::search) fn open_session(&mut self, target: &Target) -> Result<()> {
         while self.settings.learning.is_some() && self.settings.may_infer && !self.stop.is_set() {
             let is_violated = |it: &&crate::search::pool::Goal| {
                 it.violated.as_ref().is_some_and(|(_, satisfied)| target.assumptions.is_subset(satisfied))
@@ -299,6 +299,9 @@ impl<'s> Search<'_, 's> {
             let allowance = budget.left();
             self.open_session(&target)?;
             let Some(mut session) = self.sessions.slot(&target).session.take_if(|it| it.covers(fact)) else {
+                if self.sessions.slot(&target).has_failed {
+                    self.pool.goals[goal].inference = Some(Inference::WithoutSamples);
+                }
                 return Ok(());
             };
 
@@ -308,11 +311,22 @@ impl<'s> Search<'_, 's> {
                 allowance,
                 needs_counterexample,
             };
-            let end = self.run_session(&mut session, &target, request);
+            let (end, n_candidates) =
+                (self.run_session(&mut session, &target, request), session.n_candidates());
             self.sessions.slot(&target).session = Some(session);
 
             let end = end?;
             tracing::debug!(?end, "inference has ended");
+            if !allowance.is_zero() {
+                // A later session, for a narrower family, may have had little budget.
+                let known = &mut self.pool.goals[goal].inference;
+                let earlier = if let Some(Inference::Searched { n_candidates, .. }) = *known {
+                    n_candidates
+                } else {
+                    0
+                };
+                *known = Some(Inference::Searched { end, n_candidates: n_candidates.max(earlier) });
+            }
             if needs_counterexample {
                 self.pool.goals[goal].is_not_inductive = end != SearchEnd::Inductive;
             }

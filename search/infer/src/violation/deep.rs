@@ -17,7 +17,7 @@ use refute::{InstanceScope, InstanceSize};
 
 use super::SMALLEST;
 use crate::result::Violation;
-use crate::states::{Explorer, STACK_BYTES};
+use crate::states::Explorer;
 
 /// The maximum number of states that walks visit in one instance.
 const MANY_STATES: usize = 100_000;
@@ -63,9 +63,7 @@ impl Explorer<'_> {
         let last = |found: Option<Box<Violation>>| found.inspect(|_| self.stop.set(Reason::Time));
         thread::scope(|scope| {
             let threads = [self.options.size, self.options.size + 1].map(|size| {
-                thread::Builder::new()
-                    .stack_size(STACK_BYTES)
-                    .spawn_scoped(scope, move || last(self.search_with_fresh_ids(size)))
+                budget::threads::builder().spawn_scoped(scope, move || last(self.search_with_fresh_ids(size)))
             });
             let found = last(
                 (2..)

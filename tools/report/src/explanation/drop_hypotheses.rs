@@ -33,8 +33,6 @@ const MAX_BUDGET: u64 = 1_000_000;
 const CONFLICTS: u64 = 3_000;
 const N_SIZES: usize = 4;
 const BACKSTOP: Duration = Duration::from_secs(20);
-/// Stack size of a search thread; formulas can be deeply nested.
-const STACK_BYTES: usize = 256 << 20;
 
 /// The result of retrying an obligation without one hypothesis.
 #[derive(Clone, Debug)]
@@ -189,7 +187,7 @@ fn find_counterexamples(
     };
     thread::scope(|scope| {
         for _ in 0..solving.n_workers.min(questions.len()) {
-            let thread = thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work);
+            let thread = budget::threads::builder().spawn_scoped(scope, work);
             if thread.is_err() {
                 // The threads already running take over its work.
                 break;

@@ -2,6 +2,7 @@
 //! counterexamples.
 
 use engine::driver::Run;
+use engine::model::TRACE;
 use eval::show::Names;
 use lang::diag::{Diagnostic, Label};
 use lang::source::{SourceMap, Span};
@@ -33,8 +34,19 @@ pub struct FindingView {
     pub notes: Vec<String>,
     /// A suggested fix.
     pub help: Option<String>,
+    /// The steps that lead to a violation, an error or a deadlock.
+    pub trace: Vec<TraceStep>,
     /// The counterexample, if there is one.
     pub counterexample: Option<Counterexample>,
+}
+
+/// The initial state or a step of a trace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct TraceStep {
+    /// The action with its arguments.
+    pub title: String,
+    /// Values of the state after it, each with whether the step has changed it.
+    pub values: Vec<(String, bool)>,
 }
 
 /// A labeled source excerpt.
@@ -92,8 +104,7 @@ pub struct Counterexample {
     pub drawings: Vec<(&'static str, String)>,
 }
 
-/// The findings of a run: front-end diagnostics, then the others by priority, then problems of the whole run,
-/// and notes.
+/// The findings of a run: front-end diagnostics, then the others by priority, then problems of the whole run.
 pub fn finding_views(run: &Run, request: &Request) -> Vec<FindingView> {
     let sources = &run.front.sources;
     let front_end = run.front.diagnostics.iter().map(|diagnostic| finding_view(sources, diagnostic));
@@ -108,6 +119,11 @@ pub fn finding_views(run: &Run, request: &Request) -> Vec<FindingView> {
         let tree = run.front.decomposition.as_ref().map(|decomposition| &decomposition.tree);
         let id = finding.obligation.zip(tree).map(|(idx, tree)| tree.obligations[idx].id.clone());
         story.obligation = id;
+        let steps = finding.counterexample.iter().flat_map(|it| &it.violation).flat_map(|it| &it.steps);
+        story.trace.extend(steps.enumerate().map(|(number, (title, values))| TraceStep {
+            title: title.clone(),
+            values: values.iter().map(|value| (value.clone(), number > 0)).collect(),
+        }));
         story.counterexample = finding.counterexample.map(|description| Counterexample {
             drawings: finding.obligation.map(|idx| drawings(run, idx, request)).unwrap_or_default(),
             ..counterexample(description)
@@ -122,18 +138,7 @@ pub fn finding_views(run: &Run, request: &Request) -> Vec<FindingView> {
         places: Vec::new(),
         notes: Vec::new(),
         help: None,
-        counterexample: None,
-    }));
-    let notes = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.notes);
-    let added = crate::assumptions::added_notes(run).into_iter().map(|note| note.message);
-    stories.extend(added.chain(notes.cloned()).map(|note| FindingView {
-        severity: "note",
-        code: None,
-        message: note,
-        obligation: None,
-        places: Vec::new(),
-        notes: Vec::new(),
-        help: None,
+        trace: Vec::new(),
         counterexample: None,
     }));
     stories
@@ -147,10 +152,30 @@ fn finding_view(sources: &SourceMap, diagnostic: &Diagnostic) -> FindingView {
         message: diagnostic.message.clone(),
         obligation: None,
         places: labels.map(|label| excerpt(sources, label)).collect(),
-        notes: diagnostic.notes.clone(),
+        notes: diagnostic.notes.iter().filter(|note| !note.starts_with(TRACE)).cloned().collect(),
         help: diagnostic.help.clone(),
+        trace: diagnostic
+            .notes
+            .iter()
+            .filter_map(|note| note.strip_prefix(TRACE))
+            .flat_map(trace_steps)
+            .collect(),
         counterexample: None,
     }
+}
+
+/// The steps of a trace as the model checker prints it: numbered actions, each with a list of conjuncts.
+fn trace_steps(text: &str) -> Vec<TraceStep> {
+    let mut steps: Vec<TraceStep> = Vec::new();
+    for line in text.lines() {
+        if let Some((step, value)) = steps.last_mut().zip(line.trim_start().strip_prefix("/\\ ")) {
+            let changed = value.strip_suffix("  \\* changed");
+            step.values.push((changed.unwrap_or(value).to_owned(), changed.is_some()));
+        } else if let Some((_, title)) = line.split_once(". ") {
+            steps.push(TraceStep { title: title.to_owned(), values: Vec::new() });
+        }
+    }
+    steps
 }
 
 fn excerpt(sources: &SourceMap, label: &Label) -> Excerpt {

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use engine::attempt::Finding;
 use engine::driver::{Proof, Run};
+use engine::evidence::search::has_failed;
 use indexmap::IndexMap;
 use lang::typed::FactKind;
 use serde::Serialize;
@@ -38,7 +39,7 @@ pub struct Node {
     pub name: String,
     /// The kind of node.
     pub kind: NodeKind,
-    /// The status of a theorem; `None` for other nodes.
+    /// The status of a theorem, or of a conjunct that is not proved.
     pub standing: Option<&'static str>,
     /// The source text.
     pub text: String,
@@ -149,11 +150,15 @@ fn conjunct_graph(
     let (above, below): (Vec<usize>, Vec<usize>) = linked_facts(&counts).into_iter().partition(is_user);
     let fact = |fact_idx: usize| (NodeKey::Fact(fact_idx), fact_node(run, proof, decomposition, fact_idx));
     let mut nodes: IndexMap<NodeKey, Node> = below.into_iter().map(fact).collect();
+    let is_open = |idx: &ObligationIdx| {
+        proof.verdicts.theorems[theorem_idx].needed.contains(idx)
+            && proof.verdicts.obligations.get(idx).is_some_and(has_failed)
+    };
     nodes.extend(conjuncts.iter().enumerate().map(|(position, conjunct)| {
         let node = Node {
             name: conjunct.name.clone(),
             kind: NodeKind::Conjunct,
-            standing: None,
+            standing: conjunct.obligations.iter().any(is_open).then_some("not-proved"),
             text: source_excerpt(&run.front.sources, conjunct.span),
         };
         (NodeKey::Conjunct(position), node)

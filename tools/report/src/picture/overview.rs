@@ -11,6 +11,7 @@ use engine::driver::Run;
 use engine::driver::needed;
 use engine::identity;
 use engine::imported;
+use engine::scope::Scopes;
 use engine::verdict::{TheoremStatus, VacuityVerdict};
 use indexmap::IndexMap;
 use lang::ids::Id;
@@ -68,6 +69,8 @@ pub struct Theorem {
     pub path: String,
     /// The status of the theorem.
     pub standing: StatusBadge,
+    /// The sizes for which it is proved.
+    pub scope: Option<String>,
     /// The source text of the statement.
     pub text: String,
     /// The line number.
@@ -161,7 +164,7 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return Vec::new();
     };
-    let tree = &decomposition.tree;
+    let (tree, scopes) = (&decomposition.tree, Scopes::of(run));
     let one = |(plan, verdict): (&TheoremPlan, &engine::verdict::TheoremVerdict)| {
         let statement = decomposition.program.module.facts[plan.fact].statement.span;
         let attempts = verdict.needed.iter().filter_map(|idx| proof.attempts.get(idx));
@@ -177,6 +180,8 @@ pub fn theorems(run: &Run) -> Vec<Theorem> {
                 },
                 mood: status_class(&verdict.status),
             },
+            scope: (scopes.as_ref().filter(|_| verdict.status == TheoremStatus::Proved))
+                .and_then(|scopes| Some(scopes.of_theorem(plan.fact)?.text())),
             text: run.front.sources.text(statement).to_owned(),
             line: run.front.sources.line_col(plan.span).0,
             by: verdict.alternative.map(|idx| plan.alternatives[idx].name.clone()),

@@ -4,9 +4,6 @@ use engine::stop::Stop;
 use rayon::ThreadPoolBuilder;
 use rayon::iter::{ParallelBridge, ParallelIterator};
 
-/// The stack size of a worker thread. Only the pages that it touches use memory.
-const STACK_BYTES: usize = 256 << 20;
-
 /// Calls `work` on each item in parallel, and returns the results in item order. Once `stop` is set, no new
 /// item is started.
 pub(super) fn in_parallel<T: Sync, R: Send>(
@@ -17,7 +14,8 @@ pub(super) fn in_parallel<T: Sync, R: Send>(
 ) -> Vec<Option<R>> {
     let run = |(item_idx, item): (usize, &T)| (item_idx, if stop.is_set() { None } else { work(item) });
     let n_threads = n_workers.clamp(1, items.len().max(1));
-    let pool = ThreadPoolBuilder::new().num_threads(n_threads).stack_size(STACK_BYTES).build();
+    let pool =
+        ThreadPoolBuilder::new().num_threads(n_threads).stack_size(*budget::threads::STACK_BYTES).build();
     let mut results: Vec<(usize, Option<R>)> = match pool {
         // Unlike `par_iter`, a bridge starts the items in order.
         Ok(pool) => pool.install(|| items.iter().enumerate().par_bridge().map(run).collect()),

@@ -1,0 +1,187 @@
+//! The tools of the server: their descriptions, and the command line of a call.
+
+use anyhow::{Context as _, Result, bail};
+use serde_json::{Map, Value, json};
+
+/// A command, as a tool of the same name.
+pub(super) struct Tool {
+    name: &'static str,
+    description: &'static str,
+    /// The positional parameters are in the order of the command line.
+    parameters: &'static [Parameter],
+}
+
+struct Parameter {
+    name: &'static str,
+    kind: Kind,
+    /// The option of the command; `None` for a positional argument.
+    option: Option<&'static str>,
+    is_required: bool,
+    description: &'static str,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Text,
+    Texts,
+    Count,
+    Flag,
+}
+
+const fn optional(
+    name: &'static str,
+    kind: Kind,
+    option: Option<&'static str>,
+    description: &'static str,
+) -> Parameter {
+    Parameter { name, kind, option, is_required: false, description }
+}
+
+const OPTIONAL_FILE: Parameter = optional("file", Kind::Text, None, "The path of the TLA+ module.");
+const FILE: Parameter = Parameter { is_required: true, ..OPTIONAL_FILE };
+const CONFIG: Parameter = optional(
+    "config",
+    Kind::Text,
+    Some("--config"),
+    "The TLC configuration, if it is not the module's own `.cfg`.",
+);
+const INCLUDE: Parameter =
+    optional("include", Kind::Texts, Some("--include"), "Folders with further modules.");
+const TIME_LIMIT: Parameter = optional(
+    "time_limit",
+    Kind::Count,
+    Some("--time-limit"),
+    "Seconds after which the results so far are reported.",
+);
+const VERBOSE: Parameter = optional("verbose", Kind::Flag, Some("--verbose"), "Show every finding in full.");
+
+const TOOLS: [Tool; 5] = [
+    Tool {
+        name: "check",
+        description: "Checks the syntax, names and sorts of a TLA+ module, without any proof.",
+        parameters: &[FILE, CONFIG, INCLUDE],
+    },
+    Tool {
+        name: "model-check",
+        description: "Explores every state of the finite model in a TLC configuration, and shows a trace to a violation.",
+        parameters: &[FILE, CONFIG, INCLUDE, TIME_LIMIT],
+    },
+    Tool {
+        name: "prove",
+        description: "Checks the model, then searches for a proof of its properties for all sizes. It may take a \
+                      minute. Only a last line that starts with PROVED is a proof.",
+        parameters: &[FILE, CONFIG, INCLUDE, TIME_LIMIT, VERBOSE],
+    },
+    Tool {
+        name: "try",
+        description: "Judges candidate conjuncts of an inductive invariant together with the properties, within \
+                      seconds. Each is false, not inductive, not proved or proved, with the evidence.",
+        parameters: &[
+            FILE,
+            optional("conjuncts", Kind::Texts, None, "State predicates in TLA+, or names of definitions."),
+            optional(
+                "write",
+                Kind::Flag,
+                Some("--write"),
+                "Save the conjuncts in the module, with a backup.",
+            ),
+            CONFIG,
+            INCLUDE,
+            TIME_LIMIT,
+            VERBOSE,
+        ],
+    },
+    Tool {
+        name: "explain",
+        description: "Shows the goal and the hypotheses of an obligation of a module, or without a file, the page of a \
+                      diagnostic code.",
+        parameters: &[
+            Parameter {
+                is_required: true,
+                ..optional("what", Kind::Text, None, "An obligation id, or a code.")
+            },
+            OPTIONAL_FILE,
+            CONFIG,
+            INCLUDE,
+            TIME_LIMIT,
+        ],
+    },
+];
+
+pub(super) fn find(name: &str) -> Option<&'static Tool> {
+    TOOLS.iter().find(|tool| tool.name == name)
+}
+
+/// The tools, as `tools/list` describes them.
+pub(super) fn list() -> Vec<Value> {
+    TOOLS.iter().map(Tool::describe).collect()
+}
+
+impl Tool {
+    fn describe(&self) -> Value {
+        let properties: Map<String, Value> =
+            self.parameters.iter().map(|it| (it.name.to_owned(), it.schema())).collect();
+        let required: Vec<&str> =
+            self.parameters.iter().filter(|it| it.is_required).map(|it| it.name).collect();
+        let may_write = self.parameters.iter().any(|it| it.option == Some("--write"));
+
+        json!({
+            "name": self.name,
+            "description": self.description,
+            "inputSchema": {
+                "type": "object", "properties": properties, "required": required, "additionalProperties": false,
+            },
+            "annotations": { "readOnlyHint": !may_write, "destructiveHint": false, "openWorldHint": false },
+        })
+    }
+
+    /// The subcommand and its arguments. No value can be taken for an option.
+    pub(super) fn command_line(&self, arguments: &Value) -> Result<Vec<String>> {
+        let mut given = arguments.as_object().into_iter().flat_map(Map::keys);
+        if let Some(unknown) = given.find(|name| self.parameters.iter().all(|it| it.name != *name)) {
+            bail!("`{}` has no parameter `{unknown}`", self.name);
+        }
+
+        let (mut options, mut positional) = (vec![self.name.to_owned()], vec!["--".to_owned()]);
+        for parameter in self.parameters {
+            let words = parameter.words(&arguments[parameter.name])?;
+            if parameter.option.is_some() { &mut options } else { &mut positional }.extend(words);
+        }
+        Ok([options, positional].concat())
+    }
+}
+
+impl Parameter {
+    fn schema(&self) -> Value {
+        let mut schema = match self.kind {
+            Kind::Text => json!({ "type": "string" }),
+            Kind::Texts => json!({ "type": "array", "items": { "type": "string" } }),
+            Kind::Count => json!({ "type": "integer", "minimum": 1 }),
+            Kind::Flag => json!({ "type": "boolean" }),
+        };
+        schema["description"] = self.description.into();
+        schema
+    }
+
+    /// The words of the command line for a value.
+    fn words(&self, value: &Value) -> Result<Vec<String>> {
+        let texts: Option<Vec<String>> = match (self.kind, value) {
+            (_, Value::Null) if self.is_required => bail!("the parameter `{}` is missing", self.name),
+            (_, Value::Null) | (Kind::Flag, Value::Bool(false)) => Some(Vec::new()),
+            (Kind::Flag, Value::Bool(true)) => {
+                return Ok(self.option.into_iter().map(str::to_owned).collect());
+            }
+            (Kind::Text, Value::String(text)) => Some(vec![text.clone()]),
+            (Kind::Texts, Value::Array(items)) => {
+                items.iter().map(|it| it.as_str().map(str::to_owned)).collect()
+            }
+            (Kind::Count, Value::Number(number)) => number.as_u64().map(|it| vec![it.to_string()]),
+            _ => None,
+        };
+        let texts = texts
+            .with_context(|| format!("the parameter `{}` must be {}", self.name, self.schema()["type"]))?;
+
+        let with_option = |text: String| self.option.map(|option| format!("{option}={text}")).unwrap_or(text);
+        Ok(texts.into_iter().map(with_option).collect())
+    }
+}

@@ -1,0 +1,348 @@
+//! Judges candidate conjuncts of an invariant together with the properties of a module, for `paxprove try`.
+//!
+//! ```text
+//! module + conjuncts ─model check→ the false ones ─samples, circuit→ those not inductive ─solver→ the proved ones
+//! ```
+//!
+//! Sound: each conjunct becomes a theorem `Spec => []Conjunct`, and counts as proved only by its ordinary verdict.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::Result;
+use eval::replay::Counterexample;
+use lang::ast::{self, Statement, UnitKind};
+use lang::diag::Diagnostic;
+use lang::parse;
+use lang::source::Span;
+
+use crate::assumptions::withhold_conflicting;
+use crate::attempt::Solving;
+use crate::driver::{self, Front, Run, Until};
+use crate::evidence::ViolatingTrace;
+use crate::exit::ExitStatus;
+use crate::load::{LoadedModule, add_standard};
+use crate::model;
+use crate::resources::StageTimes;
+use crate::select::Selection;
+use crate::verdict::TheoremStatus;
+use crate::wording::listed;
+
+/// The start of the names of conjuncts: `Conjunct1`, `Conjunct2` and so on. Such definitions of a module are always
+/// judged.
+const PREFIX: &str = "Conjunct";
+/// The name of the source that holds the conjuncts of the caller.
+pub(crate) const SOURCE: &str = "conjuncts";
+/// The standard modules that a conjunct may use although the module does not extend them.
+const STANDARD: [&str; 3] = ["Integers", "FiniteSets", "Sequences"];
+
+/// The result of judging.
+#[derive(Debug)]
+pub struct Judgment {
+    /// The proof of the properties and of the conjuncts that are not false.
+    pub run: Run,
+    /// The properties, and then the conjuncts. It is empty if the module, a conjunct or the model has an error.
+    pub judged: Vec<Judged>,
+    /// The standard modules that the new conjuncts need.
+    pub imports: Vec<&'static str>,
+}
+
+/// A property or a conjunct with its answer.
+#[derive(Clone, Debug)]
+pub struct Judged {
+    /// The name of its definition or theorem.
+    pub name: String,
+    /// That name in the source.
+    pub span: Span,
+    /// Its index among the facts of the run's module, unless the model check has refuted it.
+    pub fact: Option<usize>,
+    /// Where it comes from.
+    pub origin: Origin,
+    /// What is known of it.
+    pub answer: Answer,
+}
+
+/// Where a judged formula comes from.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Origin {
+    /// A theorem of the module, or a property of its configuration.
+    Property,
+    /// A definition of the module.
+    Definition,
+    /// A conjunct that the caller has given, with its text.
+    New(String),
+}
+
+/// What is known of a formula.
+#[derive(Clone, Debug)]
+pub enum Answer {
+    /// A reachable state of the configured model falsifies it, or leaves it undefined. The diagnostic has the trace.
+    Violated(Box<Diagnostic>),
+    /// A trace of another small instance falsifies it.
+    False(Box<ViolatingTrace>),
+    /// A step falsifies it from a state that satisfies all formulas that are not false.
+    NotInductive(Box<Counterexample>),
+    /// No such step was found, but neither was a proof.
+    NotProved(Obstacle),
+    /// It is proved, from these other formulas.
+    Proved(Vec<String>),
+}
+
+/// Why a formula without a counterexample is not proved.
+#[derive(Clone, Debug)]
+pub enum Obstacle {
+    /// Its induction needs these formulas, which are not proved.
+    Needs(Vec<String>),
+    /// The solver has left an obligation open.
+    Open {
+        /// The action of the obligation, or its other role.
+        step: String,
+        /// The conjunct, or the term that may be undefined.
+        span: Span,
+        /// What probably blocks the proof.
+        cause: String,
+    },
+    /// It is no invariant or step property, or was not attempted for this reason.
+    Other(String),
+}
+
+impl Answer {
+    /// The answer in words.
+    pub fn label(&self) -> &'static str {
+        match self {
+            Self::Violated(_) | Self::False(_) => "false",
+            Self::NotInductive(_) => "not inductive",
+            Self::NotProved(Obstacle::Needs(_) | Obstacle::Open { .. }) => {
+                "inductive on small instances, not proved"
+            }
+            Self::NotProved(Obstacle::Other(_)) => "not proved",
+            Self::Proved(_) => "proved",
+        }
+    }
+
+    /// Whether the formula is no invariant.
+    pub fn is_false(&self) -> bool {
+        matches!(self, Self::Violated(_) | Self::False(_))
+    }
+}
+
+impl Judgment {
+    /// The exit status: success if everything is proved, and a refutation only for the configured model.
+    pub fn exit(&self) -> ExitStatus {
+        let of_run = driver::exit(&self.run);
+        if self.judged.is_empty() || matches!(of_run, ExitStatus::Internal | ExitStatus::Vacuous) {
+            return of_run.and(ExitStatus::NothingSelected);
+        }
+
+        let status = |judged: &Judged| match judged.answer {
+            Answer::Violated(_) | Answer::False(_) => ExitStatus::Refuted,
+            Answer::NotInductive(_) | Answer::NotProved(_) => ExitStatus::Undecided,
+            Answer::Proved(_) => ExitStatus::Proved,
+        };
+        self.judged.iter().map(status).fold(ExitStatus::Proved, ExitStatus::and)
+    }
+}
+
+/// Whether a module has definitions that are judged without being named.
+pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
+    definitions(root).any(|name| is_conjunct_name(&name.text))
+}
+
+fn is_conjunct_name(name: &str) -> bool {
+    name.strip_prefix(PREFIX).is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
+fn definitions(root: &ast::Module) -> impl Iterator<Item = &ast::Name> {
+    root.units.iter().filter_map(|unit| {
+        let UnitKind::Operator(definition) = &unit.kind else { return None };
+        definition.params.is_empty().then_some(&definition.name)
+    })
+}
+
+/// Judges conjuncts, each a formula or the name of a definition, with the properties of a module whose configuration
+/// is attached. An error means that a query could not be written to a file.
+pub fn judge(
+    file: &Path,
+    loaded: &LoadedModule,
+    conjuncts: &[String],
+    solving: &Solving<'_>,
+) -> Result<Judgment> {
+    let candidates = candidates(&loaded.root, conjuncts);
+    let (mut front, imports) = well_formed(file, loaded, &candidates);
+    if front.has_errors() {
+        return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), imports });
+    }
+
+    let violated = front.model.as_ref().map(|model| model.violated_invariants(solving)).unwrap_or_default();
+    let is_violated = |name: &str| violated.iter().any(|(it, _)| it.text == name);
+    if !violated.is_empty() {
+        let Front { sources, mut ast, library, model, .. } = front;
+        ast.units.retain(|unit| !theorem_name(unit).is_some_and(is_violated));
+        let loaded = LoadedModule::from_parsed(sources, ast, library, model);
+        front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
+    }
+
+    front.is_judged = true;
+    let checked = driver::check_model(front, solving);
+    let mut run = driver::prove_checked(checked, &Selection::default(), solving, Duration::MAX)?;
+    withhold_conflicting(&mut run);
+
+    let origin = |name: &str| {
+        candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
+    };
+    let mut judged = answers(&run, &origin);
+    if run.proof.is_some() {
+        judged.extend(violated.into_iter().map(|(name, diagnostic)| Judged {
+            origin: origin(&name.text),
+            name: name.text,
+            span: name.span,
+            fact: None,
+            answer: Answer::Violated(Box::new(diagnostic)),
+        }));
+    }
+    judged.sort_by_key(|it| candidates.iter().position(|(name, _)| *name == it.name));
+    Ok(Judgment { run, judged, imports })
+}
+
+/// The saved conjuncts and the given ones, by name.
+fn candidates(root: &ast::Module, conjuncts: &[String]) -> Vec<(String, Origin)> {
+    let defined: BTreeSet<&str> = definitions(root).map(|name| name.text.as_str()).collect();
+    let saved = definitions(root).filter(|name| is_conjunct_name(&name.text));
+    let mut all: Vec<(String, Origin)> = saved.map(|name| (name.text.clone(), Origin::Definition)).collect();
+
+    let mut fresh =
+        (1..=u32::MAX).map(|number| format!("{PREFIX}{number}")).filter(|it| !defined.contains(&**it));
+    for text in conjuncts.iter().map(|text| text.trim()) {
+        if !defined.contains(text) {
+            all.extend(fresh.next().map(|name| (name, Origin::New(text.to_owned()))));
+        } else if all.iter().all(|(name, _)| name != text) {
+            all.push((text.to_owned(), Origin::Definition));
+        }
+    }
+    all
+}
+
+/// The text that defines new conjuncts, each with its name, after the `imports` that they need.
+pub fn definitions_text<'c>(conjuncts: impl Iterator<Item = (&'c str, &'c str)>, imports: &[&str]) -> String {
+    let imports = imports.iter().map(|name| format!("LOCAL INSTANCE {name}\n"));
+    let definition = |(name, text): (&str, &str)| {
+        // The lines of a list of conjuncts must stay aligned.
+        if text.contains('\n') {
+            format!("{name} ==\n  {}\n", text.replace('\n', "\n  "))
+        } else {
+            format!("{name} == {text}\n")
+        }
+    };
+    imports.chain(conjuncts.map(definition)).collect()
+}
+
+/// The module with the candidates and the fewest standard modules that they need, or else with its errors.
+fn well_formed(
+    file: &Path,
+    loaded: &LoadedModule,
+    candidates: &[(String, Origin)],
+) -> (Front, Vec<&'static str>) {
+    let with = |imports: &[&str]| {
+        driver::front(
+            file,
+            with_candidates(loaded.clone(), candidates, imports),
+            StageTimes::default(),
+            Until::Typed,
+        )
+    };
+    let plain = with(&[]);
+    if !plain.has_errors() || candidates.iter().all(|(_, origin)| *origin == Origin::Definition) {
+        return (plain, Vec::new());
+    }
+
+    let mut subsets = vec![Vec::new()];
+    for name in STANDARD {
+        subsets.extend(subsets.clone().into_iter().map(|subset| [subset, vec![name]].concat()));
+    }
+    subsets.sort_by_key(Vec::len);
+
+    let mut fronts = subsets.into_iter().skip(1).map(|imports| (with(&imports), imports));
+    fronts.find(|(front, _)| !front.has_errors()).unwrap_or((plain, Vec::new()))
+}
+
+/// Adds the definitions of the new candidates to a module, and a theorem for each candidate and property.
+fn with_candidates(
+    mut loaded: LoadedModule,
+    candidates: &[(String, Origin)],
+    imports: &[&str],
+) -> LoadedModule {
+    let new = candidates.iter().filter_map(|(name, origin)| {
+        if let Origin::New(text) = origin { Some((name.as_str(), text.as_str())) } else { None }
+    });
+    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new, imports));
+    let parsed = parse::parse(loaded.sources.add(SOURCE, text.as_str()), &text);
+    loaded.diagnostics.extend(parsed.diagnostics);
+    loaded.root.units.extend(parsed.value.units);
+    for name in imports {
+        add_standard(name, &mut loaded.sources, &mut loaded.library);
+    }
+
+    let mut config = loaded.configuration.as_ref().map(|it| it.config.clone()).unwrap_or_default();
+    if loaded.configuration.is_none() {
+        config.specification = specification_of_theorems(&loaded.root);
+    }
+    let is_new = |name: &&ast::Name| {
+        candidates.iter().any(|(it, _)| *it == name.text)
+            && config.invariants.iter().all(|it| it.text != name.text)
+    };
+    let added: Vec<ast::Name> = definitions(&loaded.root).filter(is_new).cloned().collect();
+    config.invariants.extend(added);
+
+    model::prepare_for(&mut loaded, &config);
+    loaded
+}
+
+/// The `Spec` of the last theorem `Spec => P`.
+fn specification_of_theorems(root: &ast::Module) -> Option<ast::Name> {
+    root.units.iter().rev().find_map(|unit| {
+        let UnitKind::Theorem(ast::Theorem { statement: Statement::Formula(formula), .. }) = &unit.kind
+        else {
+            return None;
+        };
+        let ast::ExprKind::Infix { operator, left, right } = &*formula.kind else { return None };
+        let is_temporal =
+            matches!(&*right.kind, ast::ExprKind::Prefix { operator, .. } if operator.text == "[]");
+        let ast::ExprKind::Name(name) = &*left.kind else { return None };
+        (operator.text == "=>" && is_temporal).then(|| name.clone())
+    })
+}
+
+fn theorem_name(unit: &ast::Unit) -> Option<&str> {
+    let UnitKind::Theorem(theorem) = &unit.kind else { return None };
+    theorem.name.as_ref().map(|name| name.text.as_str())
+}
+
+/// The answers for the theorems of a run. Only a verdict can say that one is proved.
+fn answers(run: &Run, origin: &dyn Fn(&str) -> Origin) -> Vec<Judged> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let other = |why: &str| Answer::NotProved(Obstacle::Other(why.to_owned()));
+
+    let mut judged = Vec::new();
+    for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
+        let answer = match (&verdict.status, proof.answers.get(&plan.fact).cloned()) {
+            (TheoremStatus::Proved, Some(proved @ Answer::Proved(_))) => proved,
+            (TheoremStatus::Proved, _) => Answer::Proved(Vec::new()),
+            (TheoremStatus::Vacuous, _) => other("it holds only vacuously"),
+            (TheoremStatus::Blocked { on }, Some(Answer::Proved(_)) | None) => {
+                other(&format!("it depends on {}", listed(on)))
+            }
+            (_, Some(Answer::Proved(_)) | None) => {
+                other(plan.rejection.as_ref().map_or("it was not attempted", |it| &it.message))
+            }
+            (_, Some(answer)) => answer,
+        };
+        if plan.root {
+            let (name, span, fact) = (plan.name.clone(), plan.span, Some(plan.fact));
+            judged.push(Judged { origin: origin(&name), name, span, fact, answer });
+        }
+    }
+    judged
+}

@@ -1,0 +1,103 @@
+//! Guesses why the solver leaves open an obligation that has no counterexample.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few constructs are hard for a solver")]
+
+use lang::typed::{Arithmetic, Expr, ExprKind as K, Quantifier};
+use vcgen::expr;
+use vcgen::obligation::{ObligationIdx, Remedy, UndefinedTerm};
+use vcgen::print;
+use vcgen::program::Program;
+
+use crate::conjuncts::Obstacle;
+use crate::search::Search;
+
+/// The most characters of a term that a message shows.
+const MAX_TERM: usize = 80;
+
+impl Search<'_, '_> {
+    /// An open obligation, with the hardest construct of its goal, or else of its first hypotheses.
+    pub(super) fn obstacle(&self, idx: ObligationIdx) -> Obstacle {
+        let program = &self.pool.decomposition.program;
+        let obligation = &self.pool.decomposition.tree.obligations[idx];
+        let premises = obligation.hypotheses.iter().filter(|it| it.tier == 0).map(|it| &it.formula);
+
+        let cause = match &obligation.undefined {
+            Some(undefined) => undefined_cause(program, undefined),
+            None => hardest_construct(program, [&obligation.goal], true)
+                .or_else(|| hardest_construct(program, premises, false))
+                .unwrap_or_else(|| {
+                    "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
+                }),
+        };
+        let [step, ..] = obligation.kind.descriptions();
+        Obstacle::Open { step, span: obligation.span, cause }
+    }
+}
+
+fn undefined_cause(program: &Program, UndefinedTerm { term, remedy }: &UndefinedTerm) -> String {
+    let problem = term.as_ref().map_or_else(
+        || "an unbounded variable may lie outside its inferred type".to_owned(),
+        |term| format!("`{term}` may be undefined"),
+    );
+    match remedy {
+        Some(Remedy::Invariant(formula)) => {
+            format!("{problem}; add the conjunct `{}`", print::source_formula(program, formula))
+        }
+        Some(Remedy::Assumption(formula)) => format!("{problem}; add `ASSUME {formula}`"),
+        Some(Remedy::Guard(formula)) => format!("{problem}; add the guard `{formula}`"),
+        Some(Remedy::Reachable) => format!("{problem}, and is so in a reachable state of a small instance"),
+        Some(Remedy::Unreachable) => format!("{problem}; add a conjunct that excludes this case"),
+        None => format!("{problem}; add a conjunct that gives its type"),
+    }
+}
+
+/// The construct of some formulas that solvers are weakest on, with advice.
+fn hardest_construct<'e>(
+    program: &Program,
+    formulas: impl IntoIterator<Item = &'e Expr>,
+    is_goal: bool,
+) -> Option<String> {
+    let mut hardest: Option<(usize, &str, Expr)> = None;
+    for formula in formulas {
+        expr::any(formula, &mut |part| {
+            if let Some((rank, advice)) = difficulty(program, part, is_goal)
+                && hardest.as_ref().is_none_or(|(best, ..)| rank < *best)
+            {
+                hardest = Some((rank, advice, part.clone()));
+            }
+            false
+        });
+    }
+
+    let (_, advice, term) = hardest?;
+    let mut text = print::formula(program, &term);
+    if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
+        text.replace_range(cut.., "...");
+    }
+    Some(format!("probably `{text}`: {advice}"))
+}
+
+/// The rank of a hard construct, the hardest first, and what helps with it.
+fn difficulty(program: &Program, e: &Expr, is_goal: bool) -> Option<(usize, &'static str)> {
+    let is_variable = |side: &Expr| !matches!(side.kind, K::Int(_));
+    Some(match &e.kind {
+        K::Apply(operator, ..) if program.is_recursive(*operator) => {
+            (0, "a recursive definition needs a lemma, or a conjunct without it")
+        }
+        K::Arithmetic(Arithmetic::Multiply, a, b) if is_variable(a) && is_variable(b) => {
+            (1, "nonlinear arithmetic needs a lemma")
+        }
+        K::Arithmetic(Arithmetic::Divide | Arithmetic::Modulo | Arithmetic::Power, _, b)
+            if is_variable(b) =>
+        {
+            (1, "nonlinear arithmetic needs a lemma")
+        }
+        K::Cardinality(_) | K::IsFinite(_) => {
+            (2, "state that the set is finite, or speak of its members instead")
+        }
+        K::Choose(..) => (3, "state what is known of the chosen value"),
+        K::Quantifier(Quantifier::Exists, ..) if is_goal => {
+            (4, "the solver must guess a witness; name it with a term or a function")
+        }
+        _ => return None,
+    })
+}

@@ -1,0 +1,236 @@
+//! The report of `paxprove try`: an answer for each property and conjunct, with its evidence.
+
+use std::fmt::Write as _;
+
+use anyhow::Result;
+use engine::conjuncts::{Answer, Judged, Judgment, Obstacle, Origin};
+use engine::driver::Run;
+use engine::exit::ExitStatus;
+use engine::wording::{counted, listed};
+use indexmap::IndexMap;
+use lang::diag::{Code, Diagnostic, Severity};
+use lang::source::Span;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::counterexample::brief::{step_lines, trace_lines};
+use crate::json::SCHEMA_VERSION;
+use crate::model::family_text;
+use crate::text::{Style, render_diagnostics};
+use crate::{Request, short};
+
+/// The number of counterexamples to induction that are shown without `-v`.
+const MAX_STEPS: usize = 3;
+/// The most characters of a conjunct that its line repeats.
+const MAX_TEXT: usize = 100;
+
+/// The JSON report.
+#[derive(Serialize, JsonSchema)]
+pub struct Report<'a> {
+    /// Incremented on each incompatible change to this format.
+    schema_version: u32,
+    /// The exit code of the run.
+    exit_code: u8,
+    /// The last line of the text report.
+    summary: String,
+    /// The errors that kept the formulas from being judged, each as `file:line:col: error[code]: message`.
+    errors: Vec<String>,
+    /// The properties, and then the conjuncts.
+    answers: Vec<Explained<'a>>,
+    /// The backup of the module, if `--write` has changed it.
+    backup: Option<&'a str>,
+}
+
+/// A formula with its answer.
+#[derive(Serialize, JsonSchema)]
+pub struct Explained<'a> {
+    /// The name of its definition or theorem.
+    pub name: &'a str,
+    /// Its text, if the module does not define it.
+    pub text: Option<&'a str>,
+    /// Whether it is a theorem of the module or a property of its configuration.
+    pub is_property: bool,
+    /// The answer.
+    #[schemars(extend("enum" = [
+        "false", "not inductive", "inductive on small instances, not proved", "not proved", "proved"
+    ]))]
+    pub answer: &'static str,
+    /// The rest of its line: the action, the obstacle, or what it depends on.
+    pub reason: Option<String>,
+    /// The trace, the step, or the construct that probably blocks the proof.
+    pub evidence: Vec<String>,
+}
+
+impl<'a> Explained<'a> {
+    /// Puts an answer into words.
+    pub fn of(run: &Run, judged: &'a Judged) -> Self {
+        let place = |span: Span| {
+            let sources = &run.front.sources;
+            format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0)
+        };
+        let located = run.front.typed.as_ref().zip(judged.fact);
+
+        let (reason, evidence) = match &judged.answer {
+            Answer::Violated(found) => {
+                let reason =
+                    format!("{} ({}: {})", found.message, place(found.primary.span), found.primary.message);
+                (Some(reason), found.notes.iter().flat_map(|note| note.lines()).map(str::to_owned).collect())
+            }
+            Answer::False(run) => {
+                let lines = located.map(|(module, fact)| trace_lines(module, fact, run)).unwrap_or_default();
+                (Some(format!("violated after {}", counted(run.trace.labels.len(), "step"))), lines)
+            }
+            Answer::NotInductive(step) => {
+                let (action, lines) =
+                    located.map(|(module, fact)| step_lines(module, fact, step)).unwrap_or_default();
+                (action.map(|action| format!("`{action}` does not preserve it")), lines)
+            }
+            Answer::NotProved(Obstacle::Needs(names)) => {
+                (Some(format!("it needs {}", listed(names))), Vec::new())
+            }
+            Answer::NotProved(Obstacle::Open { step, span, cause }) => {
+                (Some(format!("open: {step} ({})", place(*span))), vec![cause.clone()])
+            }
+            Answer::NotProved(Obstacle::Other(why)) => (Some(why.clone()), Vec::new()),
+            Answer::Proved(names) => {
+                ((!names.is_empty()).then(|| format!("from {}", listed(names))), Vec::new())
+            }
+        };
+        let text = if let Origin::New(text) = &judged.origin { Some(text.as_str()) } else { None };
+        let (is_property, answer) = (judged.origin == Origin::Property, judged.answer.label());
+        Self { name: &judged.name, text, is_property, answer, reason, evidence }
+    }
+
+    /// The answer with its reason.
+    pub fn headline(&self) -> String {
+        self.reason
+            .as_ref()
+            .map_or_else(|| self.answer.to_owned(), |reason| format!("{}; {reason}", self.answer))
+    }
+}
+
+/// Renders the text report. `backup` is the former module, if the conjuncts were written.
+pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>, style: Style) -> String {
+    let Judgment { run, judged, .. } = judgment;
+    if judged.is_empty() {
+        return crate::text::render(run, request, style);
+    }
+
+    let mut out = String::new();
+    if style.detail > 0 {
+        let is_shown = |it: &&Diagnostic| style.detail > 1 || it.code == Code("impossible-string");
+        let warnings: Vec<Diagnostic> = run.front.diagnostics.iter().filter(is_shown).cloned().collect();
+        out += &render_diagnostics(&run.front.sources, &[warnings, errors_of_proof(run)].concat(), style);
+
+        let mut n_steps = 0;
+        for it in judged {
+            let explained = Explained::of(run, it);
+            let text = explained.text.map(|text| format!(" `{}`", abridged(text))).unwrap_or_default();
+            let _ = writeln!(out, "{}{text}: {}", it.name, explained.headline());
+
+            let is_step = matches!(it.answer, Answer::NotInductive(_));
+            n_steps += usize::from(is_step);
+            if !is_step || n_steps <= MAX_STEPS || style.detail > 1 {
+                out.extend(explained.evidence.iter().map(|line| format!("    {line}\n")));
+            }
+        }
+
+        out.push('\n');
+        if n_steps > MAX_STEPS && style.detail == 1 {
+            out.push_str("note: `-v` shows the other counterexamples\n");
+        }
+        out.extend(
+            backup
+                .map(|backup| format!("note: the module has the new conjuncts; its backup is `{backup}`\n")),
+        );
+        out.extend(next_step(judgment, request, backup.is_some()).map(|next| format!("next: {next}\n")));
+    }
+    out + &summary(judgment) + "\n"
+}
+
+/// Renders the JSON report.
+pub fn render_json(judgment: &Judgment, backup: Option<&str>) -> Result<String> {
+    let Judgment { run, judged, .. } = judgment;
+    let all = run.front.diagnostics.iter().chain(run.model.iter().flat_map(|it| &it.diagnostics));
+    let errors = all.filter(|it| it.severity == Severity::Error && judged.is_empty());
+
+    let report = Report {
+        schema_version: SCHEMA_VERSION,
+        exit_code: judgment.exit().code(),
+        summary: summary(judgment),
+        errors: errors.map(|it| short::format_diagnostic(&run.front.sources, it)).collect(),
+        answers: judged.iter().map(|it| Explained::of(run, it)).collect(),
+        backup,
+    };
+    Ok(serde_json::to_string_pretty(&report)? + "\n")
+}
+
+/// The findings that withhold a verdict: contradictions, and facts that are false of the model.
+fn errors_of_proof(run: &Run) -> Vec<Diagnostic> {
+    let codes = ["contradiction", "no-initial-state", "dead-action", "false-fact", "false-assumption"];
+    let mut found = crate::findings::proof_diagnostics(run, &Request::default());
+    found.retain(|it| it.severity == Severity::Error && codes.contains(&it.code.0));
+    found
+}
+
+/// A conjunct on one line, without its end if it is long.
+fn abridged(text: &str) -> String {
+    let mut line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    if let Some((cut, _)) = line.char_indices().nth(MAX_TEXT) {
+        line.replace_range(cut.., "...");
+    }
+    line
+}
+
+/// What to do about the most urgent answer.
+fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_written: bool) -> Option<String> {
+    let first = |is_wanted: fn(&Answer) -> bool| judged.iter().find(|it| is_wanted(&it.answer));
+    if let Some(Judged { name, origin, .. }) = first(Answer::is_false) {
+        let fix = if *origin == Origin::Property {
+            "fix the module, or add an `ASSUME`, for"
+        } else {
+            "weaken or drop"
+        };
+        return Some(format!("{fix} `{name}`"));
+    }
+    if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotInductive(_))) {
+        return Some(format!("add a conjunct that excludes the state before the step of `{name}`"));
+    }
+    if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {
+        return Some(format!("remove the obstacle of `{name}`; a larger `--rlimit` may also help"));
+    }
+
+    let has_new = judged.iter().any(|it| matches!(it.origin, Origin::New(_)));
+    Some(if has_new && !is_written {
+        "repeat this command with `--write`, which saves the conjuncts".to_owned()
+    } else {
+        format!("`{}` checks the whole model, and confirms the proof", request.command("", &run.front.file))
+    })
+}
+
+/// The last line.
+fn summary(judgment: &Judgment) -> String {
+    let Judgment { run, judged, .. } = judgment;
+    let status = judgment.exit();
+    if judged.is_empty() || matches!(status, ExitStatus::Internal | ExitStatus::Vacuous) {
+        return crate::text::verdict_line(run, status);
+    }
+
+    let n_properties = judged.iter().filter(|it| it.origin == Origin::Property).count();
+    let properties =
+        if n_properties == 1 { "1 property".to_owned() } else { format!("{n_properties} properties") };
+    let all = format!("{properties} and {}", counted(judged.len() - n_properties, "conjunct"));
+    if status == ExitStatus::Proved {
+        return format!("PROVED: {all} {}", family_text(run)).trim_end().to_owned();
+    }
+
+    let mut counts: IndexMap<&str, usize> =
+        ["false", "not inductive", "not proved", "proved"].map(|it| (it, 0)).into();
+    for it in judged {
+        counts[if let Answer::NotProved(_) = it.answer { "not proved" } else { it.answer.label() }] += 1;
+    }
+    let counts: Vec<String> =
+        counts.iter().filter(|(_, n)| **n > 0).map(|(label, n)| format!("{n} {label}")).collect();
+    let verdict = if status == ExitStatus::Refuted { "FALSE" } else { "NOT PROVED" };
+    format!("{verdict}: of {all}, {}{}", counts.join(", "), crate::caveats::limit_suffix(run))
+}

@@ -1,0 +1,84 @@
+//! The short report of a TLC model that is not proved: the one failure to work on, and what inference has tried. Its
+//! author has written no invariant for the proof, so the other failures seldom say more.
+
+use std::fmt::Write as _;
+
+use engine::driver::Run;
+use engine::search::INFERENCE;
+use engine::verdict::TheoremStatus;
+use lang::diag::{Diagnostic, Severity};
+use lang::source::SourceMap;
+
+use crate::Request;
+use crate::findings::{Finding, Priority, detailed_findings};
+
+/// The most lines that explain why a formula is false.
+const MAX_EVALUATION: usize = 3;
+
+/// Whether a run gets this report.
+pub(crate) fn applies(run: &Run) -> bool {
+    let has_failed = |status: &TheoremStatus| {
+        matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof | TheoremStatus::Blocked { .. })
+    };
+    let is_open =
+        run.proof.iter().flat_map(|proof| &proof.verdicts.theorems).any(|it| has_failed(&it.status));
+    is_open && run.model.as_ref().is_some_and(|outcome| !outcome.is_violated())
+}
+
+/// Writes the most important finding, a line for each other problem of the model, and the end of inference. Returns
+/// that finding.
+pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Finding> {
+    let mut findings = detailed_findings(run, request);
+    // A failed obligation says more than the remark that a theorem has no proof.
+    findings.sort_by_key(|it| {
+        (it.diagnostic.severity != Severity::Error, it.priority, it.diagnostic.code.0 == "not-honored")
+    });
+    let first = (!findings.is_empty()).then(|| findings.remove(0))?;
+    write_finding(out, &run.front.sources, &first);
+
+    let is_of_model = |it: &Finding| it.obligation.is_none() && it.priority != Priority::Consequence;
+    for Finding { diagnostic, .. } in findings.extract_if(.., |it| is_of_model(it)) {
+        write_headline(out, &diagnostic);
+    }
+    if !findings.is_empty() {
+        let _ = writeln!(out, "`-v` shows {}", engine::wording::counted(findings.len(), "more finding"));
+    }
+
+    let notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
+    out.extend(notes.filter(|note| note.starts_with(INFERENCE)).map(|note| format!("{note}\n")));
+    Some(first)
+}
+
+/// Writes the first line of a diagnostic, and its help if that is all that a reader needs.
+pub(crate) fn write_headline(out: &mut String, diagnostic: &Diagnostic) {
+    let severity = crate::findings::severity_name(diagnostic.severity);
+    let _ = write!(out, "{severity}[{}]: {}", diagnostic.code.0, diagnostic.message);
+    out.extend(
+        diagnostic.help.iter().filter(|_| diagnostic.code.0 == "outside-model").flat_map(|help| ["; ", help]),
+    );
+    out.push('\n');
+}
+
+fn write_finding(
+    out: &mut String,
+    sources: &SourceMap,
+    Finding { diagnostic, counterexample, .. }: &Finding,
+) {
+    write_headline(out, diagnostic);
+    let (span, (line, column)) = (diagnostic.primary.span, sources.line_col(diagnostic.primary.span));
+    let file = &sources.files[span.file];
+    let text = file.text.lines().nth(line - 1).unwrap_or_default().trim();
+    let _ = writeln!(out, "  {}:{line}:{column}: {text}", file.name);
+
+    let states = counterexample.iter().flat_map(|it| it.to_brief_lines(MAX_EVALUATION));
+    let notes = diagnostic.notes.iter().flat_map(|note| note.lines()).map(str::to_owned);
+    let help = diagnostic
+        .help
+        .iter()
+        .filter(|help| !help.starts_with("to reproduce"))
+        .map(|help| format!("help: {help}"));
+    for line in states.chain(notes).chain(help) {
+        let _ = writeln!(out, "    {line}");
+    }
+    out.push('\n');
+}
