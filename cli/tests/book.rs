@@ -32,11 +32,30 @@ fn parse_examples(chapter: &str) -> Vec<Example> {
             let example = parsed.last_mut().expect("a command precedes its output");
             example.lines.push(line.to_owned());
         } else if let Some(args) = line.strip_prefix("    paxprove ") {
-            let args = args.split_whitespace().map(|arg| arg.trim_matches('\'').to_owned()).collect();
-            parsed.push(Example { args, lines: Vec::new() });
+            parsed.push(Example { args: words(args), lines: Vec::new() });
         }
     }
     parsed
+}
+
+/// The words of a command line, of which those in single quotes may contain spaces.
+fn words(line: &str) -> Vec<String> {
+    let mut words = Vec::new();
+    for (position, part) in line.split('\'').enumerate() {
+        if position % 2 == 1 {
+            words.push(part.to_owned());
+        } else {
+            words.extend(part.split_whitespace().map(str::to_owned));
+        }
+    }
+    words
+}
+
+#[test]
+fn page_on_missing_conjuncts_matches_the_output() {
+    let mut examples = parse_examples(include_str!("../../docs/missing-conjuncts.md"));
+    examples.retain(|example| !example.lines.is_empty());
+    check_examples(examples);
 }
 
 #[test]

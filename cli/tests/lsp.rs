@@ -413,3 +413,18 @@ fn neovim_shows_and_clears_diagnostics() {
         .unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
+
+#[test]
+fn saved_conjuncts_are_judged() {
+    let conjuncts = "Conjunct1 == x < 2\nConjunct2 == x = 2 => y = 0\nConjunct3 == x >= 0\nTHEOREM";
+    let text =
+        COUNTER.replace("Next == Up", "Next == x < 2 /\\ Up /\\ UNCHANGED y").replace("THEOREM", conjuncts);
+    let mut editor = Editor::open(&text);
+
+    let is_judged = |marks: &Value| marks.to_string().contains("`Conjunct3`");
+    let marks = editor.wait_for(MARKERS, is_judged).to_string();
+    for answer in ["`Conjunct1`: false", "`Conjunct2`: not inductive", "`Conjunct3`: proved"] {
+        assert!(marks.contains(answer), "{marks}");
+    }
+    editor.end();
+}

@@ -97,3 +97,38 @@ pub(crate) fn pid(child: &Child) -> Pid {
 pub(crate) fn signal(child: &Child, signal: Signal) {
     kill(pid(child), signal).expect("the process is running");
 }
+
+/// Installs Python packages in a virtual environment, unless an earlier run has, and returns its interpreter.
+pub(crate) fn python_with(name: &str, packages: &[&str]) -> PathBuf {
+    let environment = folder(name);
+    let (python, marker) = (environment.join("bin/python"), environment.join("installed"));
+    if std::fs::read_to_string(&marker).is_ok_and(|installed| installed == packages.join(" ")) {
+        return python;
+    }
+
+    let succeed = |command: &mut Command| {
+        let output = command.output().expect("python3 runs");
+        assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    };
+    succeed(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&environment));
+    succeed(Command::new(&python).args(["-m", "pip", "install", "--quiet", "--no-compile"]).args(packages));
+    std::fs::write(marker, packages.join(" ")).expect("a writable folder");
+    python
+}
+
+/// Writes files, each with its relative path, into an empty folder of the test.
+pub(crate) fn project(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = empty_folder(name);
+    for (path, text) in files {
+        let path = folder.join(path);
+        std::fs::create_dir_all(path.parent().expect("a folder")).expect("a writable folder");
+        std::fs::write(path, text).expect("a writable folder");
+    }
+    folder
+}
+
+/// Runs paxprove in a folder, and returns its exit code and standard output.
+pub(crate) fn run_in(folder: &Path, args: &[&str]) -> (i32, String) {
+    let output = command(args).current_dir(folder).output().expect("the program runs");
+    (output.status.code().expect("an exit code"), String::from_utf8(output.stdout).expect("a report is text"))
+}

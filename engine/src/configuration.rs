@@ -147,7 +147,8 @@ pub(crate) fn has_extension(path: &Path, extension: &str) -> bool {
     path.extension().is_some_and(|actual| actual == extension)
 }
 
-fn is_module(path: &Path) -> bool {
+/// Whether a path has the extension of a module.
+pub(crate) fn is_module(path: &Path) -> bool {
     MODULE_EXTENSIONS.iter().any(|extension| has_extension(path, extension))
 }
 

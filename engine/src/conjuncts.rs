@@ -33,7 +33,9 @@ use crate::wording::listed;
 /// judged.
 const PREFIX: &str = "Conjunct";
 /// The name of the source that holds the conjuncts of the caller.
-pub(crate) const SOURCE: &str = "conjuncts";
+pub const SOURCE: &str = "conjuncts";
+/// The number of counterexamples to induction that are made small, and that a report shows by default.
+pub const N_SHOWN_STEPS: usize = 3;
 /// The standard modules that a conjunct may use although the module does not extend them.
 const STANDARD: [&str; 3] = ["Integers", "FiniteSets", "Sequences"];
 
@@ -85,8 +87,17 @@ pub enum Answer {
     NotInductive(Box<Counterexample>),
     /// No such step was found, but neither was a proof.
     NotProved(Obstacle),
-    /// It is proved, from these other formulas.
-    Proved(Vec<String>),
+    /// It is proved.
+    Proved(Support),
+}
+
+/// What a proof uses directly.
+#[derive(Clone, Debug, Default)]
+pub struct Support {
+    /// The other properties and conjuncts.
+    pub names: Vec<String>,
+    /// Whether it also uses types or conjuncts that this run or an earlier one has inferred.
+    pub is_inferred: bool,
 }
 
 /// Why a formula without a counterexample is not proved.
@@ -102,6 +113,8 @@ pub enum Obstacle {
         span: Span,
         /// What probably blocks the proof.
         cause: String,
+        /// Whether a search has shown that the obligation holds in small instances.
+        holds_if_small: bool,
     },
     /// It is no invariant or step property, or was not attempted for this reason.
     Other(String),
@@ -113,10 +126,10 @@ impl Answer {
         match self {
             Self::Violated(_) | Self::False(_) => "false",
             Self::NotInductive(_) => "not inductive",
-            Self::NotProved(Obstacle::Needs(_) | Obstacle::Open { .. }) => {
+            Self::NotProved(Obstacle::Needs(_) | Obstacle::Open { holds_if_small: true, .. }) => {
                 "inductive on small instances, not proved"
             }
-            Self::NotProved(Obstacle::Other(_)) => "not proved",
+            Self::NotProved(Obstacle::Open { .. } | Obstacle::Other(_)) => "not proved",
             Self::Proved(_) => "proved",
         }
     }
@@ -292,7 +305,8 @@ fn with_candidates(
             && config.invariants.iter().all(|it| it.text != name.text)
     };
     let added: Vec<ast::Name> = definitions(&loaded.root).filter(is_new).cloned().collect();
-    config.invariants.extend(added);
+    // The proof of a step may assume the earlier formulas after it, so a property may just follow from the conjuncts.
+    config.invariants.splice(0..0, added);
 
     model::prepare_for(&mut loaded, &config);
     loaded
@@ -329,7 +343,7 @@ fn answers(run: &Run, origin: &dyn Fn(&str) -> Origin) -> Vec<Judged> {
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
         let answer = match (&verdict.status, proof.answers.get(&plan.fact).cloned()) {
             (TheoremStatus::Proved, Some(proved @ Answer::Proved(_))) => proved,
-            (TheoremStatus::Proved, _) => Answer::Proved(Vec::new()),
+            (TheoremStatus::Proved, _) => Answer::Proved(Support::default()),
             (TheoremStatus::Vacuous, _) => other("it holds only vacuously"),
             (TheoremStatus::Blocked { on }, Some(Answer::Proved(_)) | None) => {
                 other(&format!("it depends on {}", listed(on)))

@@ -15,6 +15,7 @@ pub mod driver;
 pub mod event;
 pub mod evidence;
 pub mod exit;
+pub mod folder;
 pub mod identity;
 pub mod imported;
 mod impossible_strings;

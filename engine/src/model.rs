@@ -94,6 +94,8 @@ pub struct ModelCheck {
     pub diagnostics: Vec<Diagnostic>,
     /// The names of the configured properties that have a liveness part.
     pub liveness: Vec<String>,
+    /// The name of the violated invariant or property.
+    pub violated: Option<String>,
     /// The trace of a violation, in the ITF format.
     pub itf: Option<serde_json::Value>,
     /// The error with its trace, if a step has left a variable unassigned. A proof need not fail for that.
@@ -126,6 +128,7 @@ impl ModelCheck {
             n_states: 0,
             diagnostics: Vec::new(),
             liveness: Vec::new(),
+            violated: None,
             itf: None,
             unassigned: Vec::new(),
         }
@@ -377,7 +380,7 @@ impl ConfiguredModel {
             .insert(formula.to_owned(), Some(true));
     }
 
-    fn span(&self) -> Span {
+    pub(crate) fn span(&self) -> Span {
         self.configuration().span
     }
 }

@@ -1,5 +1,6 @@
 //! `paxprove prove`: proves the theorems of modules.
 
+mod folder;
 mod kernel;
 mod stored_report;
 mod stream;
@@ -39,6 +40,9 @@ use crate::supervisor::Supervisor;
 /// Proves each file and reports on all of them.
 pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
     emit::ensure_distinct_files(&args.output.reporting.emit)?;
+    if args.input.files.iter().any(|it| folder::is_folder(it)) {
+        return folder::run(args, style, supervisor);
+    }
     let mut cache = args.caching.open()?;
     let stored = cache.as_ref().and_then(|_| StoredReport::of(args, style));
     if let Some(output) = stored.as_ref().zip(cache.as_ref()).and_then(|(stored, cache)| stored.load(cache)) {
@@ -63,18 +67,14 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         report::caveats::deny_warnings(run, &args.deny);
     }
 
-    // The kernel checks whole theorems.
-    let is_whole = wanted.only.is_empty() && args.shard.is_none();
-    let may_solve = !session.cache().is_some_and(Cache::is_enforced);
-    let has_kernel = args.kernel.is_required() || (is_whole && may_solve && !args.kernel.no_kernel);
-    let (options, is_required) = (args.solving.options(), args.kernel.is_required());
-    let kernel = KernelRun { session: &session, options: &options, stop: &supervisor.stop, is_required };
+    let options = args.solving.options();
+    let kernel = KernelRun::wanted(args, &session, &options, &supervisor.stop);
     let mut certificates = Vec::new();
     for run in &mut runs {
         if is_streamed {
             stream.print_results(run);
         }
-        if has_kernel {
+        if let Some(kernel) = &kernel {
             certificates.extend(kernel.confirm(run)?);
         }
         if is_streamed {

@@ -2,7 +2,6 @@
 
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
-use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
@@ -11,7 +10,7 @@ use engine::cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
 use super::{Fixture, RunOutput, SOUND, mask_times};
-use crate::program::folder;
+use crate::program::python_with;
 
 /// Returns the arguments for a user with the local cache `name` and the shared cache `shared`.
 fn user_args<'a>(name: &'a str, shared: &'a str, more: &[&'a str]) -> Vec<&'a str> {
@@ -243,27 +242,9 @@ fn http_put(port: u16, path: &str) -> bool {
 /// The Python packages of the server.
 const MOTO: [&str; 3] = ["moto[s3]==5.2.7", "flask==3.*", "flask-cors==6.*"];
 
-/// Installs `moto` in a virtual environment, unless an earlier run has, and returns its interpreter.
-fn install_moto() -> PathBuf {
-    let environment = folder("moto");
-    let (python, marker) = (environment.join("bin/python"), environment.join("installed"));
-    if std::fs::read_to_string(&marker).is_ok_and(|installed| installed == MOTO.join(" ")) {
-        return python;
-    }
-
-    let succeed = |command: &mut Command| {
-        let output = command.output().expect("python3 runs");
-        assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
-    };
-    succeed(Command::new("python3").args(["-m", "venv", "--clear"]).arg(&environment));
-    succeed(Command::new(&python).args(["-m", "pip", "install", "--quiet", "--no-compile"]).args(MOTO));
-    std::fs::write(marker, MOTO.join(" ")).expect("a writable folder");
-    python
-}
-
 /// Starts the server on a loopback port, and creates a bucket.
 fn start_server() -> MockS3Server {
-    let mut command = Command::new(install_moto());
+    let mut command = Command::new(python_with("moto", &MOTO));
     let port = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a free port").port();
     command.args(["-m", "moto.server", "-H", "127.0.0.1", "-p", &port.to_string()]);
     let child = command.stdout(Stdio::null()).stderr(Stdio::null()).stdin(Stdio::null()).spawn();

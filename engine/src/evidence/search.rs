@@ -111,7 +111,15 @@ pub struct Searches {
     /// own.
     pub skipped: BTreeSet<ObligationIdx>,
     /// The searches for counterexamples to goals that are no part of a theorem's statement, by address.
-    conjectures: BTreeMap<usize, (SearchEffort, Option<Counterexample>)>,
+    conjectures: BTreeMap<usize, (SearchEffort, SearchOutcome)>,
+}
+
+fn found_by(outcome: &SearchOutcome) -> Option<Counterexample> {
+    if let SearchOutcome::Found { counterexample, .. } = outcome {
+        Some((**counterexample).clone())
+    } else {
+        None
+    }
 }
 
 fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
@@ -119,6 +127,16 @@ fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
 }
 
 impl Searches {
+    /// Whether the last search for a counterexample to an obligation has excluded one in the smallest instances.
+    pub(crate) fn holds_in_small_instances(&self, obligation: &Obligation) -> bool {
+        let claim = obligation.original.as_ref().or(obligation.conjecture.as_ref());
+        match claim.and_then(|it| self.conjectures.get(&address(it))) {
+            Some((_, SearchOutcome::NotFound { .. })) => true,
+            Some((_, SearchOutcome::GaveUp { why: refute::GiveUpReason::Budget, tried })) => tried.len() > 1,
+            Some((_, SearchOutcome::GaveUp { .. } | SearchOutcome::Found { .. })) | None => false,
+        }
+    }
+
     /// Whether the goal of an obligation has a confirmed counterexample.
     pub fn is_refuted(&self, obligation: &Obligation) -> bool {
         obligation.original.as_ref().is_some_and(|claim| self.refutation(claim).is_some())
@@ -189,7 +207,7 @@ impl Searches {
             needed.iter().map(|idx| **idx).filter(|idx| all[*idx].undefined.is_some() && is_failed(*idx))
         {
             let found =
-                all[idx].conjecture.as_ref().and_then(|it| self.conjectures.get(&address(it))?.1.clone());
+                all[idx].conjecture.as_ref().and_then(|it| found_by(&self.conjectures.get(&address(it))?.1));
             let Some(counterexample) = found else { continue };
             let refutation = Refutation { counterexample, reach: None, refutes_theorem: false };
             let finding = SearchFinding::Refuted(Box::new(refutation));
@@ -263,27 +281,42 @@ impl Refuter<'_> {
             return Some(refutation.counterexample.clone());
         }
 
-        let is_due =
-            |(last, found): &(SearchEffort, Option<Counterexample>)| found.is_none() && *last < effort;
+        let is_due = |(last, outcome): &(SearchEffort, _)| *last < effort && found_by(outcome).is_none();
         if searches.conjectures.get(&address(claim)).is_none_or(is_due) {
             let module = self.decomposed_module();
             let query = self.query(&module, claim);
-            let found =
-                match refute(&query, &effort.budget(self.limits), &mut |it| refute::replay(&query, it)) {
-                    SearchOutcome::Found { counterexample, .. } => Some(*counterexample),
-                    SearchOutcome::NotFound { .. } | SearchOutcome::GaveUp { .. } => None,
-                };
-            searches.conjectures.insert(address(claim), (effort, found));
+            let outcome = refute(&query, &effort.budget(self.limits), &mut |it| refute::replay(&query, it));
+            searches.conjectures.insert(address(claim), (effort, outcome));
         }
-        searches.conjectures[&address(claim)].1.clone()
+        found_by(&searches.conjectures[&address(claim)].1)
+    }
+
+    /// A smallest step that falsifies `goal` from a state that satisfies the formulas `before`.
+    pub(crate) fn smallest_step(&self, before: Vec<Expr>, step: Expr, goal: &Expr) -> Option<Counterexample> {
+        let module = self.decomposed_module();
+        let goal = vcgen::expr::prime(&self.decomposition.program, goal);
+        let query = CounterexampleQuery {
+            module: &module,
+            assumptions: self.assumptions(),
+            before,
+            step: Some(step),
+            goal,
+        };
+        found_by(&refute(&query, &SearchEffort::Brief.budget(self.limits), &mut |it| {
+            refute::replay(&query, it)
+        }))
+    }
+
+    fn assumptions(&self) -> Vec<Expr> {
+        let assumed = self.module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+        assumed.map(|fact| fact.statement.clone()).collect()
     }
 
     fn query<'m>(&self, module: &'m Module, claim: &obligation::OriginalFormula) -> CounterexampleQuery<'m> {
         let program = &self.decomposition.program;
-        let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
         CounterexampleQuery {
             module,
-            assumptions: assumed.map(|fact| fact.statement.clone()).collect(),
+            assumptions: self.assumptions(),
             before: claim.before.to_vec(),
             step: claim.branch.as_ref().map(|branch| branch.formula(program)),
             goal: claim.formula(program),

@@ -86,10 +86,11 @@ pub(super) fn result_of(model: &Model, report: &Report) -> ModelCheck {
         return ModelCheck { unassigned: diagnostics, ..ModelCheck::not_checked(reason) };
     }
 
-    let mut itf = None;
+    let (mut itf, mut violated) = (None, None);
     match (&end, &report.outcome) {
         (CheckEnd::InternalError(_), _) => diagnostics.clear(),
-        (_, Outcome::Violation(Violation { trace, .. })) if !trace.steps.is_empty() => {
+        (_, Outcome::Violation(Violation { trace, name, .. })) if !trace.steps.is_empty() => {
+            violated = Some(name.clone());
             itf = Some(trace.to_itf(model));
         }
         _ => {}
@@ -99,6 +100,7 @@ pub(super) fn result_of(model: &Model, report: &Report) -> ModelCheck {
         n_states: report.n_states as u64,
         diagnostics,
         liveness: model.task().liveness_names(),
+        violated,
         itf,
         unassigned: Vec::new(),
     }

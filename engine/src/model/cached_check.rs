@@ -98,6 +98,7 @@ impl PassedCheck {
             diagnostics: self.deadlock.into_iter().map(warning).collect(),
             liveness: self.liveness,
             itf: None,
+            violated: None,
             unassigned: Vec::new(),
         }
     }

@@ -192,7 +192,7 @@ impl ModelOutcome {
         }
     }
 
-    fn fail(&mut self, error: Diagnostic) {
+    pub(crate) fn fail(&mut self, error: Diagnostic) {
         self.diagnostics.push(error);
         self.status = self.status.and(ExitStatus::Undecided);
     }
@@ -244,6 +244,9 @@ impl ModelOutcome {
         let causes: Vec<(&str, &[usize])> =
             rejected.iter().map(|it| (&*it.statement, &*it.theorems)).collect();
         block_dependents(decomposition, proof, &causes);
+        if proof.verdicts.exit() != ExitStatus::Proved {
+            self.check.unassigned.clone().into_iter().for_each(|error| self.fail(error));
+        }
         if model.is_original {
             self.test_facts(model, decomposition, proof, solving);
         }

@@ -11,6 +11,9 @@ use anyhow::Result;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
 use eval::search::Trace;
+use eval::specification::SafetySpec;
+use eval::successors::formulas;
+use lang::typed::Expr;
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, FOUND, Leaf};
@@ -21,7 +24,7 @@ use super::inductive::Target;
 use super::pool::{GoalId, Origin, Status};
 use super::solve::Effort;
 use crate::attempt::Finding;
-use crate::conjuncts::{Answer, Obstacle};
+use crate::conjuncts::{Answer, N_SHOWN_STEPS, Obstacle, Support};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
 
@@ -31,6 +34,8 @@ struct Panel {
     /// The conjuncts that were not proved at first, with the theorems that state each.
     conjuncts: Vec<(Leaf, Vec<GoalId>)>,
     answers: BTreeMap<GoalId, Answer>,
+    /// Whether the derivation of a single theorem has failed.
+    has_failed_alone: bool,
 }
 
 impl Panel {
@@ -54,11 +59,18 @@ impl Panel {
         }
     }
 
-    /// The solver's last round. The largest budget is worth the wait only if nothing else needs attention.
-    fn round(&self) -> Round {
-        let needs_attention =
-            |answer: &Answer| !matches!(answer, Answer::Proved(_) | Answer::NotProved(Obstacle::Other(_)));
-        if self.answers.values().any(needs_attention) { Round::Moderate } else { Round::Full }
+    fn has_counterexample(&self) -> bool {
+        self.answers.values().any(|it| it.is_false() || matches!(it, Answer::NotInductive(_)))
+    }
+
+    /// The solver's last round for a goal on its own. A larger budget is slow to fail, and is worth the wait only if
+    /// nothing else needs attention.
+    fn round(&self, goal: GoalId) -> Round {
+        match (self.answers.contains_key(&goal), self.has_counterexample() || self.has_failed_alone) {
+            (true, true) => Round::Cheap,
+            (true, false) | (false, true) => Round::Moderate,
+            (false, false) => Round::Full,
+        }
     }
 }
 
@@ -143,13 +155,32 @@ impl Search<'_, '_> {
         left.sort_by_key(|leaf| !infer::is_type_constraint(&leaf.raw));
         let (types, known) = (self.sampled_types(&target)?, self.proved_conjuncts(&target));
         let known: Vec<Leaf> = known.into_values().collect();
+        let held: Vec<Expr> =
+            [&left, &known, &types].into_iter().flatten().map(|it| it.raw.clone()).collect();
+        let mut n_shrunk = 0;
         for (leaf, step) in self.with_filter(&target, |it| it.drop_not_inductive(&mut left, &known, &types)) {
-            let answer = self.answer_for_step(&panel, step);
-            panel.record(&panel.owners(&leaf), &answer);
+            let (mut answer, owners) = (self.answer_for_step(&panel, step), panel.owners(&leaf));
+            let is_first =
+                !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
+            if matches!(answer, Answer::NotInductive(_)) && is_first && n_shrunk < N_SHOWN_STEPS {
+                n_shrunk += 1;
+                answer = self
+                    .smallest_step(&target, &held, &leaf)
+                    .map_or(answer, |it| Answer::NotInductive(Box::new(it)));
+            }
+            panel.record(&owners, &answer);
         }
 
         self.prove_inductive_part(&target, left, &mut panel)?;
         Ok(panel)
+    }
+
+    /// A step that falsifies a conjunct in the smallest instance. The sampled instances are larger, and harder to read.
+    fn smallest_step(&mut self, target: &Target, held: &[Expr], conjunct: &Leaf) -> Option<Counterexample> {
+        let spec = SafetySpec { init: target.subject.init.clone(), next: target.subject.next.clone() };
+        let (_, next) = formulas(&self.pool.decomposition.program.module_with_locals(), &spec);
+        let module = self.assumptions.module(&target.assumptions);
+        self.refuter(&module, &[])?.smallest_step(held.to_vec(), next, &conjunct.raw)
     }
 
     /// Drops conjuncts until the solver proves the rest, and records why each was dropped.
@@ -162,7 +193,7 @@ impl Search<'_, '_> {
         let mut undecided: Vec<String> = Vec::new();
         while !left.is_empty() {
             let Some(trial) = self.derive_group(target, &left) else { break };
-            let failed = self.solve_group(target, &trial, panel.round(), true)?.unwrap_or_default();
+            let failed = self.solve_group(target, &trial, Round::Moderate, true)?.unwrap_or_default();
             if failed.is_empty() {
                 break;
             }
@@ -241,13 +272,14 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Derives a goal whose conjuncts are proved, which also covers its step properties and well-definedness, and
-    /// records its answer.
+    /// Derives a goal on its own, and records its answer. That covers its step properties and well-definedness, and a
+    /// goal whose induction is undecided may simply follow from what is proved.
     fn conclude_goal(&mut self, goal: GoalId, panel: &mut Panel) -> Result<()> {
         if let Some(trace) = self.pool.goals[goal].trace.clone().filter(|_| self.is_refuted_goal(goal)) {
             panel.record(&[goal], &Answer::False(Box::new(trace)));
         }
-        if panel.answers.contains_key(&goal) {
+        let known = panel.answers.get(&goal);
+        if known.is_some_and(|it| !matches!(it, Answer::NotProved(_)) || panel.has_counterexample()) {
             return Ok(());
         }
 
@@ -259,13 +291,15 @@ impl Search<'_, '_> {
             let assumptions = &self.pool.goals[goal].assumptions | self.assumptions.granted();
             let premises = self.pool.premises(goal, &assumptions, true);
             derived = self.derive(goal, premises, true);
-            self.solve(&Vec::from_iter(derived), Effort::until_failure(panel.round()))?;
+            self.solve(&Vec::from_iter(derived), Effort::until_failure(panel.round(goal)))?;
             self.settle()?;
+            panel.has_failed_alone |= self.is_open(goal);
         }
 
         let answer =
             match (self.pool.goals[goal].proof, derived.filter(|id| self.pool.status(*id) == Status::Open)) {
                 (Some(proof), _) => Answer::Proved(self.support(goal, proof)),
+                (None, _) if panel.answers.contains_key(&goal) => return Ok(()),
                 (None, Some(id)) if !self.failed_obligations(id).is_empty() => {
                     self.correct_remedies(goal, id);
                     self.answer_for_obligation(
@@ -285,7 +319,7 @@ impl Search<'_, '_> {
     }
 
     /// The other theorems whose conjuncts the proof of a goal uses directly.
-    fn support(&mut self, goal: GoalId, proof: DerivationId) -> Vec<String> {
+    fn support(&mut self, goal: GoalId, proof: DerivationId) -> Support {
         let stated: Vec<(GoalId, Key)> = (self.pool.goals.ids())
             .flat_map(|other| {
                 self.pool
@@ -308,7 +342,7 @@ impl Search<'_, '_> {
             obligations.extend(own.flat_map(|(_, plan)| plan.obligations.iter().copied()));
         }
 
-        let mut used: BTreeSet<GoalId> = BTreeSet::new();
+        let (mut used, mut is_inferred) = (BTreeSet::new(), false);
         for attempt in obligations.iter().filter_map(|idx| self.pool.attempts.get(idx)) {
             let Finding::Proved { used: labels, .. } = &attempt.finding else { continue };
             for label in labels.iter().map(|label| label.trim_end_matches('\'')) {
@@ -316,13 +350,15 @@ impl Search<'_, '_> {
                 let name = if first.starts_with(FOUND) { rest } else { label };
                 let leaves =
                     self.pool.groups.iter().flat_map(|it| &it.conjuncts).filter(|it| it.name == name);
+                is_inferred |= leaves.clone().any(|leaf| owners(leaf).next().is_none());
                 used.extend(leaves.flat_map(owners));
                 used.extend(self.pool.goals.ids().filter(|other| self.pool.name(*other) == first));
             }
         }
-        used.into_iter()
-            .filter(|other| *other != goal)
-            .map(|other| self.pool.name(other).to_owned())
-            .collect()
+        used.remove(&goal);
+        Support {
+            names: used.into_iter().map(|other| self.pool.name(other).to_owned()).collect(),
+            is_inferred,
+        }
     }
 }

@@ -217,6 +217,21 @@ impl<'m> Evaluator<'m> {
         })
     }
 
+    /// Whether a value is known not to be a member of a set.
+    pub(crate) fn is_outside(
+        &self,
+        value: &Value,
+        set: &Expr,
+        names: &[(LocalId, Value)],
+        moment: Moment<'_>,
+    ) -> bool {
+        self.run(moment, |run| {
+            run.bind_all(names);
+            let members = run.eval(set);
+            members.and_then(|it| run.is_member(&LazyValue::Plain(value.clone()), &it, set.span)) == Ok(false)
+        })
+    }
+
     /// The locations where [`Bounds::Bounded`] has mattered so far, in order and without duplicates.
     pub fn bounded_at(&self) -> Vec<Span> {
         self.bounded_spans.borrow().iter().copied().collect()

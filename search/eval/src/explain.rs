@@ -3,6 +3,8 @@
 //! Invariant: each node has the truth value that the evaluator computed, and its children justify that value:
 //! a false conjunct for a false conjunction, a counterexample for a false `\A`, both sides for an equation.
 
+mod membership;
+
 use std::fmt::Write as _;
 
 use lang::print_typed;
@@ -206,6 +208,10 @@ impl<'e, 'm> Explainer<'e, 'm> {
                 reason.term_values.extend([a, b].into_iter().filter_map(|side| self.term_value(side, scope)));
             }
             (ExprKind::In(a, set) | ExprKind::SubsetEq(a, set), _) => {
+                if let Some(part) = self.part_outside(e, scope).filter(|_| truth == Ok(false)) {
+                    reason.parts.push(part);
+                    return reason;
+                }
                 reason
                     .term_values
                     .extend([a, set].into_iter().filter_map(|side| self.term_value(side, scope)));

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use anyhow::Result;
-use engine::conjuncts::{Answer, Judged, Judgment, Obstacle, Origin};
+use engine::conjuncts::{Answer, Judged, Judgment, N_SHOWN_STEPS, Obstacle, Origin, SOURCE, Support};
 use engine::driver::Run;
 use engine::exit::ExitStatus;
 use engine::wording::{counted, listed};
@@ -14,13 +14,12 @@ use schemars::JsonSchema;
 use serde::Serialize;
 
 use crate::counterexample::brief::{step_lines, trace_lines};
+use crate::counterexample::cut;
 use crate::json::SCHEMA_VERSION;
 use crate::model::family_text;
 use crate::text::{Style, render_diagnostics};
 use crate::{Request, short};
 
-/// The number of counterexamples to induction that are shown without `-v`.
-const MAX_STEPS: usize = 3;
 /// The most characters of a conjunct that its line repeats.
 const MAX_TEXT: usize = 100;
 
@@ -65,15 +64,17 @@ impl<'a> Explained<'a> {
     /// Puts an answer into words.
     pub fn of(run: &Run, judged: &'a Judged) -> Self {
         let place = |span: Span| {
-            let sources = &run.front.sources;
-            format!("{}:{}", sources.files[span.file].name, sources.line_col(span).0)
+            let (file, (line, _)) =
+                (&run.front.sources.files[span.file].name, run.front.sources.line_col(span));
+            if file == SOURCE { String::new() } else { format!(" ({file}:{line})") }
         };
         let located = run.front.typed.as_ref().zip(judged.fact);
 
         let (reason, evidence) = match &judged.answer {
             Answer::Violated(found) => {
-                let reason =
-                    format!("{} ({}: {})", found.message, place(found.primary.span), found.primary.message);
+                let message = found.message.strip_prefix(&format!("invariant `{}` is ", judged.name));
+                let message = message.unwrap_or(&found.message);
+                let reason = format!("{message}{}: {}", place(found.primary.span), found.primary.message);
                 (Some(reason), found.notes.iter().flat_map(|note| note.lines()).map(str::to_owned).collect())
             }
             Answer::False(run) => {
@@ -88,12 +89,15 @@ impl<'a> Explained<'a> {
             Answer::NotProved(Obstacle::Needs(names)) => {
                 (Some(format!("it needs {}", listed(names))), Vec::new())
             }
-            Answer::NotProved(Obstacle::Open { step, span, cause }) => {
-                (Some(format!("open: {step} ({})", place(*span))), vec![cause.clone()])
+            Answer::NotProved(Obstacle::Open { step, span, cause, .. }) => {
+                (Some(format!("open: {step}{}", place(*span))), vec![cause.clone()])
             }
             Answer::NotProved(Obstacle::Other(why)) => (Some(why.clone()), Vec::new()),
-            Answer::Proved(names) => {
-                ((!names.is_empty()).then(|| format!("from {}", listed(names))), Vec::new())
+            Answer::Proved(Support { names, is_inferred }) => {
+                let stated = (!names.is_empty()).then(|| listed(names));
+                let all: Vec<String> =
+                    stated.into_iter().chain(is_inferred.then(|| "inferred conjuncts".to_owned())).collect();
+                ((!all.is_empty()).then(|| format!("from {}", all.join(" and "))), Vec::new())
             }
         };
         let text = if let Origin::New(text) = &judged.origin { Some(text.as_str()) } else { None };
@@ -130,13 +134,13 @@ pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>,
 
             let is_step = matches!(it.answer, Answer::NotInductive(_));
             n_steps += usize::from(is_step);
-            if !is_step || n_steps <= MAX_STEPS || style.detail > 1 {
+            if !is_step || n_steps <= N_SHOWN_STEPS || style.detail > 1 {
                 out.extend(explained.evidence.iter().map(|line| format!("    {line}\n")));
             }
         }
 
         out.push('\n');
-        if n_steps > MAX_STEPS && style.detail == 1 {
+        if n_steps > N_SHOWN_STEPS && style.detail == 1 {
             out.push_str("note: `-v` shows the other counterexamples\n");
         }
         out.extend(
@@ -175,11 +179,7 @@ fn errors_of_proof(run: &Run) -> Vec<Diagnostic> {
 
 /// A conjunct on one line, without its end if it is long.
 fn abridged(text: &str) -> String {
-    let mut line = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    if let Some((cut, _)) = line.char_indices().nth(MAX_TEXT) {
-        line.replace_range(cut.., "...");
-    }
-    line
+    cut(&text.split_whitespace().collect::<Vec<_>>().join(" "), MAX_TEXT)
 }
 
 /// What to do about the most urgent answer.
@@ -197,7 +197,9 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
         return Some(format!("add a conjunct that excludes the state before the step of `{name}`"));
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {
-        return Some(format!("remove the obstacle of `{name}`; a larger `--rlimit` may also help"));
+        return Some(format!(
+            "remove the obstacle of `{name}`; or `--write` the conjuncts for `paxprove prove`, which tries harder"
+        ));
     }
 
     let has_new = judged.iter().any(|it| matches!(it.origin, Origin::New(_)));

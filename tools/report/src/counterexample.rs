@@ -31,6 +31,8 @@ use super::states::{diff_values, format_action, format_constants, state_changes}
 const UNNAMED_STEP: &str = "step";
 /// Formulas with more characters than this are truncated.
 const MAX_TEXT: usize = 120;
+/// The same for the value of a term.
+const MAX_VALUE: usize = 1000;
 
 /// A counterexample as text, in sections that each output format lays out itself.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -368,8 +370,9 @@ fn write_reason(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut 
         // A true subformula is shown only as context for a false one, so its values are omitted.
         let readings = reason.term_values.iter().filter(|_| reason.truth != Ok(true));
         for reading in readings.filter(|reading| reading.value.as_deref() != Some(&reading.text)) {
-            let value = reading.value.as_deref().unwrap_or("unknown");
-            let before = reading.before.as_ref().map(|before| format!(" (before: {before})"));
+            let value = cut(reading.value.as_deref().unwrap_or("unknown"), MAX_VALUE);
+            let before =
+                reading.before.as_ref().map(|before| format!(" (before: {})", cut(before, MAX_VALUE)));
             let before = before.unwrap_or_default();
             lines.push(format!("{}{} = {value}{before}", "  ".repeat(indent + 1), truncate(&reading.text)));
         }
@@ -381,10 +384,15 @@ fn write_reason(reason: &Reason, name: Option<&str>, indent: usize, lines: &mut 
 }
 
 fn truncate(text: &str) -> String {
-    if text.chars().count() <= MAX_TEXT {
+    cut(text, MAX_TEXT)
+}
+
+/// A text with at most this many characters.
+pub(crate) fn cut(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
         return text.to_owned();
     }
-    format!("{}...", text.chars().take(MAX_TEXT - 3).collect::<String>())
+    format!("{}...", text.chars().take(max_chars - 3).collect::<String>())
 }
 
 /// The hypotheses about the state before the step: formulas as written, and assumptions by name.

@@ -122,11 +122,12 @@ pub fn proof_diagnostics(run: &Run, request: &Request) -> Vec<Diagnostic> {
 /// The findings of the model check and the proofs, with counterexamples kept separate from the diagnostics.
 pub fn detailed_findings(run: &Run, request: &Request) -> Vec<Finding> {
     let of_model = run.model.iter().flat_map(|outcome| {
-        let priority = if outcome.is_violated() { Priority::Refutation } else { Priority::Other };
-        outcome
-            .diagnostics
-            .iter()
-            .map(move |it| Finding { priority, ..Finding::new(&it.message, None, it.clone()) })
+        outcome.diagnostics.iter().map(|it| {
+            // A forgotten variable is the likely cause of whatever else has failed.
+            let is_first = outcome.is_violated() || it.code.0 == "not-assigned";
+            let priority = if is_first { Priority::Refutation } else { Priority::Other };
+            Finding { priority, ..Finding::new(&it.message, None, it.clone()) }
+        })
     });
     of_model.chain(proof_findings(run, request)).collect()
 }

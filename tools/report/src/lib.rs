@@ -10,6 +10,7 @@ pub mod digest;
 pub mod explanation;
 pub mod findings;
 mod first_failure;
+pub mod folder;
 pub mod github;
 pub mod github_summary;
 pub mod graph;

@@ -23,6 +23,7 @@ use engine::session::Session;
 use engine::stop::{Reason, Stop};
 use engine::verdict::TheoremStatus;
 
+use crate::args::Prove;
 use crate::commands::confirm::{confirmation, pool};
 
 /// The safeguard for work that the budget does not count: a fixed processor time, and more for each million
@@ -38,14 +39,29 @@ const OUT_OF_BUDGET: &str = "the kernel's default budget is used up; `--kernel` 
 
 /// How the kernel is run.
 pub(super) struct KernelRun<'a> {
-    pub(super) session: &'a Session,
-    pub(super) options: &'a Options,
-    pub(super) stop: &'a Stop,
+    session: &'a Session,
+    options: &'a Options,
+    stop: &'a Stop,
     /// Whether all theorems must be confirmed.
-    pub(super) is_required: bool,
+    is_required: bool,
 }
 
-impl KernelRun<'_> {
+impl<'a> KernelRun<'a> {
+    /// The run that a command asks for, if any. The kernel checks only whole theorems.
+    pub(super) fn wanted(
+        args: &Prove,
+        session: &'a Session,
+        options: &'a Options,
+        stop: &'a Stop,
+    ) -> Option<Self> {
+        let is_whole = args.solving.only.is_empty() && args.shard.is_none();
+        let may_solve = !session.cache().is_some_and(engine::cache::Cache::is_enforced);
+        let is_required = args.kernel.is_required();
+
+        let is_wanted = is_required || (is_whole && may_solve && !args.kernel.no_kernel);
+        is_wanted.then_some(Self { session, options, stop, is_required })
+    }
+
     /// Confirms the proved theorems of a run, records the result in the run, and returns the certificate. Unless
     /// confirmation is required, a failure only leaves theorems unconfirmed.
     pub(super) fn confirm(&self, run: &mut Run) -> Result<Option<Certificate>> {

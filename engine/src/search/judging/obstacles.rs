@@ -1,12 +1,13 @@
 //! Guesses why the solver leaves open an obligation that has no counterexample.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few constructs are hard for a solver")]
 
-use lang::typed::{Arithmetic, Expr, ExprKind as K, Quantifier};
+use lang::typed::{Arithmetic, Expr, ExprKind as K, Form, Quantifier};
 use vcgen::expr;
 use vcgen::obligation::{ObligationIdx, Remedy, UndefinedTerm};
 use vcgen::print;
 use vcgen::program::Program;
 
+use crate::attempt::Finding;
 use crate::conjuncts::Obstacle;
 use crate::search::Search;
 
@@ -14,22 +15,47 @@ use crate::search::Search;
 const MAX_TERM: usize = 80;
 
 impl Search<'_, '_> {
-    /// An open obligation, with the hardest construct of its goal, or else of its first hypotheses.
+    /// An open obligation, with the hardest construct of its goal. If it has none and the solver has run out of its
+    /// budget, that of the first hypotheses about the state is taken.
     pub(super) fn obstacle(&self, idx: ObligationIdx) -> Obstacle {
         let program = &self.pool.decomposition.program;
         let obligation = &self.pool.decomposition.tree.obligations[idx];
-        let premises = obligation.hypotheses.iter().filter(|it| it.tier == 0).map(|it| &it.formula);
+        let finding = self.pool.attempts.get(&idx).map(|it| &it.finding);
+        let has_model = matches!(finding, Some(Finding::PossibleCounterexample { .. }));
 
-        let cause = match &obligation.undefined {
-            Some(undefined) => undefined_cause(program, undefined),
-            None => hardest_construct(program, [&obligation.goal], true)
-                .or_else(|| hardest_construct(program, premises, false))
-                .unwrap_or_else(|| {
-                    "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
-                }),
+        let premises =
+            obligation.hypotheses.iter().filter(|it| it.tier == 0 && !has_model).map(|it| &it.formula);
+        let hardest = hardest_construct(program, [&obligation.goal], true)
+            .or_else(|| hardest_construct(program, premises.filter(|it| it.has(Form::State)), false));
+        let cause = match (&obligation.undefined, hardest) {
+            (Some(undefined), _) => undefined_cause(program, undefined),
+            (None, Some((term, advice))) => format!("probably `{}`: {advice}", self.as_written(&term)),
+            (None, None) if has_model => {
+                "the solver has a counterexample that the evaluator does not confirm; a conjunct is probably \
+                 missing, such as the type of a variable"
+                    .to_owned()
+            }
+            (None, None) => {
+                "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
+            }
         };
+
         let [step, ..] = obligation.kind.descriptions();
-        Obstacle::Open { step, span: obligation.span, cause }
+        let holds_if_small = !has_model && self.pool.searches.holds_in_small_instances(obligation);
+        Obstacle::Open { step, span: obligation.span, cause, holds_if_small }
+    }
+
+    /// The start of the source text of a term, on one line.
+    fn as_written(&self, term: &Expr) -> String {
+        let mut text = self.front.sources.text(term.span).split_whitespace().collect::<Vec<_>>().join(" ");
+        if !text.contains([' ', '(']) {
+            // Rewriting has made the term from a name.
+            text = print::formula(&self.pool.decomposition.program, term);
+        }
+        if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
+            text.replace_range(cut.., "...");
+        }
+        text
     }
 }
 
@@ -55,7 +81,7 @@ fn hardest_construct<'e>(
     program: &Program,
     formulas: impl IntoIterator<Item = &'e Expr>,
     is_goal: bool,
-) -> Option<String> {
+) -> Option<(Expr, &'static str)> {
     let mut hardest: Option<(usize, &str, Expr)> = None;
     for formula in formulas {
         expr::any(formula, &mut |part| {
@@ -68,12 +94,7 @@ fn hardest_construct<'e>(
         });
     }
 
-    let (_, advice, term) = hardest?;
-    let mut text = print::formula(program, &term);
-    if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
-        text.replace_range(cut.., "...");
-    }
-    Some(format!("probably `{text}`: {advice}"))
+    hardest.map(|(_, advice, term)| (term, advice))
 }
 
 /// The rank of a hard construct, the hardest first, and what helps with it.

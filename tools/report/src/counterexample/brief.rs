@@ -4,11 +4,13 @@
 use std::collections::BTreeSet;
 
 use engine::evidence::ViolatingTrace;
+use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
+use eval::search::conjuncts;
 use eval::show::Names;
 use eval::specification::{invariance_claim, specification};
 use eval::successors::{Label, SpecPlan, Stepper};
-use lang::typed::{Expr, ExprKind as K, Module, Time, VariableId};
+use lang::typed::{ExprKind as K, Module, Time, VariableId};
 use vcgen::expr::visit_reachable;
 
 use super::{CounterexampleText, UNNAMED_STEP, VariableValue, explain_falsity, refinement_image, violation};
@@ -21,8 +23,10 @@ impl CounterexampleText {
     /// The constants, the relevant part of the state, the step and its effect.
     pub(crate) fn to_brief_lines(&self, max_evaluation: usize) -> Vec<String> {
         let mut lines = Vec::new();
-        if !self.instance.is_empty() {
-            lines.push(format!("with {}", self.instance.join(", ")));
+        let constants: Vec<&str> =
+            self.instance.iter().map(String::as_str).filter(|it| !it.starts_with("CHOOSE ")).collect();
+        if !constants.is_empty() {
+            lines.push(format!("with {}", constants.join(", ")));
         }
 
         if let Some(violation) = &self.violation {
@@ -73,7 +77,7 @@ pub(crate) fn step_lines(
         Some(plan.label(&Stepper::new(&plan, &step.instance).step_to(before, after)?))
     });
 
-    let tested = tested_variables(module, fact);
+    let tested = tested_variables(module, fact, step);
     let relevant =
         label.as_ref().and_then(|it| read_by_action(module, it, &tested)).map(|read| &read | &tested);
     let mut text = CounterexampleText {
@@ -101,22 +105,24 @@ fn evaluation(module: &Module, names: &Names<'_>, fact: usize, end: &Counterexam
     refinement_image(module, names, fact, end).map(|(_, why)| why).or_else(of_invariant).unwrap_or_default()
 }
 
-/// The variables of a theorem's invariants; all variables for another kind of theorem.
-fn tested_variables(module: &Module, fact: usize) -> BTreeSet<VariableId> {
-    let Some(claim) = invariance_claim(module, &module.facts[fact]) else {
+/// The variables of the first conjunct of an invariant that a step falsifies; otherwise, all variables.
+fn tested_variables(module: &Module, fact: usize, step: &Counterexample) -> BTreeSet<VariableId> {
+    let evaluator = Evaluator::new(module, &step.instance, Bounds::Strict);
+    let after = Moment { now: step.after.as_ref(), next: None };
+    let invariants =
+        invariance_claim(module, &module.facts[fact]).map(|it| it.invariants).unwrap_or_default();
+    let mut parts = invariants.iter().flat_map(|it| conjuncts(module, "", it));
+    let Some(part) = parts.find(|it| evaluator.formula(&it.formula, after) == Ok(false)) else {
         return module.variables.ids().collect();
     };
-    let mut found = BTreeSet::new();
-    claim.invariants.iter().for_each(|it| add_variables(module, it, &mut found));
-    found
-}
 
-fn add_variables(module: &Module, formula: &Expr, into: &mut BTreeSet<VariableId>) {
-    visit_reachable(module, [formula], |e| {
+    let mut found = BTreeSet::new();
+    visit_reachable(module, [&part.formula], |e| {
         if let K::Variable(id, Time::Now) = e.kind {
-            into.insert(id);
+            found.insert(id);
         }
     });
+    found
 }
 
 /// The variables that an action reads in its guards, or to compute the next values of `tested` ones.

@@ -2,7 +2,8 @@
 //!
 //! A nonempty set has a greatest element unless it is unbounded, and an unbounded set exceeds every number.
 //! The predicate `bound!` only serves as a trigger, which selects the numbers to try: those that a quantified
-//! hypothesis puts on the right of `=<`. A model interprets it as `TRUE`, and `unbounded!n` by its meaning.
+//! hypothesis or the goal puts on the right of `=<`. A model interprets it as `TRUE`, and `unbounded!n` by its
+//! meaning.
 
 use lang::ids::Id;
 use lang::sort::Sort;
@@ -68,12 +69,14 @@ impl Lowering<'_> {
         if !self.symbols.has(BOUND) {
             return;
         }
-        let mut hypotheses: Vec<_> = obligation.hypotheses.iter().collect();
-        hypotheses.sort_by_key(|hypothesis| hypothesis.tier);
+        let mut formulas: Vec<_> = obligation.hypotheses.iter().map(|it| (&it.formula, it.tier)).collect();
+        formulas.sort_by_key(|(_, tier)| *tier);
+        formulas.push((&obligation.goal, 0));
+
         let mut bounds = Vec::new();
-        for hypothesis in hypotheses {
+        for (formula, tier) in formulas {
             let n_stated = bounds.len();
-            collect_bounds(&hypothesis.formula, &mut Vec::new(), &mut bounds);
+            collect_bounds(formula, &mut Vec::new(), &mut bounds);
             for bound in &bounds[n_stated..] {
                 let (vars, value) = match &bound.sort {
                     Sort::Function(from, to) => {
@@ -86,7 +89,7 @@ impl Lowering<'_> {
                 let is_tried = self.predicate(BOUND, &[Sort::Int], value.clone());
                 self.add_constructor_axiom(BOUND, vars, value, is_tried);
             }
-            self.flush(hypothesis.tier, into);
+            self.flush(tier, into);
         }
     }
 }

@@ -4,6 +4,7 @@
 use lang::sort::{RecordId, Sort};
 use lang::typed::{Expr, ExprKind};
 
+use super::super::clauses::SKOLEM;
 use super::super::is_element;
 use super::sequences::is_of_numbers;
 use super::{Lowering, Polarity, equal, implies};
@@ -97,6 +98,7 @@ impl Lowering<'_> {
             return plain;
         }
         let contents = match sort {
+            Sort::Set(inner) if polarity == Polarity::Both => return self.sets_equal(inner, left, right),
             Sort::Set(inner) => {
                 let vars = self.fresh_vars(inner);
                 let element: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();
@@ -123,32 +125,47 @@ impl Lowering<'_> {
         Term::Or(vec![plain, contents])
     }
 
-    /// The formula that two records have the same domain and equal fields, at each sort that a field name may
-    /// have.
-    pub(super) fn same_contents(&mut self, id: RecordId, left: &Term, right: &Term) -> Term {
+    /// The formula that two records have the same shape and equal fields.
+    fn same_contents(&mut self, id: RecordId, left: &Term, right: &Term) -> Term {
         let record = &self.program.module.sorts.records[id];
+        let (left, right) = (std::slice::from_ref(left), std::slice::from_ref(right));
+
         let mut cases = Vec::new();
-        for shape in 0..record.shapes.len() {
-            let names: Vec<&str> =
-                record.shapes[shape].iter().map(|field| record.fields[*field].name.as_str()).collect();
-            let mut parts = vec![
-                self.has_domain(id, shape, std::slice::from_ref(left)),
-                self.has_domain(id, shape, std::slice::from_ref(right)),
-            ];
-            for (field, of) in record.fields.iter().enumerate() {
-                if names.contains(&of.name.as_str()) {
-                    let value_left = self.field(id, field, std::slice::from_ref(left));
-                    let value_right = self.field(id, field, std::slice::from_ref(right));
-                    parts.push(self.components_equal(
-                        &of.sort,
-                        &value_left,
-                        &value_right,
-                        Polarity::Asserted,
-                    ));
-                }
+        for (shape, fields) in record.shapes.iter().enumerate() {
+            let mut parts = vec![self.has_domain(id, shape, left), self.has_domain(id, shape, right)];
+            for field in fields {
+                let (of_left, of_right) = (self.field(id, *field, left), self.field(id, *field, right));
+                let sort = &record.fields[*field].sort;
+                parts.push(self.components_equal(sort, &of_left, &of_right, Polarity::Asserted));
             }
             cases.push(Term::And(parts));
         }
         Term::Or(cases)
+    }
+
+    /// Equality of two sets that is both assumed and proved, as in a condition. A quantifier would have to be
+    /// instantiated there, so an axiom says that different sets differ at an element, which this equality names.
+    ///
+    /// Sound: the symbol is interpreted as an element at which they differ, if there is one.
+    fn sets_equal(&mut self, inner: &Sort, left: &Term, right: &Term) -> Term {
+        let sort = Sort::Set(inner.clone().into());
+        let name = format!("{SKOLEM}difference:{}", self.sort_name(inner));
+        let sorts = [sort.clone(), sort.clone()];
+        let agree = |this: &mut Self, left: &Term, right: &Term| {
+            let element = this.apply_symbols(&name, &sorts, &[left.clone(), right.clone()], inner);
+            let in_left = this.member(inner, &element, left.clone());
+            (equal(in_left, this.member(inner, &element, right.clone())), element)
+        };
+
+        let is_new = !self.symbols.has(&name) && !self.symbols.has(&format!("{name}/0"));
+        let (same_there, element) = agree(self, left, right);
+        if is_new && !element.is_empty() {
+            let vars = [self.fresh_vars(&sort), self.fresh_vars(&sort)].concat();
+            let (first, second) = (Term::Var(vars[0].0), Term::Var(vars[1].0));
+            let (same, mut trigger) = agree(self, &first, &second);
+            trigger.truncate(1);
+            self.add_constructor_axiom("difference", vars, trigger, implies(same, equal(first, second)));
+        }
+        Term::Or(vec![equal(left.clone(), right.clone()), same_there])
     }
 }

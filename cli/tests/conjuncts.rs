@@ -1,0 +1,83 @@
+//! Tests of `paxprove try`.
+
+use std::fs;
+use std::path::PathBuf;
+
+use serde_json::Value;
+
+use crate::program::{project, run_in};
+use crate::schema::Schema;
+
+const TICKETS: &str = include_str!("../../examples/Tickets.tla");
+const CONJUNCTS: &str = include_str!("../../examples/Tickets.conjuncts");
+
+fn tickets(name: &str, module: &str) -> PathBuf {
+    let config = include_str!("../../examples/Tickets.cfg");
+    project(name, &[("Tickets.tla", module), ("Tickets.cfg", config), ("all", CONJUNCTS)])
+}
+
+/// The exit code, and the answer for each property and conjunct.
+fn answers(name: &str, module: &str, conjuncts: &[&str]) -> (i32, Vec<String>) {
+    let args = [&["try", "Tickets", "--format", "json"], conjuncts].concat();
+    let (code, text) = run_in(&tickets(name, module), &args);
+    let report: Value = serde_json::from_str(&text).expect("JSON");
+    Schema::strict("try").assert_valid(name, &report);
+
+    let all = report["answers"].as_array().expect("a list");
+    (code, all.iter().map(|it| it["answer"].as_str().expect("an answer").to_owned()).collect())
+}
+
+#[test]
+fn each_conjunct_gets_its_own_answer() {
+    let turn = r#"\A c \in Client : pc[c] = "critical" => ticket[c] = serving"#;
+    let (code, found) = answers("own", TICKETS, &["serving < next", turn, "next >= 0"]);
+    assert_eq!(found, ["not inductive", "false", "inductive on small instances, not proved", "proved"]);
+    assert_eq!(code, 1);
+}
+
+#[test]
+fn a_conjunct_that_holds_only_in_the_configured_model_is_not_proved() {
+    let few = r#"Cardinality({c \in Client : pc[c] # "idle"}) <= 3"#;
+    let (code, found) = answers("configured", TICKETS, &["--from", "all", "next <= 5", few]);
+    assert_ne!(code, 0);
+    assert!(found[1..3].iter().all(|it| it != "proved"), "{found:?}");
+}
+
+#[test]
+fn a_false_conjunct_proves_nothing() {
+    let broken = TICKETS.replace("/\\ ticket[c] = serving ", "");
+    let (code, found) = answers("false", &broken, &["--from", "all", "FALSE"]);
+    assert_eq!((code, found[0].as_str(), found[1].as_str()), (1, "false", "false"));
+}
+
+#[test]
+fn an_error_in_a_conjunct_is_reported_there() {
+    let (code, text) = run_in(&tickets("error", TICKETS), &["try", "Tickets", "nxt > 0"]);
+    assert_eq!(code, 2);
+    assert!(text.contains("error[unknown-name]") && text.contains("nxt > 0"), "{text}");
+}
+
+#[test]
+fn a_false_type_is_explained_by_its_entry() {
+    let typed = r#"pc \in [Client -> {"idle", "waiting", "critical"}] /\ ticket \in [Client -> 0..9]"#;
+    let (_, text) = run_in(&tickets("entry", TICKETS), &["try", "Tickets", typed]);
+    assert!(text.contains("] \\in 0 .. 9` is false"), "{text}");
+    assert!(text.len() < 4000, "{text}");
+}
+
+#[test]
+fn saved_conjuncts_are_judged_again_and_prove_the_model() {
+    let folder = tickets("write", TICKETS);
+    let finite = "IsFiniteSet({next})";
+    assert_eq!(run_in(&folder, &["try", "Tickets", "--from", "all", finite, "next < 2"]).0, 1);
+    assert_eq!(fs::read_to_string(folder.join("Tickets.tla")).unwrap(), TICKETS);
+
+    assert_eq!(run_in(&folder, &["try", "Tickets", "--from", "all", finite, "next < 2", "--write"]).0, 1);
+    let written = fs::read_to_string(folder.join("Tickets.tla")).unwrap();
+    assert!(written.contains("INSTANCE FiniteSets") && !written.contains("next < 2"), "{written}");
+    assert_eq!(fs::read_to_string(folder.join("Tickets.tla.orig")).unwrap(), TICKETS);
+
+    let (code, text) = run_in(&folder, &["try", "Tickets", "-q"]);
+    assert_eq!((code, text.as_str()), (0, "PROVED: 1 property and 4 conjuncts for all sizes of `Client`\n"));
+    assert_eq!(run_in(&folder, &["Tickets"]).0, 0);
+}

@@ -1,0 +1,167 @@
+//! Finds the models under a folder, and compares the result of each with what its configuration expects.
+//!
+//! Invariant: a configuration whose module cannot be determined is an error, never skipped.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, bail};
+use lang::ast::UnitKind;
+use lang::config::{self, Config};
+use lang::diag::{Code, Diagnostic};
+use lang::read;
+use lang::source::SourceMap;
+use walkdir::{DirEntry, WalkDir};
+
+use crate::configuration::{has_extension, is_module, module_path};
+use crate::driver::{Run, exit};
+use crate::exit::ExitStatus;
+use crate::load::{self, LoadedModule, has_theorem};
+use crate::verdict::TheoremStatus;
+use crate::wording::listed;
+
+/// The start of a comment in a configuration that is meant for us.
+const DIRECTIVE: &str = "paxprove:";
+
+/// A configuration, or a module that can be checked without a separate one.
+#[derive(Debug)]
+pub struct Entry {
+    /// Its file.
+    pub path: PathBuf,
+    /// How to check it.
+    pub model: Result<Model>,
+}
+
+/// A module with its configuration.
+#[derive(Debug, Default)]
+pub struct Model {
+    /// The file of the module.
+    pub module: PathBuf,
+    /// The file of the configuration, if it is a separate one.
+    pub config: Option<PathBuf>,
+    /// The property that must be violated.
+    pub violates: Option<String>,
+}
+
+/// The models under a folder, by path: each `.cfg`, and each other module with theorems or a configuration inside.
+pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
+    let is_hidden = |entry: &DirEntry| entry.file_name().as_encoded_bytes().starts_with(b".");
+    let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
+    let found =
+        walk.filter_entry(|it| it.depth() == 0 || !is_hidden(it)).map(|it| it.map(DirEntry::into_path));
+    let mut files: Vec<PathBuf> =
+        found.collect::<Result<_, _>>().with_context(|| format!("cannot read `{}`", folder.display()))?;
+    files.retain(|path| path.is_file());
+
+    let modules: Vec<&PathBuf> = files.iter().filter(|path| is_module(path)).collect();
+    let configurations = files.iter().filter(|path| has_extension(path, "cfg"));
+    let mut entries: Vec<Entry> = configurations
+        .filter_map(|path| {
+            Some(Entry { path: path.clone(), model: configured(path, &modules, include).transpose()? })
+        })
+        .collect();
+
+    for module in modules {
+        let is_used = entries.iter().flat_map(|it| &it.model).any(|it| it.module == *module);
+        // The Toolbox copies each module into the folder of each model.
+        let is_copy = module.ancestors().any(|it| has_extension(it, "toolbox"));
+        if !is_used && !is_copy && load::load(module, include).is_ok_and(|loaded| stands_alone(&loaded)) {
+            let model = Model { module: module.clone(), ..Model::default() };
+            entries.push(Entry { path: module.clone(), model: Ok(model) });
+        }
+    }
+    entries.sort_by(|a, b| a.path.cmp(&b.path));
+    Ok(entries)
+}
+
+fn stands_alone(LoadedModule { sources, root, .. }: &LoadedModule) -> bool {
+    let text = &sources.files[root.span.file].text;
+    has_theorem(root) || config::embedded(root.span.file, text, &root.name.text).is_some()
+}
+
+/// The model of a `.cfg` file; `None` if the file is one of another program.
+fn configured(path: &Path, modules: &[&PathBuf], include: &[PathBuf]) -> Result<Option<Model>> {
+    let mut sources = SourceMap::default();
+    let bytes = fs::read(path).with_context(|| format!("cannot read `{}`", path.display()))?;
+    let file = read::read(&mut sources, &path.display().to_string(), &bytes).value;
+    let text = &sources.files[file].text;
+
+    let mut model = Model { module: module_path(path), config: Some(path.to_owned()), violates: None };
+    let comments = text.lines().filter_map(|line| line.split_once("\\*"));
+    for directive in comments.filter_map(|(_, comment)| comment.trim_start().strip_prefix(DIRECTIVE)) {
+        match directive.split_whitespace().collect::<Vec<_>>()[..] {
+            ["module", name] => model.module = module_path(&path.with_file_name(name)),
+            ["violates", name] if model.violates.is_none() => model.violates = Some(name.to_owned()),
+            _ => bail!("`{DIRECTIVE}{directive}` must be `module NAME`, or the only `violates NAME`"),
+        }
+    }
+
+    if model.module == path {
+        let config = config::parse(file, text).value;
+        if config == Config::default() {
+            return Ok(None);
+        }
+        model.module = fitting_module(path, &config, modules, include)?;
+    }
+    Ok(Some(model))
+}
+
+/// The module that defines the names of a configuration, in the nearest folder that has one. Of several, it is the
+/// one whose name starts most like the configuration's.
+fn fitting_module(
+    path: &Path,
+    config: &Config,
+    modules: &[&PathBuf],
+    include: &[PathBuf],
+) -> Result<PathBuf> {
+    let name = |path: &Path| path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    let likeness =
+        |module: &Path| name(module).chars().zip(name(path).chars()).take_while(|(a, b)| a == b).count();
+
+    for folder in path.ancestors().skip(1) {
+        let near = modules.iter().filter(|it| it.parent() == Some(folder));
+        let mut fitting: Vec<&&PathBuf> = near
+            .filter(|it| load::load(it, include).is_ok_and(|loaded| defines_all(&loaded, config)))
+            .collect();
+        let best = fitting.iter().map(|it| likeness(it)).max();
+        fitting.retain(|it| Some(likeness(it)) == best);
+
+        match fitting[..] {
+            [] => {}
+            [only] => return Ok((*only).clone()),
+            _ => {
+                let names: Vec<String> = fitting.iter().map(|it| name(it)).collect();
+                bail!("it fits {}; name one with `\\* {DIRECTIVE} module NAME`", listed(&names));
+            }
+        }
+    }
+    bail!("no module defines its names; name one with `\\* {DIRECTIVE} module PATH`")
+}
+
+fn defines_all(loaded: &LoadedModule, config: &Config) -> bool {
+    let units = || loaded.library.iter().chain([&loaded.root]).flat_map(|module| &module.units);
+    let is_defined =
+        |name: &str| units().any(|unit| matches!(&unit.kind, UnitKind::Operator(it) if it.name.text == name));
+
+    let behavior = [&config.specification, &config.init, &config.next].into_iter().flatten();
+    behavior.chain(&config.invariants).chain(&config.properties).all(|name| is_defined(&name.text))
+}
+
+/// Whether a run has found the violation that its configuration expects. If not, the run gets an error.
+pub fn expect_violation(run: &mut Run, property: &str) -> bool {
+    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+    let mut verdicts = plans.zip(run.proof.iter().flat_map(|proof| &proof.verdicts.theorems));
+    let is_refuted =
+        verdicts.any(|(plan, it)| plan.name == property && matches!(it.status, TheoremStatus::Refuted(_)));
+    let is_violated = run.model.as_ref().is_some_and(|it| it.check.violated.as_deref() == Some(property));
+    if exit(run) == ExitStatus::Refuted && (is_refuted || is_violated) {
+        return true;
+    }
+
+    if let Some((outcome, model)) = run.model.as_mut().zip(run.front.model.as_ref()) {
+        let message = format!("`{property}` must be violated, but no violation of it was found");
+        let error = Diagnostic::error(Code("not-honored"), message, model.span(), "expects a violation");
+        outcome.fail(error.note(outcome.check.summary()));
+    }
+    false
+}

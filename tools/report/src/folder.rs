@@ -1,0 +1,114 @@
+//! The table that ends a run on a folder: a row for each model, and a last line with their numbers.
+
+use std::fmt::Write as _;
+
+use engine::driver::{Run, exit};
+use engine::exit::ExitStatus;
+use engine::verdict::TheoremStatus;
+use engine::wording::counted;
+use indexmap::IndexMap;
+
+use crate::counterexample::cut;
+use crate::model::family_text;
+use crate::text::verdict_line;
+
+/// The most characters of a row's last column.
+const MAX_DETAIL: usize = 100;
+
+/// The result for one model.
+#[derive(Debug)]
+pub struct Row {
+    /// The path of its configuration or module.
+    name: String,
+    result: &'static str,
+    /// The numbers of states and of proved theorems, where they are known.
+    states: String,
+    proved: String,
+    detail: String,
+    /// Its contribution to the exit code.
+    pub status: ExitStatus,
+}
+
+impl Row {
+    /// The row of a run. `is_expected` says that it has found the violation that its configuration expects.
+    pub fn of(name: String, run: &Run, is_expected: bool) -> Self {
+        let status = exit(run);
+        let result = match status {
+            _ if is_expected => "violated as expected",
+            ExitStatus::Proved => "proved",
+            ExitStatus::Refuted => "violated",
+            ExitStatus::Vacuous => "vacuous",
+            ExitStatus::NothingSelected => "nothing to prove",
+            ExitStatus::Undecided | ExitStatus::Regressed => "not proved",
+            ExitStatus::Usage | ExitStatus::Internal => "error",
+        };
+
+        let line = verdict_line(run, status);
+        let detail = match line.split_once("; ").filter(|_| status == ExitStatus::Undecided) {
+            _ if status == ExitStatus::Proved => family_text(run),
+            Some((_, rest)) => rest.to_owned(),
+            None => line.split_once(": ").map_or(&*line, |(_, rest)| rest).to_owned(),
+        };
+        let proved = run.proof.as_ref().map(|proof| {
+            let theorems = &proof.verdicts.theorems;
+            let n_proved = theorems.iter().filter(|it| it.status == TheoremStatus::Proved).count();
+            format!("{n_proved} of {}", theorems.len())
+        });
+
+        // A model with nothing to prove has passed if all of its states are checked.
+        let is_checked =
+            run.model.as_ref().is_some_and(|it| it.check.end == engine::model::CheckEnd::Complete);
+        let has_passed = is_expected || (status == ExitStatus::NothingSelected && is_checked);
+        Self {
+            name,
+            result,
+            states: run.model.as_ref().map(|it| it.check.n_states.to_string()).unwrap_or_default(),
+            proved: proved.unwrap_or_default(),
+            detail,
+            status: if has_passed { ExitStatus::Proved } else { status },
+        }
+    }
+
+    /// The row of a model that could not be run.
+    pub fn of_error(name: String, detail: String) -> Self {
+        let (states, proved) = (String::new(), String::new());
+        Self { name, result: "error", states, proved, detail, status: ExitStatus::Usage }
+    }
+}
+
+/// The exit status of all rows.
+pub fn exit_status(rows: &[Row]) -> ExitStatus {
+    rows.iter().map(|row| row.status).reduce(ExitStatus::and).unwrap_or(ExitStatus::NothingSelected)
+}
+
+/// Renders the table without the last line.
+pub fn render_table(rows: &[Row]) -> String {
+    let cells = rows.iter().map(|it| [&*it.name, it.result, &it.states, &it.proved, &it.detail]);
+    let lines: Vec<[&str; 5]> =
+        [["model", "result", "states", "proved", ""]].into_iter().chain(cells).collect();
+    let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
+    let [first, second, third, fourth] = [0, 1, 2, 3].map(width);
+
+    let mut out = String::new();
+    for [name, result, states, proved, detail] in lines {
+        let detail = cut(detail, MAX_DETAIL);
+        let line = format!("{name:first$}  {result:second$}  {states:>third$}  {proved:>fourth$}  {detail}");
+        let _ = writeln!(out, "{}", line.trim_end());
+    }
+    out
+}
+
+/// The last line.
+pub fn summary(rows: &[Row]) -> String {
+    if rows.is_empty() {
+        return "NOTHING CHECKED: no configuration and no module with a theorem was found\n".to_owned();
+    }
+
+    let mut counts: IndexMap<&str, usize> = IndexMap::new();
+    for row in rows {
+        *counts.entry(row.result).or_default() += 1;
+    }
+    let counts: Vec<String> = counts.iter().map(|(result, n)| format!("{result}: {n}")).collect();
+    let verdict = if exit_status(rows) == ExitStatus::Proved { "PASSED" } else { "FAILED" };
+    format!("{verdict}: {}; {}\n", counted(rows.len(), "model"), counts.join(", "))
+}
