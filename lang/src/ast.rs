@@ -4,6 +4,7 @@
 //! Invariant: operator precedence has been applied (no flat sequences of mixed operators remain), and
 //! bulleted `/\` and `\/` lists are [`ExprKind::Junction`]. Nothing else has been checked.
 
+mod spans;
 mod walk;
 
 use crate::source::Span;

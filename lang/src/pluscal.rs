@@ -1,134 +1,147 @@
-//! Checks that a module's PlusCal algorithm has a translation, and that the translation is up to date.
+//! The PlusCal translator: writes a translation into a file, checks a written one, or translates in memory.
 //!
-//! The translator, `pcal.trans`, writes two CRC-32 checksums into the `BEGIN TRANSLATION` line, and TLC
-//! verifies them. `chksum(tla)` covers the text of the translation. `chksum(pcal)` covers the translator's
-//! syntax tree, which the submodules rebuild. Without a usable `chksum(pcal)`, the weaker textual check in
-//! `search.rs` applies.
-//!
-//! Invariant: nothing here affects any proof, and an algorithm that cannot be parsed is never reported
-//! as changed.
+//! It follows `pcal.trans`, the translator of the TLA+ tools, and like it reads the first algorithm of a file.
+//! `translation.rs` has the order of the passes. Invariant: no input causes a panic, deep recursion or
+//! unbounded growth, and every diagnostic points into the text that the user wrote.
 
-use std::ops::Range;
+use crate::ast::{Module, Unit, UnitKind};
+use crate::diag::{Checked, Diagnostic, Severity};
+use crate::source::{FileId, Span, with_line_feeds};
 
-use crate::diag::{Code, Diagnostic};
-use crate::source::{FileId, Span};
-
+mod actions;
+mod checksum;
+mod compare;
+mod errors;
 mod expr;
+mod generate;
+mod jumps;
 mod labels;
 mod lexer;
-mod lower;
 mod macros;
 mod options;
+mod origins;
 mod parser;
 mod rename;
-mod render;
-mod search;
+mod source;
+mod splice;
+mod stale;
 #[cfg(test)]
 mod tests;
+mod translation;
 mod tree;
+mod validate;
+mod writer;
 
-use options::Options;
-use tree::Algorithm;
+pub use options::{Fairness, Options};
+pub use origins::Origins;
 
-/// The code of the error for an algorithm without a translation.
-pub const UNTRANSLATED: Code = Code("untranslated-algorithm");
+use source::Source;
+use translation::Translation;
 
-/// Reports a missing or stale translation; `declared` is whether the module itself declares a variable.
-pub fn check(file: FileId, text: &str, declared: impl Fn(&str) -> bool) -> Vec<Diagnostic> {
-    let Some((start, is_fair)) = find_algorithm(text) else { return Vec::new() };
-    let tokens = lexer::tokenize(text, start);
-    let Some(&lexer::Token { text: name, start, .. }) = tokens.first() else { return Vec::new() };
-    let name_range = start..start + name.len();
-    let span = |range: Range<usize>| {
-        let offset = |byte: usize| u32::try_from(byte).unwrap_or(u32::MAX);
-        Span { file, start: offset(range.start), end: offset(range.end) }
-    };
-    let algorithm = parser::parse(&tokens);
-    let Some((header, translation)) = find_translation(text) else {
-        let end = algorithm.map_or(text.len(), |algorithm| algorithm.end);
-        let declaration = tokens.windows(2).find(|pair| matches!(pair[0].text, "variable" | "variables"));
-        if declaration.is_none_or(|pair| pair[1].start > end || declared(pair[1].text)) {
-            return Vec::new();
-        }
-        let message = format!("the PlusCal algorithm `{name}` has no translation");
-        let error =
-            Diagnostic::error(UNTRANSLATED, message, span(name_range), "TLA+ treats this as a comment")
-                .help("translate it first, with `pcal.trans` or in the editor");
-        return vec![error];
-    };
-    let mut diagnostics = Vec::new();
-    let mut warn = |message: String, range: Range<usize>, label: &str| {
-        let warning = Diagnostic::error(Code("stale-translation"), message, span(range), label)
-            .help("translate the algorithm again: proofs are about the translation")
-            .warning();
-        diagnostics.push(warning);
-    };
-    let differs =
-        |recorded: &Range<usize>, checksum| u32::from_str_radix(&text[recorded.clone()], 16) != Ok(checksum);
-    if let Some(recorded) = find_checksum(text, &header, &["tla", "tla+"])
-        && differs(&recorded, crc32fast::hash(translation.lines().collect::<String>().as_bytes()))
-    {
-        let message = format!("the translation of `{name}` was edited after it was generated");
-        warn(message, recorded, "this checksum does not match the translation");
+/// Whether the text of a file contains an algorithm.
+pub fn has_algorithm(file: FileId, text: &str) -> bool {
+    Source::find(file, &with_line_feeds(text.to_owned())).is_some()
+}
+
+/// The new text of a file, with its translation added or replaced; `None` if there is an error.
+///
+/// `text` may have any line ends. The spans of the diagnostics refer to the `file` that results from adding it
+/// to a source map.
+pub fn translate(file: FileId, text: &str, options: &Options) -> Checked<Option<String>> {
+    with_translation(file, text, options, |source, translation| splice::splice(text, source, &translation))
+}
+
+/// Whether the written translation has the declarations that [`translate`] would write, compared as syntax
+/// trees. If not, an error says why. The checksums are not compared.
+pub fn is_current(file: FileId, text: &str, options: &Options) -> Checked<bool> {
+    let Checked { value, diagnostics } = with_translation(file, text, options, |source, translation| {
+        stale::first_difference(source, translation).map_or(Ok(()), |error| Err(error.into()))
+    });
+    Checked { value: value.is_some(), diagnostics }
+}
+
+/// Parses the modules of a file of the source map, as [`crate::parse::parse_all`] does.
+///
+/// An algorithm without a translation is translated, and its module gets the declarations, with spans in the
+/// algorithm; see NOTE(pluscal-spans). A written translation is used as it is, with a warning if it is stale.
+pub fn parse_modules(file: FileId, text: &str) -> Checked<Vec<Module>> {
+    let mut parsed = crate::parse::parse_all(file, text);
+    if let Some(source) = Source::find(file, text) {
+        let is_written = source.written.clone().is_some_and(|written| !text[written].trim().is_empty());
+        let found = if is_written { stale::warnings(&source) } else { insert(&source, &mut parsed.value) };
+        parsed.diagnostics.extend(found);
     }
-    let Some(algorithm) = algorithm else { return diagnostics };
-    let untranslated = search::find_untranslated(&algorithm, translation);
-    // TLC ignores the checksum of an algorithm that is outside a comment, before the module.
-    let is_bare = start < header.start && tokens.last().is_some_and(|last| last.start > header.start);
-    let is_changed = match find_checksum(text, &header, &["pcal", "pluscal"]).filter(|_| !is_bare) {
-        // For every `--fair algorithm`, the translator records the checksum of the word `fair`.
-        Some(recorded) if is_fair => differs(&recorded, crc32fast::hash(b"fair")) || untranslated.is_some(),
-        Some(recorded) => differs(&recorded, compute_checksum(algorithm, &Options::find(text))),
-        None => untranslated.is_some(),
+    parsed
+}
+
+/// Whether a diagnostic of [`parse_modules`] means that the declarations of a translation are missing.
+pub fn prevents_translation(diagnostic: &Diagnostic) -> bool {
+    diagnostic.severity == Severity::Error && diagnostic.code.0.starts_with("pluscal-")
+}
+
+/// Translates the algorithm of a file, and calls `finish` unless there is an error.
+fn with_translation<T>(
+    file: FileId,
+    text: &str,
+    options: &Options,
+    finish: impl FnOnce(&Source<'_>, Translation) -> errors::Fallible<T>,
+) -> Checked<Option<T>> {
+    let text = with_line_feeds(text.to_owned());
+    let Some(source) = Source::find(file, &text) else {
+        let at = Span { file, start: 0, end: 0 };
+        let error = Diagnostic::error(errors::SYNTAX, "the file contains no PlusCal algorithm", at, "").help(
+            "an algorithm begins with `--algorithm Name` or `--fair algorithm Name`, inside `(* ... *)`",
+        );
+        return Checked { value: None, diagnostics: vec![error] };
     };
-    if is_changed {
-        let message = format!("the PlusCal algorithm `{name}` was changed after its translation");
-        let (range, label) = match untranslated {
-            Some(range) => (range, "not found in the translation"),
-            None => (name_range, "does not match `chksum(pcal)` in the `BEGIN TRANSLATION` line"),
-        };
-        warn(message, range, label);
+
+    let translated = Translation::new(&source, options);
+    let has_errors = translated.has_errors();
+    let Checked { value, mut diagnostics } = translated;
+    let finished = value.filter(|_| !has_errors).map(|translation| finish(&source, translation));
+    let value = finished.and_then(|result| result.map_err(|error| diagnostics.push(*error)).ok());
+    Checked { value, diagnostics }
+}
+
+/// Adds the translation where [`translate`] would write it, unless that is outside the modules, or the module
+/// has a translation without markers.
+fn insert(source: &Source<'_>, modules: &mut [Module]) -> Vec<Diagnostic> {
+    let offset = source.written.as_ref().map_or(source.keyword.start as usize, |written| written.start);
+    let module = modules.iter_mut().find(|module| contains(module.span, offset));
+    let Some(units) = module.map(|module| innermost_units(module, offset)) else { return Vec::new() };
+    if has_unmarked_translation(source, units) {
+        return Vec::new();
     }
+
+    let Checked { value, diagnostics } = Translation::new(source, &Options::default());
+    let n_before = units.iter().take_while(|unit| (unit.span.start as usize) < offset).count();
+    units.splice(n_before..n_before, value.into_iter().flat_map(|it| it.into_located_units(source.text)));
     diagnostics
 }
 
-/// The value of `chksum(pcal)` for an algorithm that is not `--fair`.
-fn compute_checksum(mut algorithm: Algorithm, options: &Options<'_>) -> u32 {
-    labels::add_labels(&mut algorithm, options.label_root);
-    rename::resolve_names(&mut algorithm);
-    lower::lower(&mut algorithm);
-    crc32fast::hash(render::render_algorithm(&algorithm, options).as_bytes())
+/// The declarations of the module, or of the module nested in it, that contains an offset.
+fn innermost_units(module: &mut Module, offset: usize) -> &mut Vec<Unit> {
+    let is_around = |unit: &Unit| matches!(unit.kind, UnitKind::Module(_)) && contains(unit.span, offset);
+    let Some(idx) = module.units.iter().position(is_around) else { return &mut module.units };
+    let UnitKind::Module(inner) = &mut module.units[idx].kind else { unreachable!("the unit is a module") };
+    innermost_units(inner, offset)
 }
 
-/// The offset after the first `--algorithm` or `--fair algorithm`, and whether it is the latter.
-fn find_algorithm(text: &str) -> Option<(usize, bool)> {
-    text.match_indices("algorithm").find_map(|(start, word)| {
-        let is_fair = text[..start].trim_end().ends_with("--fair");
-        (is_fair || text[..start].ends_with("--")).then_some((start + word.len(), is_fair))
-    })
+fn contains(span: Span, offset: usize) -> bool {
+    (span.start as usize..span.end as usize).contains(&offset)
 }
 
-/// The `BEGIN TRANSLATION` line, and the lines between it and the `END TRANSLATION` line.
-fn find_translation(text: &str) -> Option<(Range<usize>, &str)> {
-    let mut lines = text.split_inclusive('\n').scan(0, |end, line| {
-        *end += line.len();
-        Some(*end - line.len()..*end)
-    });
-    let mut find_line = |marker: &str| {
-        lines.find(|line| {
-            text[line.clone()].split_once("\\*").is_some_and(|(_, comment)| comment.contains(marker))
+/// Whether the module itself declares `pc` or the first variable of the algorithm, or defines `Init` and `Next`.
+fn has_unmarked_translation(source: &Source<'_>, units: &[Unit]) -> bool {
+    let declares = |variable: &str| {
+        units.iter().any(|unit| {
+            matches!(&unit.kind, UnitKind::Variables(names) if names.iter().any(|name| name.text == variable))
         })
     };
-    let header = find_line("BEGIN TRANSLATION")?;
-    let translation = &text[header.end..find_line("END TRANSLATION")?.start];
-    Some((header, translation))
-}
-
-/// The digits of `chksum(subject) = "digits"` in the header line; `chksum(subject) \in STRING` has none.
-fn find_checksum(text: &str, header: &Range<usize>, subjects: &[&str]) -> Option<Range<usize>> {
-    let line = text[header.clone()].to_ascii_lowercase();
-    let (_, rest) = subjects.iter().find_map(|subject| line.split_once(&format!("ksum({subject})")))?;
-    let rest = rest.trim_start().strip_prefix('=')?.trim_start().strip_prefix('"')?;
-    let start = header.end - rest.len();
-    Some(start..start + rest.find('"')?)
+    let defines = |name: &str| {
+        units.iter().any(|unit| matches!(&unit.kind, UnitKind::Operator(it) if it.name.text == name))
+    };
+    declares("pc")
+        || source.first_declaration().is_some_and(|pair| declares(pair[1].text))
+        || defines("Init") && defines("Next")
 }

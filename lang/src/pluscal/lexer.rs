@@ -1,15 +1,17 @@
-//! The tokens of a PlusCal algorithm or of its translation, split as the translator splits them.
+//! The tokens of a PlusCal algorithm or of its translation, split as `pcal.trans` splits them.
 //!
 //! Invariant: lexing never fails, because prose may follow an algorithm. An unknown character is a token.
 
+use std::ops::Range;
+
 use crate::parse::comment_length;
+use crate::source::{FileId, Span};
 
 /// A word, number, symbol or string (with its quotes).
 #[derive(Clone, Copy)]
 pub(super) struct Token<'t> {
     pub(super) text: &'t str,
-    /// The byte offset in the source.
-    pub(super) start: usize,
+    pub(super) span: Span,
     pub(super) line: usize,
     /// The column, with a tab stop every 8 columns.
     pub(super) column: usize,
@@ -20,7 +22,7 @@ const SYMBOLS: &str = r"-+-> (\X) <=> ::= (+) (-) (.) (/) |-> ... >>_ ⟩_ ]_ <<
     ** // ^^ |- |= -| =| <: :> := /= =< <= >= -> <- == [] .. $$ ?? %% ## @@ !! -.";
 
 /// The tokens from byte `start` to the end of the enclosing comment, or else of the source.
-pub(super) fn tokenize(source: &str, start: usize) -> Vec<Token<'_>> {
+pub(super) fn tokenize(file: FileId, source: &str, start: usize) -> Vec<Token<'_>> {
     let advance = |(line, column): (usize, usize), character: char| match character {
         '\n' => (line + 1, 0),
         '\t' => (line, column + 8 - column % 8),
@@ -42,13 +44,20 @@ pub(super) fn tokenize(source: &str, start: usize) -> Vec<Token<'_>> {
         } else {
             let text = &rest[..token_length(rest, first)];
             let (line, column) = position;
-            tokens.push(Token { text, start: source.len() - rest.len(), line, column });
+            let start = source.len() - rest.len();
+            tokens.push(Token { text, span: span_of(file, start..start + text.len()), line, column });
             text.len()
         };
         position = rest[..length].chars().fold(position, advance);
         rest = &rest[length..];
     }
     tokens
+}
+
+/// The span of a range of bytes.
+pub(super) fn span_of(file: FileId, range: Range<usize>) -> Span {
+    let offset = |byte: usize| u32::try_from(byte).unwrap_or(u32::MAX);
+    Span { file, start: offset(range.start), end: offset(range.end) }
 }
 
 /// Whether a character can be part of an identifier.

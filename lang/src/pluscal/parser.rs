@@ -1,350 +1,381 @@
-//! A recursive-descent parser for the P-syntax and the C-syntax of PlusCal.
+//! A recursive-descent parser for the P-syntax and the C-syntax of PlusCal: declarations and expressions.
 //!
-//! Invariant: an algorithm that the translator accepts gets the translator's tree. Some invalid algorithms
-//! are accepted too (a semicolon is optional wherever it is not needed); reporting syntax errors is the
-//! translator's job.
+//! Invariant: an algorithm that `pcal.trans` accepts gets the tree of `pcal.trans`, and a semicolon is
+//! required exactly where it requires one. Parsing stops at the first error.
 
-use super::expr::Expr;
+use super::errors::{Fallible, SYNTAX, duplicate};
+use super::expr::{Expr, Layout};
 use super::lexer::{Token, is_word_character};
 use super::macros::Macro;
-use super::tree::{AfterCall, Algorithm, Declaration, Kind, ProcessHeader, Routine, Statement};
+use super::options::Settings;
+use super::source::Source;
+use super::tree::{Algorithm, Declaration, FairnessMarks, ProcessHeader, Routine};
+use crate::ast::Name;
+use crate::diag::Diagnostic;
+use crate::source::Span;
 
-/// The limit on nested statements and blocks; the translator fails at about 30 nested statements.
-const MAX_DEPTH: usize = 100;
+mod statements;
 
-/// The limit on statements and tokens produced by macros.
-const MACRO_BUDGET: usize = 200_000;
+/// The limit on the size of the statements and tokens that macros produce.
+const MACRO_BUDGET: usize = 500_000;
+
+/// The words that end an expression, unless they name a record field.
+const KEYWORDS: [&str; 23] = [
+    "do",
+    "then",
+    "begin",
+    "variable",
+    "variables",
+    "end",
+    "else",
+    "elsif",
+    "if",
+    "either",
+    "or",
+    "while",
+    "with",
+    "call",
+    "return",
+    "goto",
+    "print",
+    "assert",
+    "skip",
+    "procedure",
+    "define",
+    "process",
+    "fair",
+];
 
 /// Parses the tokens after `--algorithm`, and ignores those after the end of the algorithm.
-pub(super) fn parse(tokens: &[Token<'_>]) -> Option<Algorithm> {
+pub(super) fn parse(source: &Source<'_>, settings: &Settings, layout: Layout) -> Fallible<Algorithm> {
     let mut parser = Parser {
-        tokens,
+        source,
+        layout,
         next_idx: 0,
-        is_c_syntax: false,
+        syntax: Syntax::P,
         macros: Vec::new(),
+        current_macro: None,
         macro_budget: MACRO_BUDGET,
         depth: 0,
-        routine: Routine::default(),
+        marks: FairnessMarks::default(),
+        has_goto: false,
+        has_goto_done: false,
     };
-    parser.parse_algorithm()
+    parser.parse_algorithm(settings)
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Syntax {
+    /// With `begin` and `end`.
+    P,
+    /// With braces.
+    C,
 }
 
 struct Parser<'a, 't> {
-    tokens: &'a [Token<'t>],
+    source: &'a Source<'t>,
+    layout: Layout,
     next_idx: usize,
-    is_c_syntax: bool,
-    macros: Vec<Macro<'t>>,
+    syntax: Syntax,
+    macros: Vec<Macro>,
+    /// The name of the macro whose body is being parsed.
+    current_macro: Option<String>,
     macro_budget: usize,
     depth: usize,
     /// Collects the marked labels and the callees of the current body.
-    routine: Routine,
+    marks: FairnessMarks,
+    has_goto: bool,
+    has_goto_done: bool,
 }
 
 impl<'t> Parser<'_, 't> {
-    fn parse_algorithm(&mut self) -> Option<Algorithm> {
-        let name = self.parse_name()?.to_owned();
-        self.is_c_syntax = self.eat("{");
-        let variables = self.parse_variables()?;
+    fn parse_algorithm(&mut self, settings: &Settings) -> Fallible<Algorithm> {
+        // The name is not translated, so it may be a keyword.
+        let name = self.parse_word("the name of the algorithm")?;
+        if self.eat("{") {
+            self.syntax = Syntax::C;
+        }
+        let variables = self.parse_variables(Self::parse_declaration)?;
+
         let mut definitions = Expr::default();
         if self.eat("define") {
             self.expect_in_c("{")?;
             definitions = self.parse_tokens()?;
             self.parse_end("define")?;
+            self.expect_semicolon()?;
         }
         while self.eat("macro") {
-            let name = self.parse_name()?;
-            let parameters = self.parse_list(Self::parse_name)?;
-            let body = self.parse_routine("macro")?.body;
-            self.macros.push(Macro { name, parameters, body });
+            self.parse_macro()?;
         }
+
         let mut procedures = Vec::new();
         while self.eat("procedure") {
-            let name = self.parse_name()?.to_owned();
-            let parameters = self.parse_list(Self::parse_declaration)?;
-            procedures.push(Routine { name, parameters, ..self.parse_routine("procedure")? });
+            let name = self.parse_name()?;
+            let parameters = self.parse_list(Self::parse_local)?;
+            let variables = self.parse_variables(Self::parse_local)?;
+            procedures.push(Routine { parameters, variables, ..self.parse_routine(name, "procedure")? });
+            self.eat(";");
         }
+
+        let has_fair_body = settings.version == Some((1, 5)) && self.eat_fair_body();
         let mut processes = Vec::new();
-        loop {
-            let fairness = self.eat("fair").then(|| if self.eat("+") { "sf" } else { "wf" });
-            if !self.eat("process") {
-                break;
-            }
-            self.expect_in_c("(")?;
-            let Declaration { name, is_set, value: id } = self.parse_declaration()?;
-            self.expect_in_c(")")?;
-            let header = Some(ProcessHeader { fairness, is_set, id });
-            processes.push(Routine { name, header, ..self.parse_routine("process")? });
+        while matches!(self.peek(0), "fair" | "process") {
+            processes.push(self.parse_process()?);
         }
         if processes.is_empty() {
-            let main = self.parse_routine("algorithm")?;
-            // The translator attributes the calls and marked labels of the main body to the last procedure.
-            if let Some(last) = procedures.last_mut() {
-                let callees: Vec<_> =
-                    main.callees.iter().filter(|name| !last.callees.contains(name)).cloned().collect();
-                last.callees.extend(callees);
-                last.minus_labels.extend_from_slice(&main.minus_labels);
-                last.plus_labels.extend_from_slice(&main.plus_labels);
-            }
-            processes.push(main);
-            self.expect_in_c("}")?;
+            processes.push(self.parse_main(name.span, procedures.last_mut())?);
         } else {
             self.parse_end("algorithm")?;
         }
-        let end = self.tokens[self.next_idx - 1].start;
-        Some(Algorithm { name, variables, definitions, procedures, processes, end })
+
+        let (span, has_goto, has_goto_done) = (self.span_from(name.span), self.has_goto, self.has_goto_done);
+        Ok(Algorithm {
+            name,
+            variables,
+            definitions,
+            procedures,
+            processes,
+            has_fair_body,
+            has_goto,
+            has_goto_done,
+            span,
+        })
     }
 
-    /// Parses local variables and a body that ends with `end keyword`.
-    fn parse_routine(&mut self, keyword: &str) -> Option<Routine> {
-        let variables = self.parse_variables()?;
-        self.expect(if self.is_c_syntax { "{" } else { "begin" })?;
+    /// Skips `fair` or `fair+` before the body of a uniprocess algorithm.
+    fn eat_fair_body(&mut self) -> bool {
+        let n_words = 1 + usize::from(self.peek(1) == "+");
+        let is_next = self.peek(0) == "fair" && self.peek(n_words) != "process";
+        self.next_idx += if is_next { n_words } else { 0 };
+        is_next
+    }
+
+    fn parse_macro(&mut self) -> Fallible<()> {
+        let name = self.parse_name()?;
+        if let Some(first) = self.macros.iter().find(|first| first.name.text == name.text) {
+            return Err(duplicate("macro", &name, first.name.span).into());
+        }
+        let parameters = self.parse_list(Self::parse_name)?;
+
+        self.current_macro = Some(name.text.clone());
+        let Routine { name, body, .. } = self.parse_routine(name, "macro")?;
+        self.current_macro = None;
+        self.macros.push(Macro { name, parameters, body });
+        self.eat(";");
+        Ok(())
+    }
+
+    fn parse_process(&mut self) -> Fallible<Routine> {
+        let start = self.next_span();
+        let fairness = self.eat("fair").then(|| if self.eat("+") { "sf" } else { "wf" });
+        self.expect("process")?;
+        self.expect_in_c("(")?;
+        let Declaration { name, is_set, value: id } = self.parse_binding()?;
+        self.expect_in_c(")")?;
+        let header = Some(ProcessHeader { fairness, is_set, id, span: self.span_from(start) });
+
+        let variables = self.parse_variables(Self::parse_declaration)?;
+        let process = Routine { header, variables, ..self.parse_routine(name, "process")? };
+        self.eat(";");
+        Ok(process)
+    }
+
+    /// Parses the body of a uniprocess algorithm, up to the end of the algorithm.
+    fn parse_main(&mut self, span: Span, last_procedure: Option<&mut Routine>) -> Fallible<Routine> {
+        let main = self.parse_routine(Name { text: String::new(), span }, "algorithm")?;
+        self.expect_in_c("}")?;
+
+        // `pcal.trans` attributes the calls and marked labels of the main body to the last procedure. Only
+        // the checksum shows this.
+        if let Some(Routine { marks, .. }) = last_procedure {
+            let is_new = |name: &&String| !marks.callees.contains(name);
+            let callees: Vec<_> = main.marks.callees.iter().filter(is_new).cloned().collect();
+            marks.callees.extend(callees);
+            marks.minus_labels.extend_from_slice(&main.marks.minus_labels);
+            marks.plus_labels.extend_from_slice(&main.marks.plus_labels);
+        }
+        Ok(main)
+    }
+
+    /// Parses a body that ends with `end keyword`.
+    fn parse_routine(&mut self, name: Name, keyword: &str) -> Fallible<Routine> {
+        self.expect(if self.syntax == Syntax::C { "{" } else { "begin" })?;
         let body = self.parse_sequence()?;
+        if body.is_empty() && self.current_macro.is_none() {
+            return Err(self.unexpected("a statement"));
+        }
         self.parse_end(keyword)?;
-        Some(Routine { variables, body, ..std::mem::take(&mut self.routine) })
+
+        let marks = std::mem::take(&mut self.marks);
+        Ok(Routine { name, header: None, parameters: Vec::new(), variables: Vec::new(), body, marks })
     }
 
-    fn parse_variables(&mut self) -> Option<Vec<Declaration>> {
+    fn parse_variables(
+        &mut self,
+        parse: fn(&mut Self) -> Fallible<Declaration>,
+    ) -> Fallible<Vec<Declaration>> {
         let mut variables = Vec::new();
         if self.eat("variable") || self.eat("variables") {
             while !matches!(
                 self.peek(0),
                 "begin" | "{" | "define" | "macro" | "procedure" | "fair" | "process"
             ) {
-                variables.push(self.parse_declaration()?);
-                self.skip_separator();
+                variables.push(parse(self)?);
+                self.expect_separator()?;
             }
         }
-        Some(variables)
+        Ok(variables)
     }
 
-    fn parse_declaration(&mut self) -> Option<Declaration> {
-        let name = self.parse_name()?.to_owned();
+    /// Parses a parameter or a variable of a procedure.
+    fn parse_local(&mut self) -> Fallible<Declaration> {
+        let local = self.parse_declaration()?;
+        if local.is_set {
+            let message =
+                format!("`{}` belongs to a procedure, so it has one initial value", local.name.text);
+            let help = "initialize it with `=`, and choose a value in the body with `with`";
+            return Err(Diagnostic::error(SYNTAX, message, local.span(), "").help(help).into());
+        }
+        Ok(local)
+    }
+
+    fn parse_declaration(&mut self) -> Fallible<Declaration> {
+        if matches!(self.peek(1), "=" | "\\in" | "∈") {
+            return self.parse_binding();
+        }
+        Ok(Declaration { name: self.parse_name()?, is_set: false, value: Expr::generate("defaultInitValue") })
+    }
+
+    /// Parses `name = e` or `name \in e`.
+    fn parse_binding(&mut self) -> Fallible<Declaration> {
+        let name = self.parse_name()?;
         let is_set = self.eat("\\in") || self.eat("∈");
-        let value =
-            if is_set || self.eat("=") { self.parse_expr()? } else { Expr::generate("defaultInitValue") };
-        Some(Declaration { name, is_set, value })
-    }
-
-    fn parse_sequence(&mut self) -> Option<Vec<Statement>> {
-        let mut statements = Vec::new();
-        while !matches!(self.peek(0), "end" | "else" | "elsif" | "or" | "}") {
-            statements.extend(self.nest(Self::parse_labeled)?);
+        if !is_set && !self.eat("=") {
+            return Err(self.unexpected("`=` or `\\in`"));
         }
-        Some(statements)
+        Ok(Declaration { name, is_set, value: self.parse_expr()? })
     }
 
-    /// Parses a branch or a body: one statement or block in C-syntax, else a sequence.
-    fn parse_body(&mut self) -> Option<Vec<Statement>> {
-        if self.is_c_syntax { self.nest(Self::parse_labeled) } else { self.parse_sequence() }
-    }
-
-    /// Parses a statement, block or macro call, with its label.
-    fn parse_labeled(&mut self) -> Option<Vec<Statement>> {
-        let mut label = None;
-        if self.peek(1) == ":" {
-            label = Some(self.parse_name()?.to_owned());
-            self.expect(":")?;
-            if self.eat("+") {
-                self.routine.plus_labels.extend(label.clone());
-            } else if self.eat("-") {
-                self.routine.minus_labels.extend(label.clone());
-            }
-        }
-        let mut statements = if self.is_c_syntax && self.eat("{") {
-            let block = self.parse_sequence()?;
-            self.expect("}")?;
-            block
-        } else {
-            self.parse_statement()?
-        };
-        self.eat(";");
-        if let Some(first) = statements.first_mut().filter(|_| label.is_some()) {
-            first.label = label;
-        }
-        Some(statements)
-    }
-
-    fn parse_statement(&mut self) -> Option<Vec<Statement>> {
-        let simple = |kind, operands| Statement::new(kind, operands, Vec::new());
-        let word = self.parse_name()?;
-        let statement = match word {
-            "if" => self.parse_if()?,
-            "while" => {
-                let condition = self.parse_condition("do")?;
-                Statement::new(Kind::While, vec![condition], vec![self.parse_body()?])
-            }
-            "either" => {
-                let mut branches = vec![self.parse_body()?];
-                while self.eat("or") {
-                    branches.push(self.parse_body()?);
-                }
-                Statement::new(Kind::Either, Vec::new(), branches)
-            }
-            "with" => {
-                self.expect_in_c("(")?;
-                self.parse_with()?
-            }
-            "await" | "when" => simple(Kind::Await, vec![self.parse_expr()?]),
-            "print" => simple(Kind::Print, vec![self.parse_expr()?]),
-            "assert" => simple(Kind::Assert, vec![self.parse_expr()?]),
-            "skip" => simple(Kind::Skip, Vec::new()),
-            "return" => simple(Kind::Return, Vec::new()),
-            "goto" => simple(Kind::Goto(self.parse_name()?.to_owned()), Vec::new()),
-            "call" => self.parse_call()?,
-            _ if self.peek(0) == "(" => {
-                let arguments = self.parse_list(Self::parse_expr)?;
-                let called = self.macros.iter().find(|candidate| candidate.name == word)?;
-                let is_shallow = self.depth + called.depth() <= MAX_DEPTH;
-                return called.expand(&arguments, &mut self.macro_budget).filter(|_| is_shallow);
-            }
-            _ => self.parse_assignment(word)?,
-        };
-        if !self.is_c_syntax && !statement.bodies.is_empty() {
-            self.parse_end(word)?;
-        }
-        Some(vec![statement])
-    }
-
-    fn parse_if(&mut self) -> Option<Statement> {
-        let condition = self.parse_condition("then")?;
-        let then = self.parse_body()?;
-        let otherwise = if self.eat("elsif") {
-            vec![self.nest(Self::parse_if)?]
-        } else if self.eat("else") {
-            self.parse_body()?
-        } else {
-            Vec::new()
-        };
-        Some(Statement::new(Kind::If, vec![condition], vec![then, otherwise]))
-    }
-
-    /// Parses `(e)` in C-syntax, else `e keyword`.
-    fn parse_condition(&mut self, keyword: &str) -> Option<Expr> {
-        self.expect_in_c("(")?;
-        let condition = self.parse_expr()?;
-        self.expect(if self.is_c_syntax { ")" } else { keyword })?;
-        Some(condition)
-    }
-
-    /// Parses the bindings and the body of a `with` into one nested statement for each binding.
-    fn parse_with(&mut self) -> Option<Statement> {
-        let Declaration { name: variable, is_set, value } = self.parse_declaration()?;
-        self.skip_separator();
-        let is_last = self.eat(if self.is_c_syntax { ")" } else { "do" });
-        let body = if is_last { self.parse_body()? } else { vec![self.nest(Self::parse_with)?] };
-        Some(Statement::new(Kind::With { variable, is_set }, vec![value], vec![body]))
-    }
-
-    fn parse_call(&mut self) -> Option<Statement> {
-        let callee = self.parse_name()?.to_owned();
-        let arguments = self.parse_list(Self::parse_expr)?;
-        if !self.routine.callees.contains(&callee) {
-            self.routine.callees.push(callee.clone());
-        }
-        self.eat(";");
-        let after = if self.eat("return") {
-            AfterCall::Return
-        } else if self.eat("goto") {
-            AfterCall::Goto(self.parse_name()?.to_owned())
-        } else {
-            AfterCall::Next
-        };
-        Some(Statement::new(Kind::Call(callee, after), arguments, Vec::new()))
-    }
-
-    fn parse_assignment(&mut self, first_variable: &str) -> Option<Statement> {
-        let mut variables = vec![first_variable.to_owned()];
-        let mut operands = Vec::new();
-        loop {
-            operands.push(self.parse_tokens()?);
-            self.expect(":=").or_else(|| self.expect("≔"))?;
-            operands.push(self.parse_expr()?);
-            if !(self.eat("||") || self.eat("‖")) {
-                return Some(Statement::new(Kind::Assign(variables), operands, Vec::new()));
-            }
-            variables.push(self.parse_name()?.to_owned());
-        }
-    }
-
-    fn parse_expr(&mut self) -> Option<Expr> {
-        self.parse_tokens().filter(|expr| !expr.atoms.is_empty())
+    fn parse_expr(&mut self) -> Fallible<Expr> {
+        let expr = self.parse_tokens()?;
+        if expr.atoms.is_empty() { Err(self.unexpected("an expression")) } else { Ok(expr) }
     }
 
     /// Takes the tokens before the next delimiter as an expression, which may be empty.
-    fn parse_tokens(&mut self) -> Option<Expr> {
+    fn parse_tokens(&mut self) -> Fallible<Expr> {
         let first_idx = self.next_idx;
-        let mut n_open = 0_usize;
+        let mut open: Vec<Token<'_>> = Vec::new();
         let mut is_in_bounds = false;
         let mut previous = "";
-        loop {
-            let text = self.tokens.get(self.next_idx)?.text;
-            match text {
+        while let Some(&token) = self.source.tokens.get(self.next_idx) {
+            match token.text {
                 ";" | ":=" | "≔" | "||" | "‖" => break,
-                // A keyword is allowed as the name of a record field.
-                "do" | "then" | "begin" | "variable" | "variables" | "end" | "else" | "elsif" | "if"
-                | "either" | "or" | "while" | "with" | "call" | "return" | "goto" | "print" | "assert"
-                | "skip" | "procedure" | "define" | "process" | "fair"
-                    if !matches!(previous, "." | "[" | ",") =>
-                {
-                    break;
-                }
-                ")" | "}" if n_open == 0 => break,
-                "," if n_open == 0 && !is_in_bounds => break,
-                "(" | "[" | "{" | "<<" | "⟨" => n_open += 1,
-                ")" | "]" | "}" | ">>" | "⟩" | "]_" | ">>_" | "⟩_" => n_open = n_open.checked_sub(1)?,
-                "\\A" | "\\E" | "∀" | "∃" if n_open == 0 => is_in_bounds = true,
-                ":" if n_open == 0 => is_in_bounds = false,
+                word if KEYWORDS.contains(&word) && !matches!(previous, "." | "[" | ",") => break,
+                ")" | "]" | "}" | ">>" | "⟩" | "]_" | ">>_" | "⟩_" if open.pop().is_none() => break,
+                "," if open.is_empty() && !is_in_bounds => break,
+                "(" | "[" | "{" | "<<" | "⟨" => open.push(token),
+                "\\A" | "\\E" | "∀" | "∃" if open.is_empty() => is_in_bounds = true,
+                ":" if open.is_empty() => is_in_bounds = false,
                 _ => {}
             }
-            previous = text;
+            previous = token.text;
             self.next_idx += 1;
         }
-        (n_open == 0).then(|| Expr::new(&self.tokens[first_idx..self.next_idx]))
+
+        if let Some(bracket) = open.last() {
+            let message = format!("this `{}` is not closed", bracket.text);
+            return Err(Diagnostic::error(SYNTAX, message, bracket.span, "opened here")
+                .because(self.next_span(), "the expression ends here")
+                .help("close the bracket")
+                .into());
+        }
+        Ok(Expr::new(&self.source.tokens[first_idx..self.next_idx]))
     }
 
     /// Parses `(item, ...)`.
-    fn parse_list<T>(&mut self, parse_item: fn(&mut Self) -> Option<T>) -> Option<Vec<T>> {
+    fn parse_list<T>(&mut self, parse_item: fn(&mut Self) -> Fallible<T>) -> Fallible<Vec<T>> {
         self.expect("(")?;
         let mut items = Vec::new();
         while !self.eat(")") {
+            if !items.is_empty() && !self.eat(",") {
+                return Err(self.unexpected("`,` or `)`"));
+            }
             items.push(parse_item(self)?);
-            self.eat(",");
         }
-        Some(items)
+        Ok(items)
     }
 
-    /// Parses an identifier or keyword; the translator also accepts it in quotes, as in `goto "Done"`.
-    fn parse_name(&mut self) -> Option<&'t str> {
-        let name = self.peek(0).trim_matches('"');
+    fn parse_name(&mut self) -> Fallible<Name> {
+        self.parse_word("a name")
+    }
+
+    /// Parses an identifier or keyword; `pcal.trans` also accepts it in quotes, as in `goto "Done"`.
+    fn parse_word(&mut self, expected: &str) -> Fallible<Name> {
+        let (text, span) = (self.peek(0).trim_matches('"'), self.next_span());
+        if text.is_empty() || !text.chars().all(is_word_character) {
+            return Err(self.unexpected(expected));
+        }
         self.next_idx += 1;
-        name.starts_with(is_word_character).then_some(name)
+        Ok(Name { text: text.to_owned(), span })
     }
 
     /// Parses `}` in C-syntax, else `end keyword`.
-    fn parse_end(&mut self, keyword: &str) -> Option<()> {
-        if self.is_c_syntax {
-            self.expect("}")?;
-        } else {
-            self.expect("end")?;
-            self.expect(keyword)?;
+    fn parse_end(&mut self, keyword: &str) -> Fallible<()> {
+        if self.syntax == Syntax::C {
+            return self.expect("}");
         }
-        self.eat(";");
-        Some(())
+        if self.eat("end") && self.eat(keyword) {
+            Ok(())
+        } else {
+            Err(self.unexpected(&format!("`end {keyword}`")))
+        }
     }
 
-    fn nest<T>(&mut self, parse: fn(&mut Self) -> Option<T>) -> Option<T> {
-        self.depth += 1;
-        let parsed = if self.depth <= MAX_DEPTH { parse(self) } else { None };
-        self.depth -= 1;
-        parsed
+    fn expect_separator(&mut self) -> Fallible<()> {
+        if self.eat(",") { Ok(()) } else { self.expect_semicolon() }
     }
 
-    fn skip_separator(&mut self) {
-        self.next_idx += usize::from(matches!(self.peek(0), "," | ";"));
+    /// Parses a semicolon, which is optional before a word that cannot begin a statement.
+    fn expect_semicolon(&mut self) -> Fallible<()> {
+        const FOLLOWERS: &str = "end begin else elsif or do macro procedure process fair define { }";
+        if self.eat(";") || FOLLOWERS.split(' ').any(|word| word == self.peek(0)) {
+            return Ok(());
+        }
+        let help = match self.peek(0) {
+            ":=" | "≔" => "end the previous statement with `;`; a comparison is written `=`",
+            _ => "separate statements and declarations with `;`, even after a `}`",
+        };
+        Err(self.unexpected("`;`").help(help).into())
+    }
+
+    fn expect(&mut self, text: &str) -> Fallible<()> {
+        if self.eat(text) { Ok(()) } else { Err(self.unexpected(&format!("`{text}`"))) }
+    }
+
+    fn expect_in_c(&mut self, text: &str) -> Fallible<()> {
+        if self.syntax == Syntax::C { self.expect(text) } else { Ok(()) }
+    }
+
+    /// The error that the next token is not the `expected` one.
+    fn unexpected(&self, expected: &str) -> Box<Diagnostic> {
+        let (found, label) = match self.peek(0) {
+            "" => ("the end of the comment".to_owned(), "the algorithm ends after this".to_owned()),
+            text => (format!("`{text}`"), format!("expected {expected}")),
+        };
+        let help = match self.syntax {
+            Syntax::P => {
+                "there is no `{` after the algorithm's name, so blocks end with `end if`, `end while`, ..."
+            }
+            Syntax::C => {
+                "there is a `{` after the algorithm's name, so blocks are written as `if (c) { ... }`"
+            }
+        };
+        let message = format!("expected {expected} in the PlusCal algorithm, found {found}");
+        Diagnostic::error(SYNTAX, message, self.next_span(), label).help(help).into()
     }
 
     fn peek(&self, n_ahead: usize) -> &'t str {
-        self.tokens.get(self.next_idx + n_ahead).map_or("", |token| token.text)
+        self.source.tokens.get(self.next_idx + n_ahead).map_or("", |token| token.text)
     }
 
     fn eat(&mut self, text: &str) -> bool {
@@ -353,11 +384,14 @@ impl<'t> Parser<'_, 't> {
         is_next
     }
 
-    fn expect(&mut self, text: &str) -> Option<()> {
-        self.eat(text).then_some(())
+    /// The span of the next token, or else of the last one.
+    fn next_span(&self) -> Span {
+        let tokens = &self.source.tokens;
+        tokens.get(self.next_idx).or(tokens.last()).map_or(self.source.keyword, |token| token.span)
     }
 
-    fn expect_in_c(&mut self, text: &str) -> Option<()> {
-        (!self.is_c_syntax || self.eat(text)).then_some(())
+    /// The span from `start` to the last token that was parsed.
+    fn span_from(&self, start: Span) -> Span {
+        self.source.tokens[..self.next_idx].last().map_or(start, |last| start.to(last.span))
     }
 }

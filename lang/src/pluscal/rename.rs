@@ -1,4 +1,4 @@
-//! Name resolution as the translator does it: renames clashing symbols, and closes the call graph.
+//! Name resolution as `pcal.trans` does it: renames clashing symbols, and closes the call graph.
 //!
 //! Invariant: a clashing symbol gets `_`, then letters of the name of its routine (process or procedure),
 //! then digits, until it is unique.
@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::expr::Expr;
-use super::tree::{Algorithm, Kind, Routine, labels, visit_mut};
+use super::tree::{AfterCall, Algorithm, Kind, Routine, labels, visit_mut};
+use crate::ast::Name;
 
 /// The kinds of symbol in the order of renaming; the discriminant is the digit that is appended.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -25,7 +25,8 @@ enum Class {
 /// The new name of each symbol, by class, enclosing routine and old name.
 struct Symbols(IndexMap<(Class, String, String), String>);
 
-pub(super) fn resolve_names(algorithm: &mut Algorithm) {
+/// Returns a sentence for each renaming.
+pub(super) fn resolve_names(algorithm: &mut Algorithm) -> Vec<String> {
     let symbols = Symbols::new(algorithm);
     for procedure in &mut algorithm.procedures {
         symbols.rename_routine(procedure, Class::Procedure);
@@ -36,6 +37,7 @@ pub(super) fn resolve_names(algorithm: &mut Algorithm) {
     if !algorithm.is_uniprocess() {
         close_call_graph(algorithm);
     }
+    symbols.describe_changes()
 }
 
 impl Symbols {
@@ -48,21 +50,21 @@ impl Symbols {
         if !algorithm.procedures.is_empty() {
             declare(Class::Global, "", "stack");
         }
-        algorithm.variables.iter().for_each(|variable| declare(Class::Global, "", &variable.name));
+        algorithm.variables.iter().for_each(|variable| declare(Class::Global, "", &variable.name.text));
         for (routines, class, local_class) in [
             (&algorithm.procedures, Class::Procedure, Class::ProcedureVariable),
             (&algorithm.processes, Class::Process, Class::ProcessVariable),
         ] {
-            for Routine { name, variables, parameters, body, .. } in routines {
+            for Routine { name: Name { text: name, .. }, variables, parameters, body, .. } in routines {
                 declare(class, "", name);
                 for variable in variables {
-                    declare(local_class, name, &variable.name);
+                    declare(local_class, name, &variable.name.text);
                 }
                 for parameter in parameters {
-                    declare(Class::Parameter, name, &parameter.name);
+                    declare(Class::Parameter, name, &parameter.name.text);
                 }
                 for label in labels(body) {
-                    declare(Class::Label, name, &label);
+                    declare(Class::Label, name, &label.text);
                 }
             }
         }
@@ -84,37 +86,55 @@ impl Symbols {
         classes.iter().find_map(|&class| self.0.get(&(class, scope.to_owned(), name.to_owned())))
     }
 
+    /// A sentence for each symbol that gets a new name.
+    fn describe_changes(&self) -> Vec<String> {
+        let changed = self.0.iter().filter(|((.., old), new)| old != *new);
+        let describe = |((class, scope, old), new): (&(Class, String, String), &String)| {
+            let what = match class {
+                Class::Label => "Label",
+                Class::Procedure => "Procedure",
+                Class::Process => "Process",
+                Class::Global | Class::ProcessVariable | Class::ProcedureVariable => "Variable",
+                Class::Parameter => "Parameter",
+            };
+            let of = if scope.is_empty() { "" } else { " of " };
+            format!("{what} {old}{of}{scope} changed to {new}")
+        };
+        changed.map(describe).collect()
+    }
+
     fn rename_routine(&self, routine: &mut Routine, class: Class) {
         const LOCALS: &[Class] = &[Class::ProcedureVariable, Class::Parameter, Class::ProcessVariable];
-        let scope = routine.name.clone();
-        let rename = |classes: &[Class], name: &mut String| {
-            self.get(classes, &scope, name).into_iter().for_each(|new| name.clone_from(new));
+        let scope = routine.name.text.clone();
+        let rename = |classes: &[Class], scope: &str, name: &mut String| {
+            self.get(classes, scope, name).into_iter().for_each(|new| name.clone_from(new));
         };
-        let rename_in = |expr: &mut Expr| {
-            expr.substitute(|name| self.get(LOCALS, &scope, name).map(|new| Expr::generate(new)));
-        };
+        let rename_local = |name: &mut String| rename(LOCALS, &scope, name);
+        let rename_label = |name: &mut String| rename(&[Class::Label], &scope, name);
+        let rename_callee = |name: &mut String| rename(&[Class::Procedure], "", name);
+
+        rename(&[class], "", &mut routine.name.text);
         for local in routine.variables.iter_mut().chain(&mut routine.parameters) {
-            rename(LOCALS, &mut local.name);
-            rename_in(&mut local.value);
+            rename_local(&mut local.name.text);
+            local.value.rename(rename_local);
         }
-        for label in routine.minus_labels.iter_mut().chain(&mut routine.plus_labels) {
-            rename(&[Class::Label], label);
-        }
+        let marks = &mut routine.marks;
+        marks.minus_labels.iter_mut().chain(&mut marks.plus_labels).for_each(rename_label);
+        marks.callees.iter_mut().for_each(rename_callee);
+
         visit_mut(&mut routine.body, &mut |statement| {
-            statement.label.iter_mut().for_each(|label| rename(&[Class::Label], label));
-            statement.operands.iter_mut().for_each(rename_in);
+            statement.label.iter_mut().for_each(|label| rename_label(&mut label.text));
+            statement.operands.iter_mut().for_each(|operand| operand.rename(rename_local));
             if let Kind::Assign(variables) = &mut statement.kind {
-                for variable in variables {
-                    rename(LOCALS, variable);
-                }
-            } else if let Kind::Goto(label) = &mut statement.kind {
-                rename(&[Class::Label], label);
-            } else if let Kind::Call(callee, _) = &mut statement.kind {
-                // The translator does not rename the label in `call p(); goto l`.
-                rename(&[Class::Procedure], callee);
+                variables.iter_mut().for_each(|variable| rename_local(&mut variable.text));
+            }
+            if let Kind::Goto(label) | Kind::Call(_, AfterCall::Goto(label)) = &mut statement.kind {
+                rename_label(&mut label.text);
+            }
+            if let Kind::Call(callee, _) = &mut statement.kind {
+                rename_callee(&mut callee.text);
             }
         });
-        self.get(&[class], "", &scope).into_iter().for_each(|new| routine.name.clone_from(new));
     }
 }
 
@@ -124,7 +144,7 @@ fn close_call_graph(algorithm: &mut Algorithm) {
     let direct: IndexMap<_, _> = algorithm
         .procedures
         .iter()
-        .map(|procedure| (procedure.name.clone(), procedure.callees.clone()))
+        .map(|procedure| (procedure.name.text.clone(), procedure.marks.callees.clone()))
         .collect();
     let reachable = |caller: &String| -> Vec<String> {
         let mut seen = IndexSet::new();
@@ -135,11 +155,11 @@ fn close_call_graph(algorithm: &mut Algorithm) {
         direct.keys().filter(|name| seen.contains(name)).cloned().collect()
     };
     for procedure in &mut algorithm.procedures {
-        procedure.callees = reachable(&procedure.name);
+        procedure.marks.callees = reachable(&procedure.name.text);
     }
     for process in &mut algorithm.processes {
-        let indirect = process.callees.iter().flat_map(reachable);
-        let callees: IndexSet<_> = process.callees.iter().cloned().chain(indirect).collect();
-        process.callees = callees.into_iter().collect();
+        let indirect = process.marks.callees.iter().flat_map(reachable);
+        let callees: IndexSet<_> = process.marks.callees.iter().cloned().chain(indirect).collect();
+        process.marks.callees = callees.into_iter().collect();
     }
 }

@@ -1,17 +1,19 @@
 //! Renders an algorithm, after the rewriting in `lower.rs`, as the TLA+ record whose CRC-32 is
 //! `chksum(pcal)`.
 //!
-//! Invariant: the templates agree with the translator's output byte for byte, including its irregular
+//! Invariant: the templates agree with those of `pcal.trans` byte for byte, including their irregular
 //! spacing. In them, `\r` is a line break that is indented when nested; line breaks inside expressions are
 //! not.
 
-use super::expr::Expr;
-use super::options::Options;
-use super::tree::{AfterCall, Algorithm, Declaration, Kind, Routine, Statement, n_unlabeled};
+use crate::pluscal::expr::Expr;
+use crate::pluscal::options::Settings;
+use crate::pluscal::tree::{
+    AfterCall, Algorithm, Declaration, Kind, Routine, Statement, first_label, n_unlabeled,
+};
 
-pub(super) fn render_algorithm(algorithm: &Algorithm, options: &Options<'_>) -> String {
+pub(super) fn render_algorithm(algorithm: &Algorithm, settings: &Settings) -> String {
     let render_all =
-        |routines: &[Routine]| list(routines.iter().map(|routine| render_routine(routine, options)));
+        |routines: &[Routine]| list(routines.iter().map(|routine| render_routine(routine, settings)));
     let (template, main) = if algorithm.is_uniprocess() {
         (
             "[type     |-> \"uniprocess\", \r name  |-> \"@\", \r decls  |-> @,\r defs   |-> @,\r prcds  |-> @,\r \
@@ -28,30 +30,37 @@ pub(super) fn render_algorithm(algorithm: &Algorithm, options: &Options<'_>) -> 
     let variables = render_declarations(&algorithm.variables);
     let definitions = render_expr(&algorithm.definitions);
     let procedures = render_all(&algorithm.procedures);
-    fill(template, &[&algorithm.name, &variables, &definitions, &procedures, &main]).replace('\r', "\n")
+    fill(template, &[&algorithm.name.text, &variables, &definitions, &procedures, &main]).replace('\r', "\n")
 }
 
-fn render_routine(routine: &Routine, options: &Options<'_>) -> String {
-    let [minus, plus, callees] = [&routine.minus_labels, &routine.plus_labels, &routine.callees]
-        .map(|names| names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>().join(", "));
+fn render_routine(routine: &Routine, settings: &Settings) -> String {
+    let [minus, plus, callees] =
+        [&routine.marks.minus_labels, &routine.marks.plus_labels, &routine.marks.callees]
+            .map(|names| names.iter().map(|name| format!("\"{name}\"")).collect::<Vec<_>>().join(", "));
     let lists =
         format!("minusLabels |-> <<{minus}>>, plusLabels |-><<{plus}>>, proceduresCalled |-><<{callees}>>,");
     let (annotations, signature) = match &routine.header {
         Some(header) => (
-            format!("\r fairness |-> \"{}\", {lists}", header.fairness.unwrap_or(options.fairness)),
+            format!(
+                "\r fairness |-> \"{}\", {lists}",
+                header.fairness.or(settings.process_fairness()).unwrap_or("unfair")
+            ),
             fill(" eqOrIn |-> @,\r id     |-> @", &[relation(header.is_set), &render_expr(&header.id)]),
         ),
         None => (format!(" \r{lists}"), fill(" params |-> @", &[&render_declarations(&routine.parameters)])),
     };
-    let annotations = if options.is_legacy { " " } else { &annotations };
-    let body = Renderer { routine: &routine.name, is_translated: true }.render_steps(&routine.body);
+    let annotations = if settings.is_legacy() { " " } else { &annotations };
+    let body = Renderer { routine: &routine.name.text, is_translated: true }.render_steps(&routine.body);
     let rest = fill(" decls  |-> @,\r body   |-> @]", &[&render_declarations(&routine.variables), &body]);
-    format!("[name   |-> \"{}\",{annotations}\r{signature},\r{rest}", routine.name)
+    format!("[name   |-> \"{}\",{annotations}\r{signature},\r{rest}", routine.name.text)
 }
 
 fn render_declarations(declarations: &[Declaration]) -> String {
     list(declarations.iter().map(|Declaration { name, is_set, value }| {
-        fill("[var |-> \"@\", eqOrIn |-> @, val |-> @]", &[name, relation(*is_set), &render_expr(value)])
+        fill(
+            "[var |-> \"@\", eqOrIn |-> @, val |-> @]",
+            &[&name.text, relation(*is_set), &render_expr(value)],
+        )
     }))
 }
 
@@ -65,7 +74,7 @@ struct Renderer<'a> {
 impl Renderer<'_> {
     fn render_steps(self, statements: &[Statement]) -> String {
         list(statements.chunk_by(|_, second| second.label.is_none()).map(|step| {
-            let label = step[0].label.as_deref().unwrap_or("");
+            let label = first_label(step, "");
             fill("[label |-> \"@\",\r stmts |-> @]", &[label, &self.render_sequence(step)])
         }))
     }
@@ -92,11 +101,11 @@ impl Renderer<'_> {
             Kind::Assign(_) => {
                 let mut parts: Vec<_> = statement.assignments().collect();
                 if self.is_translated {
-                    parts.sort_by_key(|(variable, ..)| *variable);
+                    parts.sort_by_key(|(variable, ..)| &variable.text);
                 }
                 let parts = parts.into_iter().map(|(variable, subscript, value)| {
                     let template = "[lhs |-> [var |-> \"@\", sub |-> @],\r rhs |-> @]";
-                    fill(template, &[variable, &render_expr(subscript), &render_expr(value)])
+                    fill(template, &[&variable.text, &render_expr(subscript), &render_expr(value)])
                 });
                 fill("[type |-> \"assignment\",\r ass  |-> @]", &[&list(parts)])
             }
@@ -130,23 +139,23 @@ impl Renderer<'_> {
             }
             Kind::With { variable, is_set } => fill(
                 "[type   |-> \"with\", \r var    |-> \"@\",\r eqOrIn |-> @,\r exp    |-> @,\r do     |-> @]",
-                &[variable, relation(*is_set), operand, &body(0)],
+                &[&variable.text, relation(*is_set), operand, &body(0)],
             ),
             Kind::Await => format!("[type |-> \"when\", \r exp |-> {operand}]"),
             Kind::Print => format!("[type |-> \"print\", \r exp |-> {operand}]"),
             Kind::Assert => format!("[type |-> \"assert\", \r exp |-> {operand}]"),
             Kind::Skip => "[type |-> \"skip\"]".to_owned(),
-            Kind::Goto(label) => format!("[type |-> \"goto\",  to |-> \"{label}\"]"),
+            Kind::Goto(label) => format!("[type |-> \"goto\",  to |-> \"{}\"]", label.text),
             Kind::Return => format!("[type |-> \"return\", from |-> \"{}\"]", self.routine),
             Kind::Call(callee, after) => {
                 let (kind, field, value, indent, end) = match after {
                     AfterCall::Next => ("call", "returnTo", "", " ", "]"),
-                    AfterCall::Goto(label) => ("callGoto", "after", label.as_str(), "", "]\r"),
+                    AfterCall::Goto(label) => ("callGoto", "after", label.text.as_str(), "", "]\r"),
                     AfterCall::Return => ("callReturn", "from", self.routine, "", "]\r"),
                 };
                 let arguments = list(operands.iter().map(render_expr)) + end;
                 let head = format!("[type     |-> \"{kind}\",\r {field:8} |-> \"@\",\r to       |-> \"@\",");
-                fill(&format!("{head}\r{indent}args     |-> @"), &[value, callee, &arguments])
+                fill(&format!("{head}\r{indent}args     |-> @"), &[value, &callee.text, &arguments])
             }
         }
     }
@@ -154,7 +163,7 @@ impl Renderer<'_> {
 
 fn render_expr(expr: &Expr) -> String {
     let mut rendered = "<< ".to_owned();
-    for (idx, (atom, column)) in expr.atoms.iter().zip(expr.columns()).enumerate() {
+    for (idx, (atom, column)) in expr.atoms.iter().zip(expr.checksum_columns()).enumerate() {
         rendered += &"\n".repeat(atom.n_breaks);
         rendered += if idx == 0 { "" } else { ", " };
         let quoted = match atom.text.as_str() {
