@@ -262,7 +262,6 @@ impl<'t> ParsedFile<'t> {
         let of_file =
             self.diagnostics.iter().filter(|found| self.is_reported_with(found, position, &used_modules));
         let of_file: Vec<Diagnostic> = of_file.cloned().collect();
-        lost.any |= of_file.iter().any(|found| found.code == pluscal::UNTRANSLATED);
         for position in used_modules {
             let value = self.modules[position].clone();
             let within = of_file.iter().filter(|found| span_contains(value.span, found.primary.span));
@@ -270,6 +269,7 @@ impl<'t> ParsedFile<'t> {
             recovery::collect_unparsed_names(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
+        lost.any |= diagnostics.iter().any(pluscal::prevents_translation);
         LoadedModule { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
 
@@ -291,23 +291,13 @@ impl<'t> ParsedFile<'t> {
 fn parse(sources: &SourceMap, read: Checked<FileId>) -> Checked<Vec<ast::Module>> {
     let Checked { value: file, mut diagnostics } = read;
     let text = sources.files[file].text.clone();
-    let parsed = parse::parse_all(file, &text);
+    let parsed = pluscal::parse_modules(file, &text);
     let modules = parsed.value;
     let is_unreadable = diagnostics.iter().any(|diagnostic| diagnostic.severity == Severity::Error);
     if !is_unreadable {
         diagnostics.extend(parsed.diagnostics);
-        let declares = |variable: &str| modules.iter().any(|module| declares(module, variable));
-        diagnostics.extend(pluscal::check(file, &text, declares));
     }
     Checked { value: modules, diagnostics }
-}
-
-fn declares(module: &ast::Module, variable: &str) -> bool {
-    let is_it = |name: &ast::Name| name.text == variable;
-    module
-        .units
-        .iter()
-        .any(|unit| matches!(&unit.kind, ast::UnitKind::Variables(names) if names.iter().any(is_it)))
 }
 
 fn span_contains(outer: Span, inner: Span) -> bool {

@@ -1,7 +1,7 @@
 //! The PlusCal translator: writes a translation into a file, checks a written one, or translates in memory.
 //!
-//! It follows `pcal.trans`, the translator of the TLA+ tools, and like it reads the first algorithm of a file.
-//! `translation.rs` has the order of the passes. Invariant: no input causes a panic, deep recursion or
+//! It follows `pcal.trans`, the translator of the TLA+ tools, and like it reads only the first algorithm of a
+//! file. `translation.rs` has the order of the passes. Invariant: no input causes a panic, deep recursion or
 //! unbounded growth, and every diagnostic points into the text that the user wrote.
 
 use crate::ast::{Module, Unit, UnitKind};
@@ -45,8 +45,8 @@ pub fn has_algorithm(file: FileId, text: &str) -> bool {
 
 /// The new text of a file, with its translation added or replaced; `None` if there is an error.
 ///
-/// `text` may have any line ends. The spans of the diagnostics refer to the `file` that results from adding it
-/// to a source map.
+/// `text` may have any line ends. The spans of the diagnostics refer to the `file` that results from adding
+/// it to a source map.
 pub fn translate(file: FileId, text: &str, options: &Options) -> Checked<Option<String>> {
     with_translation(file, text, options, |source, translation| splice::splice(text, source, &translation))
 }
@@ -67,7 +67,7 @@ pub fn is_current(file: FileId, text: &str, options: &Options) -> Checked<bool> 
 pub fn parse_modules(file: FileId, text: &str) -> Checked<Vec<Module>> {
     let mut parsed = crate::parse::parse_all(file, text);
     if let Some(source) = Source::find(file, text) {
-        let is_written = source.written.clone().is_some_and(|written| !text[written].trim().is_empty());
+        let is_written = source.has_written_translation();
         let found = if is_written { stale::warnings(&source) } else { insert(&source, &mut parsed.value) };
         parsed.diagnostics.extend(found);
     }
@@ -131,7 +131,7 @@ fn contains(span: Span, offset: usize) -> bool {
     (span.start as usize..span.end as usize).contains(&offset)
 }
 
-/// Whether the module itself declares `pc` or the first variable of the algorithm, or defines `Init` and `Next`.
+/// Whether the module declares `pc` or the first variable of the algorithm, or defines `Init` and `Next`.
 fn has_unmarked_translation(source: &Source<'_>, units: &[Unit]) -> bool {
     let declares = |variable: &str| {
         units.iter().any(|unit| {

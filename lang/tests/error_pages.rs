@@ -1,5 +1,5 @@
-//! Checks the pages of the parser's error codes: the first example has that code, and the second has no
-//! error.
+//! Checks the pages of the error codes of the parser and the PlusCal translator: the first example has that
+//! code, and the second has no diagnostic.
 
 use lang::ids::Id;
 use lang::source::FileId;
@@ -12,7 +12,14 @@ const CODES: &[&str] = &[
     "module-not-found",
     "nesting-too-deep",
     "number-too-long",
+    "pluscal-assignment",
+    "pluscal-call",
+    "pluscal-label",
+    "pluscal-name",
+    "pluscal-option",
+    "pluscal-syntax",
     "precedence-conflict",
+    "stale-translation",
     "unclosed-bracket",
     "unexpected-end",
     "unexpected-token",
@@ -26,7 +33,11 @@ const CODES: &[&str] = &[
 ];
 
 fn codes(text: &str) -> Vec<&'static str> {
-    lang::parse::parse(FileId::from_index(0), text).diagnostics.iter().map(|found| found.code.0).collect()
+    lang::pluscal::parse_modules(FileId::from_index(0), text)
+        .diagnostics
+        .iter()
+        .map(|found| found.code.0)
+        .collect()
 }
 
 #[test]

@@ -189,7 +189,7 @@ impl Spans<'_> {
                 }
             }
             ExprKind::Lambda { params: names, .. } | ExprKind::TemporalQuantifier { names, .. } => {
-                self.names(names)
+                self.names(names);
             }
             ExprKind::Label { name, params, .. } => self.names([name].into_iter().chain(params)),
             ExprKind::Quantifier { bounds, .. }
@@ -198,10 +198,10 @@ impl Spans<'_> {
                 self.patterns(bounds);
             }
             ExprKind::Choose { bound, .. } | ExprKind::SetFilter { bound, .. } => {
-                self.patterns(std::slice::from_mut(bound))
+                self.patterns(std::slice::from_mut(bound));
             }
             ExprKind::Record(fields) | ExprKind::RecordSet(fields) => {
-                self.names(fields.iter_mut().map(|(name, _)| name))
+                self.names(fields.iter_mut().map(|(name, _)| name));
             }
             ExprKind::Except { updates, .. } => {
                 for update in updates {

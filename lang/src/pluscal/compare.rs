@@ -1,8 +1,8 @@
 //! Compares the declarations of two translations as syntax trees.
 //!
 //! The comparison ignores layout, comments, parentheses, the spelling of operators, how conjunctions and
-//! disjunctions are nested, and the order of the variables in `VARIABLES` and `vars`, which differs between
-//! versions of `pcal.trans`.
+//! disjunctions are nested, and two things that differ between versions of `pcal.trans`: the order of the
+//! variables in `VARIABLES` and `vars`, and the choice between `UNCHANGED x` and `x' = x`.
 
 use super::source::Source;
 use super::translation::parse_units;
@@ -86,6 +86,14 @@ fn flatten(expr: &mut Expr, positions: Positions) {
         {
             return text.clear();
         }
+        ExprKind::Prefix { operator, operand }
+            if operator.text == "UNCHANGED" && matches!(*operand.kind, ExprKind::Name(_)) =>
+        {
+            let symbol = |text: &str| Name { text: text.to_owned(), span: operator.span };
+            let primed = ExprKind::Postfix { operator: symbol("'"), operand: operand.clone() };
+            let left = Expr { kind: Box::new(primed), span: operand.span };
+            return *expr.kind = ExprKind::Infix { operator: symbol("="), left, right: take(operand) };
+        }
         ExprKind::Junction { conjunction, .. } => *conjunction,
         ExprKind::Infix { operator, .. } | ExprKind::Chain { operator, .. }
             if matches!(operator.text.as_str(), "/\\" | "\\/") =>
@@ -99,7 +107,7 @@ fn flatten(expr: &mut Expr, positions: Positions) {
     for child in expr.children_mut() {
         match child.kind.as_mut() {
             ExprKind::Junction { conjunction, items: inner } if *conjunction == is_conjunction => {
-                items.append(inner)
+                items.append(inner);
             }
             _ => items.push(take(child)),
         }

@@ -358,11 +358,7 @@ impl<'a> Generator<'a> {
         for (idx, name) in names.into_iter().enumerate() {
             let disjunct = format!("{}{argument}", name.text);
             if idx > 0 {
-                if self.out.fits(disjunct.len() + 7) {
-                    self.out.put(" ")
-                } else {
-                    self.out.line(margin)
-                }
+                self.out.space_or_line(disjunct.len() + 6, margin);
                 self.out.put("\\/ ");
             }
             self.out.put_at(&disjunct, name.span);

@@ -18,8 +18,9 @@ pub(super) struct Token<'t> {
 }
 
 /// The symbols of more than one character, longest first, except those like `\in`.
-const SYMBOLS: &str = r"-+-> (\X) <=> ::= (+) (-) (.) (/) |-> ... >>_ ⟩_ ]_ << >> <> ^+ ^* ^# => ~> /\ \/ || && ++ --
-    ** // ^^ |- |= -| =| <: :> := /= =< <= >= -> <- == [] .. $$ ?? %% ## @@ !! -.";
+const SYMBOLS: &str = r"-+-> (\X) <=> ::= (+) (-) (.) (/) |-> ... >>_ ⟩_ ]_ << >> <> ^+ ^* ^# => ~>
+    /\ \/ || && ++ -- ** // ^^ |- |= -| =| <: :> := /= =< <= >= -> <- == [] .. $$ ?? %% ##
+    @@ !! -.";
 
 /// The tokens from byte `start` to the end of the enclosing comment, or else of the source.
 pub(super) fn tokenize(file: FileId, source: &str, start: usize) -> Vec<Token<'_>> {

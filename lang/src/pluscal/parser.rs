@@ -3,13 +3,13 @@
 //! Invariant: an algorithm that `pcal.trans` accepts gets the tree of `pcal.trans`, and a semicolon is
 //! required exactly where it requires one. Parsing stops at the first error.
 
-use super::errors::{Fallible, SYNTAX, duplicate};
+use super::errors::{Fallible, SYNTAX, duplicate, too_large};
 use super::expr::{Expr, Layout};
 use super::lexer::{Token, is_word_character};
 use super::macros::Macro;
 use super::options::Settings;
 use super::source::Source;
-use super::tree::{Algorithm, Declaration, FairnessMarks, ProcessHeader, Routine};
+use super::tree::{Algorithm, Declaration, FairnessMarks, Kind, ProcessHeader, Routine, descendants};
 use crate::ast::Name;
 use crate::diag::Diagnostic;
 use crate::source::Span;
@@ -18,6 +18,9 @@ mod statements;
 
 /// The limit on the size of the statements and tokens that macros produce.
 const MACRO_BUDGET: usize = 500_000;
+
+/// The limit on the size of the assignments that calls and returns produce.
+const FRAME_BUDGET: usize = 2_000_000;
 
 /// The words that end an expression, unless they name a record field.
 const KEYWORDS: [&str; 23] = [
@@ -61,7 +64,22 @@ pub(super) fn parse(source: &Source<'_>, settings: &Settings, layout: Layout) ->
         has_goto: false,
         has_goto_done: false,
     };
-    parser.parse_algorithm(settings)
+    let algorithm = parser.parse_algorithm(settings)?;
+    check_frames(&algorithm)?;
+    Ok(algorithm)
+}
+
+/// Bounds the size of the assignments that calls and returns expand to, which list a procedure's variables.
+fn check_frames(algorithm: &Algorithm) -> Fallible<()> {
+    let frame_size =
+        |procedure: &Routine| procedure.locals().map(|local| 10 + local.value.size()).sum::<usize>();
+    let largest = algorithm.procedures.iter().map(frame_size).max().unwrap_or(0);
+    let statements = algorithm.routines().flat_map(|routine| descendants(&routine.body));
+    let mut jumps = statements.filter(|statement| matches!(statement.kind, Kind::Call(..) | Kind::Return));
+    match jumps.nth(FRAME_BUDGET / largest.max(1)) {
+        Some(jump) => Err(too_large("the calls and returns expand to too much text", jump.site())),
+        None => Ok(()),
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -123,7 +141,7 @@ impl<'t> Parser<'_, 't> {
             processes.push(self.parse_process()?);
         }
         if processes.is_empty() {
-            processes.push(self.parse_main(name.span, procedures.last_mut())?);
+            processes.push(self.parse_main(name.span, &mut procedures)?);
         } else {
             self.parse_end("algorithm")?;
         }
@@ -181,13 +199,13 @@ impl<'t> Parser<'_, 't> {
     }
 
     /// Parses the body of a uniprocess algorithm, up to the end of the algorithm.
-    fn parse_main(&mut self, span: Span, last_procedure: Option<&mut Routine>) -> Fallible<Routine> {
+    fn parse_main(&mut self, span: Span, procedures: &mut [Routine]) -> Fallible<Routine> {
         let main = self.parse_routine(Name { text: String::new(), span }, "algorithm")?;
         self.expect_in_c("}")?;
 
         // `pcal.trans` attributes the calls and marked labels of the main body to the last procedure. Only
         // the checksum shows this.
-        if let Some(Routine { marks, .. }) = last_procedure {
+        if let Some(Routine { marks, .. }) = procedures.last_mut() {
             let is_new = |name: &&String| !marks.callees.contains(name);
             let callees: Vec<_> = main.marks.callees.iter().filter(is_new).cloned().collect();
             marks.callees.extend(callees);

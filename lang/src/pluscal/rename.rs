@@ -126,7 +126,9 @@ impl Symbols {
             statement.label.iter_mut().for_each(|label| rename_label(&mut label.text));
             statement.operands.iter_mut().for_each(|operand| operand.rename(rename_local));
             if let Kind::Assign(variables) = &mut statement.kind {
-                variables.iter_mut().for_each(|variable| rename_local(&mut variable.text));
+                for variable in variables {
+                    rename_local(&mut variable.text);
+                }
             }
             if let Kind::Goto(label) | Kind::Call(_, AfterCall::Goto(label)) = &mut statement.kind {
                 rename_label(&mut label.text);

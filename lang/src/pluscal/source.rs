@@ -47,6 +47,11 @@ impl<'t> Source<'t> {
         Some(Self { file, text, keyword: span_of(file, keyword), is_fair, tokens, header, written })
     }
 
+    /// Whether there is more than comments between the markers.
+    pub(super) fn has_written_translation(&self) -> bool {
+        self.written.clone().is_some_and(|written| !tokenize(self.file, &self.text[written], 0).is_empty())
+    }
+
     /// The offset after the comment that holds the algorithm.
     pub(super) fn comment_end(&self) -> Option<usize> {
         let start = self.keyword.end as usize;

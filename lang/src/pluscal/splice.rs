@@ -68,10 +68,6 @@ fn replaced_range(
 /// The start of the line after the comment of the algorithm.
 fn insertion_offset(source: &Source<'_>) -> Fallible<usize> {
     let error = |message: &str, at, help| Box::new(Diagnostic::error(SYNTAX, message, at, "").help(help));
-    let modules = crate::parse::parse_all(source.file, source.text).value;
-    if !modules.iter().any(|module| (module.span.start..module.span.end).contains(&source.keyword.start)) {
-        return Err(error("the algorithm is not inside a module", source.keyword, ADD_MARKERS));
-    }
     let Some(end) = source.comment_end() else {
         return Err(error(
             "the algorithm is not inside a comment",
@@ -79,6 +75,10 @@ fn insertion_offset(source: &Source<'_>) -> Fallible<usize> {
             "put it between `(*` and `*)`",
         ));
     };
+    let modules = crate::parse::parse_all(source.file, source.text).value;
+    if !modules.iter().any(|module| (module.span.start..module.span.end).contains(&source.keyword.start)) {
+        return Err(error("the algorithm is not inside a module", source.keyword, ADD_MARKERS));
+    }
 
     let line = source.text[end..].split_inclusive('\n').next().unwrap_or_default();
     let rest = line.trim();

@@ -78,7 +78,7 @@ pub(super) fn first_difference(source: &Source<'_>, mut fresh: Translation) -> O
         (Some(Normalized { name, unit, .. }), _) => {
             let what = if name.is_empty() { "the declarations".to_owned() } else { format!("`{name}`") };
             (
-                fresh.origin(Span { end: unit.span.start, ..unit.span }),
+                fresh.origin(Span { end: unit.span.start + 1, ..unit.span }),
                 format!("the first difference is in {what}"),
             )
         }

@@ -1,249 +1,49 @@
-//! Tests of the PlusCal check. Every checksum here was written by `pcal.trans` 1.12.
+//! Tests of the translator, and their shared helpers.
 
-use super::check;
+use super::{Options, translate};
+use crate::diag::Diagnostic;
 use crate::ids::Id;
-use crate::source::FileId;
+use crate::source::{FileId, Span};
 
-const TICK: &str = r#"---- MODULE M ----
-EXTENDS Integers
-(* --algorithm Tick {
-  variables x = 0, y = 0;
-  define { Top == 3 }
-  process (p \in 1..2) {
-    a: while (TRUE) {
-         await x < Top;
-         x := x + 1;
-         y := y + 1;
-    b:   x := x - 1;
-       }
-  }
-} *)
-\* BEGIN TRANSLATION (chksum(pcal) = "887af7ad" /\ chksum(tla) = "eeaefd67")
-VARIABLES pc, x, y
+mod constructs;
+mod errors;
+mod files;
+mod loading;
+mod mutations;
+mod stale;
 
-(* define statement *)
-Top == 3
+fn file() -> FileId {
+    FileId::from_index(0)
+}
 
+/// A module with an algorithm on its second line.
+fn module(algorithm: &str) -> String {
+    format!("---- MODULE M ----\n(* {algorithm} *)\n====\n")
+}
 
-vars == << pc, x, y >>
-
-ProcSet == (1..2)
-
-Init == (* Global variables *)
-        /\ x = 0
-        /\ y = 0
-        /\ pc = [self \in ProcSet |-> "a"]
-
-a(self) == /\ pc[self] = "a"
-           /\ x < Top
-           /\ x' = x + 1
-           /\ y' = y + 1
-           /\ pc' = [pc EXCEPT ![self] = "b"]
-
-b(self) == /\ pc[self] = "b"
-           /\ x' = x - 1
-           /\ pc' = [pc EXCEPT ![self] = "a"]
-           /\ y' = y
-
-p(self) == a(self) \/ b(self)
-
-Next == (\E self \in 1..2: p(self))
-
-Spec == Init /\ [][Next]_vars
-
-\* END TRANSLATION
-====
-"#;
+fn slice(text: &str, span: Span) -> &str {
+    &text[span.start as usize..span.end as usize]
+}
 
 /// The code and the marked text of each diagnostic.
-fn diagnose(text: &str, is_declared: bool) -> Vec<String> {
-    let diagnostics = check(FileId::from_index(0), text, |_| is_declared);
-    let marked = diagnostics.iter().map(|diagnostic| (diagnostic.code.0, diagnostic.primary.span));
-    marked
-        .map(|(code, span)| format!("{code} at {}", &text[span.start as usize..span.end as usize]))
+fn marked(text: &str, diagnostics: &[Diagnostic]) -> Vec<String> {
+    diagnostics
+        .iter()
+        .map(|found| format!("{} at {}", found.code.0, slice(text, found.primary.span)))
         .collect()
 }
 
-/// Asserts where the first `old` replaced with `new` is reported, if at all.
 #[track_caller]
-fn assert_edit(text: &str, old: &str, new: &str, location: Option<&str>) {
-    assert!(text.contains(old), "{old}");
-    let expected: Vec<_> =
-        location.iter().map(|location| format!("stale-translation at {location}")).collect();
-    assert_eq!(diagnose(&text.replacen(old, new, 1), true), expected, "{new}");
+fn translated(text: &str) -> String {
+    translated_with(text, &Options::default())
 }
 
-fn wrap_in_module(algorithm: &str, checksum: &str) -> String {
-    format!("(* {algorithm} *)\n\\* BEGIN TRANSLATION (chksum(pcal) = \"{checksum}\")\n\\* END TRANSLATION\n")
-}
-
-/// Asserts that an algorithm has this checksum and no other.
+/// Translates a file without diagnostics, and asserts that translating again changes nothing.
 #[track_caller]
-fn assert_checksum(checksum: &str, algorithm: &str) {
-    assert_eq!(diagnose(&wrap_in_module(algorithm, checksum), true), [""; 0]);
-    assert_eq!(diagnose(&wrap_in_module(algorithm, "0"), true).len(), 1);
-}
-
-#[test]
-fn edits_of_the_algorithm_are_reported() {
-    for (old, new, location) in [
-        ("x := x + 1", "x := x + 2", "x + 2"),
-        ("x < Top;", "x > Top;", "x > Top"),
-        ("x - 1;", "x - 1; y := 7;", "7"),
-        ("y := y + 1;", "", "Tick"),
-        ("y := y + 1;", "c: y := y + 1;", "Tick"),
-        ("x - 1;", "x - 1; goto b;", "Tick"),
-        ("1..2) {", "1..3) {", "Tick"),
-        ("Top == 3 }", "Top == 4 }", "Tick"),
-        ("x = 0,", "x = 1,", "Tick"),
-        ("await x < Top;\n         x := x + 1;", "x := x + 1; await x < Top;", "Tick"),
-        ("process (", "fair process (", "Tick"),
-        ("b: ", "b:+ ", "Tick"),
-        ("--algorithm", "--fair algorithm", "Tick"),
-    ] {
-        assert_edit(TICK, old, new, Some(location));
-    }
-}
-
-#[test]
-fn comments_and_layout_are_ignored() {
-    assert_edit(TICK, "x := x + 1;", "x:=x (* a (* b *) *) +1; \\* x := 9\n\n", None);
-    assert_edit(TICK, "await", "when", None);
-    assert_edit(TICK, "} *)", "}\nProse with x := 7 and an open \" *)", None);
-    let text = format!("\u{feff}{}", TICK.replace('\n', "\r\n"));
-    assert_edit(&text, "         await", "\tawait", None);
-    assert_edit(&text, "y := y + 1;", "", Some("Tick"));
-}
-
-#[test]
-fn a_row_of_stars_closes_the_comment() {
-    for end in ["} **)", "} ***)", "}\n****)"] {
-        assert_edit(TICK, "} *)", end, None);
-        assert_edit(&TICK.replace("} *)", end), "y := y + 1;", "", Some("Tick"));
-    }
-}
-
-#[test]
-fn an_edit_of_the_translation_is_reported() {
-    assert_edit(TICK, "x' = x + 1", "x' = x + 1 + 0", Some("eeaefd67"));
-}
-
-#[test]
-fn without_a_usable_checksum_statements_are_searched_for() {
-    let absent = TICK.replace("chksum", "");
-    let disabled = TICK.replace("= \"887af7ad\"", "\\in STRING");
-    let fair = TICK.replace("--algorithm", "--fair algorithm").replace("887af7ad", "7c28162a");
-    let bare = TICK.replace("(* --", "--").replace("} *)", "}");
-    for text in [absent, disabled, fair, bare] {
-        assert_edit(&text, "x := x + 1", "x := x + 2", Some("x + 2"));
-        assert_edit(&text, "x < Top;", "x > Top;", Some("x > Top"));
-        assert_edit(&text, "x - 1;", "x - 1; y := y + 1;", Some("y + 1"));
-        // A known miss, which TLC shares.
-        assert_edit(&text, "y := y + 1;", "", None);
-    }
-}
-
-#[test]
-fn an_algorithm_that_cannot_be_parsed_is_not_reported() {
-    assert_edit(TICK, "x := x + 1", "x := (x + 2", None);
-    assert_edit(TICK, "await", &"if (x) ".repeat(10_000), None);
-    let doubling = (0..60).map(|n| format!("macro M{}(e) {{ M{n}(e + e); M{n}(e) }}", n + 1));
-    let macros = format!("macro M0(e) {{ x := e }} {} process (", doubling.collect::<Vec<_>>().join(" "));
-    assert_edit(TICK, "process (", &macros, None);
-    for end in 0..TICK.len() {
-        assert!(diagnose(&TICK[..end], true).is_empty());
-    }
-}
-
-#[test]
-fn a_missing_translation_is_an_error_unless_the_variables_are_declared() {
-    let text = "(* --algorithm Count\nvariables x = 0;\nbegin A: skip;\nend algorithm *)";
-    assert_eq!(diagnose(text, false), ["untranslated-algorithm at Count"]);
-    assert_eq!(diagnose(text, true), [""; 0]);
-    assert_eq!(diagnose("(* --algorithm A { { skip } } has no variables at all *)", false), [""; 0]);
-    assert_eq!(diagnose("---- MODULE M ----\n====", false), [""; 0]);
-}
-
-#[test]
-fn checksum_p_syntax() {
-    assert_checksum(
-        "cb45976c",
-        r#"--algorithm A
-variables x \in 1..2, y;
-begin
-  a: if x = 1 then y := "q\"" || x := 2
-     elsif x = 2 then b: print <<x, y>>; c: goto a
-     else either assert x > 0 or d: when x # 1 end either
-     end if;
-  e: with i \in {1, 2}, j = i do x := j end with
-end algorithm"#,
-    );
-}
-
-#[test]
-fn checksum_macros_move_junction_lists() {
-    assert_checksum(
-        "8186799",
-        r"--algorithm A {
-  variables x = [f |-> 0], long = <<1>>;
-  macro M(v, e) { v[1] := e = /\ [e |-> e].e
-                              /\ \/ e
-                                 \/ FALSE }
-  macro N(e) { M(x.f, e /\ TRUE) }
-  { a: M(long, long); N(\/ TRUE
-                        \/ FALSE) }
-}",
-    );
-}
-
-#[test]
-fn checksum_procedures_and_clashing_names() {
-    assert_checksum(
-        "76f7dd59",
-        r"--algorithm A {
-  variable x = 0;
-  procedure P(n) variable t = 1; { a: if (n > 0) { call Q(n - t); return } else { return } }
-  procedure Q(n) { a:- either { call Q(n); return } or { call P(n); goto z }; z: return }
-  fair+ process (u = 0) variable t = 2; { a:+ if (t > 0 /\ x > 0) call P(t); b: skip }
-  fair process (v \in {1}) { a: while (x < 1) { if (x = 0) { if (TRUE) { b: skip } } } }
-}",
-    );
-}
-
-#[test]
-fn checksum_automatic_labels() {
-    assert_checksum(
-        "53c6bf1b",
-        r"--algorithm A {
-  variable x = 0;
-  procedure P() { x := 1; x := 2; return }
-  { x := 1; while (x < 3) { call P(); x := x + 1 }; x := 0 }
-}",
-    );
-}
-
-#[test]
-fn checksum_options() {
-    assert_checksum(
-        "318b61ee",
-        r"PlusCal options (termination, -label labelRoot L)
---algorithm A { variable x = 0; process (p = 1) { x := 1; L1: x := 2; x := 3 } }",
-    );
-}
-
-#[test]
-fn checksum_legacy_version() {
-    assert_checksum(
-        "39055e5d",
-        r"PlusCal options (version 1.4)
---algorithm A { variable x = 0; process (p = 1) { a: x := 1 } }",
-    );
-}
-
-#[test]
-fn checksum_tabs() {
-    assert_checksum(
-        "381345e0",
-        "--algorithm A { variable x = 0; { a: x :=\n\t/\\ TRUE\n        /\\ FALSE } }",
-    );
+fn translated_with(text: &str, options: &Options) -> String {
+    let first = translate(file(), text, options);
+    assert_eq!(first.diagnostics, []);
+    let first = first.value.unwrap();
+    assert_eq!(translate(file(), &first, options).value.as_ref(), Some(&first));
+    first
 }

@@ -7,8 +7,8 @@
 //! NOTE(pluscal-spans). Each span of the declarations lies in the algorithm. A copied expression has the span
 //! of its own text, and a generated one that of the statement, label or declaration that it stands for. So
 //! different expressions can share a span, as they do in two instances of a module, and the text under a span
-//! need not be TLA+. Two things that later stages rely on still hold: the declared names have different spans,
-//! and so have the different parts of one written expression.
+//! need not be TLA+. Two things that later stages rely on still hold: the declared names have different
+//! spans, and so have the different parts of one written expression.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -88,9 +88,13 @@ impl Translation {
         for unit in &mut units {
             unit.visit_spans_mut(&mut |span| *span = self.origin(*span));
             if let UnitKind::Variables(names) = &mut unit.kind {
-                names.iter_mut().for_each(|name| name_spans.claim(&mut name.span));
+                for name in names {
+                    name_spans.claim(&mut name.span);
+                }
             } else if let UnitKind::Constants(constants) = &mut unit.kind {
-                constants.iter_mut().for_each(|constant| name_spans.claim(&mut constant.name.span));
+                for constant in constants {
+                    name_spans.claim(&mut constant.name.span);
+                }
             } else if let UnitKind::Operator(definition) = &mut unit.kind {
                 name_spans.claim(&mut definition.name.span);
                 unit.span = unit.span.to(definition.name.span);

@@ -15,8 +15,9 @@ pub(super) fn validate(algorithm: &Algorithm) -> Vec<Diagnostic> {
         Validator { algorithm, has_default: algorithm.has_default_value(), errors: Vec::new() };
     let globals = algorithm.variables.iter().map(|variable| &variable.name);
     let globals = validator.declare("variable", globals, Declared::new());
+    let mut names = Declared::new();
     for (what, routines) in [("procedure", &algorithm.procedures), ("process", &algorithm.processes)] {
-        validator.declare(what, routines.iter().map(|routine| &routine.name), Declared::new());
+        names = validator.declare(what, routines.iter().map(|routine| &routine.name), names);
         for routine in routines {
             let locals = routine.parameters.iter().chain(&routine.variables).map(|local| &local.name);
             validator.declare("variable", locals, globals.clone());

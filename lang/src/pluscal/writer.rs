@@ -58,11 +58,6 @@ impl Writer {
         self.column
     }
 
-    /// Whether this many more characters fit in the line.
-    pub(super) fn fits(&self, length: usize) -> bool {
-        self.column + length <= self.width
-    }
-
     /// Attributes the following text to `span`, until [`Self::leave`].
     pub(super) fn enter(&mut self, span: Span) {
         self.map.places.push(Place { span, parent_idx: self.current_idx, is_token: false });
@@ -99,6 +94,15 @@ impl Writer {
         self.pad(column);
     }
 
+    /// Writes a space if `length` more characters fit in the line after it, and else begins a new line.
+    pub(super) fn space_or_line(&mut self, length: usize, column: usize) {
+        if self.column + length < self.width {
+            self.put(" ");
+        } else {
+            self.line(column);
+        }
+    }
+
     /// Ends a declaration with a blank line.
     pub(super) fn end_unit(&mut self) {
         self.line(0);
@@ -117,7 +121,7 @@ impl Writer {
         for (idx, (name, span)) in names.into_iter().enumerate() {
             if idx > 0 {
                 self.put(",");
-                if self.fits(name.len() + 2) { self.put(" ") } else { self.line(margin) }
+                self.space_or_line(name.len() + 1, margin);
             }
             self.put_at(name, span);
         }
@@ -167,6 +171,11 @@ impl PlaceMap {
     /// The text of the algorithm that the bytes from `start` to `end` of the translation stand for: the same
     /// tokens if they are copied from one expression, and otherwise the smallest place that contains them.
     pub(super) fn origin(&self, start: usize, end: usize) -> Span {
+        if start == end && start > 0 {
+            let before = self.origin(start - 1, start);
+            return Span { start: before.end, ..before };
+        }
+
         let place_at = |offset| self.pieces[self.pieces.partition_point(|(from, _)| *from <= offset) - 1].1;
         let mut ends = [start, end.saturating_sub(1).max(start)].map(place_at);
         // For each end, the child of the common ancestor that leads to it.

@@ -17,7 +17,7 @@ use infer::{Effort, Gaps, ProverCounterexample};
 use lang::diag::Severity;
 use lang::source::{SourceMap, Span};
 use lang::typed::{FactKind, Module, Proof};
-use lang::{ast, parse};
+use lang::{ast, pluscal};
 use solver::backend::Limits;
 use vcgen::expr::any;
 use vcgen::lower::hypothesis_of;
@@ -75,7 +75,7 @@ impl Prover<'_> {
         let old = &sources.files[ast.span.file];
         let (name, text) = (old.name.clone(), change.apply(&old.text));
         let file = sources.add(name, text.as_str());
-        let mut modules = parse::parse_all(file, &text).value;
+        let mut modules = pluscal::parse_modules(file, &text).value;
         let position = modules.iter().position(|module| module.name.text == ast.name.text).unwrap_or(0);
         let mut root = modules.swap_remove(position);
         if let Some(model) = &self.front.model {

@@ -16,14 +16,14 @@ pub(super) fn render_algorithm(algorithm: &Algorithm, settings: &Settings) -> St
         |routines: &[Routine]| list(routines.iter().map(|routine| render_routine(routine, settings)));
     let (template, main) = if algorithm.is_uniprocess() {
         (
-            "[type     |-> \"uniprocess\", \r name  |-> \"@\", \r decls  |-> @,\r defs   |-> @,\r prcds  |-> @,\r \
-             body  |-> @]",
+            "[type     |-> \"uniprocess\", \r name  |-> \"@\", \r decls  |-> @,\r defs   |-> @,\r \
+             prcds  |-> @,\r body  |-> @]",
             Renderer { routine: "", is_translated: true }.render_steps(&algorithm.processes[0].body),
         )
     } else {
         (
-            "[type    |-> \"multiprocess\", \r name  |-> \"@\", \r decls |-> @,\r defs  |-> @,\r prcds |-> @,\r \
-             procs |-> @]",
+            "[type    |-> \"multiprocess\", \r name  |-> \"@\", \r decls |-> @,\r defs  |-> @,\r \
+             prcds |-> @,\r procs |-> @]",
             render_all(&algorithm.processes),
         )
     };

@@ -19,6 +19,12 @@ pub(super) type Assigned = BTreeMap<String, Span>;
 /// The variable, subscript and value of a part of an assignment.
 type Update<'a> = (&'a Name, &'a Expr, &'a Expr);
 
+/// The variables that a conjunction leaves unchanged, and the label or statement to which that is attributed.
+struct Unchanged {
+    variables: Vec<String>,
+    span: Span,
+}
+
 /// What the translation of a statement depends on.
 #[derive(Clone)]
 struct Context<'a> {
@@ -39,10 +45,10 @@ impl Generator<'_> {
         let assigned = assigned_in(body);
         let unchanged = self.select_variables(|name| !assigned.contains_key(name));
         let mut context = Context { subscript, assigned: Assigned::new() };
-        self.write_conjunction(body, (&unchanged, label), false, &mut context)
+        self.write_conjunction(body, &Unchanged { variables: unchanged, span: label }, false, &mut context)
     }
 
-    /// A copy of `expr` with a prime on each assigned variable, and `subscript` on each function of the process.
+    /// A copy of `expr` with a prime on each assigned variable, and `subscript` on each per-process one.
     pub(super) fn decorate(&mut self, expr: &Expr, subscript: Option<&Expr>, assigned: &Assigned) -> Expr {
         let cost = subscript.map_or(0, Expr::size);
         let mut decorated = expr.clone();
@@ -68,12 +74,12 @@ impl Generator<'_> {
     fn write_conjunction(
         &mut self,
         body: &[Statement],
-        (unchanged, unchanged_span): (&[String], Span),
+        unchanged: &Unchanged,
         is_branch: bool,
         context: &mut Context<'_>,
     ) -> Fallible<()> {
         let margin = self.out.column();
-        let n_conjuncts = body.len().max(1) + usize::from(!unchanged.is_empty());
+        let n_conjuncts = body.len().max(1) + usize::from(!unchanged.variables.is_empty());
         let bullet = if is_branch || n_conjuncts > 1 { "/\\ " } else { "" };
         self.out.put(bullet);
         if body.is_empty() {
@@ -90,10 +96,10 @@ impl Generator<'_> {
             self.check_size(statement.site())?;
         }
 
-        if !unchanged.is_empty() {
+        if !unchanged.variables.is_empty() {
             self.out.line(margin);
             self.out.put(bullet);
-            self.write_unchanged(unchanged, unchanged_span);
+            self.write_unchanged(&unchanged.variables, unchanged.span);
         }
         Ok(())
     }
@@ -130,7 +136,7 @@ impl Generator<'_> {
                         generator.out.line(margin);
                     }
                     generator.out.put("\\/ ");
-                })?
+                })?;
             }
             Kind::With { variable, is_set } => {
                 let (binder, relation, end) =
@@ -141,7 +147,12 @@ impl Generator<'_> {
                 self.write_operand(statement, context);
                 self.out.put(end);
                 self.out.line(margin + 2);
-                self.write_conjunction(&statement.bodies[0], (&[], statement.span), false, context)?;
+                self.write_conjunction(
+                    &statement.bodies[0],
+                    &Unchanged { variables: Vec::new(), span: statement.span },
+                    false,
+                    context,
+                )?;
             }
             Kind::Await => self.write_operand(statement, context),
             Kind::Print => {
@@ -182,7 +193,12 @@ impl Generator<'_> {
             let unchanged =
                 self.select_variables(|name| in_any.contains_key(name) && !in_this.contains_key(name));
             begin_branch(self, idx);
-            self.write_conjunction(body, (&unchanged, statement.span), true, &mut context.clone())?;
+            self.write_conjunction(
+                body,
+                &Unchanged { variables: unchanged, span: statement.span },
+                true,
+                &mut context.clone(),
+            )?;
         }
         context.assigned.extend(in_any);
         Ok(())
@@ -201,11 +217,7 @@ impl Generator<'_> {
         let margin = self.out.column();
         self.write_operand(statement, context);
         self.out.put(",");
-        if self.out.fits(message.len() + 2) {
-            self.out.put(" ")
-        } else {
-            self.out.line(margin)
-        }
+        self.out.space_or_line(message.len() + 1, margin);
         self.out.put(&message);
     }
 
