@@ -108,11 +108,6 @@ fn a_forgotten_variable_is_explained_once() {
     assert_eq!(text.matches("error[no-next-value]").count(), 1, "{text}");
     assert_in_order(
         &text,
-        &[
-            "error[no-next-value]: `First`",
-            "other findings (`-v` shows details)",
-            "`Second`",
-            "not proved: `First`, `Second`",
-        ],
+        &["error[no-next-value]: `First`", "`-v` shows 1 more finding", "not proved: `First`, `Second`"],
     );
 }

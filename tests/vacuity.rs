@@ -209,7 +209,9 @@ fn a_premise_that_is_never_true() {
         ))
     };
     let typed = "x \\subseteq [type : {\"1a\", \"1b\"}, bal : Nat]";
-    check(&module("1c"), 0, &[("dead-antecedent", &["m.type = \"1c\"", typed])]);
+    let warnings: [(&str, &[&str]); 2] =
+        [("dead-antecedent", &["m.type = \"1c\"", typed]), ("impossible-string", &["\"1c\""])];
+    check(&module("1c"), 0, &warnings);
     check(&module("1a"), 0, &[]);
 }
 

@@ -24,12 +24,14 @@ pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 
 mod model_check;
 mod reporting;
+mod translate;
 
 pub use conform::Conform;
 pub use conjuncts::{AnswerFormat, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::ModelCheck;
+pub use translate::Translate;
 
 /// paxprove checks a TLA+ model as TLC does, then tries to prove its invariants and liveness
 /// properties for any number of processes, with no written proof.
@@ -71,6 +73,8 @@ pub enum Command {
     Prove(Prove),
     /// Merge the shards of a proof that ran on several machines
     Merge(Merge),
+    /// Write the translation of a PlusCal algorithm into its file
+    Translate(Translate),
     /// Check syntax and sorts only
     Check(Check),
     /// List the obligations and how each is discharged
@@ -181,7 +185,7 @@ pub enum Color {
 /// The input files and their configuration.
 #[derive(Clone, Debug, Args)]
 pub struct Input {
-    /// Modules, `.pax` or `.tla`
+    /// Modules, `.pax` or `.tla`; `prove` also takes folders
     #[arg(required = true, value_name = "FILE")]
     pub files: Vec<PathBuf>,
     /// Add DIR to the module search path
@@ -190,7 +194,7 @@ pub struct Input {
     /// The TLC configuration; default: `FILE.cfg`, or a configuration inside FILE
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
-    /// Prove that this state predicate is an invariant of the specification; may be repeated
+    /// Prove that this state predicate is an invariant; may be repeated
     #[arg(long = "invariant", value_name = "NAME")]
     pub invariants: Vec<String>,
 }
@@ -216,7 +220,7 @@ pub struct SolverOptions {
     /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0, hide_short_help = true)]
     pub seed: u32,
-    /// Seconds of each search for a counterexample or an invariant; 0 disables them
+    /// Seconds of each search for a counterexample or an invariant
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Add no implicit assumption; report the ASSUME that a theorem needs instead
@@ -391,7 +395,7 @@ pub struct Lsp {
     /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
-    /// Seconds of each search for a counterexample or an invariant; 0 disables them
+    /// Seconds of each search for a counterexample or an invariant
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
     /// Cache options.

@@ -26,6 +26,7 @@ pub mod schema;
 pub mod show;
 pub mod stability;
 pub mod table;
+pub mod translate;
 pub mod vacuity;
 pub mod worker;
 
@@ -92,6 +93,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         None => prove::run(&cli.prove, style, supervisor),
         Some(Command::Prove(args)) => prove::run(args, style, supervisor),
         Some(Command::Merge(args)) => merge::run(args, style, supervisor),
+        Some(Command::Translate(args)) => Ok(translate::run(args, style)),
         Some(Command::Check(args)) => check::run(args, style),
         Some(Command::List(args)) => list::run(args, style),
         Some(Command::Show(args)) => show::run(args, style),

@@ -81,3 +81,18 @@ fn saved_conjuncts_are_judged_again_and_prove_the_model() {
     assert_eq!((code, text.as_str()), (0, "PROVED: 1 property and 4 conjuncts for all sizes of `Client`\n"));
     assert_eq!(run_in(&folder, &["Tickets"]).0, 0);
 }
+
+#[test]
+fn every_report_can_show_the_invariant_of_an_earlier_run() {
+    let folder = tickets("earlier", TICKETS);
+    let cached =
+        |args: &[&str]| run_in(&folder, &[args, &["--cache", "rw", "--cache-dir", "cache"]].concat());
+    assert_eq!(cached(&["Tickets"]).0, 0);
+
+    let (code, text) = cached(&["try", "Tickets"]);
+    assert!(code == 0 && text.contains("Exclusive: proved; from inferred conjuncts"), "{text}");
+    assert_eq!(cached(&["report", "Tickets", "--html", "page.html"]).0, 0);
+    for format in ["json", "sarif", "junit"] {
+        assert_eq!(cached(&["Tickets", "--format", format]).0, 0);
+    }
+}

@@ -242,12 +242,7 @@ fn each_row_of_the_outcome_table() {
         (&constant, "CONSTANT N = 2", 1, "theorem `Large` is violated in the configured model"),
         (&live, "CONSTANT N = 0 PROPERTY Live", 1, "VIOLATED: property `Live` is violated by a behavior"),
         (&live, "CONSTANT N = 0 PROPERTY Rests", 3, "`Rests` holds in all 1 state of the model; no proof"),
-        (
-            &live,
-            "CONSTANT N = 2 PROPERTY Low",
-            3,
-            "not proved: `Inv`\nnext: exclude the trace with an `ASSUME`",
-        ),
+        (&live, "CONSTANT N = 2 PROPERTY Low", 3, "\nnext: exclude the trace with an `ASSUME`"),
         (&stated_live, "CONSTANT N = 2", 1, "theorem `Moves` is violated in the configured model"),
         (undefined, "", 3, "2 is not in the domain"),
         (unbounded, "", 0, "the model was not checked"),

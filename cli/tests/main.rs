@@ -40,3 +40,4 @@ mod scope;
 mod settled;
 mod slips;
 mod stop;
+mod translate;

@@ -79,12 +79,10 @@ fn unused_fairness_is_pointed_out() {
 
 #[test]
 fn a_model_that_is_not_proved_gets_a_short_report() {
-    let files = [
-        ("Tickets.tla", include_str!("../../examples/Tickets.tla")),
-        ("Tickets.cfg", include_str!("../../examples/Tickets.cfg")),
-    ];
-    let (code, text) = run_in(&project("short", &files), &["Tickets", "--no-infer"]);
-    assert!(code == 3 && text.lines().count() <= 30 && text.contains("next: `paxprove infer"), "{text}");
+    let hard =
+        SHOP.replace("=> n = 1", "=> n = 1 /\\ \\A a, b, c \\in 1..i : a * a * a + b * b * b # c * c * c");
+    let (code, text) = prove("short", &hard, CONFIG, &["--search", "1"]);
+    assert!(code == 3 && text.lines().count() <= 30 && text.contains("next: `paxprove try"), "{text}");
 }
 
 #[test]

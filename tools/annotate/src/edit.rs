@@ -194,7 +194,10 @@ impl EditBuilder<'_> {
         let start = theorem.unwrap_or(self.front.ast.span.end.saturating_sub(1));
         let line_start = |at: usize| text[..at].rfind('\n').map_or(0, |end| end + 1);
         let mut at = line_start(start as usize);
-        while at > 0 && text[line_start(at - 1)..at].trim_start().starts_with("\\*") {
+        // Translating a PlusCal algorithm again would remove what stands before its last marker.
+        let is_comment =
+            |line: &str| line.trim_start().starts_with("\\*") && !line.contains("END TRANSLATION");
+        while at > 0 && is_comment(&text[line_start(at - 1)..at]) {
             at = line_start(at - 1);
         }
         at

@@ -7,6 +7,7 @@ use engine::driver::Run;
 use engine::search::INFERENCE;
 use engine::verdict::TheoremStatus;
 use lang::diag::{Diagnostic, Severity};
+use lang::pluscal::Origins;
 use lang::source::SourceMap;
 
 use crate::Request;
@@ -16,13 +17,13 @@ use crate::findings::{Finding, Priority, detailed_findings};
 const MAX_EVALUATION: usize = 3;
 
 /// Whether a run gets this report.
-pub(crate) fn applies(run: &Run) -> bool {
+pub(crate) fn applies(run: &Run, request: &Request) -> bool {
     let has_failed = |status: &TheoremStatus| {
         matches!(status, TheoremStatus::NotProved(_) | TheoremStatus::NoProof | TheoremStatus::Blocked { .. })
     };
     let is_open =
         run.proof.iter().flat_map(|proof| &proof.verdicts.theorems).any(|it| has_failed(&it.status));
-    is_open && run.model.as_ref().is_some_and(|outcome| !outcome.is_violated())
+    is_open && request.options.may_infer && run.model.as_ref().is_some_and(|outcome| !outcome.is_violated())
 }
 
 /// Writes the most important finding, a line for each other problem of the model, and the end of inference. Returns
@@ -65,8 +66,8 @@ fn write_finding(
     Finding { diagnostic, counterexample, .. }: &Finding,
 ) {
     write_headline(out, diagnostic);
-    let (span, (line, column)) = (diagnostic.primary.span, sources.line_col(diagnostic.primary.span));
-    let file = &sources.files[span.file];
+    let (span, file) = (diagnostic.primary.span, &sources.files[diagnostic.primary.span.file]);
+    let (line, column) = sources.line_col(Origins::new(span.file, &file.text).find(span).unwrap_or(span));
     let text = file.text.lines().nth(line - 1).unwrap_or_default().trim();
     let _ = writeln!(out, "  {}:{line}:{column}: {text}", file.name);
 

@@ -21,6 +21,7 @@ use engine::wording::{counted, listed, reason_text};
 use indexmap::{IndexMap, IndexSet};
 use lang::diag::{Diagnostic, Severity};
 use lang::ids::Id;
+use lang::pluscal::Origins;
 use lang::source::SourceMap;
 use lang::typed::{FactKind, Inherited};
 use vcgen::decompose::Decomposition;
@@ -62,7 +63,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
         if !request.printed_models.contains(&run.front.file) {
             out.extend(run.model.as_ref().and_then(model_line));
         }
-        let is_short = style.detail == 1 && first_failure::applies(run);
+        let is_short = style.detail == 1 && first_failure::applies(run, request);
         let (brief, full): (Vec<Diagnostic>, Vec<Diagnostic>) =
             run.front.diagnostics.iter().cloned().partition(|it| is_short && it.severity != Severity::Error);
         out.push_str(&render_diagnostics(&run.front.sources, &full, style));
@@ -673,8 +674,12 @@ pub fn render_diagnostics(sources: &SourceMap, diagnostics: &[Diagnostic], style
     let mut buffer = if style.is_colored { Buffer::ansi() } else { Buffer::no_color() };
     let config = term::Config::default();
     let mut failed = String::new();
+    let mut origins = BTreeMap::new();
     for diagnostic in diagnostics {
-        let rendered = term::emit_to_write_style(&mut buffer, &config, &files, &to_codespan(diagnostic));
+        let file = diagnostic.primary.span.file;
+        let of_file = origins.entry(file).or_insert_with(|| Origins::new(file, &sources.files[file].text));
+        let explained = to_codespan(&of_file.explain(diagnostic.clone()));
+        let rendered = term::emit_to_write_style(&mut buffer, &config, &files, &explained);
         if rendered.is_err() {
             let _ = writeln!(failed, "{}", super::short::format_diagnostic(sources, diagnostic));
         }

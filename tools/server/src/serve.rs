@@ -417,6 +417,14 @@ impl Server<'_> {
         ensure!(declared.file == file, "this name is declared in another module: rename it there");
         let new_name = &given.new_name;
         ensure!(is_name(new_name), "`{new_name}` is not a valid identifier");
+        let (sources, uses) = (&known.front.sources, known.names.occurrences(declared));
+        let is_written = is_name(sources.text(declared))
+            && uses.iter().all(|it| sources.text(*it) == sources.text(declared));
+        let is_translated = lang::pluscal::has_algorithm(file, &sources.files[file].text);
+        ensure!(
+            is_written || !is_translated,
+            "the PlusCal translation makes this name, so it cannot be renamed"
+        );
         self.check_new_name(&path_of(&at.text_document.uri), known, declared, new_name)?;
         let edit = |span| TextEdit { range: range(&known.front.sources, span), new_text: new_name.clone() };
         let edits: Vec<TextEdit> = known.names.occurrences(declared).into_iter().map(edit).collect();

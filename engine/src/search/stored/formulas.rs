@@ -3,9 +3,12 @@
 use std::collections::BTreeMap;
 
 use lang::diag::Severity;
+use lang::ids::Id as _;
 use lang::parse;
+use lang::source::Span;
 use lang::typed::{Expr, Module};
 use vcgen::decompose::Decomposition;
+use vcgen::expr::map_children;
 
 use super::StoredProof;
 use crate::driver::{self, Front, Until};
@@ -28,7 +31,7 @@ impl TypedFormulas {
         let mut needs_imports = false;
         while !texts.is_empty() {
             match analyze(front, stored, &texts, needs_imports) {
-                Ok(module) => return Self::of_module(module, &texts),
+                Ok(module) => return Self::of_module(relocated(module, front), &texts),
                 Err(_) if !needs_imports => needs_imports = true,
                 Err(wrong) if wrong.is_empty() => break,
                 Err(wrong) => texts.retain(|text| !wrong.contains(text)),
@@ -55,6 +58,27 @@ impl TypedFormulas {
         };
         decomposition.is_state_formula(&imported).then_some(imported)
     }
+}
+
+/// Moves to the module's name what lies in a text that the run does not have, since reports quote sources.
+fn relocated(mut module: Module, front: &Front) -> Module {
+    let place =
+        |span: Span| if span.file.index() < front.sources.files.len() { span } else { front.ast.name.span };
+    for id in module.operators.ids() {
+        let operator = &mut module.operators[id];
+        if place(operator.span) != operator.span {
+            (operator.span, operator.body) = (place(operator.span), with_spans(&operator.body, &place));
+        }
+    }
+    for id in module.locals.ids() {
+        module.locals[id].span = place(module.locals[id].span);
+    }
+    module
+}
+
+fn with_spans(e: &Expr, place: &dyn Fn(Span) -> Span) -> Expr {
+    let mapped = map_children(e, &mut |child| with_spans(child, place));
+    Expr::new(mapped.kind.clone(), mapped.sort.clone(), place(mapped.span))
 }
 
 /// The module with a definition for each text, or else the texts that have errors.

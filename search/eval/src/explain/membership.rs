@@ -22,9 +22,13 @@ impl<'m> Explainer<'_, 'm> {
         let value = self.evaluator.value_with(term, &scope.locals, scope.moment).ok()?;
         let whole = Part { path: print_typed::expr(self.module, term), value, set };
 
-        let first =
-            if let ExprKind::In(..) = e.kind { Some(whole) } else { self.member_outside(&whole, set, scope) };
-        let mut part = self.inner_part(&first?, scope)?;
+        // A member outside a set without parts is explained as the missing element.
+        let mut part = match (&e.kind, &set.kind) {
+            (ExprKind::In(..), ExprKind::Powerset(set)) | (ExprKind::SubsetEq(_, set), _) => {
+                self.inner_part(&self.member_outside(&whole, set, scope)?, scope)?
+            }
+            _ => self.inner_part(&whole, scope)?,
+        };
         while let Some(inner) = self.inner_part(&part, scope) {
             part = inner;
         }

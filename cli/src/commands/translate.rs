@@ -1,0 +1,67 @@
+//! `paxprove translate`: writes the translation of each PlusCal algorithm into its file, or checks it.
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Context as _, Result};
+use engine::configuration::module_path;
+use engine::exit::ExitStatus;
+use lang::diag::{Code, Diagnostic};
+use lang::pluscal::{self, Options};
+use lang::source::SourceMap;
+use report::text::{Style, render_diagnostics};
+
+use super::Output;
+use crate::args::Translate;
+use crate::emit;
+
+/// Handles each file, whatever happens to the others.
+pub fn run(args: &Translate, style: Style) -> Output {
+    let mut all = Output { text: String::new(), status: ExitStatus::Proved };
+    for file in &args.files {
+        match translate_file(&module_path(file), &args.options(), args.check, style) {
+            Ok(Output { text, status }) => {
+                all = Output { text: all.text + &text, status: all.status.and(status) }
+            }
+            Err(error) => all.status = all.status.and(emit::report_error(Err(error))),
+        }
+    }
+    all
+}
+
+/// Translates one file. It is replaced atomically, and only if its translation changes.
+pub(super) fn translate_file(
+    file: &Path,
+    options: &Options,
+    only_checks: bool,
+    style: Style,
+) -> Result<Output> {
+    let name = file.display().to_string();
+    let bytes = fs::read(file).with_context(|| format!("cannot read `{name}`"))?;
+    let old = String::from_utf8(bytes).with_context(|| format!("`{name}` must be saved as UTF-8"))?;
+    let mut sources = SourceMap::default();
+    let id = sources.add(name.as_str(), old.as_str());
+
+    let (diagnostics, result, status) = if only_checks {
+        let checked = pluscal::is_current(id, &old, options);
+        let is_stale = |it: &Diagnostic| it.code == Code("stale-translation");
+        let (result, status) = match (checked.value, checked.diagnostics.iter().any(is_stale)) {
+            (true, _) => ("the translation is current", ExitStatus::Proved),
+            (false, true) => ("the translation is not current", ExitStatus::Refuted),
+            (false, false) => ("not checked", ExitStatus::Usage),
+        };
+        (checked.diagnostics, result, status)
+    } else {
+        let translated = pluscal::translate(id, &old, options);
+        let (result, status) = match translated.value {
+            Some(new) if new == old => ("the translation is current", ExitStatus::Proved),
+            Some(new) => emit::write(file, &new).map(|()| ("translated", ExitStatus::Proved))?,
+            None => ("not changed", ExitStatus::Usage),
+        };
+        (translated.diagnostics, result, status)
+    };
+    Ok(Output {
+        text: format!("{}{name}: {result}\n", render_diagnostics(&sources, &diagnostics, style)),
+        status,
+    })
+}
