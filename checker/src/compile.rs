@@ -7,6 +7,7 @@
 
 mod actions;
 mod binders;
+mod enumeration;
 mod operand;
 mod primitives;
 mod sampling;
@@ -23,6 +24,7 @@ use lang::typed::Comparison;
 pub(crate) use self::actions::Target;
 use self::operand::Form;
 pub(crate) use self::operand::Operand;
+pub(crate) use self::tlc::HASH_BITS;
 use crate::heap::{Heap, Id};
 use crate::ir::{Graph, Infinite, Node, NodeId, Op};
 use crate::machine::{Budget, Eval, Failure, Machine, Routine};
@@ -168,6 +170,11 @@ impl<'a> Compiler<'a> {
             }
             Op::And | Op::Or => self.junction(node),
             Op::If => self.conditional(node),
+            // A variable may change the kind of its value.
+            Op::Equal if self.graph.is_unchanged(node) && self.settings.compares_parts => {
+                let [a, b] = self.array(node);
+                Form::test(move |m| Ok(a.value(m)? == b.value(m)?))
+            }
             Op::Equal => {
                 let [a, b] = self.array(node);
                 Form::test(move |m| {

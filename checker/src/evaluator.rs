@@ -237,7 +237,6 @@ impl<'a> Evaluator<'a> {
     /// Allows this many evaluation steps from now on, and discards the output of `Print`.
     pub fn allow_steps(&mut self, n_steps: u64) {
         self.machine.budget.steps = self.machine.n_steps.saturating_add(n_steps);
-        self.machine.effects.printed.clear();
     }
 
     /// Counts one evaluation step of the caller, at a term.

@@ -147,6 +147,18 @@ pub(crate) enum Class {
 pub(crate) struct Symbols {
     pub(crate) model_values: IndexSet<String>,
     pub(crate) strings: IndexSet<String>,
+    /// The value of `IOEnv`.
+    pub(crate) environment: Vec<(String, String)>,
+    /// See [`crate::Settings::compares_parts`].
+    pub(crate) compares_parts: bool,
+}
+
+impl Symbols {
+    /// The `a` of a model value `a_1`, if such prefixes are types.
+    pub(crate) fn type_prefix(&self, id: Id) -> Option<u8> {
+        let [prefix, b'_', _, ..] = self.model_values[id.as_model_value()?].as_bytes() else { return None };
+        self.compares_parts.then_some(*prefix)
+    }
 }
 
 /// The entries of a heap, for reading.
@@ -166,6 +178,8 @@ pub(crate) struct Heap {
     pub(crate) stack: Vec<Id>,
     /// Fingerprints of values under each permutation; see [`Symmetry`].
     permuted: Vec<u64>,
+    /// The permuted values themselves, as far as a `VIEW` has needed them.
+    images: Vec<Id>,
     pub(crate) symbols: Arc<Symbols>,
 }
 
@@ -312,6 +326,20 @@ impl Arena {
         a.cmp(&b)
     }
 
+    /// The innermost parts at which two different values first differ, as long as their sizes and domains agree.
+    pub(crate) fn first_difference(&self, mut a: Id, mut b: Id) -> (Id, Id) {
+        while let (Some((kind, left)), Some((other, right))) = (self.entry(a), self.entry(b))
+            && kind == other
+            && kind.has_children()
+            && left.len() == right.len()
+            && (kind != Kind::Function || left[0] == right[0])
+            && let Some((x, y)) = left.iter().zip(right).find(|(x, y)| x != y)
+        {
+            (a, b) = (*x, *y);
+        }
+        (a, b)
+    }
+
     #[cold]
     fn compare_mixed(&self, a: Id, b: Id) -> Ordering {
         let class = self.class(a);
@@ -341,9 +369,8 @@ impl Arena {
 
 impl Heap {
     pub(crate) fn new(symbols: Arc<Symbols>) -> Self {
-        let (stack, permuted) = (Vec::new(), Vec::new());
-        let mut heap =
-            Self { arena: Arena::default(), table: vec![0; 1024], n_entries: 0, stack, permuted, symbols };
+        let (arena, stack, permuted, images) = Default::default();
+        let mut heap = Self { arena, table: vec![0; 1024], n_entries: 0, stack, permuted, images, symbols };
         heap.finish(Kind::Set, 0);
         heap
     }
@@ -353,12 +380,12 @@ impl Heap {
     }
 
     pub(crate) fn n_bytes(&self) -> usize {
-        4 * self.n_words() + 8 * (self.table.len() + self.permuted.len())
+        4 * (self.n_words() + self.images.len()) + 8 * (self.table.len() + self.permuted.len())
     }
 
     /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks in a collection.
     pub(crate) fn n_used_bytes(&self) -> usize {
-        4 * self.n_words() + 16 * self.n_entries + 8 * self.permuted.len()
+        4 * (self.n_words() + self.images.len()) + 16 * self.n_entries + 8 * self.permuted.len()
     }
 
     /// Adds an entry of the interning table that is not there yet.
@@ -442,6 +469,17 @@ impl Heap {
             Some(index) => Id(STRINGS + index as u32),
             None => self.intern(Kind::Text, text.chars().map(|c| Id(c.into()))),
         }
+    }
+
+    /// The strings that were computed, in that order.
+    pub(crate) fn computed_strings(&self) -> Vec<String> {
+        let (mut found, mut offset) = (Vec::new(), 0);
+        while offset < self.arena.words.len() {
+            let id = Id(ARENA + offset as u32);
+            found.extend(self.arena.words_of(id, Kind::Text).map(characters));
+            offset += HEADER + self.arena.entry(id).map_or(0, |(_, words)| words.len());
+        }
+        found
     }
 
     /// The text of a string.

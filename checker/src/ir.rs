@@ -17,6 +17,7 @@ use lang::source::Span;
 use lang::typed::{Arithmetic, Comparison};
 
 use crate::heap::Id;
+use crate::library::Native;
 use crate::machine::Reg;
 use crate::report::ErrorKind;
 
@@ -117,11 +118,22 @@ pub(crate) enum Primitive {
     Print,
     GetRegister,
     SetRegister,
+    /// `TLCGet("level")`, or the level of the next state.
+    Level {
+        is_primed: bool,
+    },
+    /// Whether the operand is undefined, which is then no error.
+    Fails,
+    /// An operator of a community module.
+    Native(Native),
 }
 
 impl Primitive {
     pub(crate) fn is_volatile(self) -> bool {
-        matches!(self, Self::StateSalt | Self::Print | Self::GetRegister | Self::SetRegister)
+        matches!(
+            self,
+            Self::StateSalt | Self::Print | Self::GetRegister | Self::SetRegister | Self::Level { .. }
+        ) || matches!(self, Self::Native(native) if native.is_volatile())
     }
 }
 
@@ -181,6 +193,10 @@ pub(crate) struct Node {
     pub(crate) is_lazy: bool,
     /// Whether it is a set that cannot be built.
     pub(crate) is_infinite: bool,
+    /// Whether it is a function that cannot be built, but can be applied.
+    pub(crate) is_infinite_function: bool,
+    /// Whether it has an `Assert` or a `Print`.
+    pub(crate) is_observable: bool,
     /// Whether it has a temporal operator, and so no value in a state or a step.
     pub(crate) is_temporal: bool,
     /// How many nodes have it as an operand.
@@ -266,6 +282,10 @@ impl Graph {
             Op::Except => 6,
             Op::Primitive(primitive) => {
                 is_volatile |= primitive.is_volatile();
+                if let P::Level { is_primed } = primitive {
+                    // It belongs to a state, so that a prime reaches it.
+                    inputs.extend((n > 0).then_some(n * usize::from(is_primed)));
+                }
                 match primitive {
                     P::Arithmetic(_)
                     | P::Cardinality
@@ -303,6 +323,14 @@ impl Graph {
             | Op::Bind(Binder::Map | Binder::Let, _) => (any(|it| it.is_lazy), any(|it| it.is_infinite)),
             _ => (false, false),
         };
+        let is_infinite_function = match op {
+            Op::Bind(Binder::Function, _) => any(|it| it.is_infinite || it.is_infinite_function),
+            Op::Primitive(P::Record(_) | P::Tuple) => any(|it| it.is_infinite || it.is_infinite_function),
+            Op::If | Op::Except | Op::Bind(Binder::Let, _) => any(|it| it.is_infinite_function),
+            _ => false,
+        };
+        let is_observable =
+            matches!(op, Op::Primitive(P::AssertionFailed | P::Print)) || any(|it| it.is_observable);
         let is_temporal = matches!(op, Op::Temporal(_)) || any(|it| it.is_temporal);
         for arg in &args {
             self.nodes[*arg].n_uses += 1;
@@ -316,6 +344,8 @@ impl Graph {
             is_volatile,
             is_lazy,
             is_infinite,
+            is_infinite_function,
+            is_observable,
             is_temporal,
             n_uses: 0,
         })
@@ -335,6 +365,8 @@ impl Graph {
         let primed = if let Op::Read(variable) = op {
             let primed = self.instance_variables.get(&variable).copied().unwrap_or(variable + n);
             self.add(Op::Read(primed), args, span)
+        } else if let Op::Primitive(Primitive::Level { .. }) = op {
+            self.add(Op::Primitive(Primitive::Level { is_primed: true }), args, span)
         } else if self.hides_variables(&op) && has_instance_variable {
             let message = "a prime on `ENABLED` or on a recursive operator is not supported here";
             self.add(Op::Fail(ErrorKind::Unsupported, message.into()), Vec::new(), span)
@@ -346,6 +378,11 @@ impl Graph {
         };
         self.primed.insert(id, primed);
         primed
+    }
+
+    /// Whether an equation is `e' = e`.
+    pub(crate) fn is_unchanged(&self, equation: &Node) -> bool {
+        self.primed.get(&equation.args[1]) == Some(&equation.args[0])
     }
 
     /// Whether priming the operands of an operation does not prime it.

@@ -46,9 +46,9 @@ mod trace;
 mod value;
 
 pub use evaluator::{Evaluator, Operator, Program, Stuck, Term};
-pub use library::override_standard_modules;
+pub use library::{override_standard_modules, to_json};
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
-pub use options::{Choice, Fallback, Limit, Limits, Options, Progress, Settings, Walks};
+pub use options::{Arrival, Choice, Fallback, Files, Limit, Limits, Options, Progress, Settings, Walks};
 pub use reference::interpret;
 pub use report::{
     Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation, ViolationKind,

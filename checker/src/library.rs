@@ -3,10 +3,18 @@
 //! The standard modules define some operators for proofs, in ways that take exponential or infinite time to
 //! evaluate, or fold in another order than TLC. The files in `overrides/` redefine them.
 
+mod json;
+mod native;
+
 use lang::ast::{Module, Unit, UnitKind};
 use lang::source::{FileId, SourceMap};
 
-const OVERRIDES: [(&str, &str); 5] = [
+pub use self::json::to_json;
+pub(crate) use self::native::Native;
+
+const OVERRIDES: [(&str, &str); 7] = [
+    ("BagsExt", include_str!("../overrides/BagsExt.tla")),
+    ("Graphs", include_str!("../overrides/Graphs.tla")),
     ("UndirectedGraphs", include_str!("../overrides/UndirectedGraphs.tla")),
     ("TLC", include_str!("../overrides/TLC.tla")),
     ("Functions", include_str!("../overrides/Functions.tla")),
@@ -14,7 +22,7 @@ const OVERRIDES: [(&str, &str); 5] = [
     ("SequencesExt", include_str!("../overrides/SequencesExt.tla")),
 ];
 
-/// Replaces definitions in the standard modules of a library. Returns the files of all standard definitions.
+/// Replaces definitions in the standard modules of a library, and adds local ones. Returns the files of all standard definitions.
 pub fn override_standard_modules(library: &mut [Module], sources: &mut SourceMap) -> Vec<FileId> {
     let mut files = Vec::new();
     for module in library.iter_mut().filter(|module| module.standard) {
@@ -27,8 +35,9 @@ pub fn override_standard_modules(library: &mut [Module], sources: &mut SourceMap
         let file = known.unwrap_or_else(|| sources.add(path, *text));
         files.push(file);
         for new in lang::parse::parse(file, text).value.units {
-            if let Some(old) = module.units.iter_mut().find(|old| defined_name(old) == defined_name(&new)) {
-                *old = new;
+            match module.units.iter().position(|old| defined_name(old) == defined_name(&new)) {
+                Some(position) => module.units[position] = new,
+                None => module.units.insert(0, new),
             }
         }
     }

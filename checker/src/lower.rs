@@ -7,6 +7,7 @@
 
 mod actions;
 mod builtins;
+mod functions;
 mod membership;
 mod recursion;
 mod temporal;
@@ -60,8 +61,8 @@ struct Env {
     /// The bound variables around the expression. A random choice hashes them, so that it differs between
     /// their values.
     salt: Vec<NodeId>,
-    /// How many of `salt` were bound around the enclosing top-level definition.
-    n_outer_salt: usize,
+    /// The scope of each of the last of `salt`: those that are bound within the enclosing top-level definition.
+    scopes: Vec<Span>,
     /// Whether this is the body of a constant definition, whose random choices are made once.
     is_constant: bool,
 }
@@ -231,10 +232,7 @@ impl<'m> Lowering<'m> {
             }
             K::Index(..) => return self.index(args[0], args[1], span),
             K::Except(..) => Op::Except,
-            K::Domain(_) => match self.graph[args[0]].op {
-                Op::Bind(Binder::Function, _) => return self.graph[args[0]].args[0],
-                _ => Op::Primitive(P::Domain),
-            },
+            K::Domain(_) => return self.domain(args[0], span),
             K::IsFinite(_) => return self.is_finite(args[0], span),
             K::Cardinality(_) => Op::Primitive(P::Cardinality),
             K::Len(_) => Op::Primitive(P::Len),
@@ -278,19 +276,20 @@ impl<'m> Lowering<'m> {
             ExprKind::Function(_, body) => (Binder::Function, body),
             _ => return self.fail(ErrorKind::Unsupported, "this construct is not supported", span),
         };
-        self.binders(binder, expr.kind.binders(), env, span, |this, env| this.expr(body, env))
+        self.binders(binder, expr.kind.binders(), env, [span, expr.span], |this, env| this.expr(body, env))
     }
 
-    /// Nests one [`Op::Bind`] for each bound variable around the body.
+    /// Nests one [`Op::Bind`] for each bound variable around the body. Errors are at `span`, and `scope` is the
+    /// text in which the variables are bound.
     fn binders(
         &mut self,
         binder: Binder,
         bounds: &[resolved::Binder],
         env: &mut Env,
-        span: Span,
+        [span, scope]: [Span; 2],
         body: impl FnOnce(&mut Self, &mut Env) -> NodeId,
     ) -> NodeId {
-        let (n_locals, n_salt) = (env.locals.len(), env.salt.len());
+        let (n_locals, n_salt, n_scopes) = (env.locals.len(), env.salt.len(), env.scopes.len());
         let mut scopes: Vec<(Reg, NodeId)> = Vec::new();
         for bound in bounds {
             let name = &self.module.locals[bound.local].text;
@@ -307,11 +306,13 @@ impl<'m> Lowering<'m> {
             let read = self.add(Op::Read(register), [], span);
             env.locals.push((bound.local, read));
             env.salt.push(read);
+            env.scopes.push(scope);
             scopes.push((register, domain));
         }
         let mut node = body(self, env);
         env.locals.truncate(n_locals);
         env.salt.truncate(n_salt);
+        env.scopes.truncate(n_scopes);
         for (depth, (register, domain)) in scopes.into_iter().rev().enumerate() {
             node = self.add(Op::Bind(binder, register), [domain, node], span);
             if binder == Binder::Map && depth > 0 {
@@ -334,31 +335,6 @@ impl<'m> Lowering<'m> {
         keyed.sort_by(|a, b| self.heap.arena.compare(a.0, b.0));
         let domain = self.heap.set_of(keyed.iter().map(|field| field.0));
         self.primitive(make(domain), keyed.into_iter().map(|field| field.1).collect::<Vec<_>>(), span)
-    }
-
-    /// `function[key]`. A function constructor is applied without building it, as in TLC: its domain may be
-    /// infinite.
-    fn index(&mut self, function: NodeId, key: NodeId, span: Span) -> NodeId {
-        let node = self.graph[function].clone();
-        match (node.op, &node.args[..]) {
-            (Op::Bind(Binder::Function, register), &[domain, body]) => {
-                let read = self.add(Op::Read(register), [], span);
-                let is_inside = self.member(read, domain, span);
-                let outside = self.primitive(Primitive::OutsideDomain, [read], span);
-                let checked = self.add(Op::If, [is_inside, body, outside], span);
-                self.add(Op::Bind(Binder::Let, register), [key, checked], span)
-            }
-            (Op::Primitive(Primitive::Record(domain)), values) => {
-                let Op::Const(field) = self.graph[key].op else {
-                    return self.add(Op::Index, [function, key], span);
-                };
-                let position =
-                    self.heap.arena.set(domain).and_then(|keys| self.heap.arena.position(keys, field));
-                position
-                    .map_or_else(|| self.add(Op::Index, [function, key], span), |position| values[position])
-            }
-            _ => self.add(Op::Index, [function, key], span),
-        }
     }
 
     /// `UNCHANGED node`, with one equation for each component of a tuple.
@@ -404,17 +380,40 @@ impl<'m> Lowering<'m> {
         node
     }
 
-    fn callee_env(&self, id: DefId, args: &[NodeId], caller: &Env, span: Span) -> Env {
-        let def = &self.module.defs[id];
+    /// As in TLC, each call of an operator draws anew, but a constant definition draws once, and a `LET` definition
+    /// without parameters once for each value of the variables that are bound around it.
+    fn callee_env(&mut self, id: DefId, args: &[NodeId], caller: &Env, span: Span) -> Env {
+        let (module, def) = (self.module, &self.module.defs[id]);
         let locals = def.params.iter().copied().zip(args.iter().copied()).collect();
         let call_site = self.settings.standard_files.contains(&def.span.file).then_some(span);
-        // As in TLC, a `LET` definition is evaluated once for its scope, and a constant definition once in
-        // all.
-        let (salt, is_constant) = match def.owner {
-            None if args.is_empty() && def.body.level == Level::Constant => (Vec::new(), true),
-            None => (caller.salt.clone(), caller.is_constant),
-            Some(_) => (caller.salt[..caller.n_outer_salt].to_vec(), caller.is_constant),
+        let mut env = Env { locals, call_site, is_constant: caller.is_constant, ..Env::default() };
+        if def.owner.is_none() && args.is_empty() && def.body.level == Level::Constant {
+            return Env { is_constant: true, ..env };
+        }
+
+        // A `LET` definition also has a parameter for each name that it captures.
+        let own = Span { start: def.span.start.min(def.body.span.start), end: def.body.span.end, ..def.span };
+        let contains = |outer: Span, inner: Span| {
+            outer.file == inner.file && outer.start <= inner.start && inner.end <= outer.end
         };
-        Env { locals, call_site, n_outer_salt: salt.len(), salt, is_constant }
+        let is_call =
+            def.owner.is_none() || def.params.iter().any(|it| contains(own, module.locals[*it].span));
+
+        let (outer, inner) = caller.salt.split_at(caller.salt.len() - caller.scopes.len());
+        env.salt = outer.to_vec();
+        for (node, scope) in inner.iter().zip(&caller.scopes) {
+            if is_call || contains(*scope, def.span) {
+                env.salt.push(*node);
+                env.scopes.push(if contains(*scope, def.span) { *scope } else { own });
+            }
+        }
+        if is_call && self.footprint(id).is_random {
+            env.salt.push(self.int(span.start.into(), span));
+            env.scopes.push(own);
+        }
+        if def.owner.is_none() {
+            env.scopes.clear();
+        }
+        env
     }
 }

@@ -7,6 +7,7 @@
 //! Code that fails leaves the reason in the machine and returns the empty [`Abort`], so that results fit into
 //! a processor register. Loops call [`Machine::tick`], which counts *steps* and enforces the limits.
 
+use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
@@ -81,6 +82,8 @@ pub(crate) struct Counters {
     pub(crate) distinct: usize,
     pub(crate) generated: u64,
     pub(crate) queue: usize,
+    pub(crate) initial: usize,
+    pub(crate) walks: u64,
 }
 
 /// Side effects and inputs of the operators of the module `TLC`.
@@ -89,7 +92,8 @@ pub(crate) struct Effects {
     pub(crate) counters: Counters,
     /// The registers of `TLCSet`.
     pub(crate) registers: IndexMap<Value, Value>,
-    pub(crate) printed: Vec<String>,
+    /// Whether a trace is being rebuilt, so that nothing is printed or written again.
+    pub(crate) is_repeating: bool,
     pub(crate) wants_exit: bool,
     /// Distinguishes the steps of random walks; 0 in a breadth-first search.
     pub(crate) walk: u64,
@@ -137,7 +141,13 @@ pub(crate) struct Machine<'a> {
     pub(crate) witnesses: Option<(Vec<Witness>, Vec<Vec<Witness>>)>,
     /// Set if only a few random successors are wanted.
     pub(crate) sampling: Option<Sampling>,
+    /// The positions of the initial states that are wanted, and the number of those that were generated.
+    pub(crate) wanted_initial: Range<usize>,
+    pub(crate) n_initial: usize,
     pub(crate) effects: Effects,
+    pub(crate) print: &'a (dyn Fn(&str) + Sync),
+    /// Whether some model values cannot be compared, because of their type prefixes.
+    has_typed_values: bool,
     /// The depth of recursive calls.
     pub(crate) depth: usize,
     /// The error of the last argument that could not be evaluated; it is raised if the parameter is read.
@@ -151,7 +161,12 @@ pub(crate) struct Machine<'a> {
 
 impl<'a> Machine<'a> {
     pub(crate) fn new(heap: Heap, n_variables: usize, routines: &'a [Routine], budget: Budget<'a>) -> Self {
+        let is_typed = |index| heap.symbols.type_prefix(Id::model_value(index)).is_some();
         Self {
+            has_typed_values: (0..heap.symbols.model_values.len()).any(is_typed),
+            wanted_initial: 0..usize::MAX,
+            n_initial: 0,
+            print: &|_| {},
             registers: Vec::new(),
             n_variables,
             heap,
@@ -243,8 +258,9 @@ impl<'a> Machine<'a> {
         self.take_failure()
     }
 
+    /// A value for a message. Logs are often public, so it lacks the variables of the environment.
     pub(crate) fn show(&self, id: Id) -> String {
-        self.heap.export(id).abbreviated()
+        self.heap.export(id).without_fields(&self.heap.symbols.environment).abbreviated()
     }
 
     #[inline]
@@ -263,7 +279,7 @@ impl<'a> Machine<'a> {
 
     /// The arena positions of the elements of a set.
     #[inline]
-    pub(crate) fn elements(&mut self, set: Id) -> Eval<std::ops::Range<usize>> {
+    pub(crate) fn elements(&mut self, set: Id) -> Eval<Range<usize>> {
         if self.heap.arena.set(set).is_none() {
             return Err(self.expected("a set", set));
         }
@@ -273,16 +289,28 @@ impl<'a> Machine<'a> {
     /// `a = b`. As in TLC, values of different kinds cannot be compared unless one is a model value.
     #[inline]
     pub(crate) fn equal(&mut self, a: Id, b: Id) -> Eval<bool> {
-        if a == b || ((a.0 ^ b.0) >> 28 == 0 && !a.is_in_arena()) || self.are_comparable(a, b) {
+        let are_alike = (a.0 ^ b.0) >> 28 == 0 && !a.is_in_arena() && !self.has_typed_values;
+        if a == b || are_alike || self.are_comparable(a, b) {
             return Ok(a == b);
         }
         Err(self.incomparable(a, b))
     }
 
+    /// Whether two different values may be compared.
     #[inline]
     pub(crate) fn are_comparable(&self, a: Id, b: Id) -> bool {
-        let (left, right) = (self.heap.arena.class(a), self.heap.arena.class(b));
-        (left == right && left != Class::Symbolic) || left == Class::ModelValue || right == Class::ModelValue
+        let Heap { arena, symbols, .. } = &self.heap;
+        let (a, b) = if symbols.compares_parts { arena.first_difference(a, b) } else { (a, b) };
+        match (arena.class(a), arena.class(b)) {
+            (Class::ModelValue, _) | (_, Class::ModelValue) => {
+                let is_untyped = |id: Id| id.as_model_value().is_some() && symbols.type_prefix(id).is_none();
+                !self.has_typed_values
+                    || is_untyped(a)
+                    || is_untyped(b)
+                    || symbols.type_prefix(a) == symbols.type_prefix(b)
+            }
+            (left, right) => left == right && left != Class::Symbolic,
+        }
     }
 
     #[cold]

@@ -19,7 +19,7 @@ use crate::liveness::Liveness;
 use crate::lower::{ActionTable, Lowering};
 use crate::machine::{Budget, Code, Eval, Machine, Routine};
 use crate::memo::Memo;
-use crate::options::Settings;
+use crate::options::{Choice, Settings};
 use crate::report::EvaluationError;
 use crate::value::Value;
 
@@ -159,6 +159,8 @@ pub struct Model {
     pub(crate) actions: ActionTable,
     /// Whether `TLCGet` or `TLCSet` makes the order of evaluation matter, so that one thread must search.
     pub(crate) is_sequential: bool,
+    /// Whether the `VIEW` depends on more than the state.
+    pub(crate) is_view_volatile: bool,
     /// The heap with the constants that the code mentions.
     pub(crate) heap: Heap,
     pub(crate) routines: Vec<Routine>,
@@ -175,6 +177,18 @@ impl std::fmt::Debug for Model {
 impl Model {
     /// Compiles a task. Whatever cannot be evaluated is an error only when the search reaches it.
     pub fn new(module: Module, task: Task, settings: &Settings) -> Self {
+        let first = Self::compile(module, task, settings);
+        let computed = first.heap.computed_strings();
+        if computed.len() < 2 || settings.choice != Choice::First {
+            return first;
+        }
+
+        // TLC orders strings by their first use. Those that constants compute are known only now.
+        let string_order = first.heap.symbols.strings.iter().cloned().chain(computed).collect();
+        Self::compile(first.module, first.task, &Settings { string_order, ..settings.clone() })
+    }
+
+    fn compile(module: Module, task: Task, settings: &Settings) -> Self {
         let mut lowering = Lowering::new(&module, settings, Heap::new(Arc::new(symbols(&module, settings))));
         let behavior = task
             .behavior
@@ -205,6 +219,7 @@ impl Model {
         let generators = behavior.map(|[init, next]| {
             [compiler.generator(init, Target::Initial), compiler.generator(next, Target::Next)]
         });
+        let is_view_volatile = nodes.view.is_some_and(|view| graph[view].is_volatile);
         let code = nodes.map(|node| compiler.root(node));
         let liveness = compiler.liveness(&fairness, &properties);
         let (heap, n_memos) = compiler.finish();
@@ -217,6 +232,7 @@ impl Model {
             liveness,
             actions,
             is_sequential,
+            is_view_volatile,
             heap,
             routines,
             n_registers,
@@ -304,7 +320,12 @@ impl Model {
 pub(crate) fn symbols(module: &Module, settings: &Settings) -> Symbols {
     let model_values = module.model_values.iter().map(|id| module.constants[*id].name.text.clone());
     let model_values = model_values.chain(settings.model_values.iter().cloned()).collect();
-    let mut symbols = Symbols { model_values, strings: settings.string_order.iter().cloned().collect() };
+    let mut symbols = Symbols {
+        model_values,
+        strings: settings.string_order.iter().cloned().collect(),
+        environment: settings.environment.clone(),
+        compares_parts: settings.compares_parts,
+    };
     let bodies =
         module.defs.iter().map(|def| &def.body).chain(module.facts.iter().map(|fact| &fact.statement));
     let mut waiting: Vec<&Expr> = bodies.collect();

@@ -1,7 +1,10 @@
 //! The settings with which a model is compiled, and the options of a search.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Debug;
+use std::io;
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use lang::source::FileId;
 use lang::typed::ConstantId;
@@ -17,8 +20,13 @@ pub struct Settings {
     pub seed: u64,
     /// The value of `IOEnv`.
     pub environment: Vec<(String, String)>,
-    /// Whether `TLCGet("config").mode` is `"simulate"`.
-    pub is_simulation: bool,
+    /// The fields of `TLCGet("config")` that differ from those of a default breadth-first search.
+    pub configuration: Vec<(&'static str, Value)>,
+    /// The files that the module may read or write.
+    pub files: Option<Arc<dyn Files>>,
+    /// Whether, as in TLC, it is an error to compare values whose first differing parts have different kinds, or
+    /// model values with different type prefixes such as `a_1` and `b_1`.
+    pub compares_parts: bool,
     /// The files of standard modules; errors in them are reported at the user's call.
     pub standard_files: BTreeSet<FileId>,
     /// Strings in the order in which `CHOOSE` meets them; the module's other strings follow.
@@ -32,6 +40,15 @@ pub struct Settings {
     pub integers: Option<RangeInclusive<i64>>,
     /// How `CHOOSE` picks among several candidates.
     pub choice: Choice,
+}
+
+/// The files of the modules `Json`, `CSV` and `IOUtils`, by the paths that a module gives.
+pub trait Files: Debug + Send + Sync {
+    /// The text of a file.
+    fn read(&self, path: &str) -> io::Result<String>;
+
+    /// Replaces the text of a file, or appends to it.
+    fn write(&self, path: &str, text: &str, appends: bool) -> io::Result<()>;
 }
 
 /// How `CHOOSE` picks among several candidates. A choice that it does not make is left to the [`Fallback`].
@@ -71,6 +88,23 @@ pub struct Options<'a> {
     pub progress: &'a (dyn Fn(Progress) + Sync),
     /// Takes over where compiled code fails.
     pub fallback: Option<&'a dyn Fallback>,
+    /// Called with each line of `Print` and `PrintT`, from any thread.
+    pub print: &'a (dyn Fn(&str) + Sync),
+    /// Called with each initial state and each step of a breadth-first search, which then takes one thread.
+    pub observer: Option<&'a (dyn Fn(Arrival<'_>) + Sync)>,
+    /// Whether a breadth-first search goes on after a violation of an invariant or an action property.
+    pub continues: bool,
+}
+
+/// An initial state, or a step, that satisfies the constraints.
+#[derive(Clone, Debug)]
+pub struct Arrival<'a> {
+    /// The fingerprint of the state before the step, and the name of its action.
+    pub from: Option<(u64, &'a str)>,
+    /// The fingerprint of the state.
+    pub to: u64,
+    /// The values of the variables, if the state is new.
+    pub state: Option<Vec<Value>>,
 }
 
 impl Default for Options<'_> {
@@ -82,6 +116,9 @@ impl Default for Options<'_> {
             stop: &|| None,
             progress: &|_| {},
             fallback: None,
+            print: &|_| {},
+            observer: None,
+            continues: false,
         }
     }
 }
@@ -134,10 +171,14 @@ pub enum Limit {
 }
 
 /// The figures of a search so far.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     /// Distinct states.
     pub n_states: usize,
+    /// Initial states and successors, duplicates included.
+    pub n_generated: u64,
+    /// Random walks.
+    pub n_walks: u64,
     /// States that are not expanded yet.
     pub n_queued: usize,
     /// Steps from an initial state.

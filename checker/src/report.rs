@@ -6,7 +6,7 @@ use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 
 use crate::model::{Model, Named};
-use crate::options::Limit;
+use crate::options::{Limit, Progress};
 use crate::trace::{Cycle, Trace};
 use crate::value::Value;
 
@@ -25,15 +25,19 @@ pub struct Report {
     pub coverage: Vec<Coverage>,
     /// A shortest trace to a deadlock, where that is only a warning.
     pub deadlock: Option<Trace>,
-    /// Whether [`crate::Task::liveness`] holds in all behaviors of the model. Only a complete breadth-first
-    /// search can show that.
+    /// Whether [`crate::Task::liveness`] holds in all behaviors of the model, or in those that the states
+    /// and steps of each random walk form.
     pub is_liveness_checked: bool,
     /// Whether a constraint kept states or steps from the liveness check.
     pub may_hide_loops: bool,
     /// The order of the symmetry group.
     pub n_permutations: usize,
-    /// The output of `Print` and `PrintT`.
-    pub printed: Vec<String>,
+    /// The figures at the end of the search.
+    pub progress: Progress,
+    /// The first of the violations after which the search [went on](crate::Options::continues).
+    pub passed: Vec<Violation>,
+    /// The number of those violations.
+    pub n_passed: usize,
     /// Where `Nat` or `Int` was read as [`crate::Settings::integers`].
     pub bounded: Vec<Span>,
 }

@@ -23,6 +23,7 @@ mod ledger;
 mod origins;
 mod queue;
 mod replay;
+mod walk_graph;
 mod walks;
 mod worker;
 
@@ -58,7 +59,8 @@ struct Search<'a> {
 
 /// Checks a model.
 pub fn check(model: &Model, options: &Options<'_>) -> Report {
-    let n_threads = if model.is_sequential || options.walks.is_some() { 1 } else { options.threads.max(1) };
+    let n_threads =
+        if model.is_sequential || options.observer.is_some() { 1 } else { options.threads.max(1) };
     let run = || {
         let started = Instant::now();
         let (workers, ledger) = (vec![Worker::new(model, options, started)], Ledger::new(model, options));
@@ -66,7 +68,7 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
         match (search.prepare(), options.walks) {
             (Err(finding), _) => search.conclude(Some(Event::stateless(finding))),
             _ if model.generators.is_none() => search.conclude(None),
-            (Ok(()), Some(walks)) => search.walk(walks),
+            (Ok(()), Some(walks)) => search.walk(walks, n_threads),
             (Ok(()), None) => search.explore(n_threads),
         }
     };

@@ -76,6 +76,24 @@ impl Value {
         })
     }
 
+    /// The value without the records, at any depth, that have one of these fields.
+    pub(crate) fn without_fields(self, hidden: &[(String, String)]) -> Self {
+        let is_hidden = |pair: &(Self, Self)| matches!(pair, (Self::Str(name), Self::Str(text)) if hidden.iter().any(|it| it.0 == *name && it.1 == *text));
+        with_stack(|| match self {
+            Self::Set(items) => Self::Set(items.into_iter().map(|it| it.without_fields(hidden)).collect()),
+            Self::Function(pairs) if pairs.iter().any(is_hidden) => {
+                Self::Symbolic("(a record with fields of `IOEnv`)".to_owned())
+            }
+            Self::Function(pairs) => Self::Function(
+                pairs
+                    .into_iter()
+                    .map(|(key, it)| (key.without_fields(hidden), it.without_fields(hidden)))
+                    .collect(),
+            ),
+            Self::Bool(_) | Self::Int(_) | Self::Str(_) | Self::Model(_) | Self::Symbolic(_) => self,
+        })
+    }
+
     /// The value as text of at most about 200 characters, for messages.
     pub fn abbreviated(&self) -> String {
         let text = self.to_string();

@@ -30,7 +30,7 @@ pub use conform::Conform;
 pub use conjuncts::{AnswerFormat, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
-pub use model_check::ModelCheck;
+pub use model_check::{DeadlockPolicy, ModelCheck};
 pub use translate::Translate;
 
 /// paxprove checks a TLA+ model as TLC does, then tries to prove its invariants and liveness
@@ -88,6 +88,8 @@ pub enum Command {
     /// Check every reachable state of a finite model, as TLC does, without any proof
     #[command(visible_alias = "simulate")]
     ModelCheck(ModelCheck),
+    /// Model check with the command line, the output and the exit codes of TLC
+    Tlc,
     /// Infer conjuncts that make an invariant inductive, and prove it
     Infer(Infer),
     /// Judge conjuncts of your own: false, not inductive, not proved, or proved

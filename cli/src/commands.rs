@@ -100,6 +100,7 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Explain(args)) => explain::run(args, style, supervisor),
         Some(Command::Table(args)) => table::run(args, style, supervisor),
         Some(Command::ModelCheck(args)) => model_check::run(args, style, supervisor),
+        Some(Command::Tlc) => Err(anyhow::anyhow!("`tlc` must be the first argument")),
         Some(Command::Infer(args)) => infer::run(args, style, supervisor),
         Some(Command::Try(args)) => conjuncts::run(args, style, supervisor),
         Some(Command::Report(args)) => report::run(args, supervisor),

@@ -9,6 +9,10 @@ use engine::resources::allow_huge_pages;
 fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.
     let were_allowed = allow_huge_pages(false);
+    if let Some(code) = cli::commands::model_check::tlc::run_if_asked() {
+        return code.into();
+    }
+
     let cli = Cli::parse_or_exit();
     allow_huge_pages(
         were_allowed && !matches!(cli.command, Some(Command::ModelCheck(_) | Command::Conform(_))),

@@ -22,6 +22,7 @@ mod impossible_strings;
 pub mod load;
 pub mod model;
 pub mod model_check;
+pub mod module_files;
 pub mod options;
 pub mod recheck;
 pub mod resources;

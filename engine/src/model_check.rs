@@ -1,6 +1,9 @@
 //! Compiles a module with its TLC configuration for the model checker, and evaluates expressions on that
 //! model.
 
+use std::path::Path;
+use std::sync::Arc;
+
 use checker::{Model, Named, Settings, Task, Value};
 use lang::ast;
 use lang::config::{self, Config, Replacement};
@@ -8,6 +11,8 @@ use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved::{self, ExprKind, Level};
 use lang::source::SourceMap;
+
+use crate::module_files::ModuleFiles;
 
 /// The evaluation steps for one expression of [`evaluate`].
 pub(crate) const EVALUATION_STEPS: u64 = 2_000_000;
@@ -75,8 +80,14 @@ pub(crate) fn prepare_for(
         files.into_iter().flat_map(|file| config::words(file, &sources.files[file].text)).collect();
     let environment =
         std::env::vars_os().filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
-    let settings =
-        Settings { standard_files, string_order, environment: environment.collect(), ..Settings::default() };
+    let files = ModuleFiles::new(Path::new(&sources.files[root.span.file].name), false);
+    let settings = Settings {
+        standard_files,
+        string_order,
+        environment: environment.collect(),
+        files: Some(Arc::new(files)),
+        ..Settings::default()
+    };
     Ok(Prepared { module: resolved.value, settings })
 }
 

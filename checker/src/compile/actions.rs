@@ -18,7 +18,7 @@ use super::binders::Domain;
 use super::sampling::any_shuffled;
 use super::{Compiler, Form, Operand};
 use crate::heap::Id;
-use crate::ir::{Binder, Infinite, Node, NodeId, Op, Primitive};
+use crate::ir::{Binder, Infinite, Node, NodeId, Op};
 use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg, Witness};
 use crate::report::ErrorKind;
 use crate::stack::with_stack;
@@ -51,10 +51,17 @@ impl Compiler<'_> {
             id,
             target,
             Arc::new(move |m| {
+                let mut is_enough = false;
+                if target == Target::Initial {
+                    m.n_initial += 1;
+                    if m.n_initial <= m.wanted_initial.start {
+                        return Ok(false);
+                    }
+                    is_enough = m.n_initial == m.wanted_initial.end;
+                }
                 if let Some((in_scope, of_states)) = &mut m.witnesses {
                     of_states.push(in_scope.clone());
                 }
-                let mut is_enough = false;
                 if let Some(sampling) = &mut m.sampling {
                     if target == Target::Next && m.registers[..n] == m.registers[n..2 * n] {
                         return Ok(false);
@@ -111,6 +118,12 @@ impl Compiler<'_> {
         self.graph[id].inputs.iter().any(|input| self.registers(target).contains(input))
     }
 
+    /// Whether a formula is more than a guard. TLC takes every branch of any formula, which matters only if that
+    /// assigns, asserts or prints.
+    fn takes_every_branch(&self, id: NodeId, target: Target) -> bool {
+        self.mentions(id, target) || self.graph[id].is_observable
+    }
+
     /// Code that runs `rest` once for each way to satisfy the formula.
     fn step(&mut self, id: NodeId, target: Target, rest: Rest) -> Rest {
         let mut conjuncts = Vec::new();
@@ -131,7 +144,7 @@ impl Compiler<'_> {
     }
 
     fn flatten(&self, id: NodeId, target: Target, conjuncts: &mut Vec<NodeId>) {
-        if self.graph[id].op == Op::And && self.mentions(id, target) {
+        if self.graph[id].op == Op::And && self.takes_every_branch(id, target) {
             self.graph[id].args.iter().for_each(|arg| self.flatten(*arg, target, conjuncts));
         } else {
             conjuncts.push(id);
@@ -160,12 +173,12 @@ impl Compiler<'_> {
             }
             Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
             Op::Compose => target == Target::Next,
-            Op::Call(_) => !matches!(target, Target::Instance(..)),
+            Op::Call(_) => !matches!(target, Target::Instance(..)) && self.mentions(id, target),
             Op::Or | Op::If | Op::Action(_) => true,
             Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
             _ => false,
         };
-        (!may_branch || !self.mentions(id, target)).then(|| Simple::Guard(self.root(id)))
+        (!may_branch || !self.takes_every_branch(id, target)).then(|| Simple::Guard(self.root(id)))
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "`simple` takes all other formulas")]
@@ -236,9 +249,6 @@ impl Compiler<'_> {
     /// The domain of a choice. With [`crate::Settings::integers`], `Nat` and `Int` are read as that range.
     fn step_domain(&mut self, id: NodeId) -> Domain {
         let Node { op, span, .. } = &self.graph[id];
-        if let Op::Primitive(Primitive::Powerset | Primitive::FunctionSet | Primitive::Product(_)) = op {
-            return Domain::Shaped(self.root(id), Box::new(self.set_shape(id)));
-        }
         let (Some(range), Op::Infinite(set @ (Infinite::Nat | Infinite::Int))) =
             (&self.settings.integers, op)
         else {

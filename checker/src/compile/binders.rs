@@ -9,6 +9,9 @@ use crate::ir::{Binder, Node, NodeId, Op, Primitive};
 use crate::machine::{Eval, Machine, Reg};
 use crate::options::Choice;
 
+/// A larger set of subsets or functions is enumerated without being built.
+const MAX_BUILT: u64 = 1 << 18;
+
 /// The values that a bound variable ranges over.
 #[derive(Clone)]
 pub(super) enum Domain {
@@ -17,7 +20,7 @@ pub(super) enum Domain {
     Interval(Box<[Operand; 2]>),
     /// The values of a function.
     Values(Operand),
-    /// A set that an action chooses from, with its structure for random walks.
+    /// A set of subsets or functions with its structure, by which a large one is enumerated or sampled.
     Shaped(Operand, Box<SetShape>),
 }
 
@@ -30,6 +33,13 @@ impl Domain {
         register: Reg,
         mut visit: impl FnMut(&mut Machine<'_>, Id) -> Eval<bool>,
     ) -> Eval<bool> {
+        if let Self::Shaped(set, shape) = self
+            && set.constant().is_none()
+            && shape.size(m)? > MAX_BUILT
+        {
+            return shape.any(m, register, &mut visit);
+        }
+
         let (mut next, last) = self.bounds(m)?;
         let is_interval = matches!(self, Self::Interval(_));
         let saved = m.registers[register];
@@ -112,6 +122,9 @@ impl Compiler<'_> {
         let node = &self.graph[id];
         if node.op == Op::Primitive(Primitive::Range) {
             return Domain::Interval(Box::new([self.root(node.args[0]), self.root(node.args[1])]));
+        }
+        if let Op::Primitive(Primitive::Powerset | Primitive::FunctionSet | Primitive::Product(_)) = node.op {
+            return Domain::Shaped(self.root(id), Box::new(self.set_shape(id)));
         }
         Domain::Set(self.root(id))
     }

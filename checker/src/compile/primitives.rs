@@ -3,6 +3,7 @@
 
 use lang::typed::Arithmetic;
 
+use super::enumeration::{built, each_function, each_subset};
 use super::{Compiler, Form, Operand, tlc};
 use crate::heap::{Class, Id, Kind};
 use crate::ir::{Node, Primitive as P};
@@ -206,10 +207,25 @@ impl Compiler<'_> {
             P::StateSalt => self.strict(node, |m, []| Ok(tlc::state_salt(m))),
             P::RandomSubset => self.strict(node, tlc::random_subset),
             P::AssertionFailed => self.strict(node, tlc::fail_assertion),
-            P::Print => self.strict(node, |m, [message, value]| Ok(tlc::print(m, message, value))),
+            P::Print => self.variadic(node, |m, args| Ok(tlc::print(m, args))),
             P::GetRegister => {
-                let is_simulation = self.settings.is_simulation;
-                self.variadic(node, move |m, args| tlc::get(m, args[0], args.get(1).copied(), is_simulation))
+                let given = self.settings.configuration.clone();
+                self.variadic(node, move |m, args| tlc::get(m, args[0], args.get(1).copied(), &given))
+            }
+            P::Level { is_primed } => {
+                Form::value(move |m| Ok(Id::count(m.effects.counters.level + usize::from(is_primed))))
+            }
+            P::Fails => {
+                let [operand] = self.array(node);
+                Form::test(move |m| tlc::fails(m, &operand))
+            }
+            P::Native(native) => {
+                let files = self.settings.files.clone();
+                self.variadic(node, move |m, args| {
+                    let args: Vec<_> = args.iter().map(|arg| m.heap.export(*arg)).collect();
+                    let result = native.call(&args, files.as_deref(), m.effects.is_repeating);
+                    result.map(|value| m.heap.import(&value)).map_err(|message| m.fail(message))
+                })
             }
             P::SetRegister => self.strict(node, tlc::set),
         }
@@ -299,43 +315,15 @@ fn interval(m: &mut Machine<'_>, low: Id, high: Id) -> Eval<Id> {
     Ok(m.heap.finish(Kind::Set, mark))
 }
 
-/// The subsets of these sizes. They are generated in TLC's order: by size, then lexicographically.
 fn subsets(m: &mut Machine<'_>, set: Id, sizes: std::ops::RangeInclusive<usize>) -> Eval<Id> {
-    let (items, mark) = (elements(m, set)?, m.heap.stack.len());
-    for size in sizes.take_while(|size| *size <= items.len()) {
-        let mut chosen: Vec<usize> = (0..size).collect();
-        loop {
-            m.tick()?;
-            let subset = m.heap.intern(Kind::Set, chosen.iter().map(|position| items[*position]));
-            m.heap.stack.push(subset);
-            let Some(movable) = (0..size).rfind(|at| chosen[*at] < items.len() - size + at) else { break };
-            let first = chosen[movable] + 1;
-            chosen[movable..].iter_mut().zip(first..).for_each(|(position, next)| *position = next);
-        }
-    }
-    Ok(m.heap.finish(Kind::Set, mark))
+    let items = elements(m, set)?;
+    built(m, |m, visit| each_subset(m, &items, sizes, visit))
 }
 
-/// The functions on `domain` whose i-th value is in the i-th set, generated in lexicographic order.
+/// The functions on `domain` whose i-th value is in the i-th set.
 fn functions(m: &mut Machine<'_>, domain: Id, sets: &[Id]) -> Eval<Id> {
-    let ranges: Vec<std::ops::Range<usize>> = sets.iter().map(|set| m.elements(*set)).collect::<Eval<_>>()?;
-    if ranges.iter().any(std::ops::Range::is_empty) {
-        return Ok(Id::EMPTY_SET);
-    }
-    let (mut digits, mark): (Vec<usize>, _) =
-        (ranges.iter().map(|range| range.start).collect(), m.heap.stack.len());
-    loop {
-        m.tick()?;
-        let (kind, start) = m.heap.begin_function(domain);
-        m.heap.stack.extend(digits.iter().map(|position| m.heap.arena.word(*position)));
-        let function = m.heap.finish(kind, start);
-        m.heap.stack.push(function);
-        let Some(movable) = (0..digits.len()).rfind(|at| digits[*at] + 1 < ranges[*at].end) else {
-            return Ok(m.heap.finish(Kind::Set, mark));
-        };
-        digits[movable] += 1;
-        digits.iter_mut().zip(&ranges).skip(movable + 1).for_each(|(digit, range)| *digit = range.start);
-    }
+    let lists: Vec<Vec<Id>> = sets.iter().map(|set| elements(m, *set)).collect::<Eval<_>>()?;
+    built(m, |m, visit| each_function(m, domain, &lists.iter().map(Vec::as_slice).collect::<Vec<_>>(), visit))
 }
 
 /// The bijections of a set onto itself, generated in lexicographic order.

@@ -1,18 +1,19 @@
 //! The run-time part of the module `TLC`: assertions, printing, registers, statistics and random choices.
 
+use super::Operand;
 use super::primitives::elements;
 use crate::heap::{Id, mix_pair};
 use crate::machine::{Eval, Failure, Machine};
 use crate::report::ErrorKind;
 use crate::value::Value;
 
-/// `Print` keeps this many lines for each thread.
-const MAX_PRINTED: usize = 10_000;
+/// The number of bits of a [`hash`].
+pub(crate) const HASH_BITS: u32 = 28;
 
 /// A nonnegative number that depends on the values alone.
 pub(super) fn hash(m: &Machine<'_>, values: &[Id]) -> Id {
     let hash = values.iter().fold(1, |hash, value| mix_pair(hash, m.heap.arena.fingerprint(*value)));
-    Id::count((hash >> 36) as usize)
+    Id::count((hash >> (u64::BITS - HASH_BITS)) as usize)
 }
 
 /// A number that depends on the current state and on the step of a random walk.
@@ -39,11 +40,26 @@ pub(super) fn fail_assertion(m: &mut Machine<'_>, [message]: [Id; 1]) -> Eval<Id
     Err(m.abort(Failure::Error { kind: ErrorKind::Assertion, message, span: None }))
 }
 
-pub(super) fn print(m: &mut Machine<'_>, message: Id, value: Id) -> Id {
-    if m.effects.printed.len() < MAX_PRINTED {
-        m.effects.printed.push(m.heap.export(message).to_string());
+/// `Print(message, value)`, or `PrintT(message)`.
+pub(super) fn print(m: &Machine<'_>, args: &[Id]) -> Id {
+    if !m.effects.is_repeating {
+        let texts: Vec<String> = args.iter().map(|arg| m.heap.export(*arg).to_string()).collect();
+        (m.print)(&texts.join("  "));
     }
-    value
+    args.get(1).copied().unwrap_or(Id::TRUE)
+}
+
+/// Whether an expression is undefined. A construct that is not supported remains an error.
+pub(super) fn fails(m: &mut Machine<'_>, operand: &Operand) -> Eval<bool> {
+    let mark = m.heap.stack.len();
+    match operand.value(m).map_err(|_| m.take_failure()) {
+        Ok(_) => Ok(false),
+        Err(Failure::Error { kind, .. }) if kind != ErrorKind::Unsupported => {
+            m.heap.stack.truncate(mark);
+            Ok(true)
+        }
+        Err(failure) => Err(m.abort(failure)),
+    }
 }
 
 pub(super) fn set(m: &mut Machine<'_>, [key, value]: [Id; 2]) -> Eval<Id> {
@@ -55,24 +71,44 @@ pub(super) fn set(m: &mut Machine<'_>, [key, value]: [Id; 2]) -> Eval<Id> {
     Ok(Id::TRUE)
 }
 
-pub(super) fn get(m: &mut Machine<'_>, key: Id, default: Option<Id>, is_simulation: bool) -> Eval<Id> {
+/// `TLCGet(key)`. `given` are the fields of the configuration that the caller has set.
+pub(super) fn get(
+    m: &mut Machine<'_>,
+    key: Id,
+    default: Option<Id>,
+    given: &[(&'static str, Value)],
+) -> Eval<Id> {
     let (counters, name) = (m.effects.counters, m.heap.text(key));
-    if name.as_deref() == Some("level") {
-        return Ok(Id::count(counters.level));
-    }
     let statistics = [
+        ("level", counters.level as i64),
         ("diameter", counters.diameter as i64),
         ("distinct", counters.distinct as i64),
         ("generated", counters.generated.cast_signed()),
         ("queue", counters.queue as i64),
+        ("initial", counters.initial as i64),
+        ("traces", counters.walks.cast_signed()),
+        ("worker", 0),
         ("duration", m.effects.started.map_or(0, |started| started.elapsed().as_secs().cast_signed())),
     ];
     let statistics = statistics.map(|(name, number)| (name, Value::Int(number)));
     let value = match name.as_deref() {
-        Some("stats") => Some(Value::record(statistics)),
+        Some("stats") => Some(Value::record(statistics.into_iter().skip(1))),
         Some("config") => {
-            let mode = Value::Str(if is_simulation { "simulate" } else { "bfs" }.to_owned());
-            Some(Value::record([("mode", mode), ("worker", Value::Int(1))]))
+            let usual = [
+                ("mode", Value::Str("bfs".to_owned())),
+                ("worker", Value::Int(1)),
+                ("deadlock", Value::Bool(true)),
+            ];
+            // Of two fields with the same name, the first counts.
+            Some(Value::record(given.iter().cloned().chain(usual)))
+        }
+        // Each register has a value for each worker, and a search that uses registers has one worker.
+        Some(all @ ("all" | "all:named")) => {
+            let registers =
+                m.effects.registers.iter().filter(|(key, _)| matches!(key, Value::Str(_)) == (all != "all"));
+            Some(Value::Function(
+                registers.map(|(key, it)| (key.clone(), Value::sequence([it.clone()]))).collect(),
+            ))
         }
         // TLC needs this Java property for `\cdot`, so modules that use the operator assume it.
         Some("-Dtlc2.tool.impl.Tool.cdot") => Some(Value::Str("true".to_owned())),

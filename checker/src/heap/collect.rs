@@ -61,6 +61,7 @@ impl Heap {
     fn slide(&mut self) {
         self.table.fill(0);
         self.permuted.clear();
+        self.images.clear();
         self.n_entries = 0;
         let (mut offset, mut n_live) = (0, 0);
         while offset < self.arena.words.len() {

@@ -151,39 +151,58 @@ impl Heap {
     }
 
     /// The least state of an orbit in TLC's order. TLC applies a `VIEW` to this state.
+    ///
+    /// Each variable in turn leaves the permutations that make it least.
     pub(crate) fn least_of_orbit(&mut self, state: &[Id], symmetry: &Symmetry) -> Vec<Id> {
-        let mut least = state.to_vec();
-        for permutation in &symmetry.permutations[1..] {
-            let mut differences = state.iter().zip(&least).map(|(id, best)| {
-                let permuted = self.permute(*id, permutation);
-                self.arena.compare(permuted, *best)
-            });
-            if differences.find(|order| order.is_ne()).is_some_and(std::cmp::Ordering::is_lt) {
-                least = state.iter().map(|id| self.permute(*id, permutation)).collect();
+        let mut columns: Vec<usize> = (0..symmetry.order()).collect();
+        let mut least = Vec::with_capacity(state.len());
+        for id in state {
+            if !self.arena.has_model_values(*id) {
+                least.push(*id);
+                continue;
             }
+
+            self.cache_permuted(*id, symmetry);
+            let images: Vec<Id> = columns.iter().map(|column| self.permute(*id, symmetry, *column)).collect();
+            let best = images.iter().copied().min_by(|a, b| self.arena.compare(*a, *b)).unwrap_or(*id);
+            let mut remaining = images.into_iter();
+            columns.retain(|_| remaining.next() == Some(best));
+            least.push(best);
         }
         least
     }
 
-    fn permute(&mut self, id: Id, permutation: &[Id]) -> Id {
-        match self.arena.entry(id).filter(|_| self.arena.has_model_values(id)) {
-            None => image(permutation, id),
-            Some((Kind::Function, _)) => {
-                let mut pairs = self.arena.pairs(id);
-                for (key, value) in &mut pairs {
-                    (*key, *value) =
-                        with_stack(|| (self.permute(*key, permutation), self.permute(*value, permutation)));
-                }
-                self.function_of(pairs)
-            }
-            Some((kind, _)) => {
-                let mark = self.stack.len();
-                for position in self.arena.item_positions(id) {
-                    let item = with_stack(|| self.permute(self.arena.word(position), permutation));
-                    self.stack.push(item);
-                }
-                if kind == Kind::Set { self.finish_set(mark) } else { self.finish(kind, mark) }
-            }
+    /// The image of a value that has a row under one permutation.
+    fn permute(&mut self, id: Id, symmetry: &Symmetry, column: usize) -> Id {
+        let Some(row) = self.arena.row(id) else { return image(&symmetry.permutations[column], id) };
+        let slot = row * symmetry.order() + column;
+        if self.images.len() <= slot {
+            self.images.resize(self.permuted.len(), Id::UNSET);
         }
+        if self.images[slot] == Id::UNSET {
+            self.images[slot] = with_stack(|| self.permute_children(id, symmetry, column));
+        }
+        self.images[slot]
+    }
+
+    fn permute_children(&mut self, id: Id, symmetry: &Symmetry, column: usize) -> Id {
+        let Some((kind, words)) = self.arena.entry(id) else { return id };
+        let domain = (kind == Kind::Function).then(|| words[0]);
+        if domain.is_some_and(|domain| self.arena.has_model_values(domain)) {
+            let mut pairs = self.arena.pairs(id);
+            for (key, value) in &mut pairs {
+                (*key, *value) =
+                    (self.permute(*key, symmetry, column), self.permute(*value, symmetry, column));
+            }
+            return self.function_of(pairs);
+        }
+
+        let mark = self.stack.len();
+        self.stack.extend(domain);
+        for position in self.arena.item_positions(id) {
+            let item = self.permute(self.arena.word(position), symmetry, column);
+            self.stack.push(item);
+        }
+        if kind == Kind::Set { self.finish_set(mark) } else { self.finish(kind, mark) }
     }
 }

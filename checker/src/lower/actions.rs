@@ -79,7 +79,7 @@ impl Lowering<'_> {
                 self.add(Op::If, nodes, span)
             }
             ExprKind::Quantifier(Quantifier::Exists, bounds, body) => {
-                self.binders(Binder::Exists, bounds, env, span, |this, env| this.action(body, env, at))
+                self.binders(Binder::Exists, bounds, env, [span; 2], |this, env| this.action(body, env, at))
             }
             ExprKind::Apply(id, args, Time::Now) if self.is_action(*id, expr) => {
                 let module = self.module;

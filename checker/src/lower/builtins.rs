@@ -7,17 +7,22 @@ use lang::source::Span;
 use lang::typed::{Arithmetic, Comparison};
 
 use super::{Env, Lowering};
+use crate::compile::HASH_BITS;
 use crate::heap::Id;
 use crate::ir::{Binder, Infinite, Node, NodeId, Op, Primitive as P};
+use crate::library::Native;
 use crate::report::ErrorKind;
 use crate::value::Value;
 
 /// `RandomSubset` builds a set of up to this size; from a larger one it draws elements.
 const MAX_BUILT: i64 = 100_000;
+/// It then draws this many more than twice as many as it needs.
+const SPARE_DRAWS: i64 = 16;
 
 /// Whether a built-in operator has side effects or reads the progress of the search.
 pub(super) fn has_effects(name: &str) -> bool {
     matches!(name, "TLC!Print" | "TLC!PrintT" | "TLC!TLCGet" | "TLC!TLCSet" | "TLCExt!TLCGetOrDefault")
+        || Native::named(name).is_some_and(Native::is_volatile)
 }
 
 pub(super) fn is_random(name: &str) -> bool {
@@ -34,7 +39,8 @@ impl Lowering<'_> {
             ("Sequences!Append", _) => P::Append,
             ("Sequences!\\o", _) => P::Concat,
             ("Sequences!SubSeq", _) => P::SubSeq,
-            ("SequencesExt!SetToSeq", _) => P::SetToSeq,
+            ("SequencesExt!SetToSeq" | "Functions!InOrder", _) => P::SetToSeq,
+            ("Functions!Size", _) => P::Cardinality,
             ("FiniteSetsExt!kSubset", _) => P::SubsetsOfSize,
             ("FiniteSetsExt!Max", _) => P::Max,
             ("FiniteSetsExt!Min", _) => P::Min,
@@ -43,14 +49,16 @@ impl Lowering<'_> {
             ("TLC!@@", _) => P::Merge,
             ("TLC!Permutations", _) => P::Permutations,
             ("TLC!ToString", _) => P::ToString,
-            ("TLC!Print", _) => P::Print,
-            ("TLC!PrintT", &[message]) => {
-                let value = truth(self);
-                return Some(self.primitive(P::Print, [message, value], span));
+            ("TLC!Print" | "TLC!PrintT", _) => P::Print,
+            ("TLCExt!AssertError", &[_, expression]) => {
+                return Some(self.primitive(P::Fails, [expression], span));
             }
             ("TLC!TLCGet" | "TLCExt!TLCGetOrDefault" | "TLC!TLCSet", &[key, ..]) => {
                 let key = if let Op::Const(key) = self.graph[key].op { self.heap.text(key) } else { None };
-                self.is_sequential |= !matches!(key.as_deref(), Some("level" | "config"));
+                if name != "TLC!TLCSet" && key.as_deref() == Some("level") {
+                    return Some(self.primitive(P::Level { is_primed: false }, [], span));
+                }
+                self.is_sequential |= key.as_deref() != Some("config");
                 if name == "TLC!TLCSet" { P::SetRegister } else { P::GetRegister }
             }
             ("TLC!Any", _) => return Some(self.add(Op::Infinite(Infinite::Any), [], span)),
@@ -88,8 +96,9 @@ impl Lowering<'_> {
                     }),
                 );
             }
-            _ => return None,
+            _ => P::Native(Native::named(name)?),
         };
+        self.is_sequential |= matches!(primitive, P::Native(native) if native.is_volatile());
         Some(self.primitive(primitive, args, span))
     }
 
@@ -107,8 +116,18 @@ impl Lowering<'_> {
     fn random_subset(&mut self, count: NodeId, set: NodeId, env: &Env, span: Span) -> NodeId {
         let random = self.random(env, span);
         let exact = self.primitive(P::RandomSubset, [count, set, random], span);
-        let drawn = self.repeat(count, random, span, |this, random| this.draw(set, random, span));
-        let sizes = [self.size(set, span), self.int(MAX_BUILT, span)];
+        // From a set that is more than four times as large, twice as many draws have enough distinct ones.
+        let [two, four, margin] = [2, 4, SPARE_DRAWS].map(|number| self.int(number, span));
+        let twice = self.primitive(P::Saturating(Arithmetic::Multiply), [count, two], span);
+        let n_draws = self.primitive(P::Saturating(Arithmetic::Add), [twice, margin], span);
+        let drawn = self.repeat(n_draws, random, span, |this, random| this.draw(set, random, span));
+        let drawn = self.primitive(P::RandomSubset, [count, drawn, random], span);
+
+        let limit = [
+            self.primitive(P::Saturating(Arithmetic::Multiply), [count, four], span),
+            self.int(MAX_BUILT, span),
+        ];
+        let sizes = [self.size(set, span), self.primitive(P::Saturating(Arithmetic::Add), limit, span)];
         let is_small = self.add(Op::Compare(Comparison::LessEqual), sizes, span);
         self.add(Op::If, [is_small, exact, drawn], span)
     }
@@ -148,6 +167,16 @@ impl Lowering<'_> {
                     this.draw(range, random, span)
                 })
             }
+            (Op::Primitive(P::Range), &[low, _]) => {
+                let (size, scale) = (self.size(set, span), self.int(1 << HASH_BITS, span));
+                let parts = [
+                    self.arithmetic(Arithmetic::Multiply, [random, scale], span),
+                    self.primitive(P::Hash, [random], span),
+                ];
+                let wide = self.arithmetic(Arithmetic::Add, parts, span);
+                let offset = self.arithmetic(Arithmetic::Modulo, [wide, size], span);
+                self.arithmetic(Arithmetic::Add, [low, offset], span)
+            }
             (Op::Primitive(P::Powerset), &[base]) => {
                 let odds = [1, 2].map(|number| self.int(number, span));
                 self.thin(base, odds, random, span)
@@ -182,8 +211,19 @@ impl Lowering<'_> {
             (Op::Primitive(P::Product(_)), sets) => {
                 (Arithmetic::Multiply, sets.iter().map(|set| self.size(*set, span)).collect())
             }
+            (Op::Primitive(P::Range), &[low, high]) => {
+                let distance = self.arithmetic(Arithmetic::Subtract, [high, low], span);
+                let [zero, one] = [0, 1].map(|number| self.int(number, span));
+                let is_empty = self.add(Op::Compare(Comparison::Less), [high, low], span);
+                let size = self.arithmetic(Arithmetic::Add, [distance, one], span);
+                return self.add(Op::If, [is_empty, zero, size], span);
+            }
             _ => return self.primitive(P::Cardinality, [set], span),
         };
         self.primitive(P::Saturating(operator), operands, span)
+    }
+
+    fn arithmetic(&mut self, operator: Arithmetic, operands: [NodeId; 2], span: Span) -> NodeId {
+        self.primitive(P::Arithmetic(operator), operands, span)
     }
 }

@@ -77,7 +77,7 @@ impl Lowering<'_> {
             return self.add(Op::Call(routine), args, span);
         };
         let mut env = self.callee_env(id, &args, caller, span);
-        self.binders(Binder::Function, std::slice::from_ref(bound), &mut env, span, |this, env| {
+        self.binders(Binder::Function, std::slice::from_ref(bound), &mut env, [span; 2], |this, env| {
             args.extend(env.salt.last());
             this.add(Op::Call(routine), args, span)
         })
@@ -100,7 +100,7 @@ impl Lowering<'_> {
                 registers.into_iter().map(|param| self.add(Op::Param(param), [], def.span)).collect();
             let locals = self.routine_params(id).into_iter().zip(salt.iter().copied()).collect();
             // Random choices in a recursive operator depend on its arguments only.
-            let mut env = Env { locals, call_site: None, n_outer_salt: salt.len(), salt, is_constant: true };
+            let mut env = Env { locals, salt, is_constant: true, ..Env::default() };
             self.open.insert(id);
             let body = if let ExprKind::Function(_, body) = &def.body.kind { body } else { &def.body };
             self.graph.routines[routine].body = Some(self.expr(body, &mut env));

@@ -3,7 +3,7 @@
 //! Soundness: the formula is equivalent to the conjunction of its parts, since `[]` distributes over `/\` and
 //! over a `\A` whose set is constant. A conjunct of any other form is kept whole, as [`Form::Liveness`].
 
-use lang::resolved::{Def, Expr, ExprKind, Level, Module};
+use lang::resolved::{Def, Expr, ExprKind, Level, LocalId, Module};
 use lang::typed::{Quantifier, Time};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,28 +57,63 @@ pub(super) fn split(module: &mut Module, formula: &Expr) -> Vec<Part> {
             };
             split(module, body).into_iter().map(quantify).collect()
         }
-        ExprKind::Apply(id, args, Time::Now) if args.iter().all(|arg| arg.level < Level::Temporal) => {
+        ExprKind::Apply(id, args, Time::Now) => {
             let def = module.defs[*id].clone();
             // The body is hidden meanwhile, so that a recursive definition is not split for ever.
             module.defs[*id].body = Expr::new(ExprKind::Error, Level::Temporal, def.span);
-            let parts = split(module, &def.body);
-            module.defs[*id].body = def.body.clone();
-            if args.is_empty() {
-                return parts;
-            }
-            let mut apply = |body: Expr| {
-                let (level, span) =
-                    (args.iter().fold(body.level, |level, arg| level.max(arg.level)), body.span);
-                let id = module.defs.push(Def { body, recursive: false, builtin: None, ..def.clone() });
-                Expr::new(ExprKind::Apply(id, args.clone(), Time::Now), level, span)
-            };
-            let wrap = |part: Part| Part {
-                form: part.form,
-                formula: apply(part.formula),
-                action: part.action.map(&mut apply),
-            };
-            parts.into_iter().map(wrap).collect()
+            let parts = split_call(module, &def, &def.body, args);
+            module.defs[*id].body = def.body;
+            parts
         }
         _ => whole(Form::Liveness, formula),
     }
+}
+
+/// The parts of a conjunct of a definition that is applied to arguments.
+fn split_call(module: &mut Module, def: &Def, conjunct: &Expr, args: &[Expr]) -> Vec<Part> {
+    let temporal = || def.params.iter().zip(args).filter(|(_, arg)| arg.level == Level::Temporal);
+    if temporal().any(|(param, _)| mentions(conjunct, *param)) {
+        if let ExprKind::And(items) = &conjunct.kind {
+            return items.iter().flat_map(|item| split_call(module, def, item, args)).collect();
+        }
+        let is_whole =
+            |param: &LocalId| matches!(conjunct.kind, ExprKind::Local(it, Time::Now) if it == *param);
+        return match temporal().find(|(param, _)| is_whole(param)) {
+            Some((_, arg)) => split(module, arg),
+            None => vec![Part {
+                form: Form::Liveness,
+                formula: applied(module, def, conjunct.clone(), args),
+                action: None,
+            }],
+        };
+    }
+
+    // The temporal arguments are unused here, and must not raise the level of a part.
+    let unused = |arg: &Expr| Expr::new(ExprKind::Bool(true), Level::Constant, arg.span);
+    let args: Vec<Expr> =
+        args.iter().map(|it| if it.level == Level::Temporal { unused(it) } else { it.clone() }).collect();
+    let mut parts = split(module, conjunct);
+    for part in parts.iter_mut().filter(|_| !args.is_empty()) {
+        part.formula = applied(module, def, part.formula.clone(), &args);
+        part.action = part.action.take().map(|action| applied(module, def, action, &args));
+    }
+    parts
+}
+
+/// A new definition with the parameters of `def` and another body, applied to arguments.
+fn applied(module: &mut Module, def: &Def, body: Expr, args: &[Expr]) -> Expr {
+    let (level, span) = (args.iter().fold(body.level, |level, arg| level.max(arg.level)), body.span);
+    let id = module.defs.push(Def { body, recursive: false, builtin: None, ..def.clone() });
+    Expr::new(ExprKind::Apply(id, args.to_vec(), Time::Now), level, span)
+}
+
+fn mentions(expr: &Expr, local: LocalId) -> bool {
+    let mut waiting = vec![expr];
+    while let Some(expr) = waiting.pop() {
+        if matches!(expr.kind, ExprKind::Local(it, _) if it == local) {
+            return true;
+        }
+        expr.kind.for_each_child(|child| waiting.push(child));
+    }
+    false
 }

@@ -211,8 +211,11 @@ impl<'a> Interpreter<'a> {
                 }
             }
             K::Apply(id, args, _) => match (self.model.module.defs[*id].builtin.as_deref(), &args[..]) {
+                (Some("Functions!Size"), [set]) => Int(elements(set)?.len() as i64),
                 (Some("TLC!ToString"), [arg]) => Str(value(arg)?.to_string()),
-                (Some("SequencesExt!SetToSeq"), [set]) => Value::sequence(elements(set)?),
+                (Some("SequencesExt!SetToSeq" | "Functions!InOrder"), [set]) => {
+                    Value::sequence(elements(set)?)
+                }
                 _ => self.unfold(expr, env).map_or(Err(stuck), |(body, env)| self.value(body, &env))?,
             },
             K::Not(a) => Bool(!truth(a)?),

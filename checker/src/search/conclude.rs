@@ -16,7 +16,7 @@ impl Search<'_> {
     pub(super) fn conclude(self, event: Option<Event>) -> Report {
         let trace = event.as_ref().map(|event| match &event.finding {
             Finding::Limit(_) => Trace::default(),
-            Finding::Lasso(lasso) => self.trace_of(lasso),
+            Finding::Lasso(lasso) => self.trace_of(lasso, &|state| self.ledger.origins.check(state)),
             Finding::Violated(..) | Finding::Error(_) => {
                 self.trace_to(event.parent, event.successor.as_deref())
             }
@@ -27,7 +27,7 @@ impl Search<'_> {
 
     pub(super) fn report(mut self, finding: Option<Finding>, trace: Trace) -> Report {
         let is_finished = matches!(finding, None | Some(Finding::Limit(Limit::Exit)));
-        let is_liveness_checked = finding.is_none() && self.options.walks.is_none();
+        let is_liveness_checked = finding.is_none();
         let finding = is_finished.then(|| self.check_postconditions().err()).flatten().or(finding);
         let outcome = match finding {
             None => Outcome::Complete,
@@ -69,14 +69,20 @@ impl Search<'_> {
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
             n_permutations: self.symmetry.as_ref().map_or(1, Symmetry::order),
-            printed: self.workers.into_iter().flat_map(|worker| worker.m.effects.printed).collect(),
+            progress: self.ledger.progress(),
+            passed: self.ledger.passed.iter().filter_map(|event| self.passed_violation(event)).collect(),
+            n_passed: self.ledger.n_passed,
             bounded,
         }
     }
 
+    fn passed_violation(&self, event: &Event) -> Option<Violation> {
+        let Finding::Violated(kind, position) = event.finding else { return None };
+        Some(self.violation(kind, position, self.trace_to(event.parent, event.successor.as_deref())))
+    }
+
     fn check_postconditions(&mut self) -> Result<(), Finding> {
-        let n_generated = self.workers.iter().map(|worker| worker.n_generated).sum();
-        self.workers[0].m.effects.counters = self.ledger.counters(n_generated);
+        self.workers[0].m.effects.counters = self.ledger.counters();
         self.workers[0].require(&self.model.code.postconditions, ViolationKind::Postcondition)?;
         let is_impossible = |position: &usize| self.workers.iter().all(|worker| !worker.witnessed[*position]);
         let impossible = (0..self.model.task.possible.len()).find(is_impossible);
@@ -129,7 +135,10 @@ impl Search<'_> {
             let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
             return Outcome::EvaluationError(error, Trace::default());
         }
-        if let Confirmation::Partial(span) = violation.confirmation {
+        // Under a view, the loop may return to a state that only looks like its first.
+        if let Confirmation::Partial(span) = violation.confirmation
+            && view.is_some()
+        {
             let message = format!(
                 "a loop that seems to violate `{}` cannot be confirmed: this cannot be evaluated on it",
                 violation.name

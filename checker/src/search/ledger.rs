@@ -25,6 +25,8 @@ const LOOKAHEAD_STATES: usize = 32 * CHUNK_STATES;
 /// factor, and at the end. So a lasso is found even in an infinite model.
 const FIRST_LASSO_CHECK: usize = 512 * CHUNK_STATES;
 const LASSO_CHECK_FACTOR: usize = 8;
+/// Of the violations after which a search goes on, this many get a trace.
+const MAX_PASSED: usize = 1000;
 
 /// The result of expanding one chunk, or of generating the initial states.
 #[derive(Default)]
@@ -39,6 +41,10 @@ pub(super) struct Expansion {
     pub(super) edges: Edges,
     /// The first state without successors.
     pub(super) deadlock: Option<u32>,
+    /// The number of initial states that were generated.
+    pub(super) n_initial: u64,
+    /// The violations after which it went on, each with its discovery if it counts only for a new state.
+    pub(super) passed: Vec<(Option<usize>, Event)>,
     /// The reason for which the expansion ended early.
     pub(super) event: Option<Event>,
 }
@@ -69,6 +75,7 @@ pub(super) struct Snapshot {
     pub(super) seen: SeenView,
     pub(super) n_states: usize,
     pub(super) depth: usize,
+    pub(super) n_initial: usize,
     /// The memory that the ledger leaves to the workers.
     pub(super) n_free_bytes: usize,
 }
@@ -88,6 +95,13 @@ pub(super) struct Ledger<'a> {
     pub(super) discoveries: Vec<u64>,
     /// The first state without successors.
     pub(super) deadlock: Option<u32>,
+    /// The first violations after which the search went on, and the number of all.
+    pub(super) passed: Vec<Event>,
+    pub(super) n_passed: usize,
+    /// The distinct initial states, and the generated states besides those of `transitions`.
+    n_initial: usize,
+    pub(super) n_other_states: u64,
+    pub(super) n_walks: u64,
     pub(super) graph: Option<StateGraph>,
     next_lasso_check: usize,
     /// Once the limit on states is reached: the number and the level at which the search ends.
@@ -108,6 +122,11 @@ impl<'a> Ledger<'a> {
             transitions: vec![0; model.actions.len()],
             discoveries: vec![0; model.actions.len()],
             deadlock: None,
+            passed: Vec::new(),
+            n_passed: 0,
+            n_initial: 0,
+            n_other_states: 0,
+            n_walks: 0,
             graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
             next_lasso_check: FIRST_LASSO_CHECK,
             overflow: None,
@@ -121,7 +140,13 @@ impl<'a> Ledger<'a> {
 
     pub(super) fn snapshot(&self) -> Snapshot {
         let (n_states, depth) = (self.origins.len(), self.depth);
-        Snapshot { seen: self.seen.view(), n_states, depth, n_free_bytes: self.n_free_bytes() }
+        Snapshot {
+            seen: self.seen.view(),
+            n_states,
+            depth,
+            n_initial: self.n_initial,
+            n_free_bytes: self.n_free_bytes(),
+        }
     }
 
     /// The memory that is left besides the ledger and the queues.
@@ -136,7 +161,8 @@ impl<'a> Ledger<'a> {
 
     /// Records the expansion of the next states, and numbers its new states.
     pub(super) fn commit(&mut self, expansion: Expansion) -> Receipt {
-        let Expansion { states, level, discovered, transitions, edges, deadlock, event } = expansion;
+        let Expansion { states, level, discovered, transitions, edges, deadlock, n_initial, passed, event } =
+            expansion;
         let (first, is_new) = (self.origins.len(), Vec::with_capacity(discovered.len()));
         let mut receipt = Receipt { parents: states.clone(), is_new, first, level: level + 1 };
         if self.overflow.is_some_and(|(end, end_level)| states.start >= end || level >= end_level) {
@@ -156,22 +182,25 @@ impl<'a> Ledger<'a> {
             if is_new {
                 self.origins.push(parent, fingerprint);
                 self.discoveries[action as usize] += u64::from(parent != NO_PARENT);
+                self.n_initial += usize::from(parent == NO_PARENT);
                 self.depth = level;
                 if let Some(graph) = &mut self.graph {
                     graph.add_state(fingerprint, parent == NO_PARENT);
                 }
             }
         }
+        for (discovery, event) in passed {
+            if discovery.is_none_or(|it| receipt.is_new.get(it) == Some(&true)) {
+                self.n_passed += 1;
+                self.passed.extend((self.n_passed <= MAX_PASSED).then_some(event));
+            }
+        }
+        self.n_other_states += n_initial;
         self.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
         self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
         (self.n_expanded, self.deadlock, self.event) = (states.end, self.deadlock.or(deadlock), event);
         if self.n_expanded.is_multiple_of(CHUNK_STATES) || self.depth > depth {
-            let n_states = self.origins.len();
-            (self.options.progress)(Progress {
-                n_states,
-                n_queued: n_states - states.end,
-                depth: self.depth,
-            });
+            (self.options.progress)(self.progress());
         }
         if self.n_expanded == self.next_lasso_check && !self.is_over() {
             self.next_lasso_check *= LASSO_CHECK_FACTOR;
@@ -205,8 +234,20 @@ impl<'a> Ledger<'a> {
         Ok(lasso.map(|lasso| Event::stateless(Finding::Lasso(Box::new(lasso)))))
     }
 
+    pub(super) fn progress(&self) -> Progress {
+        Progress {
+            n_states: self.origins.len(),
+            n_generated: self.n_other_states + self.transitions.iter().sum::<u64>(),
+            n_walks: self.n_walks,
+            n_queued: self.origins.len() - self.n_expanded,
+            depth: self.depth,
+        }
+    }
+
     /// The figures for `TLCGet` after the search.
-    pub(super) fn counters(&self, generated: u64) -> Counters {
-        Counters { level: 0, diameter: self.depth + 1, distinct: self.origins.len(), generated, queue: 0 }
+    pub(super) fn counters(&self) -> Counters {
+        let Progress { n_states: distinct, n_generated: generated, n_walks: walks, n_queued: queue, depth } =
+            self.progress();
+        Counters { level: 0, diameter: depth + 1, distinct, generated, queue, initial: self.n_initial, walks }
     }
 }

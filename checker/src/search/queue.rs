@@ -23,6 +23,10 @@ const LARGE_SEARCH_STATES: usize = 1 << 18;
 const MIN_GARBAGE_BYTES: usize = 3 << 19;
 const GARBAGE_BYTES_PER_STATE: usize = 16;
 
+/// The size of the first batch of initial states, and the factor by which their total grows.
+const FIRST_INITIAL_STATES: usize = 1 << 18;
+const INITIAL_STATES_FACTOR: usize = 8;
+
 /// Queued states of one level with consecutive numbers.
 pub(super) struct Chunk {
     states: Range<usize>,
@@ -86,10 +90,21 @@ impl Worker<'_> {
         }
     }
 
-    /// Generates and checks the initial states.
+    /// Generates and checks the initial states. They come in growing batches, so that a violation is found before
+    /// a huge set is enumerated.
     pub(super) fn discover_initial(&mut self, symmetry: Option<&Symmetry>, snapshot: &Snapshot) -> Expansion {
         self.m.effects.counters.level = 1;
-        let event = self.expand(super::NO_PARENT, symmetry, &snapshot.seen).err();
+        self.m.wanted_initial = 0..FIRST_INITIAL_STATES;
+        let event = loop {
+            let event = self.expand(super::NO_PARENT, symmetry, &snapshot.seen).err();
+            let end = self.m.wanted_initial.end;
+            if event.is_some() || self.m.n_initial < end {
+                break event;
+            }
+            self.m.wanted_initial = end..end.saturating_mul(INITIAL_STATES_FACTOR);
+        };
+
+        self.found.n_initial = self.n_generated;
         self.end_expansion(0..0, 0, event)
     }
 
@@ -132,8 +147,9 @@ impl Worker<'_> {
         self.last_parent = states.start;
         let Snapshot { n_states, depth, n_free_bytes, .. } = *snapshot;
         let (generated, queue) = (self.n_generated, n_states.saturating_sub(states.end));
+        let initial = snapshot.n_initial;
         self.m.effects.counters =
-            Counters { level, diameter: depth + 1, distinct: n_states, generated, queue };
+            Counters { level, diameter: depth + 1, distinct: n_states, generated, queue, initial, walks: 0 };
         let n_memo_bytes =
             if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
         self.m.budget.bytes = n_free_bytes.saturating_sub(n_memo_bytes);

@@ -30,11 +30,11 @@ impl Search<'_> {
         self.replay(&path)
     }
 
-    /// The trace of a lasso. It has no [`Trace::cycle`] if it ends early.
-    pub(super) fn trace_of(&self, lasso: &Lasso) -> Trace {
+    /// The trace of a lasso, given the check of each of its states. It has no [`Trace::cycle`] if it ends early.
+    pub(super) fn trace_of(&self, lasso: &Lasso, check: &dyn Fn(u32) -> u32) -> Trace {
         let closing = lasso.cycle.first().filter(|_| !lasso.is_stuttering);
         let states = lasso.prefix.iter().chain(&lasso.cycle).chain(closing);
-        let path: Vec<_> = states.map(|it| Waypoint::Check(self.ledger.origins.check(*it))).collect();
+        let path: Vec<_> = states.map(|it| Waypoint::Check(check(*it))).collect();
         let mut trace = self.replay(&path);
         if trace.steps.len() == path.len() {
             let closing = closing.and_then(|_| trace.steps.pop()).map(Box::new);
@@ -50,6 +50,7 @@ impl Search<'_> {
         let limits = Limits { steps: u64::MAX, ..self.options.limits };
         let options = Options { limits, stop: &|| None, ..*self.options };
         let mut worker = Worker::new(self.model, &options, Instant::now());
+        worker.m.effects.is_repeating = true;
         worker.m.effects.registers.clone_from(&self.workers[0].m.effects.registers);
         let (n, mut trace, mut states) = (worker.m.n_variables, Trace::default(), Vec::new());
         for (depth, waypoint) in path.iter().enumerate() {
@@ -58,8 +59,13 @@ impl Search<'_> {
             if let Waypoint::Position(_, salt) = waypoint {
                 worker.m.effects.walk = *salt;
             }
-            // A failure after the wanted successor does not matter.
-            let _ = worker.generate(depth == 0);
+            if let (0, Waypoint::State(wanted)) = (depth, waypoint) {
+                // There may be too many initial states to generate.
+                worker.m.produced = wanted.iter().map(|it| worker.m.heap.import(it)).chain([Id(0)]).collect();
+            } else {
+                // A failure after the wanted successor does not matter.
+                let _ = worker.generate(depth == 0);
+            }
             let (produced, witnesses) =
                 (std::mem::take(&mut worker.m.produced), worker.m.witnesses.take().unwrap_or_default().1);
             let found = produced.chunks_exact(n + 1).enumerate().find(|(position, row)| match waypoint {

@@ -1,103 +1,217 @@
-//! Random walks. As in TLC's simulation mode, every successor is checked and one inside the constraints is
-//! taken.
+//! Random walks. Every successor is checked. As in TLC's simulation mode, a step first picks an action, and then one
+//! of its successors inside the constraints.
+//!
+//! A walk depends only on its number, and the results are taken in that order, so they do not depend on the threads.
 
-use super::Search;
+use std::ops::Range;
+use std::thread;
+
 use super::replay::Waypoint;
 use super::worker::{Finding, Worker};
-use crate::heap::{Id, mix_pair};
+use super::{Search, join, spawn, walk_graph};
+use crate::heap::{Id, mix, mix_pair};
+use crate::liveness::Allowance;
+use crate::machine::Counters;
 use crate::model::Deadlock;
 use crate::options::{Limit, Progress, Walks};
 use crate::report::{Report, ViolationKind};
+use crate::trace::Trace;
+
+/// The most walks that each of several threads takes before their results are collected.
+const MAX_BATCH: u64 = 256;
+
+/// The record of one walk.
+#[derive(Default)]
+struct Walk {
+    path: Vec<Waypoint<'static>>,
+    /// The action of each step.
+    actions: Vec<u32>,
+    /// The states that were generated but not taken, and the initial one.
+    n_other_states: u64,
+    /// For the liveness check: the fingerprint of each state, and the check of each state of a lasso.
+    visited: Vec<u64>,
+    checks: Vec<u32>,
+    is_stuck: bool,
+    finding: Option<Finding>,
+}
 
 impl Search<'_> {
-    pub(super) fn walk(mut self, walks: Walks) -> Report {
-        let (mut n_states, mut deadlock, mut end) = (0, None, None);
-        let mut path = Vec::new();
-        for number in 0..walks.count {
-            path.clear();
-            self.workers[0].allow_garbage(0);
-            let result =
-                self.workers[0].walk(mix_pair(walks.seed, number), self.options.limits.depth, &mut path);
-            n_states += path.len();
-            self.ledger.depth = self.ledger.depth.max(path.len().saturating_sub(1));
-            match (result, self.model.task.deadlock) {
-                (Err(finding), _) => end = Some(finding),
-                (Ok(true), Deadlock::Forbid(_)) => end = Some(Finding::Violated(ViolationKind::Deadlock, 0)),
-                (Ok(true), Deadlock::Warn) if deadlock.is_none() => deadlock = Some(self.replay(&path)),
-                (Ok(_), _) => {}
+    pub(super) fn walk(mut self, walks: Walks, n_threads: usize) -> Report {
+        self.workers.extend((1..n_threads).map(|_| Worker::new(self.model, self.options, self.started)));
+        let (mut n_states, mut deadlock, mut last) = (0, None, Walk::default());
+
+        while self.ledger.n_walks < walks.count && last.finding.is_none() {
+            let first = self.ledger.n_walks;
+            let size = if n_threads == 1 { 1 } else { first.clamp(1, MAX_BATCH) * n_threads as u64 };
+            for walk in self.take_walks(first..walks.count.min(first.saturating_add(size)), walks.seed) {
+                n_states += walk.path.len();
+                self.record(&walk);
+                if walk.is_stuck && self.model.task.deadlock == Deadlock::Warn && deadlock.is_none() {
+                    deadlock = Some(self.replay(&walk.path));
+                }
+
+                let is_enough = n_states >= self.options.limits.states;
+                last = Walk {
+                    finding: walk.finding.or(is_enough.then_some(Finding::Limit(Limit::States))),
+                    ..walk
+                };
+                if last.finding.is_some() {
+                    break;
+                }
             }
-            end = end.or((n_states >= self.options.limits.states).then_some(Finding::Limit(Limit::States)));
-            if end.is_some() {
-                break;
-            }
-            (self.options.progress)(Progress { n_states, n_queued: 0, depth: self.ledger.depth });
+            (self.options.progress)(Progress { n_states, ..self.ledger.progress() });
         }
-        self.ledger.transitions.clone_from(&self.workers[0].found.transitions);
-        let has_trace = matches!(end, Some(Finding::Violated(..) | Finding::Error(_)));
-        let trace = self.replay(if has_trace { &path } else { &[] });
-        Report { n_states, deadlock, ..self.report(end, trace) }
+
+        let trace = match &last.finding {
+            Some(Finding::Violated(..) | Finding::Error(_)) => self.replay(&last.path),
+            Some(Finding::Lasso(lasso)) => self.trace_of(lasso, &|state| last.checks[state as usize]),
+            Some(Finding::Limit(_)) | None => Trace::default(),
+        };
+        // A property that cannot be compiled does not keep the others from being checked.
+        let finding =
+            last.finding.or_else(|| self.model.liveness.as_ref().err().cloned().map(Finding::Error));
+        Report { n_states, deadlock, ..self.report(finding, trace) }
+    }
+
+    fn record(&mut self, walk: &Walk) {
+        let ledger = &mut self.ledger;
+        ledger.n_walks += 1;
+        ledger.n_other_states += walk.n_other_states;
+        ledger.depth = ledger.depth.max(walk.path.len().saturating_sub(1));
+        walk.actions.iter().for_each(|action| ledger.transitions[*action as usize] += 1);
+    }
+
+    /// The walks with these numbers, in order, at least up to the first that has a finding.
+    fn take_walks(&mut self, numbers: Range<u64>, seed: u64) -> Vec<Walk> {
+        let (counters, share) =
+            (self.ledger.counters(), (numbers.end - numbers.start).div_ceil(self.workers.len() as u64));
+        let take = |index: usize, worker: &mut Worker<'_>| {
+            let mut taken: Vec<Walk> = Vec::new();
+            for number in numbers.clone().skip(index * share as usize).take(share as usize) {
+                if taken.last().is_some_and(|it| it.finding.is_some()) {
+                    break;
+                }
+                worker.m.effects.counters = Counters { walks: number + 1, ..counters };
+                taken.push(worker.take_walk(number, mix_pair(seed, number)));
+            }
+            taken
+        };
+
+        let Some((first, others)) = self.workers.split_first_mut() else { return Vec::new() };
+        thread::scope(|scope| {
+            let threads: Vec<_> =
+                (1..).zip(others).map(|(index, it)| spawn(scope, move || take(index, it))).collect();
+            take(0, first).into_iter().chain(threads.into_iter().flat_map(join)).collect()
+        })
     }
 }
 
 impl Worker<'_> {
-    /// Takes one walk, recording it in `path`. Returns whether it ended in a deadlock.
-    fn walk(&mut self, seed: u64, depth: usize, path: &mut Vec<Waypoint<'static>>) -> Result<bool, Finding> {
+    fn take_walk(&mut self, number: u64, seed: u64) -> Walk {
+        let mut walk = Walk::default();
+        self.allow_garbage(0);
+        self.found.edges = crate::liveness::Edges::default();
+
+        let result = self.start(number, seed, &mut walk).and_then(|has_state| {
+            while has_state
+                && walk.path.len() <= self.options.limits.depth
+                && self.advance(seed, &mut walk)?
+            {}
+            if walk.is_stuck && matches!(self.model.task.deadlock, Deadlock::Forbid(_)) {
+                return Err(Finding::Violated(ViolationKind::Deadlock, 0));
+            }
+            let Some(liveness) = self.model.liveness().filter(|_| has_state) else { return Ok(()) };
+
+            self.successors.clear();
+            self.record_edges(liveness, &[])?;
+            let allowance = Allowance { n_bytes: self.options.limits.memory, stop: self.options.stop };
+            walk_graph::find_lasso(liveness, &walk.visited, &self.found.edges, allowance, &mut walk.checks)
+        });
+        Walk { finding: result.err(), ..walk }
+    }
+
+    /// Picks an initial state, if there is one. They are the same in every walk, so they are generated once and kept
+    /// in `parents`, each with its position.
+    fn start(&mut self, number: u64, seed: u64, walk: &mut Walk) -> Result<bool, Finding> {
         let n = self.m.n_variables;
-        while path.len() <= depth {
-            let (is_initial, salt) = (path.is_empty(), mix_pair(seed, path.len() as u64));
-            self.collect_garbage();
-            self.m.effects.counters.level = path.len().max(1);
-            // The initial states are the same in every walk, so they are generated once and kept in
-            // `parents`, each with its position.
-            self.m.effects.walk = if is_initial { 0 } else { salt };
-            let is_known = is_initial && !self.parents.is_empty();
-            if !is_known {
-                self.generate(is_initial)?;
+        (self.m.effects.counters.level, self.m.effects.walk) = (1, 0);
+        if self.parents.is_empty() {
+            let (produced, inside) = self.checked_successors(walk)?;
+            walk.n_other_states = if number == 0 { (produced.len() / (n + 1)) as u64 } else { 0 };
+            for position in inside {
+                self.parents.extend_from_slice(&produced[position * (n + 1)..][..n]);
+                self.parents.push(Id(position as u32));
             }
-            let produced: Vec<Id> = if is_known {
-                self.parents
-                    .chunks_exact(n + 1)
-                    .nth(salt as usize % (self.parents.len() / (n + 1)))
-                    .unwrap_or_default()
-                    .to_vec()
-            } else {
-                std::mem::take(&mut self.m.produced)
-            };
-            let mut inside = Vec::new();
-            for (position, row) in produced.chunks_exact(n + 1).enumerate().filter(|_| !is_known) {
-                self.n_generated += 1;
-                let checked = self
-                    .check(&row[..n], is_initial, true)
-                    .and_then(|()| self.is_in_model(&row[..n], is_initial));
-                if checked.inspect_err(|_| path.push(Waypoint::Position(position, self.m.effects.walk)))? {
-                    inside.push(position);
-                }
-            }
-            if self.m.effects.wants_exit {
-                return Err(Finding::Limit(Limit::Exit));
-            }
-            let (row, position) = if is_known {
-                (&produced[..], produced[n].0 as usize)
-            } else {
-                if is_initial {
-                    let rows = inside
-                        .iter()
-                        .map(|position| (&produced[position * (n + 1)..][..n], Id(*position as u32)));
-                    self.parents =
-                        rows.flat_map(|(state, position)| state.iter().copied().chain([position])).collect();
-                }
-                let Some(position) = inside.get(salt as usize % inside.len().max(1)) else {
-                    return Ok(produced.is_empty() && !is_initial);
-                };
-                (&produced[position * (n + 1)..][..=n], *position)
-            };
-            path.push(Waypoint::Position(position, self.m.effects.walk));
-            if !is_initial {
-                self.found.transitions[row[n].0 as usize] += 1;
-            }
-            self.current = row[..n].to_vec();
-            self.m.tick().map_err(|_| self.limit())?;
         }
-        Ok(false)
+
+        let n_initial = self.parents.len() / (n + 1);
+        let Some(row) = self.parents.chunks_exact(n + 1).nth(mix_pair(seed, 0) as usize % n_initial.max(1))
+        else {
+            return Ok(false);
+        };
+        walk.path.push(Waypoint::Position(row[n].0 as usize, 0));
+        self.current = row[..n].to_vec();
+        if self.model.liveness().is_some() {
+            walk.visited.push(self.fingerprint(&self.current.clone(), None)?);
+        }
+        Ok(true)
+    }
+
+    /// Takes a step, if there is one.
+    fn advance(&mut self, seed: u64, walk: &mut Walk) -> Result<bool, Finding> {
+        let (n, random, liveness) =
+            (self.m.n_variables, mix_pair(seed, walk.path.len() as u64), self.model.liveness());
+        self.m.tick().map_err(|_| self.limit())?;
+        self.collect_garbage();
+        self.m.effects.counters.level = walk.path.len();
+        // A loop can be repeated only if the draws in a state are the same at each visit.
+        self.m.effects.walk = if liveness.is_some() { 0 } else { random };
+
+        let (produced, mut inside) = self.checked_successors(walk)?;
+        walk.is_stuck = produced.is_empty();
+        walk.n_other_states += (produced.len() / (n + 1)) as u64 - u64::from(!inside.is_empty());
+        let action_of = |position: &usize| produced[position * (n + 1) + n].0;
+        let mut actions: Vec<u32> = inside.iter().map(action_of).collect();
+        actions.sort_unstable();
+        actions.dedup();
+        let Some(&action) = actions.get(random as usize % actions.len().max(1)) else { return Ok(false) };
+
+        inside.retain(|position| action_of(position) == action);
+        let position = inside[mix(random) as usize % inside.len()];
+        let state = &produced[position * (n + 1)..][..n];
+        if let Some(liveness) = liveness {
+            let fingerprint = self.fingerprint(state, None)?;
+            self.successors = vec![(position, fingerprint)];
+            self.record_edges(liveness, &produced)?;
+            walk.visited.push(fingerprint);
+        }
+
+        walk.path.push(Waypoint::Position(position, self.m.effects.walk));
+        walk.actions.push(action);
+        self.current = state.to_vec();
+        Ok(true)
+    }
+
+    /// Generates and checks the states that may come next. Returns them, and the positions of those that satisfy the
+    /// constraints.
+    fn checked_successors(&mut self, walk: &mut Walk) -> Result<(Vec<Id>, Vec<usize>), Finding> {
+        let (n, is_initial) = (self.m.n_variables, walk.path.is_empty());
+        self.generate(is_initial)?;
+        let produced = std::mem::take(&mut self.m.produced);
+
+        let mut inside = Vec::new();
+        for (position, row) in produced.chunks_exact(n + 1).enumerate() {
+            self.m.effects.counters.generated += 1;
+            let checked = self
+                .check(&row[..n], is_initial, true)
+                .and_then(|()| self.is_in_model(&row[..n], is_initial));
+            if checked.inspect_err(|_| walk.path.push(Waypoint::Position(position, self.m.effects.walk)))? {
+                inside.push(position);
+            }
+        }
+        if self.m.effects.wants_exit {
+            return Err(Finding::Limit(Limit::Exit));
+        }
+        Ok((produced, inside))
     }
 }

@@ -17,10 +17,13 @@ use crate::heap::{Id, Symmetry};
 use crate::liveness::Lasso;
 use crate::machine::{Budget, Failure, Machine};
 use crate::model::{Deadlock, Model};
-use crate::options::{Limit, Options};
+use crate::options::{Arrival, Limit, Options};
 use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
+
+/// The number of slots in [`Worker::views`].
+const N_VIEWS: usize = 1 << 18;
 
 /// A reason to end the search.
 #[derive(Clone, Debug)]
@@ -82,6 +85,8 @@ pub(super) struct Worker<'a> {
     pub(super) current: Vec<Id>,
     /// Scratch space for fingerprints under symmetry.
     sums: Vec<u64>,
+    /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least state.
+    views: Vec<(u64, u64)>,
 }
 
 impl<'a> Worker<'a> {
@@ -91,7 +96,7 @@ impl<'a> Worker<'a> {
             bytes: options.limits.memory,
             stop: options.stop,
         });
-        m.effects.started = Some(started);
+        (m.effects.started, m.print) = (Some(started), options.print);
         Self {
             n_live_bytes: m.heap.n_used_bytes(),
             n_garbage_bytes: 0,
@@ -111,6 +116,7 @@ impl<'a> Worker<'a> {
             fallback_labels: Vec::new(),
             current: Vec::new(),
             sums: Vec::new(),
+            views: Vec::new(),
         }
     }
 
@@ -178,8 +184,14 @@ impl<'a> Worker<'a> {
         if !is_initial {
             self.m.registers[..n].copy_from_slice(&self.current);
         }
+
+        // As in TLC, the level is 0 until there is a state.
+        let level = self.m.effects.counters.level;
+        (self.m.effects.counters.level, self.m.n_initial) = (if is_initial { 0 } else { level }, 0);
         let mut result =
             self.m.tick().and_then(|()| code(&mut self.m)).map(drop).map_err(|_| self.failure(span));
+        self.m.effects.counters.level = level;
+
         if let Some(row) = self.m.produced.chunks_exact(n + 1).position(|row| row[..n].contains(&Id::UNSET)) {
             result = Err(self.unassigned(row, is_initial, span));
         }
@@ -258,15 +270,46 @@ impl<'a> Worker<'a> {
         match (&self.model.code.view, symmetry) {
             (None, None) => Ok(self.m.heap.state_fingerprint(state)),
             (None, Some(symmetry)) => Ok(self.m.heap.orbit_fingerprint(state, symmetry, &mut self.sums)),
-            (Some(view), _) => {
-                let least = symmetry.map(|symmetry| self.m.heap.least_of_orbit(state, symmetry));
-                let value =
-                    self.in_state(least.as_deref().unwrap_or(state), false, |this| view.value(&mut this.m));
-                value
-                    .map(|value| self.m.heap.state_fingerprint(&[value]))
-                    .map_err(|_| self.failure(view.span))
+            (Some(view), None) => self.view_fingerprint(view, state),
+            (Some(view), Some(symmetry)) => {
+                // Finding the least state costs far more than recognizing its orbit.
+                let orbit = self.m.heap.orbit_fingerprint(state, symmetry, &mut self.sums);
+                let slot = orbit as usize % N_VIEWS;
+                self.views.resize(N_VIEWS, (0, 0));
+                if self.views[slot].0 != orbit || self.model.is_view_volatile {
+                    let least = self.m.heap.least_of_orbit(state, symmetry);
+                    self.views[slot] = (orbit, self.view_fingerprint(view, &least)?);
+                }
+                Ok(self.views[slot].1)
             }
         }
+    }
+
+    fn view_fingerprint(&mut self, view: &Operand, state: &[Id]) -> Result<u64, Finding> {
+        let value = self.in_state(state, false, |this| view.value(&mut this.m));
+        value.map(|value| self.m.heap.state_fingerprint(&[value])).map_err(|_| self.failure(view.span))
+    }
+
+    /// Tells the observer of a state that the current one leads to, or of an initial state.
+    #[cold]
+    fn observe(
+        &mut self,
+        row: &[Id],
+        to: u64,
+        is_new: bool,
+        symmetry: Option<&Symmetry>,
+    ) -> Result<(), Finding> {
+        let (model, n) = (self.model, self.m.n_variables);
+        let action = model.actions.get_index(row[n].0 as usize).map_or("", |((name, _), _)| name);
+        let from = if self.current.is_empty() {
+            None
+        } else {
+            Some((self.fingerprint(&self.current.clone(), symmetry)?, action))
+        };
+
+        let state = is_new.then(|| self.export(&row[..n]));
+        self.options.observer.inspect(|observer| observer(Arrival { from, to, state }));
+        Ok(())
     }
 
     /// Checks the properties of a step, and those of the state after it if that `is_new`.
@@ -317,6 +360,7 @@ impl<'a> Worker<'a> {
             let (state, action) = (&row[..n], row[n].0);
             self.n_generated += 1;
             self.found.transitions[action as usize] += u64::from(!is_initial);
+            let n_discovered = self.found.discovered.len();
             let mut visit = || {
                 self.m.tick().map_err(|_| self.limit())?;
                 let mut is_new = true;
@@ -330,12 +374,24 @@ impl<'a> Worker<'a> {
                     if liveness.is_some() {
                         self.successors.push((position, fingerprint));
                     }
+                    if self.options.observer.is_some() {
+                        self.observe(row, fingerprint, is_new, symmetry)?;
+                    }
                 } else {
                     self.found.edges.is_constrained = true;
                 }
                 self.check(state, is_initial, is_new)
             };
-            visit().map_err(|finding| Event { finding, parent, successor: Some(self.export(state)) })?;
+            if let Err(finding) = visit() {
+                let event = Event { finding, parent, successor: Some(self.export(state)) };
+                let Finding::Violated(kind, _) = event.finding else { return Err(event) };
+                if !self.options.continues {
+                    return Err(event);
+                }
+                let is_of_discovery =
+                    kind != ViolationKind::ActionProperty && n_discovered < self.found.discovered.len();
+                self.found.passed.push((is_of_discovery.then_some(n_discovered), event));
+            }
         }
         let is_stuck = produced.is_empty() && !is_initial;
         let end = |finding| Event { finding, parent, successor: None };

@@ -70,9 +70,11 @@ Show == PrintT(Row)"
             .iter()
             .map(|state| Some(evaluate(&model, "Row", state, &[])?.to_string()))
             .collect();
-        let report = check(&model, &Options::default());
+        let printed = std::sync::Mutex::new(BTreeSet::new());
+        let print = |line: &str| _ = printed.lock().unwrap().insert(line.to_owned());
+        let report = check(&model, &Options { print: &print, ..Options::default() });
         if let (Outcome::Complete, Some(expected)) = (&report.outcome, expected) {
-            let printed: BTreeSet<String> = report.printed.into_iter().collect();
+            let printed = printed.into_inner().unwrap();
             assert_eq!(printed.symmetric_difference(&expected).next(), None, "{expression}");
             n_compared += 1;
         } else {

@@ -16,7 +16,7 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform", "extract"]),
     ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
     ("Editor and shell", &["lsp", "mcp", "completions"]),
-    ("Other", &["translate", "doctor", "man", "help"]),
+    ("Other", &["tlc", "translate", "doctor", "man", "help"]),
 ];
 
 /// The layout of `-h` and `--help`.

@@ -3,7 +3,7 @@
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{Args, ValueEnum};
 
 use super::{InstanceArgs, TraceFormat, depths};
 
@@ -15,6 +15,7 @@ use super::{InstanceArgs, TraceFormat, depths};
                   error, or a variable without a next value; 3 a limit was reached, an expression could not \
                   be evaluated, a liveness check was incomplete, or `--unroll` found no violation; \
                   4 nothing to check.")]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent flags")]
 pub struct ModelCheck {
     /// The module, `.pax` or `.tla`
     #[arg(value_name = "FILE")]
@@ -56,6 +57,21 @@ pub struct ModelCheck {
     /// Do not use symmetry reduction
     #[arg(long)]
     pub no_symmetry: bool,
+    /// How to treat a deadlock; `error` yields to `CHECK_DEADLOCK FALSE`; default: a warning
+    #[arg(long, value_enum, value_name = "HOW", conflicts_with = "unroll")]
+    pub deadlock: Option<DeadlockPolicy>,
+    /// Go on after a violation of an invariant or an action property
+    #[arg(long = "continue", conflicts_with_all = ["walks", "unroll"])]
+    pub continues: bool,
+    /// Let the module write files, as with `CSVWrite` and `JsonSerialize`
+    #[arg(long)]
+    pub allow_writes: bool,
+    /// Write every distinct state to this file
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["walks", "unroll"])]
+    pub dump: Option<PathBuf>,
+    /// Write the state graph to this file, in the DOT language of Graphviz
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["walks", "unroll", "dump"])]
+    pub dot: Option<PathBuf>,
     /// Number of threads; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
@@ -72,4 +88,13 @@ pub struct ModelCheck {
     /// field
     #[arg(long, value_name = "NAME", requires = "picture")]
     pub draw: Option<String>,
+}
+
+/// The values of `--deadlock`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum DeadlockPolicy {
+    /// It is a violation, as in TLC.
+    Error,
+    /// It is not reported.
+    Allow,
 }

@@ -6,24 +6,26 @@
 //! Invariant: the exit code is 0 only if every requested property was checked.
 
 mod configured;
+mod dump;
 mod instance;
 pub(crate) mod json;
 mod liveness;
 mod text;
+pub mod tlc;
 mod typed;
 mod unrolled;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::sync::{Mutex, Once};
+use std::sync::{Mutex, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Trace, Walks};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
-use engine::load::load_configured;
+use engine::load::{LoadedModule, load_configured};
 use engine::resources::allow_huge_pages;
 use engine::stop::Reason;
 use lang::diag::{Diagnostic, Severity};
@@ -55,6 +57,8 @@ struct ModelCheckResult {
     constants: Vec<(String, String)>,
     /// Remarks on the model, one line each.
     notes: Vec<String>,
+    /// The lines of `Print` and `PrintT`, unless they have been written already.
+    printed: Vec<String>,
     /// Warnings besides those of the report.
     warnings: Vec<Diagnostic>,
     /// Remarks on the violation.
@@ -90,13 +94,70 @@ struct SearchRequest<'a> {
     supervisor: &'a Supervisor,
 }
 
+/// Where the output of a running search goes.
+#[derive(Clone, Copy)]
+struct Listeners<'a> {
+    print: &'a (dyn Fn(&str) + Sync),
+    progress: &'a (dyn Fn(Progress) + Sync),
+}
+
 /// Runs the model checker and reports the result.
 pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let started = Instant::now();
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+
+    let mut watcher = ProgressWatcher::new(supervisor);
+    let (last_update, printed) = (Mutex::new(started), Mutex::new(Vec::new()));
+    let progress = |Progress { n_states, n_queued, depth, .. }| {
+        if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
+            *last = Instant::now();
+            watcher.start_phase(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
+        }
+    };
+    let print = |line: &str| match args.format {
+        TraceFormat::Human if style.detail > 0 => {
+            watcher.suspend(|| drop(super::write_stdout(&format!("{line}\n"))))
+        }
+        TraceFormat::Json => printed.lock().unwrap_or_else(PoisonError::into_inner).push(line.to_owned()),
+        TraceFormat::Human | TraceFormat::Itf => {}
+    };
+    let checked = search(loaded, args, supervisor, Listeners { print: &print, progress: &progress });
+    watcher.finish();
+
+    match checked? {
+        Ok(mut checked) => {
+            checked.printed = printed.into_inner().unwrap_or_else(PoisonError::into_inner);
+            if checked.report.trace().is_none() && checked.report.n_passed > 0 {
+                checked.report.outcome = Outcome::Violation(checked.report.passed.remove(0));
+            }
+            checked.output(args, style, started.elapsed(), supervisor.stop.reason())
+        }
+        Err(SetupErrors { sources, errors }) => {
+            Ok(Output { text: render_diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
+        }
+    }
+}
+
+/// Searches the model of a module within the limits of the command line.
+fn search(
+    loaded: LoadedModule,
+    args: &ModelCheck,
+    supervisor: &Supervisor,
+    listeners: Listeners<'_>,
+) -> Result<Result<ModelCheckResult, SetupErrors>> {
+    if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
+        return Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }));
+    }
+    let needs_configuration =
+        args.continues || args.dump.is_some() || args.dot.is_some() || args.deadlock.is_some();
+    ensure!(
+        loaded.configuration.is_some() || !needs_configuration,
+        "`--continue`, `--deadlock`, `--dump` and `--dot` need a TLC configuration"
+    );
+
     supervisor.handle_interrupts()?;
-    let deadline = started + Duration::from_secs(args.timeout.into());
+    let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
     let stop = || {
         supervisor
             .stop
@@ -104,17 +165,14 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
             .then_some(Limit::Interrupted)
             .or((Instant::now() > deadline).then_some(Limit::Time))
     };
-    let mut watcher = ProgressWatcher::new(supervisor);
-    let (last_update, is_large) = (Mutex::new(started), Once::new());
-    let progress = |Progress { n_states, n_queued, depth }| {
-        if n_states >= HUGE_PAGE_STATES {
+    let is_large = Once::new();
+    let progress = |progress: Progress| {
+        if progress.n_states >= HUGE_PAGE_STATES {
             is_large.call_once(|| _ = allow_huge_pages(true));
         }
-        if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
-            *last = Instant::now();
-            watcher.start_phase(&format!("{n_states} states, {n_queued} in the queue, depth {depth}"));
-        }
+        (listeners.progress)(progress);
     };
+
     let options = checker::Options {
         limits: Limits {
             states: args.max_states,
@@ -128,22 +186,15 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
         walks: args.walks.map(|count| Walks { count, seed: args.seed }),
         stop: &stop,
         progress: &progress,
-        fallback: None,
+        print: listeners.print,
+        continues: args.continues,
+        ..checker::Options::default()
     };
     let request = SearchRequest { args, options, deadline, supervisor };
-    let checked = if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
-        Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }))
-    } else if loaded.configuration.is_some() {
+    if loaded.configuration.is_some() {
         configured::check(loaded, request)
     } else {
         typed::check(loaded, request)
-    };
-    watcher.finish();
-    match checked? {
-        Ok(checked) => checked.output(args, style, started.elapsed(), supervisor.stop.reason()),
-        Err(SetupErrors { sources, errors }) => {
-            Ok(Output { text: render_diagnostics(&sources, &errors, style), status: ExitStatus::Usage })
-        }
     }
 }
 
@@ -163,6 +214,7 @@ impl ModelCheckResult {
             model,
             report,
             notes: is_symmetry_unused.then(|| note.to_owned()).into_iter().collect(),
+            printed: Vec::new(),
             warnings: Vec::new(),
             hints: Vec::new(),
             not_evaluated: Vec::new(),
@@ -213,13 +265,11 @@ impl ModelCheckResult {
     /// The names of the formulas that are checked.
     fn checked_names(&self) -> Vec<&str> {
         let task = self.model.task();
-        // Random walks end without having looked for a lasso.
-        let is_walked = matches!(self.report.outcome, Outcome::Complete) && !self.report.is_liveness_checked;
         let lists = [
             &task.invariants[..],
             &task.initial_properties,
             &task.action_properties,
-            if is_walked { &[][..] } else { &task.liveness },
+            &task.liveness,
             &task.postconditions,
             &task.possible,
         ];
@@ -260,6 +310,7 @@ impl ModelCheckResult {
                 Confirmation::Denied(_) if self.report.bounded.is_empty() => ExitStatus::Internal,
                 Confirmation::Partial(_) | Confirmation::Denied(_) => ExitStatus::Undecided,
             },
+            Outcome::EvaluationError(..) if self.report.n_passed > 0 => ExitStatus::Refuted,
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Unassigned => ExitStatus::Usage,
             Outcome::Stopped(_) if self.unrolled.is_some() && self.checked_names().is_empty() => {
                 ExitStatus::NothingSelected

@@ -1,21 +1,23 @@
 //! Checks the model of a TLC configuration, with overrides from `--size`, `--constant` and `--check`.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use anyhow::{Result, anyhow, bail};
-use checker::{Model, Task};
+use checker::{Deadlock, Model, Task};
 use engine::configuration::module_path;
 use engine::driver::{self, Until};
 use engine::load::LoadedModule;
 use engine::model_check::{Prepared, prepare};
+use engine::module_files::ModuleFiles;
 use engine::resources::StageTimes;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
 use lang::resolved::{ExprKind, Level, Module};
 
-use super::{ModelCheckResult, SearchRequest, SetupErrors, typed};
-use crate::args::ModelCheck;
+use super::{ModelCheckResult, SearchRequest, SetupErrors, WALK_DEPTH, dump, typed};
+use crate::args::{DeadlockPolicy, ModelCheck};
 
 /// Checks a module without using its sorts. Without a configuration, its theorems are checked.
 pub(super) fn check(
@@ -42,7 +44,7 @@ pub(super) fn check(
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
     let warnings = loaded.diagnostics.clone();
     if args.unroll.is_none() && args.picture.is_none() {
-        let report = checker::check(&model, &request.options);
+        let report = dump::check(&model, request)?;
         return Ok(Ok(ModelCheckResult {
             configuration: name,
             warnings,
@@ -78,7 +80,7 @@ pub(super) fn check(
         }
         typed::check_instance(&front, typed, found, names, request)?
     } else {
-        let report = checker::check(&model, &request.options);
+        let report = dump::check(&model, request)?;
         typed::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
         ModelCheckResult::new(sources, model, report)
     };
@@ -95,7 +97,8 @@ pub(super) fn compile(
             Ok(prepared) => prepared,
             Err(errors) => return Ok(Err(errors)),
         };
-    (settings.seed, settings.is_simulation) = (args.seed, args.walks.is_some());
+    (settings.seed, settings.compares_parts) = (args.seed, true);
+    settings.files = Some(Arc::new(ModuleFiles::new(&module_path(&args.file), args.allow_writes)));
     let mut task = match Task::configured(&mut module, config, &settings) {
         Ok(task) => task,
         Err(errors) => return Ok(Err(errors)),
@@ -106,10 +109,35 @@ pub(super) fn compile(
     {
         return Ok(Err(errors));
     }
+    task.deadlock = match (args.deadlock, task.deadlock, &task.behavior) {
+        (Some(DeadlockPolicy::Allow), ..) => Deadlock::Allow,
+        (Some(DeadlockPolicy::Error), Deadlock::Warn, Some(behavior)) => Deadlock::Forbid(behavior.next.span),
+        (_, configured, _) => configured,
+    };
+    settings.configuration = search_configuration(args, task.deadlock);
+
     Ok(match apply_check_option(&mut task, &mut module, args)? {
         Some(error) => Err(vec![error]),
         None => Ok(Model::new(module, task, &settings)),
     })
+}
+
+/// The fields of `TLCGet("config")`.
+fn search_configuration(args: &ModelCheck, deadlock: Deadlock) -> Vec<(&'static str, checker::Value)> {
+    use checker::Value::{Bool, Int, Str};
+    let mut fields =
+        vec![("deadlock", Bool(deadlock != Deadlock::Allow)), ("seed", Str(args.seed.to_string()))];
+    if let Some(n_walks) = args.walks {
+        // TLC has -1 for no limit.
+        let depth = i64::try_from(args.depth.unwrap_or(WALK_DEPTH)).unwrap_or(-1);
+        let n_walks = i64::try_from(n_walks).unwrap_or(-1);
+        fields.extend([
+            ("mode", Str("simulate".to_owned())),
+            ("depth", Int(depth)),
+            ("traces", Int(n_walks)),
+        ]);
+    }
+    fields
 }
 
 /// Replaces the properties to check by those of `--check`, if it is given. Returns the error in one of them.

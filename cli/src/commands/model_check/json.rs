@@ -178,7 +178,7 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
         liveness_not_checked: checked.unchecked_liveness(),
         constraint_may_hide_loop: report.may_hide_loops,
         error: error.as_ref().map(|error| json::message(sources, error)),
-        printed: &report.printed,
+        printed: &checked.printed,
         peak_memory_kb: peak_memory().process_kb,
         exit_code: summary.status.code(),
         wall_ms: summary.time.as_millis(),

@@ -22,8 +22,23 @@ pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
         render_findings(&mut out, summary.checked, style);
         render_statistics(&mut out, summary);
     }
-    let _ = writeln!(out, "{}", verdict(summary));
+    let _ = writeln!(out, "{}{}", verdict(summary), caveat(summary.checked));
     out
+}
+
+/// What the verdict alone would hide.
+fn caveat(ModelCheckResult { report, model, configuration, .. }: &ModelCheckResult) -> String {
+    let is_empty = matches!(report.outcome, Outcome::Complete) && report.n_states == 0;
+    match report.deadlock.as_ref().filter(|_| configuration.is_some()) {
+        _ if report.n_passed > 0 => {
+            format!("; the search went on after {}", counted(report.n_passed, "violation"))
+        }
+        Some(trace) => format!("; warning: deadlock after {}", counted(trace.length(), "step")),
+        None if is_empty && model.task().behavior.is_some() => {
+            "; warning: there is no initial state".to_owned()
+        }
+        None => String::new(),
+    }
 }
 
 fn render_header(out: &mut String, summary: &Summary<'_>) {
@@ -45,9 +60,6 @@ fn render_header(out: &mut String, summary: &Summary<'_>) {
         let _ = writeln!(out, "  the assumption `{name}` could not be evaluated on this instance");
     }
     out.push('\n');
-    for line in &checked.report.printed {
-        let _ = writeln!(out, "{line}");
-    }
 }
 
 fn render_findings(out: &mut String, checked: &ModelCheckResult, style: Style) {
@@ -65,6 +77,11 @@ fn render_findings(out: &mut String, checked: &ModelCheckResult, style: Style) {
     }
     found.extend(checked.warnings.iter().cloned());
     out.push_str(&render_diagnostics(&checked.sources, &found, style));
+
+    for violation in &report.passed {
+        let _ = writeln!(out, "{}", violation.trace.render(model));
+        out.push_str(&render_diagnostics(&checked.sources, &[violation.diagnostic()], style));
+    }
 }
 
 fn render_statistics(out: &mut String, summary: &Summary<'_>) {

@@ -1,7 +1,7 @@
 //! Bounded model checking by a SAT solver. Each candidate trace is replayed by the evaluator before it is
 //! reported.
 
-use checker::{Limit, Outcome, Report, Violation, ViolationKind};
+use checker::{Limit, Outcome, Progress, Report, Violation, ViolationKind};
 use eval::compiled::Converter;
 use eval::instance::Choices;
 use eval::search::{Confirmation, SearchTask, Trace, confirm_trace};
@@ -57,7 +57,9 @@ pub(super) fn search(
         is_liveness_checked: false,
         may_hide_loops: false,
         n_permutations: 1,
-        printed: Vec::new(),
+        progress: Progress::default(),
+        passed: Vec::new(),
+        n_passed: 0,
         bounded: Vec::new(),
     };
     let choices = best.map(|Replayed { run, trace }| {

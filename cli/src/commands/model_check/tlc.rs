@@ -1,0 +1,167 @@
+//! `paxprove tlc`: `model-check` with the command line, the defaults, the output and the exit codes of TLC.
+
+mod arguments;
+mod java;
+mod messages;
+mod results;
+
+use std::ffi::OsString;
+use std::fs::File;
+use std::io::Write as _;
+use std::path::Path;
+use std::sync::atomic::{AtomicU8, Ordering};
+use std::sync::{Arc, Mutex, Once, PoisonError};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result};
+use checker::Progress;
+use engine::exit::ExitStatus;
+use engine::load::{LoadedModule, load_configured};
+use engine::wording::counted;
+use lang::diag::Severity;
+use report::text::{Style, render_diagnostics};
+
+use self::arguments::Invocation;
+use self::messages::{Console, code, now};
+use super::{Listeners, SetupErrors, search};
+use crate::supervisor::Supervisor;
+
+/// The time between two progress lines.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+const PLAIN: Style = Style { is_colored: false, detail: 1 };
+
+/// The exit codes of TLC.
+mod exit {
+    pub(super) const SUCCESS: u8 = 0;
+    pub(super) const ASSUMPTION: u8 = 10;
+    pub(super) const DEADLOCK: u8 = 11;
+    pub(super) const SAFETY: u8 = 12;
+    pub(super) const LIVENESS: u8 = 13;
+    pub(super) const ASSERTION: u8 = 14;
+    pub(super) const EVALUATION: u8 = 75;
+    pub(super) const MODULE: u8 = 150;
+    pub(super) const CONFIGURATION: u8 = 151;
+    pub(super) const TOO_LARGE: u8 = 152;
+    pub(super) const OTHER: u8 = 255;
+}
+
+/// If this process is `paxprove tlc`, or was started under the name `java`, runs it and returns its exit code.
+pub fn run_if_asked() -> Option<u8> {
+    let words: Vec<OsString> = std::env::args_os().collect();
+    let (program, arguments) = words.split_first()?;
+    let is_java = Path::new(program).file_stem().is_some_and(|name| name == "java");
+    let arguments = if is_java { arguments } else { arguments.strip_prefix(&[OsString::from("tlc")])? };
+
+    let texts: Option<Vec<String>> = arguments.iter().map(|it| it.to_str().map(str::to_owned)).collect();
+    let result = texts
+        .context("an argument is not valid UTF-8")
+        .and_then(|words| if is_java { java::run(&words) } else { run(&words) });
+    Some(result.unwrap_or_else(|error| {
+        Console::default().error(code::GENERAL, &format!("{error:#}"));
+        exit::OTHER
+    }))
+}
+
+/// Runs TLC's command line, and returns its exit code.
+fn run(words: &[String]) -> Result<u8> {
+    let Some(invocation) = Invocation::parse(words)? else {
+        Console::default().line(arguments::USAGE);
+        return Ok(exit::SUCCESS);
+    };
+    let supervisor = Supervisor::new(&invocation.global);
+    let (waiting, exit_code) = (supervisor.clone(), Arc::new(AtomicU8::new(exit::OTHER)));
+
+    let result = Arc::clone(&exit_code);
+    waiting.supervise(move || {
+        let (console, started) = (invocation.console, Instant::now());
+        let checked = check(&invocation, &supervisor);
+        result.store(
+            checked.unwrap_or_else(|error| {
+                console.error(code::GENERAL, &format!("{error:#}"));
+                exit::OTHER
+            }),
+            Ordering::SeqCst,
+        );
+        console.finished(started.elapsed());
+        ExitStatus::Proved
+    });
+    Ok(exit_code.load(Ordering::SeqCst))
+}
+
+fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
+    let Invocation { args, console, .. } = invocation;
+    console.opening(args);
+    invocation.warnings.iter().for_each(|text| console.warning(code::GENERAL, text));
+
+    console.tool_only(code::PARSING_STARTS, "Starting SANY...");
+    let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
+    list_modules(*console, &loaded);
+    console.tool_only(code::PARSING_ENDS, "SANY finished.");
+    let configuration = loaded.configuration.as_ref().map(|it| it.span.file);
+    if configuration.is_none() && loaded.diagnostics.iter().all(|it| it.severity != Severity::Error) {
+        console.error(code::GENERAL, "The module has no configuration; name one with -config.");
+        return Ok(exit::CONFIGURATION);
+    }
+
+    let user_file = invocation.user_file.as_ref();
+    let user_file = user_file
+        .map(|path| File::create(path).with_context(|| format!("cannot write `{}`", path.display())));
+    let user_file = Mutex::new(user_file.transpose()?);
+    let print = |line: &str| {
+        let mut file = user_file.lock().unwrap_or_else(PoisonError::into_inner);
+        // A line that cannot be written to the file goes to the console.
+        if file.as_mut().is_none_or(|file| writeln!(file, "{line}").is_err()) {
+            console.line(line);
+        }
+    };
+    let (first, last_update) = (Once::new(), Mutex::new(Instant::now()));
+    let progress = |progress: Progress| {
+        if args.walks.is_none() {
+            first.call_once(|| initial_states(*console, progress.n_states));
+        }
+        if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
+            *last = Instant::now();
+            console.progress(progress);
+        }
+    };
+
+    console.message(code::STARTING, &format!("Starting... ({})", now()));
+    console.message(code::COMPUTING_INITIAL, "Computing initial states...");
+    match search(loaded, args, supervisor, Listeners { print: &print, progress: &progress })? {
+        Ok(checked) => results::report(&checked, invocation),
+        Err(SetupErrors { sources, errors }) => {
+            let mut fatal = errors.iter().filter(|it| it.severity == Severity::Error);
+            let is_of_configuration = fatal.all(|it| {
+                Some(it.primary.span.file) == configuration || it.code.0 == "invalid-configuration"
+            });
+            let text = render_diagnostics(&sources, &errors, PLAIN);
+            if is_of_configuration {
+                console.error(code::GENERAL, &format!("The configuration does not fit the module.\n{text}"));
+                return Ok(exit::CONFIGURATION);
+            }
+            console.error(code::PARSING_FAILED, &format!("Parsing or semantic analysis failed.\n{text}"));
+            Ok(exit::MODULE)
+        }
+    }
+}
+
+/// Names the user's modules as TLC's parser does. Editors take the paths from these lines.
+fn list_modules(console: Console, LoadedModule { sources, root, library, .. }: &LoadedModule) {
+    let modules = || library.iter().filter(|it| !it.standard).chain([root]);
+    for module in modules().rev() {
+        let name = &sources.files[module.span.file].name;
+        console.line(&format!(
+            "Parsing file {}",
+            std::path::absolute(name).unwrap_or_else(|_| name.into()).display()
+        ));
+    }
+    modules().for_each(|module| console.line(&format!("Semantic processing of module {}", module.name.text)));
+}
+
+fn initial_states(console: Console, n_states: usize) {
+    let states = counted(n_states, "distinct state").replace(',', "");
+    console.message(
+        code::INITIAL_COMPUTED,
+        &format!("Finished computing initial states: {states} generated at {}.", now()),
+    );
+}

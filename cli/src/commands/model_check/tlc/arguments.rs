@@ -1,0 +1,253 @@
+//! Reads TLC's command line, and turns it into that of `model-check`.
+//!
+//! Invariant: an option is honored, cannot change the result, or is an error.
+
+use std::iter::Peekable;
+use std::path::PathBuf;
+use std::slice::Iter;
+use std::time::SystemTime;
+
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use clap::Parser as _;
+
+use super::messages::Console;
+use crate::args::{Cli, Command, Global, ModelCheck};
+
+pub(super) const USAGE: &str = "\
+Model check with the command line, the output and the exit codes of TLC
+
+Usage: paxprove tlc [OPTIONS] MODULE
+
+  -config FILE            The configuration; default: MODULE.cfg
+  -workers N|auto         The number of threads; default: 1
+  -deadlock               Allow deadlocks
+  -simulate [num=N]       Take random walks, by default without end
+  -depth N                The steps of each walk; default: 100
+  -seed N                 The seed of walks and random draws
+  -continue               Go on after a violation of an invariant or an action property
+  -coverage MINUTES       Print the counts of each action at the end
+  -difftrace              Print only the variables that each step changes
+  -dump [dot] FILE        Write every state, or the state graph
+  -dumpTrace json FILE    Write the trace of a violation
+  -userFile FILE          Write the lines of Print there
+  -tool                   Mark each message with its code, for editors
+  -allowWrites            Let the module write files
+  -DTLA-Library=DIRS      Folders with further modules
+
+Options that only tune Java or the storage of TLC are accepted.";
+
+/// The options that change no result here: those without a value, and those with one.
+const IGNORED_FLAGS: [&str; 13] = [
+    "-modelcheck",
+    "-cleanup",
+    "-gzip",
+    "-terse",
+    "-view",
+    "-debug",
+    "-nogeneratespecte",
+    "-note",
+    "-nogeneratespectebin",
+    "-notebin",
+    "-ea",
+    "-server",
+    "tlc2.tlc",
+];
+const IGNORED_VALUES: [&str; 11] = [
+    "-metadir",
+    "-lncheck",
+    "-fp",
+    "-fpmem",
+    "-fpbits",
+    "-maxsetsize",
+    "-aril",
+    "-tespecoutdir",
+    "-cp",
+    "-classpath",
+    "-jar",
+];
+/// The memory for a search if that of the machine is unknown, in megabytes.
+const DEFAULT_MEMORY_MB: u64 = 4096;
+
+/// What a command line asks for.
+pub(super) struct Invocation {
+    pub(super) args: ModelCheck,
+    pub(super) global: Global,
+    pub(super) console: Console,
+    pub(super) has_coverage: bool,
+    pub(super) shows_changes_only: bool,
+    pub(super) trace_file: Option<PathBuf>,
+    pub(super) user_file: Option<PathBuf>,
+    /// The options that are accepted, although a file that TLC would write is missing.
+    pub(super) warnings: Vec<String>,
+}
+
+/// The words that are not read yet, and what the others have said.
+struct Reader<'w> {
+    words: Peekable<Iter<'w, String>>,
+    /// The options of `model-check`.
+    options: Vec<String>,
+    module: Option<&'w str>,
+    flags: Vec<String>,
+    workers: &'w str,
+    depth: Option<&'w str>,
+    seed: Option<i64>,
+    trace_file: Option<PathBuf>,
+    user_file: Option<PathBuf>,
+    warnings: Vec<String>,
+}
+
+impl Invocation {
+    /// `None` if the words ask for help. Of an option that is repeated, the last counts.
+    pub(super) fn parse(words: &[String]) -> Result<Option<Self>> {
+        if words.is_empty() || words.iter().any(|it| ["-h", "-help", "--help"].contains(&it.as_str())) {
+            return Ok(None);
+        }
+        let (options, module, flags, depth, seed, trace_file, user_file, warnings) = Default::default();
+        let words = words.iter().peekable();
+        let mut reader = Reader {
+            words,
+            options,
+            module,
+            flags,
+            workers: "1",
+            depth,
+            seed,
+            trace_file,
+            user_file,
+            warnings,
+        };
+        while let Some(word) = reader.words.next() {
+            reader.read(word)?;
+        }
+
+        let parsed = Cli::try_parse_from(reader.command_line()?).map_err(|error| {
+            anyhow!("{}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
+        })?;
+        let Some(Command::ModelCheck(args)) = parsed.command else {
+            unreachable!("the command is `model-check`")
+        };
+        Ok(Some(Self {
+            args,
+            global: parsed.global,
+            console: Console { is_tool: reader.has("-tool"), hides_warnings: reader.has("-nowarning") },
+            has_coverage: reader.has("-coverage"),
+            shows_changes_only: reader.has("-difftrace"),
+            trace_file: reader.trace_file,
+            user_file: reader.user_file,
+            warnings: reader.warnings,
+        }))
+    }
+}
+
+impl<'w> Reader<'w> {
+    fn has(&self, flag: &str) -> bool {
+        self.flags.iter().any(|it| it == flag)
+    }
+
+    fn value(&mut self, option: &str) -> Result<&'w str> {
+        self.words.next().map(String::as_str).with_context(|| format!("{option} needs a value."))
+    }
+
+    fn set(&mut self, option: &str, value: &str) {
+        self.options.retain(|it| it.split('=').next() != Some(option));
+        self.options.push(format!("{option}={value}"));
+    }
+
+    fn read(&mut self, word: &'w str) -> Result<()> {
+        let name = word.to_lowercase();
+        match name.as_str() {
+            "-deadlock" | "-continue" | "-difftrace" | "-tool" | "-nowarning" | "-allowwrites" => {}
+            "-config" => self.value(word).map(|file| self.set("--config", file))?,
+            "-workers" => self.workers = self.value(word)?,
+            "-depth" => self.depth = Some(self.value(word)?),
+            "-seed" => self.seed = Some(self.value(word)?.parse().context("-seed needs an integer")?),
+            "-userfile" => self.user_file = Some(self.value(word)?.into()),
+            "-coverage" => drop(self.value(word)?),
+            "-simulate" => self.read_simulation()?,
+            "-dump" => self.read_dump()?,
+            "-dumptrace" => match (self.value(word)?, self.value(word)?) {
+                ("json", file) => self.trace_file = Some(file.into()),
+                // The editor always asks for this format, which only TLC reads.
+                ("tlc", _) => {}
+                (format, _) => bail!("-dumpTrace {format} is not supported; use json."),
+            },
+            "-checkpoint" => {
+                if self.value(word)? != "0" {
+                    self.warnings.push("No checkpoints are written.".to_owned());
+                }
+            }
+            "-generatespecte" => {
+                self.words.next_if(|it| *it == "nomonolith");
+                self.warnings.push("No trace exploration module is written.".to_owned());
+            }
+            _ if IGNORED_VALUES.contains(&name.as_str()) => drop(self.value(word)?),
+            _ if IGNORED_FLAGS.contains(&name.as_str()) || word.starts_with("-X") => {}
+            _ if word.starts_with("-D") => {
+                let folders = word.strip_prefix("-DTLA-Library=").into_iter().flat_map(std::env::split_paths);
+                self.options
+                    .extend(folders.filter(|it| it.is_dir()).map(|it| format!("--include={}", it.display())));
+            }
+            _ if word.starts_with('-') => {
+                bail!("The option {word} is not supported; -help lists those that are.")
+            }
+            _ => ensure!(self.module.replace(word).is_none(), "More than one module is given: {word}."),
+        }
+        self.flags.push(name);
+        Ok(())
+    }
+
+    fn read_simulation(&mut self) -> Result<()> {
+        self.set("--walks", &u64::MAX.to_string());
+        let settings = self.words.next_if(|it| !it.starts_with('-') && it.contains('='));
+        for setting in settings.into_iter().flat_map(|it| it.split(',')) {
+            let count = setting.strip_prefix("num=");
+            self.set("--walks", count.with_context(|| format!("-simulate {setting} is not supported."))?);
+        }
+        Ok(())
+    }
+
+    /// As TLC does, it adds the extension of the format.
+    fn read_dump(&mut self) -> Result<()> {
+        let is_graph = self.words.next_if(|it| it.split(',').any(|part| part == "dot")).is_some();
+        let (option, extension) = if is_graph { ("--dot", ".dot") } else { ("--dump", ".dump") };
+        let file = self.value("-dump")?;
+        self.set(option, &format!("{}{extension}", file.strip_suffix(extension).unwrap_or(file)));
+        Ok(())
+    }
+
+    /// The equivalent command, which has no limit but the memory of the machine.
+    fn command_line(&self) -> Result<Vec<String>> {
+        let is_simulation = self.has("-simulate");
+        let random = || SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.subsec_nanos().into());
+        let seed = self.seed.unwrap_or_else(|| if is_simulation { random() } else { 0 });
+
+        let mut words = ["paxprove", "model-check", "--progress=none"].map(str::to_owned).to_vec();
+        words.extend([
+            format!("--timeout={}", u32::MAX),
+            format!("--max-states={}", usize::MAX),
+            format!("--memory={}", machine_memory_mb().map_or(DEFAULT_MEMORY_MB, |it| it * 3 / 4)),
+            format!("--seed={}", seed.cast_unsigned()),
+            format!("--deadlock={}", if self.has("-deadlock") { "allow" } else { "error" }),
+        ]);
+        words.extend((self.workers != "auto").then(|| format!("--jobs={}", self.workers)));
+        // TLC ignores the depth of a breadth-first search, and takes -1 for no limit.
+        let depth = self.depth.filter(|_| is_simulation);
+        words.extend(
+            depth.map(
+                |it| if it == "-1" { format!("--depth={}", usize::MAX) } else { format!("--depth={it}") },
+            ),
+        );
+        words.extend(self.has("-continue").then(|| "--continue".to_owned()));
+        words.extend(self.has("-allowwrites").then(|| "--allow-writes".to_owned()));
+
+        let module = self.module.context("Missing input TLA+ module.")?;
+        Ok([&words[..], &self.options, &["--".to_owned(), module.to_owned()]].concat())
+    }
+}
+
+fn machine_memory_mb() -> Option<u64> {
+    let figures = std::fs::read_to_string("/proc/meminfo").ok()?;
+    let kilobytes =
+        figures.lines().find_map(|line| line.strip_prefix("MemTotal:"))?.trim().strip_suffix(" kB")?;
+    Some(kilobytes.parse::<u64>().ok()? >> 10)
+}

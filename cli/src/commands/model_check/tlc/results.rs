@@ -1,0 +1,297 @@
+//! The result of a search in TLC's words: violations with their traces, coverage and statistics.
+
+use anyhow::Result;
+use checker::{
+    Confirmation, Label, Limit, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind, to_json,
+};
+use lang::source::Span;
+use report::text::render_diagnostics;
+
+use super::arguments::Invocation;
+use super::messages::{Console, code, now};
+use super::{PLAIN, exit};
+use crate::commands::model_check::ModelCheckResult;
+use crate::commands::model_check::dump::conjunction;
+use crate::emit;
+
+struct Writer<'a> {
+    checked: &'a ModelCheckResult,
+    invocation: &'a Invocation,
+    console: Console,
+}
+
+/// Writes the result, and returns the exit code.
+pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Result<u8> {
+    let (report, console) = (&checked.report, invocation.console);
+    let writer = Writer { checked, invocation, console };
+    for warning in &checked.warnings {
+        console.warning(
+            code::GENERAL,
+            &render_diagnostics(&checked.sources, std::slice::from_ref(warning), PLAIN),
+        );
+    }
+
+    let of_passed: Vec<u8> = report.passed.iter().map(|it| writer.violation(it)).collect();
+    if report.n_passed > of_passed.len() {
+        console.error(
+            code::GENERAL,
+            &format!("{} more violations are not shown.", report.n_passed - of_passed.len()),
+        );
+    }
+    let exit_code = match &report.outcome {
+        Outcome::Violation(violation) => writer.violation(violation),
+        Outcome::EvaluationError(error, trace) => {
+            let place = writer.place(error.span, "Line", "column", "in");
+            console.error(
+                code::GENERAL,
+                &format!("An expression cannot be evaluated: {}\n0. {place}", error.message),
+            );
+            writer.behavior(trace);
+            exit::EVALUATION
+        }
+        Outcome::Complete | Outcome::Stopped(Limit::Exit) => {
+            of_passed.first().copied().unwrap_or_else(|| writer.success())
+        }
+        Outcome::Stopped(Limit::Memory | Limit::States) => {
+            console.error(code::GENERAL, "The state space is too large for the memory of this machine.");
+            exit::TOO_LARGE
+        }
+        Outcome::Stopped(_) => {
+            console.error(code::GENERAL, "The search was interrupted.");
+            exit::OTHER
+        }
+    };
+
+    let trace = report.trace().or(report.passed.first().map(|it| &it.trace));
+    if let Some((file, trace)) = invocation.trace_file.as_ref().zip(trace) {
+        emit::write(file, &to_json(&writer.trace_as_value(trace)))?;
+        console.line(&format!("\"CounterExample written: {}\"", file.display()));
+    }
+    if invocation.has_coverage {
+        writer.coverage();
+    }
+    writer.statistics();
+    Ok(exit_code)
+}
+
+impl Writer<'_> {
+    fn success(&self) -> u8 {
+        let ModelCheckResult { report, model, sources, .. } = self.checked;
+        let warnings = render_diagnostics(sources, &report.diagnostics(model), PLAIN);
+        if !warnings.is_empty() {
+            self.console.warning(code::GENERAL, &warnings);
+        }
+        if report.n_states == 0 && model.task().behavior.is_some() {
+            self.console.warning(code::GENERAL, "There is no initial state.");
+        }
+
+        if self.invocation.args.walks.is_none() {
+            self.console.message(code::SUCCESS, "Model checking completed. No error has been found.");
+        }
+        exit::SUCCESS
+    }
+
+    /// Writes a violation with its trace, and returns its exit code.
+    fn violation(&self, Violation { kind, name, span, trace, confirmation, .. }: &Violation) -> u8 {
+        if matches!(confirmation, Confirmation::Denied(_)) {
+            self.console
+                .error(code::GENERAL, "The reference interpreter rejects a trace; please report this bug.");
+            return exit::OTHER;
+        }
+
+        let place = self.location(*span);
+        let initially =
+            || format!("is violated by the initial state:\n{}\n", self.state(None, &trace.steps[0]));
+        let is_initial = trace.steps.len() == 1;
+        let (code, text, exit_code) = match kind {
+            ViolationKind::Assumption => {
+                (code::ASSUMPTION_FALSE, format!("Assumption {place} is false."), exit::ASSUMPTION)
+            }
+            ViolationKind::Postcondition | ViolationKind::Impossible => (
+                code::POSTCONDITION_FALSE,
+                format!("Postcondition {name} at {place} is false."),
+                exit::ASSUMPTION,
+            ),
+            ViolationKind::Invariant if is_initial => {
+                (code::INVARIANT_INITIAL, format!("Invariant {name} {}", initially()), exit::SAFETY)
+            }
+            ViolationKind::Invariant => {
+                (code::INVARIANT, format!("Invariant {name} is violated."), exit::SAFETY)
+            }
+            ViolationKind::InitialProperty => {
+                (code::PROPERTY_INITIAL, format!("Property {name} {}", initially()), exit::LIVENESS)
+            }
+            ViolationKind::ActionProperty => {
+                (code::ACTION_PROPERTY, format!("Action property {name} is violated."), exit::LIVENESS)
+            }
+            ViolationKind::Liveness => {
+                (code::TEMPORAL_PROPERTY, format!("Temporal property {name} was violated.\n"), exit::LIVENESS)
+            }
+            ViolationKind::Deadlock => (code::DEADLOCK, "Deadlock reached.".to_owned(), exit::DEADLOCK),
+            ViolationKind::Assertion => {
+                let text = "The first argument of Assert evaluated to FALSE; the second argument was:";
+                (code::ASSERTION, format!("{text}\n{}", Value::Str(name.clone())), exit::ASSERTION)
+            }
+        };
+
+        self.console.error(code, &text);
+        if ![code::INVARIANT_INITIAL, code::PROPERTY_INITIAL].contains(&code) {
+            self.behavior(trace);
+        }
+        exit_code
+    }
+
+    fn behavior(&self, Trace { steps, cycle }: &Trace) {
+        match cycle {
+            _ if steps.is_empty() => return,
+            Some(_) => self
+                .console
+                .error(code::COUNTEREXAMPLE, "The following behavior constitutes a counter-example:\n"),
+            None => self.console.error(code::BEHAVIOR, "The behavior up to this point is:"),
+        }
+
+        for (position, step) in steps.iter().enumerate() {
+            let before = position.checked_sub(1).map(|it| &steps[it]);
+            let action =
+                before.map_or_else(|| "<Initial predicate>".to_owned(), |_| self.action(&step.label));
+            self.console.state(
+                code::STATE,
+                position + 1,
+                &format!("{action}\n{}\n", self.state(before, step)),
+            );
+        }
+        match cycle.as_ref().map(|it| (it.start, &it.closing)) {
+            Some((start, Some(step))) => self.console.back_to_state(start + 1, &self.action(&step.label)),
+            Some((_, None)) => self.console.state(code::STUTTERING, steps.len() + 1, "Stuttering"),
+            None => {}
+        }
+    }
+
+    fn fields<'s>(&'s self, step: &'s Step) -> Vec<(&'s str, &'s Value)> {
+        match &step.alias {
+            Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
+            None => self.checked.model.variables().zip(&step.state).collect(),
+        }
+    }
+
+    fn state(&self, before: Option<&Step>, step: &Step) -> String {
+        let hidden = before
+            .filter(|_| self.invocation.shows_changes_only)
+            .map(|it| self.fields(it))
+            .unwrap_or_default();
+        let all = self.fields(step);
+        conjunction(all.iter().copied().filter(|it| !hidden.contains(it)), all.len())
+    }
+
+    /// The name of an action, in which a disjunct of `Next` has that of `Next`, and its text.
+    fn definition<'n>(&self, action: &'n str) -> (&'n str, Span) {
+        let ModelCheckResult { report, model, .. } = self.checked;
+        let known = report.coverage.iter().find(|it| it.action == action).map(|it| it.span);
+        let span =
+            known.or(model.task().behavior.as_ref().map(|it| it.next.span)).expect("a step has an action");
+
+        let defined = model.module().defs.iter().find(|def| def.span == span && def.name == action);
+        (action.split('.').next().unwrap_or(action), defined.map_or(span, |def| def.body.span))
+    }
+
+    fn action(&self, Label { action, args, .. }: &Label) -> String {
+        let (name, span) = self.definition(action);
+        let values: Vec<String> = args.iter().map(|(_, value)| value.to_string()).collect();
+        let values = if values.is_empty() { String::new() } else { format!("({})", values.join(",")) };
+        format!("<{name}{values} {}>", self.location(span))
+    }
+
+    /// The first and the last line and column of a span, and its module.
+    fn extent(&self, span: Span) -> ([usize; 4], String) {
+        let sources = &self.checked.sources;
+        let ((line, column), (last_line, after)) =
+            (sources.line_col(span), sources.line_col(Span { start: span.end, ..span }));
+        let module = std::path::Path::new(&sources.files[span.file].name).file_stem().unwrap_or_default();
+        ([line, column, last_line, after.saturating_sub(1)], module.to_string_lossy().into_owned())
+    }
+
+    /// A location, in either of TLC's wordings.
+    fn place(&self, span: Span, first_word: &str, column: &str, before_module: &str) -> String {
+        let ([a, b, c, d], module) = self.extent(span);
+        format!("{first_word} {a}, {column} {b} to line {c}, {column} {d} {before_module} {module}")
+    }
+
+    fn location(&self, span: Span) -> String {
+        self.place(span, "line", "col", "of module")
+    }
+
+    /// A trace as the record that TLC writes as JSON.
+    fn trace_as_value(&self, Trace { steps, cycle }: &Trace) -> Value {
+        let number = |n: usize| Value::Int(i64::try_from(n).unwrap_or(i64::MAX));
+        let state = |position: usize| {
+            let fields = self.fields(&steps[position]).into_iter().map(|(name, value)| (name, value.clone()));
+            Value::sequence([number(position + 1), Value::record(fields)])
+        };
+        let edge = |from: usize, Label { action, args, .. }: &Label, to: usize| {
+            let (name, span) = self.definition(action);
+            let (extent, module) = self.extent(span);
+            let ends =
+                ["beginLine", "beginColumn", "endLine", "endColumn"].into_iter().zip(extent.map(number));
+            let mut action = vec![
+                ("name", Value::Str(name.to_owned())),
+                ("location", Value::record(ends.chain([("module", Value::Str(module))]))),
+            ];
+            if !args.is_empty() {
+                action.push((
+                    "context",
+                    Value::record(args.iter().map(|(name, value)| (name.as_str(), value.clone()))),
+                ));
+                action.push((
+                    "parameters",
+                    Value::sequence(args.iter().map(|(name, _)| Value::Str(name.clone()))),
+                ));
+            }
+            Value::sequence([state(from), Value::record(action), state(to)])
+        };
+
+        let mut edges: Vec<Value> = (1..steps.len()).map(|to| edge(to - 1, &steps[to].label, to)).collect();
+        edges.extend(
+            cycle.as_ref().and_then(|it| Some(edge(steps.len() - 1, &it.closing.as_ref()?.label, it.start))),
+        );
+        let behavior =
+            [("action", Value::sequence(edges)), ("state", Value::sequence((0..steps.len()).map(state)))];
+        let variables = self.checked.model.variables().map(|name| Value::Str(name.to_owned()));
+        Value::record([("counterexample", Value::record(behavior)), ("vars", Value::sequence(variables))])
+    }
+
+    fn coverage(&self) {
+        self.console.message(code::COVERAGE_STARTS, &format!("The coverage statistics at {}", now()));
+        for action in &self.checked.report.coverage {
+            let (name, place) = (self.definition(&action.action).0, self.location(action.span));
+            let name = name.rsplit('!').next().unwrap_or(name);
+            self.console.message(
+                code::COVERAGE_OF_ACTION,
+                &format!("<{name} {place}>: {}:{}", action.n_states, action.n_transitions),
+            );
+        }
+        self.console.message(code::COVERAGE_ENDS, "End of statistics.");
+    }
+
+    fn statistics(&self) {
+        let (args, progress) = (&self.invocation.args, self.checked.report.progress);
+        let Progress { n_states, n_generated, n_queued, depth, .. } = progress;
+        if args.walks.is_some() || self.console.is_tool {
+            self.console.progress(progress);
+        }
+
+        if args.walks.is_some() {
+            let seed = args.seed.cast_signed();
+            let text = format!(
+                "The number of states generated: {n_generated}\nSimulation using seed {seed} and aril 0"
+            );
+            return self.console.message(code::SIMULATION_STATISTICS, &text);
+        }
+        let text = format!(
+            "{n_generated} states generated, {n_states} distinct states found, {n_queued} states left on queue."
+        );
+        self.console.message(code::STATISTICS, &text);
+        let depth = depth + usize::from(n_states > 0);
+        self.console
+            .message(code::DEPTH, &format!("The depth of the complete state graph search is {depth}."));
+    }
+}
