@@ -7,6 +7,7 @@
 
 mod actions;
 mod binders;
+mod candidates;
 mod enumeration;
 mod operand;
 mod primitives;
@@ -27,7 +28,7 @@ pub(crate) use self::operand::Operand;
 pub(crate) use self::tlc::HASH_BITS;
 use crate::heap::{Heap, Id};
 use crate::ir::{Graph, Infinite, Node, NodeId, Op};
-use crate::machine::{Budget, Eval, Failure, Machine, Routine};
+use crate::machine::{Budget, Eval, Failure, Machine, Reg, Routine};
 use crate::memo::{Memo, MemoSite, memoize};
 use crate::options::Settings;
 use crate::report::ErrorKind;
@@ -112,13 +113,18 @@ impl<'a> Compiler<'a> {
         if !is_worthwhile || is_call || node.is_volatile || plain.constant().is_some() {
             return plain;
         }
-        let memos = &mut self.machine.memos;
-        let memoized = self.memoized.entry(id).or_insert_with(|| {
-            let site = MemoSite { index: memos.len(), inputs: node.inputs.as_slice().into(), misses_per_hit };
-            memos.push(Memo::default());
-            Operand { form: Form::Value(memoize(site, plain.into_code())), span: node.span }
-        });
-        memoized.clone()
+        if !self.memoized.contains_key(&id) {
+            let memoized = self.memoized_by(&node.inputs, plain, misses_per_hit);
+            self.memoized.insert(id, memoized);
+        }
+        self.memoized[&id].clone()
+    }
+
+    /// Gives code a new memo table. Its result must depend on these registers alone.
+    fn memoized_by(&mut self, inputs: &[Reg], code: Operand, misses_per_hit: Option<usize>) -> Operand {
+        let site = MemoSite { index: self.machine.memos.len(), inputs: inputs.into(), misses_per_hit };
+        self.machine.memos.push(Memo::default());
+        Operand { span: code.span, form: Form::Value(memoize(site, code.into_code())) }
     }
 
     /// Compiles a node without a memo table of its own.

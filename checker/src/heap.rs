@@ -41,8 +41,11 @@ const ARENA: u32 = 0x8000_0000;
 /// The words of an entry before its children: one for the kind and the length, two for the fingerprint, and
 /// one that [`symmetry`] and [`collect`] use.
 const HEADER: usize = 4;
-/// The arena must stay below this many words, so that offsets fit into ids and lengths into headers.
+/// The most words of an arena, so that lengths fit into headers. Offsets may be twice as large, which leaves room
+/// for the growth between two checks. A search moves its queue to disk before it gets there.
 pub(crate) const MAX_WORDS: usize = 1 << 29;
+/// The first size of the interning table.
+const MIN_SLOTS: usize = 1024;
 
 impl Id {
     /// No value: a variable that is not assigned yet.
@@ -164,7 +167,7 @@ impl Symbols {
 /// The entries of a heap, for reading.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Arena {
-    words: Vec<Id>,
+    pub(crate) words: Vec<Id>,
 }
 
 /// An arena with its interning table.
@@ -370,7 +373,8 @@ impl Arena {
 impl Heap {
     pub(crate) fn new(symbols: Arc<Symbols>) -> Self {
         let (arena, stack, permuted, images) = Default::default();
-        let mut heap = Self { arena, table: vec![0; 1024], n_entries: 0, stack, permuted, images, symbols };
+        let mut heap =
+            Self { arena, table: vec![0; MIN_SLOTS], n_entries: 0, stack, permuted, images, symbols };
         heap.finish(Kind::Set, 0);
         heap
     }
@@ -396,6 +400,11 @@ impl Heap {
             slot = (slot + 1) & last_slot;
         }
         self.table[slot] = entry;
+    }
+
+    fn resize_table(&mut self, n_slots: usize) {
+        let old = std::mem::replace(&mut self.table, vec![0; n_slots]);
+        old.into_iter().filter(|entry| *entry != 0).for_each(|entry| self.add_to_table(entry));
     }
 
     /// Interns the words that were pushed since the stack had the length `mark`, and pops them.
@@ -436,9 +445,7 @@ impl Heap {
         self.table[slot] = hash << 32 | u64::from(id.0);
         self.n_entries += 1;
         if self.n_entries * 3 > self.table.len() * 2 {
-            let doubled = vec![0; self.table.len() * 2];
-            let old = std::mem::replace(&mut self.table, doubled);
-            old.into_iter().filter(|entry| *entry != 0).for_each(|entry| self.add_to_table(entry));
+            self.resize_table(2 * self.table.len());
         }
         id
     }

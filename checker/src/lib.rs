@@ -48,7 +48,9 @@ mod value;
 pub use evaluator::{Evaluator, Operator, Program, Stuck, Term};
 pub use library::{override_standard_modules, to_json};
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
-pub use options::{Arrival, Choice, Fallback, Files, Limit, Limits, Options, Progress, Settings, Walks};
+pub use options::{
+    Arrival, Choice, Fallback, Files, Limit, Limits, Options, Progress, Settings, Storage, Walks,
+};
 pub use reference::interpret;
 pub use report::{
     Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation, ViolationKind,

@@ -234,7 +234,7 @@ impl<'m> Lowering<'m> {
             K::Except(..) => Op::Except,
             K::Domain(_) => return self.domain(args[0], span),
             K::IsFinite(_) => return self.is_finite(args[0], span),
-            K::Cardinality(_) => Op::Primitive(P::Cardinality),
+            K::Cardinality(_) => return self.cardinality(args[0], span),
             K::Len(_) => Op::Primitive(P::Len),
             K::Arithmetic(operator, ..) => Op::Primitive(P::Arithmetic(*operator)),
             K::Negate(_) => {

@@ -212,7 +212,7 @@ impl<'a> Machine<'a> {
     /// Fails unless there is room for this many more words. Vectors double, so each byte counts twice.
     pub(crate) fn reserve(&mut self, n_words: usize) -> Eval<()> {
         let bytes = self.n_bytes().saturating_add(n_words.saturating_mul(4));
-        if bytes > self.budget.bytes / 2 || self.heap.n_words().saturating_add(n_words) > MAX_WORDS / 2 {
+        if bytes > self.budget.bytes / 2 || self.heap.n_words().saturating_add(n_words) >= MAX_WORDS {
             return Err(self.abort(Failure::Limit(Limit::Memory)));
         }
         Ok(())

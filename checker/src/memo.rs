@@ -51,6 +51,13 @@ impl Memo {
         None
     }
 
+    /// Frees the table, unless it holds the value of an expression without inputs.
+    pub(crate) fn release(&mut self) {
+        if self.rows.len() > 1 {
+            *self = Self::default();
+        }
+    }
+
     pub(crate) fn n_bytes(&self) -> usize {
         4 * self.rows.len()
     }

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
-use std::io;
+use std::fs::File;
+use std::io::{self, Read, Write};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
@@ -72,6 +73,22 @@ pub trait Fallback: Sync {
     fn violates(&self, invariant: usize, state: &[Value]) -> bool;
 }
 
+/// The disk of a breadth-first search: for what exceeds [`Limits::memory`], and for checkpoints.
+pub trait Storage: Sync {
+    /// A new, empty file that vanishes when it is closed.
+    fn scratch_file(&self) -> io::Result<File>;
+
+    /// Polled every few hundred states.
+    fn is_checkpoint_due(&self) -> bool;
+
+    /// Replaces the last checkpoint by the bytes that `write` gives, if that succeeds.
+    fn save_checkpoint(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()>;
+
+    /// The bytes of the checkpoint from which the search resumes, if it does. They must be intact, and come from
+    /// the same model and the same build.
+    fn checkpoint_to_resume(&self) -> io::Result<Option<Box<dyn Read>>>;
+}
+
 /// The options of a search.
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
@@ -94,6 +111,8 @@ pub struct Options<'a> {
     pub observer: Option<&'a (dyn Fn(Arrival<'_>) + Sync)>,
     /// Whether a breadth-first search goes on after a violation of an invariant or an action property.
     pub continues: bool,
+    /// Without it, a search stops at [`Limits::memory`].
+    pub storage: Option<&'a dyn Storage>,
 }
 
 /// An initial state, or a step, that satisfies the constraints.
@@ -119,6 +138,7 @@ impl Default for Options<'_> {
             print: &|_| {},
             observer: None,
             continues: false,
+            storage: None,
         }
     }
 }
@@ -162,6 +182,8 @@ pub enum Limit {
     Steps,
     /// [`Limits::memory`].
     Memory,
+    /// A failure of the [`Storage`]; see [`crate::Report::disk_error`].
+    Disk,
     /// The caller's time limit.
     Time,
     /// The user's interrupt.

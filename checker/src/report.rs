@@ -38,6 +38,8 @@ pub struct Report {
     pub passed: Vec<Violation>,
     /// The number of those violations.
     pub n_passed: usize,
+    /// The cause of [`Limit::Disk`].
+    pub disk_error: Option<String>,
     /// Where `Nat` or `Int` was read as [`crate::Settings::integers`].
     pub bounded: Vec<Span>,
 }
@@ -87,7 +89,7 @@ pub struct Starved {
 }
 
 /// The kinds of violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum ViolationKind {
     /// An `ASSUME` is false.
     Assumption,

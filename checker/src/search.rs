@@ -14,29 +14,38 @@
 //! A state is stored in full only while it is queued. Afterwards its *fingerprint*, a 64-bit hash, and the
 //! number of its parent remain, and a trace is rebuilt by generating successors again. As in TLC, two states
 //! with the same fingerprint are taken to be equal.
+//!
+//! With a [`Storage`], what exceeds the memory goes to `disk`: the queue in `parcel`s, the fingerprints in sorted
+//! `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these three.
 
+mod checkpoint;
 mod conclude;
+mod disk;
 mod edges;
 mod exchange;
 mod fingerprints;
 mod ledger;
 mod origins;
+mod parcel;
 mod queue;
 mod replay;
+mod runs;
 mod walk_graph;
 mod walks;
 mod worker;
 
+use std::io;
 use std::thread::{self, Scope, ScopedJoinHandle};
 use std::time::Instant;
 
-use self::exchange::Exchange;
+use self::disk::Disk;
+use self::exchange::{Exchange, StoredQueue};
 use self::ledger::Ledger;
 use self::worker::{Event, Finding, Worker};
 use crate::heap::Symmetry;
 use crate::model::Model;
-use crate::options::Options;
-use crate::report::Report;
+use crate::options::{Limit, Options, Storage};
+use crate::report::{Outcome, Report};
 
 /// The most states in a chunk. No chunk continues across a multiple of this number, so those multiples are
 /// boundaries between chunks on any number of threads.
@@ -61,9 +70,11 @@ struct Search<'a> {
 pub fn check(model: &Model, options: &Options<'_>) -> Report {
     let n_threads =
         if model.is_sequential || options.observer.is_some() { 1 } else { options.threads.max(1) };
+    let disk = Disk::new(options.storage);
     let run = || {
         let started = Instant::now();
-        let (workers, ledger) = (vec![Worker::new(model, options, started)], Ledger::new(model, options));
+        let (workers, ledger) =
+            (vec![Worker::new(model, options, started)], Ledger::new(model, options, &disk));
         let mut search = Search { model, options, symmetry: None, started, workers, ledger };
         match (search.prepare(), options.walks) {
             (Err(finding), _) => search.conclude(Some(Event::stateless(finding))),
@@ -74,10 +85,21 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
     };
     // NOTE(false sharing): each of several workers is created on a new thread. The allocator then keeps its
     // registers, which it writes all the time, out of the cache lines of other workers and of the shared code.
-    if n_threads == 1 {
+    let report = if n_threads == 1 {
         stacker::grow(STACK_BYTES, run)
     } else {
         thread::scope(|scope| join(spawn(scope, run)))
+    };
+
+    let Some(error) = disk.failure() else { return report };
+    Report {
+        outcome: Outcome::Stopped(Limit::Disk),
+        disk_error: Some(error.to_string()),
+        is_liveness_checked: false,
+        deadlock: None,
+        passed: Vec::new(),
+        n_passed: 0,
+        ..report
     }
 }
 
@@ -104,24 +126,48 @@ impl Search<'_> {
     }
 
     fn explore(mut self, n_threads: usize) -> Report {
-        let (first, symmetry) = (&mut self.workers[0], self.symmetry.as_ref());
-        let initial = first.discover_initial(symmetry, &self.ledger.snapshot());
-        first.enqueue(&self.ledger.commit(initial));
-        let exchange = Exchange::new(self.ledger, n_threads);
-        // See NOTE(false sharing).
-        let help = |index| {
-            let mut worker = Worker::new(self.model, self.options, self.started);
-            exchange.work(index, &mut worker, symmetry);
-            worker
-        };
-        let others: Vec<Worker<'_>> = thread::scope(|scope| {
-            let threads: Vec<_> = (1..n_threads).map(|index| spawn(scope, move || help(index))).collect();
-            exchange.work(0, first, symmetry);
-            threads.into_iter().map(join).collect()
-        });
-        self.workers.extend(others);
-        self.ledger = exchange.into_ledger();
-        let event = self.ledger.finish();
+        let disk = self.ledger.disk;
+        let mut stored = disk.checked(self.start()).unwrap_or_default();
+        while !self.ledger.is_over() {
+            let exchange = Exchange::new(self.ledger, stored, n_threads);
+            let mut known = std::mem::take(&mut self.workers).into_iter();
+            let work = |index, worker: Option<_>| {
+                // See NOTE(false sharing).
+                let mut worker =
+                    worker.unwrap_or_else(|| Worker::new(self.model, self.options, self.started));
+                exchange.work(index, &mut worker, self.symmetry.as_ref());
+                worker
+            };
+            self.workers = thread::scope(|scope| {
+                let first = known.next();
+                let others = (1..n_threads).map(|index| (index, known.next()));
+                let threads: Vec<_> =
+                    others.map(|(index, it)| spawn(scope, move || work(index, it))).collect();
+                [work(0, first)].into_iter().chain(threads.into_iter().map(join)).collect()
+            });
+            (self.ledger, stored) = exchange.finish(&mut self.workers);
+
+            if let Some(storage) = disk.storage.filter(|_| !self.ledger.is_over()) {
+                let mut write =
+                    |out: &mut dyn io::Write| checkpoint::save(&self.ledger, &stored, &self.workers, out);
+                disk.checked(storage.save_checkpoint(&mut write));
+            }
+        }
+
+        let failure = disk.failure().map(|_| Event::stateless(Finding::Limit(Limit::Disk)));
+        let event = failure.or_else(|| self.ledger.finish());
         self.conclude(event)
+    }
+
+    /// Queues the initial states, or restores a checkpoint. Returns the part of the queue that is on disk.
+    fn start(&mut self) -> io::Result<StoredQueue> {
+        let first = &mut self.workers[0];
+        if let Some(mut input) = self.options.storage.map_or(Ok(None), Storage::checkpoint_to_resume)? {
+            return checkpoint::restore(&mut self.ledger, first, &mut input);
+        }
+
+        let initial = first.discover_initial(self.symmetry.as_ref(), &self.ledger.snapshot());
+        first.enqueue(&self.ledger.commit(initial));
+        Ok(StoredQueue::new())
     }
 }

@@ -7,7 +7,7 @@ use serde_json::{Value as Json, json};
 use crate::stack::with_stack;
 
 /// A TLA+ value. The checker returns sets and functions sorted in TLC's order, without duplicates.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
 pub enum Value {
     /// `TRUE` or `FALSE`.
     Bool(bool),

@@ -33,6 +33,7 @@ pub mod select;
 pub mod session;
 pub mod shard;
 pub mod solvers;
+pub mod state_folder;
 pub mod stdlib;
 pub mod texts;
 pub mod unfinished;

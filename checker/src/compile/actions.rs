@@ -201,9 +201,12 @@ impl Compiler<'_> {
             Op::Bind(Binder::Exists, register) => {
                 let (domain, body) = (self.step_domain(node.args[0]), self.step(node.args[1], target, rest));
                 let name = self.graph.register_names[register].clone();
+                let candidates = self.candidates(node).map(Domain::Set);
                 Arc::new(move |m| {
                     if m.witnesses.is_none() {
-                        return domain.choose(m, register, |m, _| body(m));
+                        // A random order is that of the whole set.
+                        let candidates = candidates.as_ref().filter(|_| m.sampling.is_none());
+                        return candidates.unwrap_or(&domain).choose(m, register, |m, _| body(m));
                     }
                     domain.any(m, register, |m, value| {
                         with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &body)
@@ -348,6 +351,7 @@ impl Compiler<'_> {
         let [first, second] =
             [0, 1].map(|side| self.step(node.args[side], Target::Next, self.produce(Target::Next)));
         let (n, span) = (self.graph.n_variables, node.span);
+        let read: Vec<Reg> = self.graph[node.args[1]].inputs.iter().copied().filter(|it| *it < n).collect();
         let states = Staged { registers: self.registers(Target::Next), rest };
         Arc::new(move |m| {
             let (mark, outer) = (m.produced.len(), m.registers[..2 * n].to_vec());
@@ -357,10 +361,10 @@ impl Compiler<'_> {
             let intermediate = m.produced.split_off(mark);
             let result = first_result.and_then(|_| {
                 intermediate.chunks_exact(n + 1).try_fold(false, |_, state| {
-                    if state[..n].contains(&Id::UNSET) {
+                    if read.iter().any(|variable| state[*variable] == Id::UNSET) {
                         return Err(unassigned(
                             m,
-                            "the first action of `\\cdot` must assign all variables",
+                            "the first action of `\\cdot` must assign the variables that the second reads",
                             span,
                         ));
                     }

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::sampling::{MAX_DRAWS, SetShape, any_shuffled};
-use super::{Compiler, Form, Operand};
+use super::{Compiler, Form, MAX_MEMO_INPUTS, Operand};
 use crate::heap::{Class, Id, Kind};
 use crate::ir::{Binder, Node, NodeId, Op, Primitive};
 use crate::machine::{Eval, Machine, Reg};
@@ -130,35 +130,44 @@ impl Compiler<'_> {
     }
 
     pub(super) fn binder(&mut self, node: &Node, binder: Binder, register: Reg) -> Form {
+        let Some(candidates) = self.candidates(node) else {
+            return self.iteration(node, binder, register, None);
+        };
+
+        // The register holds the candidates until the loop binds it, so they are part of the memo's key.
+        let (name, span) = (self.graph.register_names[register].clone(), node.span);
+        let set = Operand { form: Form::Read(register, name), span };
+        let mut code = Operand { form: self.iteration(node, binder, register, Some(Domain::Set(set))), span };
+        let body = &self.graph[node.args[1]];
+        if !body.is_volatile && body.inputs.len() <= MAX_MEMO_INPUTS {
+            code = self.memoized_by(&body.inputs, code, Some(2));
+        }
+        let_form(register, candidates, code)
+    }
+
+    /// A binder over the `given` domain, or else over its own.
+    fn iteration(&mut self, node: &Node, binder: Binder, register: Reg, given: Option<Domain>) -> Form {
         let (body, span) = (self.root(node.args[1]), node.span);
+        let domain = |this: &mut Self| given.unwrap_or_else(|| this.domain(node.args[0]));
         match binder {
-            Binder::Let => {
-                let value = self.operand(node, 0);
-                Form::value(move |m| {
-                    let value = value.value(m)?;
-                    let saved = std::mem::replace(&mut m.registers[register], value);
-                    let result = body.value(m);
-                    m.registers[register] = saved;
-                    result
-                })
-            }
+            Binder::Let => let_form(register, self.operand(node, 0), body),
             Binder::Forall | Binder::Exists | Binder::ForallValues => {
                 let decisive = binder == Binder::Exists;
                 let domain = if binder == Binder::ForallValues {
                     Domain::Values(self.operand(node, 0))
                 } else {
-                    self.domain(node.args[0])
+                    domain(self)
                 };
                 Form::test(move |m| {
                     Ok(domain.any(m, register, |m, _| Ok(body.test(m)? == decisive))? == decisive)
                 })
             }
             Binder::Choose => {
-                let (domain, choice) = (self.domain(node.args[0]), self.settings.choice);
+                let (domain, choice) = (domain(self), self.settings.choice);
                 Form::value(move |m| choose(m, &domain, register, &body, choice).map_err(|_| m.locate(span)))
             }
             Binder::Filter => {
-                let domain = self.domain(node.args[0]);
+                let domain = domain(self);
                 Form::value(move |m| {
                     let mark = m.heap.stack.len();
                     domain.any(m, register, |m, item| {
@@ -171,7 +180,7 @@ impl Compiler<'_> {
                 })
             }
             Binder::Map => {
-                let domain = self.domain(node.args[0]);
+                let domain = domain(self);
                 Form::value(move |m| {
                     let mark = m.heap.stack.len();
                     push_each(m, &domain, register, &body)?;
@@ -194,6 +203,16 @@ impl Compiler<'_> {
             }
         }
     }
+}
+
+fn let_form(register: Reg, value: Operand, body: Operand) -> Form {
+    Form::value(move |m| {
+        let value = value.value(m)?;
+        let saved = std::mem::replace(&mut m.registers[register], value);
+        let result = body.value(m);
+        m.registers[register] = saved;
+        result
+    })
 }
 
 fn push_each(m: &mut Machine<'_>, domain: &Domain, register: Reg, body: &Operand) -> Eval<bool> {

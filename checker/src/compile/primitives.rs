@@ -5,7 +5,7 @@ use lang::typed::Arithmetic;
 
 use super::enumeration::{built, each_function, each_subset};
 use super::{Compiler, Form, Operand, tlc};
-use crate::heap::{Class, Id, Kind};
+use crate::heap::{Class, Id, Kind, MAX_WORDS};
 use crate::ir::{Node, Primitive as P};
 use crate::machine::{Abort, Eval, Failure, Machine};
 use crate::report::ErrorKind;
@@ -81,7 +81,12 @@ impl Compiler<'_> {
             P::Arithmetic(operator) => self.strict(node, move |m, [a, b]| arithmetic(m, operator, a, b)),
             P::Saturating(operator) => self.variadic(node, move |m, values| {
                 let numbers = values.iter().filter_map(|value| m.heap.arena.int(*value));
-                let result = numbers.reduce(|a, b| calculate(operator, a, b).unwrap_or(i64::MAX));
+                // There is one function with an empty domain, whatever its range.
+                let result = numbers.reduce(|a, b| match (operator, a, b) {
+                    (Arithmetic::Power, _, 0) | (Arithmetic::Power, 1, _) => 1,
+                    (Arithmetic::Power, 0, _) => 0,
+                    _ => calculate(operator, a, b).unwrap_or(i64::MAX),
+                });
                 Ok(m.heap.int(result.unwrap_or(1)))
             }),
             P::Set => self.pushing(node, None, |m, mark| Ok(m.heap.finish_set(mark))),
@@ -101,6 +106,7 @@ impl Compiler<'_> {
             P::Range => self.strict(node, |m, [low, high]| interval(m, low, high)),
             P::Powerset => self.strict(node, |m, [set]| {
                 let size = m.elements(set)?.len();
+                require_buildable(m, std::iter::repeat_n(2, size))?;
                 subsets(m, set, 0..=size)
             }),
             P::SubsetsOfSize => self.strict(node, |m, [size, set]| match usize::try_from(m.int(size)?) {
@@ -315,6 +321,14 @@ fn interval(m: &mut Machine<'_>, low: Id, high: Id) -> Eval<Id> {
     Ok(m.heap.finish(Kind::Set, mark))
 }
 
+/// Fails at once if a set with the product of these sizes cannot fit into any heap.
+fn require_buildable(m: &mut Machine<'_>, factors: impl Iterator<Item = usize>) -> Eval<()> {
+    if factors.fold(1, usize::saturating_mul) < MAX_WORDS {
+        return Ok(());
+    }
+    Err(m.fail(format!("this set has at least {MAX_WORDS} elements, too many to build")))
+}
+
 fn subsets(m: &mut Machine<'_>, set: Id, sizes: std::ops::RangeInclusive<usize>) -> Eval<Id> {
     let items = elements(m, set)?;
     built(m, |m, visit| each_subset(m, &items, sizes, visit))
@@ -323,6 +337,7 @@ fn subsets(m: &mut Machine<'_>, set: Id, sizes: std::ops::RangeInclusive<usize>)
 /// The functions on `domain` whose i-th value is in the i-th set.
 fn functions(m: &mut Machine<'_>, domain: Id, sets: &[Id]) -> Eval<Id> {
     let lists: Vec<Vec<Id>> = sets.iter().map(|set| elements(m, *set)).collect::<Eval<_>>()?;
+    require_buildable(m, lists.iter().map(Vec::len))?;
     built(m, |m, visit| each_function(m, domain, &lists.iter().map(Vec::as_slice).collect::<Vec<_>>(), visit))
 }
 

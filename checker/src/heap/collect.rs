@@ -2,7 +2,7 @@
 //!
 //! An entry is created after its children, so they lie before it, and sliding keeps that order.
 
-use super::{ARENA, HEADER, Heap, Id, Kind, hash_words};
+use super::{ARENA, HEADER, Heap, Id, Kind, MIN_SLOTS, hash_words};
 
 /// During a collection, the last word of a header has this bit if the entry is live. Its lowest bit says
 /// whether the value has model values, and the bits between are the new offset.
@@ -78,6 +78,14 @@ impl Heap {
             offset = end;
         }
         self.arena.words.truncate(n_live);
+    }
+
+    /// Returns the memory that a collection has freed.
+    pub(crate) fn shrink(&mut self) {
+        self.arena.words.shrink_to_fit();
+        self.permuted.shrink_to_fit();
+        self.images.shrink_to_fit();
+        self.resize_table((2 * self.n_entries).next_power_of_two().max(MIN_SLOTS));
     }
 
     /// Lets the buffers that are filling up jump to the size that the heap may reach. Untouched pages cost

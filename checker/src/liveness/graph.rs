@@ -9,6 +9,7 @@ use std::ops::Range;
 
 use indexmap::IndexSet;
 
+#[derive(Clone, serde::Serialize, serde::Deserialize)]
 pub(crate) struct StateGraph {
     /// The fingerprints of the states, by number.
     fingerprints: IndexSet<u64, BuildHasherDefault<Unhashed>>,

@@ -198,6 +198,19 @@ impl Lowering<'_> {
         }
     }
 
+    /// `Cardinality(set)`. A set of functions, records or subsets is counted without building it.
+    pub(super) fn cardinality(&mut self, set: NodeId, span: Span) -> NodeId {
+        let size = self.size(set, span);
+        if !matches!(self.graph[set].op, Op::Primitive(P::FunctionSet | P::Powerset | P::Product(_))) {
+            return size;
+        }
+
+        let (limit, message) = (self.int(i64::MAX, span), "the size of this set does not fit into 64 bits");
+        let fits = self.add(Op::Compare(Comparison::Less), [size, limit], span);
+        let overflow = self.fail(ErrorKind::Undefined, message, span);
+        self.add(Op::If, [fits, size, overflow], span)
+    }
+
     /// The size of a set without building it; it saturates.
     fn size(&mut self, set: NodeId, span: Span) -> NodeId {
         let Node { op, args, .. } = self.graph[set].clone();

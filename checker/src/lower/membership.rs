@@ -35,6 +35,10 @@ impl Lowering<'_> {
     }
 
     fn subset_test(&mut self, left: NodeId, right: NodeId, span: Span) -> NodeId {
+        // `SUBSET A \subseteq SUBSET B` holds exactly if `A \subseteq B`.
+        if [left, right].iter().all(|it| matches!(self.graph[*it].op, Op::Primitive(P::Powerset))) {
+            return self.subset_test(self.graph[left].args[0], self.graph[right].args[0], span);
+        }
         if self.graph[right].is_lazy {
             return self.bind(Binder::Forall, left, span, |this, item| this.member(item, right, span));
         }

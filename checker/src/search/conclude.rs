@@ -1,7 +1,8 @@
 //! The end of a search: postconditions, the trace, its confirmation, and the report.
 
 use super::Search;
-use super::worker::{Event, Finding};
+use super::ledger::Passed;
+use super::worker::{Event, Finding, Worker};
 use crate::heap::Symmetry;
 use crate::liveness::{Lasso, Property};
 use crate::model::{Deadlock, Named};
@@ -11,6 +12,10 @@ use crate::report::{
     Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
 };
 use crate::trace::Trace;
+use crate::value::Value;
+
+/// The register in which TLC counts how often each predicate under `_POSSIBLE` is true.
+const POSSIBLE_REGISTER: &str = "s:_possible";
 
 impl Search<'_> {
     pub(super) fn conclude(self, event: Option<Event>) -> Report {
@@ -21,7 +26,7 @@ impl Search<'_> {
                 self.trace_to(event.parent, event.successor.as_deref())
             }
         });
-        let deadlock = self.ledger.deadlock.map(|state| self.trace_to(state, None));
+        let deadlock = self.ledger.totals.deadlock.map(|state| self.trace_to(state, None));
         Report { deadlock, ..self.report(event.map(|event| event.finding), trace.unwrap_or_default()) }
     }
 
@@ -45,13 +50,13 @@ impl Search<'_> {
         };
         let mut coverage = Vec::new();
         for (action, ((name, span), info)) in self.model.actions.iter().enumerate() {
-            let n_transitions = self.ledger.transitions[action];
+            let n_transitions = self.ledger.totals.transitions[action];
             if n_transitions > 0 || !info.is_group {
                 coverage.push(Coverage {
                     action: name.clone(),
                     span: *span,
                     n_transitions,
-                    n_states: self.ledger.discoveries[action],
+                    n_states: self.ledger.totals.discoveries[action],
                 });
             }
         }
@@ -63,29 +68,36 @@ impl Search<'_> {
             outcome,
             n_states: self.ledger.origins.len(),
             n_transitions: coverage.iter().map(|action| action.n_transitions).sum(),
-            depth: self.ledger.depth,
+            depth: self.ledger.totals.depth,
             coverage,
             deadlock: None,
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
             n_permutations: self.symmetry.as_ref().map_or(1, Symmetry::order),
             progress: self.ledger.progress(),
-            passed: self.ledger.passed.iter().filter_map(|event| self.passed_violation(event)).collect(),
-            n_passed: self.ledger.n_passed,
+            passed: self.ledger.totals.passed.iter().map(|it| self.passed_violation(it)).collect(),
+            n_passed: self.ledger.totals.n_passed,
+            disk_error: None,
             bounded,
         }
     }
 
-    fn passed_violation(&self, event: &Event) -> Option<Violation> {
-        let Finding::Violated(kind, position) = event.finding else { return None };
-        Some(self.violation(kind, position, self.trace_to(event.parent, event.successor.as_deref())))
+    fn passed_violation(&self, Passed { kind, position, parent, successor }: &Passed) -> Violation {
+        self.violation(*kind, *position, self.trace_to(*parent, Some(successor)))
     }
 
     fn check_postconditions(&mut self) -> Result<(), Finding> {
-        self.workers[0].m.effects.counters = self.ledger.counters();
+        let counts = Worker::witnessed_by(&self.workers);
+        let effects = &mut self.workers[0].m.effects;
+        effects.counters = self.ledger.counters();
+        if !counts.is_empty() {
+            let names = self.model.task.possible.iter().map(|it| it.name.as_str());
+            let record = Value::record(names.zip(counts.iter().map(|it| Value::Int(it.cast_signed()))));
+            effects.registers.insert(Value::Str(POSSIBLE_REGISTER.to_owned()), record);
+        }
+
         self.workers[0].require(&self.model.code.postconditions, ViolationKind::Postcondition)?;
-        let is_impossible = |position: &usize| self.workers.iter().all(|worker| !worker.witnessed[*position]);
-        let impossible = (0..self.model.task.possible.len()).find(is_impossible);
+        let impossible = counts.iter().position(|count| *count == 0);
         impossible.map_or(Ok(()), |position| Err(Finding::Violated(ViolationKind::Impossible, position)))
     }
 

@@ -8,12 +8,19 @@
 //! There is no coordinating thread and no barrier. The worker that hands in the expansion that the ledger
 //! needs next commits it, together with those that were waiting behind it, while the others go on expanding.
 //! A worker waits only while its queue is empty, and the others give it chunks shortly before that.
+//!
+//! Once a worker runs short of memory, all keep only the front of their queues. The rest is *stored*: it waits on
+//! disk, in parcels, for any worker that has no earlier chunk.
+//!
+//! For a checkpoint the search *pauses*: no chunk is begun beyond the last one begun so far, and the workers
+//! return when all chunks up to there are committed.
 
 use std::collections::BTreeMap;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 
+use super::disk::{Disk, Extent};
 use super::ledger::{Expansion, Ledger, Receipt, Snapshot};
-use super::queue::Parcel;
+use super::parcel::Parcel;
 use super::worker::Worker;
 use crate::heap::Symmetry;
 
@@ -22,7 +29,11 @@ const FEW_CHUNKS: usize = 1;
 /// The most chunks that are given at once.
 const MAX_GIVEN_CHUNKS: usize = 8;
 
+/// The parcels on disk, by their first state.
+pub(super) type StoredQueue = BTreeMap<usize, Extent>;
+
 pub(super) struct Exchange<'a> {
+    disk: &'a Disk<'a>,
     shared: Mutex<Shared<'a>>,
     /// For each worker: signaled when it has mail, or the search is over.
     signals: Vec<Condvar>,
@@ -35,7 +46,20 @@ struct Shared<'a> {
     /// The expansions that are not committed yet, each with its worker, by their first state.
     uncommitted: BTreeMap<usize, (usize, Expansion)>,
     mailboxes: Vec<Mailbox>,
+    stored: StoredQueue,
+    /// Whether the workers store all but the front of their queues.
+    is_storing: bool,
+    /// The end of the last chunk that was begun.
+    n_begun: usize,
+    is_pausing: bool,
     is_over: bool,
+}
+
+/// What a worker does next.
+enum Task {
+    Read(Vec<Mail>),
+    Load(Extent),
+    Expand(Snapshot),
 }
 
 #[derive(Default)]
@@ -52,72 +76,124 @@ enum Mail {
 }
 
 impl<'a> Exchange<'a> {
-    pub(super) fn new(ledger: Ledger<'a>, n_workers: usize) -> Self {
+    pub(super) fn new(ledger: Ledger<'a>, stored: StoredQueue, n_workers: usize) -> Self {
+        let disk = ledger.disk;
         let shared = Shared {
             snapshot: ledger.snapshot(),
             is_over: ledger.is_over(),
             ledger: Some(ledger),
             uncommitted: BTreeMap::new(),
             mailboxes: (0..n_workers).map(|_| Mailbox::default()).collect(),
+            stored,
+            is_storing: false,
+            n_begun: 0,
+            is_pausing: false,
         };
-        Self { shared: Mutex::new(shared), signals: (0..n_workers).map(|_| Condvar::new()).collect() }
+        Self { disk, shared: Mutex::new(shared), signals: (0..n_workers).map(|_| Condvar::new()).collect() }
     }
 
-    pub(super) fn into_ledger(self) -> Ledger<'a> {
-        self.lock().ledger.take().expect("no worker is committing")
+    /// Ends the exchange after its workers have returned. If it has only paused, the whole queue is stored.
+    pub(super) fn finish(self, workers: &mut [Worker<'_>]) -> (Ledger<'a>, StoredQueue) {
+        let ledger = self.lock().ledger.take().expect("no worker is committing");
+        for (index, worker) in workers.iter_mut().enumerate().filter(|_| !ledger.is_over()) {
+            let mail = std::mem::take(&mut self.lock().mailboxes[index].mail);
+            read(mail, worker);
+            self.store_queue(worker, true);
+        }
+        (ledger, std::mem::take(&mut self.lock().stored))
     }
 
     fn lock(&self) -> MutexGuard<'_, Shared<'a>> {
         self.shared.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Runs the worker with this index until the search is over.
+    /// Runs the worker with this index until the search is over or has paused.
     pub(super) fn work(&self, index: usize, worker: &mut Worker<'_>, symmetry: Option<&Symmetry>) {
         // Also after a panic, the other workers must not wait forever.
         let _end = EndOnDrop(self);
-        while self.take_turn(index, worker, symmetry) {}
+        while let Some(task) = self.next_task(index, worker) {
+            match task {
+                Task::Read(mail) => {
+                    read(mail, worker);
+                    self.relieve(index, worker);
+                }
+                Task::Load(extent) => {
+                    let Some(bytes) = extent.read() else { return };
+                    worker.unpack(Parcel::from_bytes(&bytes));
+                }
+                Task::Expand(snapshot) => {
+                    if worker.plan_memory(&snapshot) && self.disk.storage.is_some() {
+                        self.lock().is_storing = true;
+                        self.store_queue(worker, false);
+                        worker.release_memory();
+                        worker.plan_memory(&snapshot);
+                    }
+                    self.hand_in(index, worker.expand_next_chunk(symmetry, &snapshot));
+                    self.relieve(index, worker);
+                }
+            }
+        }
     }
 
-    /// Reads the worker's mail, shares its queue if another needs that, and expands one chunk. Returns false
-    /// if the search is over.
-    fn take_turn(&self, index: usize, worker: &mut Worker<'_>, symmetry: Option<&Symmetry>) -> bool {
+    /// Waits until the worker has mail, or may go on with the earliest chunk that it can get.
+    fn next_task(&self, index: usize, worker: &Worker<'_>) -> Option<Task> {
         let mut shared = self.lock();
-        while !shared.is_over && worker.queue.is_empty() && shared.mailboxes[index].mail.is_empty() {
-            shared.mailboxes[index] = Mailbox { is_waiting: true, ..Mailbox::default() };
+        while !shared.is_over {
+            let mailbox = &mut shared.mailboxes[index];
+            mailbox.is_waiting = false;
+            if !mailbox.mail.is_empty() {
+                return Some(Task::Read(std::mem::take(&mut mailbox.mail)));
+            }
+
+            let own = worker.queue.front().map(|chunk| chunk.states.clone());
+            let first = own.iter().map(|it| it.start).chain(shared.stored.keys().next().copied()).min();
+            if let Some(first) = first
+                && !(shared.is_pausing && first >= shared.n_begun)
+                && !(shared.is_storing && worker.is_far_ahead(first))
+            {
+                let Some(own) = own.filter(|it| it.start == first) else {
+                    return shared.stored.remove(&first).map(Task::Load);
+                };
+                shared.n_begun = shared.n_begun.max(own.end);
+                let n_free_bytes = shared.snapshot.n_free_bytes / self.signals.len();
+                return Some(Task::Expand(Snapshot { n_free_bytes, ..shared.snapshot.clone() }));
+            }
+
+            shared.mailboxes[index] =
+                Mailbox { mail: Vec::new(), n_chunks: worker.queue.len(), is_waiting: true };
             shared = self.signals[index].wait(shared).unwrap_or_else(PoisonError::into_inner);
         }
-        if shared.is_over {
-            return false;
-        }
-        let mailbox = &mut shared.mailboxes[index];
-        mailbox.is_waiting = false;
-        let (mail, mut snapshot) = (std::mem::take(&mut mailbox.mail), shared.snapshot.clone());
-        drop(shared);
-        for item in mail {
-            match item {
-                Mail::Receipt(receipt) => worker.enqueue(&receipt),
-                Mail::Parcel(parcel) => worker.unpack(parcel),
-            }
+        None
+    }
+
+    /// Passes chunks of a long queue on, to the disk or to another worker.
+    fn relieve(&self, index: usize, worker: &mut Worker<'_>) {
+        if self.lock().is_storing {
+            self.store_queue(worker, false);
         }
         if self.signals.len() > 1 {
             self.share_queue(index, worker);
         }
-        snapshot.n_free_bytes /= self.signals.len();
-        if let Some(expansion) = worker.expand_next_chunk(symmetry, &snapshot) {
-            self.hand_in(index, expansion);
+    }
+
+    fn store_queue(&self, worker: &mut Worker<'_>, empties: bool) {
+        while let Some(parcel) = worker.pack_last(empties) {
+            let extent = self.disk.enqueue(&parcel.to_bytes());
+            let mut shared = self.lock();
+            shared.stored.insert(parcel.first_state(), extent);
+            (0..self.signals.len()).for_each(|index| self.wake(&mut shared, index));
         }
-        true
     }
 
     /// If this worker has the longest queue and another has few chunks left, gives it some.
     fn share_queue(&self, index: usize, worker: &mut Worker<'_>) {
         let (mut shared, n_own) = (self.lock(), worker.queue.len());
-        let mailboxes = &mut shared.mailboxes;
+        let (has_stored, mailboxes) = (!shared.stored.is_empty(), &mut shared.mailboxes);
         mailboxes[index].n_chunks = n_own;
         let sizes = || mailboxes.iter().map(|mailbox| mailbox.n_chunks);
         let (n_least, taker) = sizes().zip(0..).min().expect("there is a worker");
         let n_given = ((n_own - n_least) / 2).min(MAX_GIVEN_CHUNKS);
-        if n_least > FEW_CHUNKS || n_given == 0 || sizes().any(|n| n > n_own) {
+        if n_least > FEW_CHUNKS || n_given == 0 || sizes().any(|n| n > n_own) || has_stored {
             return;
         }
         mailboxes[taker].n_chunks += n_given;
@@ -133,23 +209,39 @@ impl<'a> Exchange<'a> {
         shared.uncommitted.insert(expansion.states.start, (index, expansion));
         let Some(mut ledger) = shared.ledger.take() else { return };
         while !shared.is_over
-            && let Some((author, expansion)) = shared.uncommitted.remove(&ledger.n_expanded)
+            && let Some((author, expansion)) = shared.uncommitted.remove(&ledger.totals.n_expanded)
         {
             drop(shared);
             let (receipt, snapshot) = (ledger.commit(expansion), ledger.snapshot());
+            let is_checkpoint_due = ledger.is_checkpoint_due();
+
             shared = self.lock();
             shared.snapshot = snapshot;
-            shared.is_over |= ledger.is_over();
+            shared.is_pausing |= is_checkpoint_due;
+            shared.is_over |=
+                ledger.is_over() || shared.is_pausing && ledger.totals.n_expanded >= shared.n_begun;
             self.post(&mut shared, author, Mail::Receipt(receipt));
         }
         shared.ledger = Some(ledger);
     }
 
     fn post(&self, shared: &mut Shared<'_>, index: usize, mail: Mail) {
-        let mailbox = &mut shared.mailboxes[index];
-        mailbox.mail.push(mail);
-        if std::mem::take(&mut mailbox.is_waiting) {
+        shared.mailboxes[index].mail.push(mail);
+        self.wake(shared, index);
+    }
+
+    fn wake(&self, shared: &mut Shared<'_>, index: usize) {
+        if std::mem::take(&mut shared.mailboxes[index].is_waiting) {
             self.signals[index].notify_one();
+        }
+    }
+}
+
+fn read(mail: Vec<Mail>, worker: &mut Worker<'_>) {
+    for item in mail {
+        match item {
+            Mail::Receipt(receipt) => worker.enqueue(&receipt),
+            Mail::Parcel(parcel) => worker.unpack(parcel),
         }
     }
 }

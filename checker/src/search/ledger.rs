@@ -6,18 +6,22 @@
 
 use std::ops::Range;
 
+use serde::{Deserialize, Serialize};
+
+use super::disk::Disk;
 use super::fingerprints::{Seen, SeenView};
 use super::origins::Origins;
 use super::worker::{Event, Finding};
 use super::{CHUNK_STATES, NO_PARENT};
-use crate::heap::Id;
 use crate::liveness::{Allowance, Edges, StateGraph};
 use crate::machine::Counters;
 use crate::model::Model;
-use crate::options::{Limit, Options, Progress};
+use crate::options::{Limit, Options, Progress, Storage};
+use crate::report::ViolationKind;
+use crate::value::Value;
 
 /// State numbers have 32 bits.
-const MAX_STATES: usize = (1 << 31) - 1;
+const MAX_STATES: usize = NO_PARENT as usize;
 /// After the limit on states is reached, about this many more states of that level are expanded, so that
 /// their successors are still checked.
 const LOOKAHEAD_STATES: usize = 32 * CHUNK_STATES;
@@ -44,7 +48,9 @@ pub(super) struct Expansion {
     /// The number of initial states that were generated.
     pub(super) n_initial: u64,
     /// The violations after which it went on, each with its discovery if it counts only for a new state.
-    pub(super) passed: Vec<(Option<usize>, Event)>,
+    pub(super) passed: Vec<(Option<usize>, Passed)>,
+    /// The [`SeenView::n_spills`] of the view that lacked the discoveries.
+    pub(super) n_spills: usize,
     /// The reason for which the expansion ended early.
     pub(super) event: Option<Event>,
 }
@@ -80,12 +86,18 @@ pub(super) struct Snapshot {
     pub(super) n_free_bytes: usize,
 }
 
-/// Everything that a search shares. One thread at a time changes it.
-pub(super) struct Ledger<'a> {
-    model: &'a Model,
-    options: &'a Options<'a>,
-    seen: Seen,
-    pub(super) origins: Origins,
+/// A violation after which the search went on.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Passed {
+    pub(super) kind: ViolationKind,
+    pub(super) position: usize,
+    pub(super) parent: u32,
+    pub(super) successor: Vec<Value>,
+}
+
+/// The counts and minor findings of a search.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct Totals {
     /// The states with lower numbers are expanded and committed.
     pub(super) n_expanded: usize,
     /// The greatest number of steps from an initial state.
@@ -96,83 +108,115 @@ pub(super) struct Ledger<'a> {
     /// The first state without successors.
     pub(super) deadlock: Option<u32>,
     /// The first violations after which the search went on, and the number of all.
-    pub(super) passed: Vec<Event>,
+    pub(super) passed: Vec<Passed>,
     pub(super) n_passed: usize,
     /// The distinct initial states, and the generated states besides those of `transitions`.
     n_initial: usize,
     pub(super) n_other_states: u64,
     pub(super) n_walks: u64,
-    pub(super) graph: Option<StateGraph>,
     next_lasso_check: usize,
+}
+
+impl Totals {
+    pub(super) fn n_generated(&self) -> u64 {
+        self.n_other_states + self.transitions.iter().sum::<u64>()
+    }
+}
+
+/// Everything that a search shares. One thread at a time changes it.
+pub(super) struct Ledger<'a> {
+    model: &'a Model,
+    options: &'a Options<'a>,
+    pub(super) disk: &'a Disk<'a>,
+    pub(super) seen: Seen,
+    pub(super) origins: Origins,
+    pub(super) totals: Totals,
+    pub(super) graph: Option<StateGraph>,
     /// Once the limit on states is reached: the number and the level at which the search ends.
     overflow: Option<(usize, usize)>,
     event: Option<Event>,
 }
 
 impl<'a> Ledger<'a> {
-    pub(super) fn new(model: &'a Model, options: &'a Options<'a>) -> Self {
+    pub(super) fn new(model: &'a Model, options: &'a Options<'a>, disk: &'a Disk<'a>) -> Self {
         let liveness = model.liveness().filter(|_| options.walks.is_none());
+        // The graph of a liveness check stays in memory, and outweighs the fingerprints.
+        let may_spill = disk.storage.is_some() && liveness.is_none();
+        let totals = Totals {
+            transitions: vec![0; model.actions.len()],
+            discoveries: vec![0; model.actions.len()],
+            next_lasso_check: FIRST_LASSO_CHECK,
+            ..Totals::default()
+        };
         Self {
             model,
             options,
-            seen: Seen::default(),
+            disk,
+            seen: Seen::new(may_spill.then_some(options.limits.memory)),
             origins: Origins::default(),
-            n_expanded: 0,
-            depth: 0,
-            transitions: vec![0; model.actions.len()],
-            discoveries: vec![0; model.actions.len()],
-            deadlock: None,
-            passed: Vec::new(),
-            n_passed: 0,
-            n_initial: 0,
-            n_other_states: 0,
-            n_walks: 0,
+            totals,
             graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
-            next_lasso_check: FIRST_LASSO_CHECK,
             overflow: None,
             event: None,
         }
     }
 
+    /// Past the limit on states, some fingerprints have no number, so the search could not be resumed.
+    pub(super) fn is_checkpoint_due(&self) -> bool {
+        self.overflow.is_none() && self.disk.storage.is_some_and(Storage::is_checkpoint_due)
+    }
+
     pub(super) fn is_over(&self) -> bool {
-        self.event.is_some() || self.n_expanded == self.origins.len()
+        self.event.is_some() || self.disk.failure().is_some() || self.totals.n_expanded == self.origins.len()
     }
 
     pub(super) fn snapshot(&self) -> Snapshot {
-        let (n_states, depth) = (self.origins.len(), self.depth);
+        let (n_states, depth) = (self.origins.len(), self.totals.depth);
         Snapshot {
             seen: self.seen.view(),
             n_states,
             depth,
-            n_initial: self.n_initial,
+            n_initial: self.totals.n_initial,
             n_free_bytes: self.n_free_bytes(),
         }
     }
 
-    /// The memory that is left besides the ledger and the queues.
+    /// The memory that is left besides the ledger.
     fn n_free_bytes(&self) -> usize {
-        let n_queued_values = (self.origins.len() - self.n_expanded) * self.model.module.variables.len();
         let n_bytes = self.seen.n_peak_bytes()
             + self.origins.n_bytes()
-            + 2 * size_of::<Id>() * n_queued_values
             + self.graph.as_ref().map_or(0, StateGraph::n_peak_bytes);
         self.options.limits.memory.saturating_sub(n_bytes)
     }
 
     /// Records the expansion of the next states, and numbers its new states.
     pub(super) fn commit(&mut self, expansion: Expansion) -> Receipt {
-        let Expansion { states, level, discovered, transitions, edges, deadlock, n_initial, passed, event } =
-            expansion;
+        let Expansion {
+            states,
+            level,
+            discovered,
+            transitions,
+            edges,
+            deadlock,
+            n_initial,
+            passed,
+            n_spills,
+            event,
+        } = expansion;
         let (first, is_new) = (self.origins.len(), Vec::with_capacity(discovered.len()));
         let mut receipt = Receipt { parents: states.clone(), is_new, first, level: level + 1 };
         if self.overflow.is_some_and(|(end, end_level)| states.start >= end || level >= end_level) {
             self.event = Some(Event::stateless(Finding::Limit(Limit::States)));
             return receipt;
         }
-        let depth = self.depth;
+        let depth = self.totals.depth;
         let max_states = self.options.limits.states.min(MAX_STATES);
         for Discovery { fingerprint, parent, action } in discovered {
-            let is_new = self.seen.insert(fingerprint);
+            if self.seen.is_full() {
+                self.seen.spill(self.disk);
+                self.origins.spill(self.disk);
+            }
+            let is_new = self.seen.insert(fingerprint, n_spills);
             if is_new && self.origins.len() >= max_states {
                 let end = states.start - states.start % CHUNK_STATES + LOOKAHEAD_STATES;
                 self.overflow.get_or_insert((end, level + 1));
@@ -181,29 +225,30 @@ impl<'a> Ledger<'a> {
             receipt.is_new.push(is_new);
             if is_new {
                 self.origins.push(parent, fingerprint);
-                self.discoveries[action as usize] += u64::from(parent != NO_PARENT);
-                self.n_initial += usize::from(parent == NO_PARENT);
-                self.depth = level;
+                self.totals.discoveries[action as usize] += u64::from(parent != NO_PARENT);
+                self.totals.n_initial += usize::from(parent == NO_PARENT);
+                self.totals.depth = level;
                 if let Some(graph) = &mut self.graph {
                     graph.add_state(fingerprint, parent == NO_PARENT);
                 }
             }
         }
-        for (discovery, event) in passed {
+        for (discovery, violation) in passed {
             if discovery.is_none_or(|it| receipt.is_new.get(it) == Some(&true)) {
-                self.n_passed += 1;
-                self.passed.extend((self.n_passed <= MAX_PASSED).then_some(event));
+                self.totals.n_passed += 1;
+                self.totals.passed.extend((self.totals.n_passed <= MAX_PASSED).then_some(violation));
             }
         }
-        self.n_other_states += n_initial;
-        self.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
+        self.totals.n_other_states += n_initial;
+        self.totals.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
         self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
-        (self.n_expanded, self.deadlock, self.event) = (states.end, self.deadlock.or(deadlock), event);
-        if self.n_expanded.is_multiple_of(CHUNK_STATES) || self.depth > depth {
+        (self.totals.n_expanded, self.totals.deadlock, self.event) =
+            (states.end, self.totals.deadlock.or(deadlock), event);
+        if self.totals.n_expanded.is_multiple_of(CHUNK_STATES) || self.totals.depth > depth {
             (self.options.progress)(self.progress());
         }
-        if self.n_expanded == self.next_lasso_check && !self.is_over() {
-            self.next_lasso_check *= LASSO_CHECK_FACTOR;
+        if self.totals.n_expanded == self.totals.next_lasso_check && !self.is_over() {
+            self.totals.next_lasso_check *= LASSO_CHECK_FACTOR;
             // A limit that ends this check is met again by the search, or by the last check.
             self.event = self.find_lasso().ok().flatten();
         }
@@ -237,10 +282,10 @@ impl<'a> Ledger<'a> {
     pub(super) fn progress(&self) -> Progress {
         Progress {
             n_states: self.origins.len(),
-            n_generated: self.n_other_states + self.transitions.iter().sum::<u64>(),
-            n_walks: self.n_walks,
-            n_queued: self.origins.len() - self.n_expanded,
-            depth: self.depth,
+            n_generated: self.totals.n_generated(),
+            n_walks: self.totals.n_walks,
+            n_queued: self.origins.len() - self.totals.n_expanded,
+            depth: self.totals.depth,
         }
     }
 
@@ -248,6 +293,14 @@ impl<'a> Ledger<'a> {
     pub(super) fn counters(&self) -> Counters {
         let Progress { n_states: distinct, n_generated: generated, n_walks: walks, n_queued: queue, depth } =
             self.progress();
-        Counters { level: 0, diameter: depth + 1, distinct, generated, queue, initial: self.n_initial, walks }
+        Counters {
+            level: 0,
+            diameter: depth + 1,
+            distinct,
+            generated,
+            queue,
+            initial: self.totals.n_initial,
+            walks,
+        }
     }
 }

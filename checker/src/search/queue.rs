@@ -9,9 +9,10 @@
 use std::ops::Range;
 
 use super::CHUNK_STATES;
-use super::ledger::{Expansion, Receipt, Snapshot};
+use super::ledger::{Discovery, Expansion, Receipt, Snapshot};
+use super::parcel::Parcel;
 use super::worker::{Event, Finding, Worker};
-use crate::heap::{Arena, Id, Symmetry};
+use crate::heap::{Id, MAX_WORDS, Symmetry};
 use crate::machine::Counters;
 use crate::memo::Memo;
 use crate::options::Limit;
@@ -23,16 +24,21 @@ const LARGE_SEARCH_STATES: usize = 1 << 18;
 const MIN_GARBAGE_BYTES: usize = 3 << 19;
 const GARBAGE_BYTES_PER_STATE: usize = 16;
 
+/// The states in a parcel on disk.
+const STORED_PARCEL_STATES: usize = 16 * CHUNK_STATES;
+/// While the queue is on disk, a worker runs at most this many chunks ahead of the ledger.
+const MAX_CHUNKS_AHEAD: usize = 64;
+
 /// The size of the first batch of initial states, and the factor by which their total grows.
 const FIRST_INITIAL_STATES: usize = 1 << 18;
 const INITIAL_STATES_FACTOR: usize = 8;
 
 /// Queued states of one level with consecutive numbers.
 pub(super) struct Chunk {
-    states: Range<usize>,
-    level: usize,
+    pub(super) states: Range<usize>,
+    pub(super) level: usize,
     /// The variables of each state.
-    values: Vec<Id>,
+    pub(super) values: Vec<Id>,
 }
 
 /// The discoveries of one expansion, until its receipt arrives.
@@ -42,21 +48,19 @@ pub(super) struct Unnumbered {
     values: Vec<Id>,
 }
 
-/// Chunks on their way to another worker, with a copy of the values that they mention.
-pub(super) struct Parcel {
-    chunks: Vec<Chunk>,
-    arena: Arena,
-}
-
 impl Worker<'_> {
+    /// The most states in a chunk. `TLCGet` must see the figures after each state.
+    fn chunk_states(&self) -> usize {
+        if self.model.is_sequential { 1 } else { CHUNK_STATES }
+    }
+
     /// Queues the discoveries that the ledger has numbered, and drops the others.
     pub(super) fn enqueue(&mut self, receipt: &Receipt) {
         let position = self.unnumbered.iter().position(|it| it.parents == receipt.parents);
         let Unnumbered { values, .. } =
             position.and_then(|it| self.unnumbered.remove(it)).expect("a receipt answers an expansion");
         let (n, level) = (self.m.n_variables, receipt.level);
-        // `TLCGet` must see the figures after each state.
-        let chunk_states = if self.model.is_sequential { 1 } else { CHUNK_STATES };
+        let chunk_states = self.chunk_states();
         let mut at = self.queue.partition_point(|chunk| chunk.states.start < receipt.first);
         let new = (0..receipt.is_new.len()).filter(|position| receipt.is_new[*position]);
         for (number, position) in (receipt.first..).zip(new) {
@@ -77,17 +81,28 @@ impl Worker<'_> {
     pub(super) fn pack(&mut self, n_chunks: usize) -> Parcel {
         let level = self.queue[n_chunks].level;
         let end = self.queue.partition_point(|chunk| chunk.level <= level);
-        let mut chunks: Vec<Chunk> = self.queue.drain(end - n_chunks..end).collect();
-        let arena = self.m.heap.extract(chunks.iter_mut().flat_map(|chunk| &mut chunk.values));
-        Parcel { chunks, arena }
+        Parcel::new(self.queue.drain(end - n_chunks..end).collect(), &self.m.heap)
     }
 
-    pub(super) fn unpack(&mut self, mut parcel: Parcel) {
-        self.m.heap.adopt(&parcel.arena, parcel.chunks.iter_mut().flat_map(|chunk| &mut chunk.values));
-        for chunk in parcel.chunks {
+    /// Takes the last chunks out of the queue, for the disk. Unless it is to be emptied, a parcel is full, and as
+    /// many chunks stay.
+    pub(super) fn pack_last(&mut self, empties: bool) -> Option<Parcel> {
+        let (n_chunks, len) = (STORED_PARCEL_STATES / self.chunk_states(), self.queue.len());
+        let is_due = len >= if empties { 1 } else { 2 * n_chunks };
+        is_due.then(|| Parcel::new(self.queue.drain(len.saturating_sub(n_chunks)..).collect(), &self.m.heap))
+    }
+
+    pub(super) fn unpack(&mut self, parcel: Parcel) {
+        for chunk in parcel.into_chunks(&mut self.m.heap) {
             let at = self.queue.partition_point(|known| known.states.start < chunk.states.start);
             self.queue.insert(at, chunk);
         }
+    }
+
+    /// Whether the discoveries of this chunk would pile up behind many others.
+    pub(super) fn is_far_ahead(&self, first_state: usize) -> bool {
+        self.unnumbered.len() >= MAX_CHUNKS_AHEAD
+            && self.unnumbered.iter().any(|it| it.parents.start < first_state)
     }
 
     /// Generates and checks the initial states. They come in growing batches, so that a violation is found before
@@ -108,13 +123,13 @@ impl Worker<'_> {
         self.end_expansion(0..0, 0, event)
     }
 
-    /// Expands the first chunk of the queue, if there is one.
+    /// Expands the first chunk of the queue.
     pub(super) fn expand_next_chunk(
         &mut self,
         symmetry: Option<&Symmetry>,
         snapshot: &Snapshot,
-    ) -> Option<Expansion> {
-        let Chunk { states, level, values } = self.queue.pop_front()?;
+    ) -> Expansion {
+        let Chunk { states, level, values } = self.queue.pop_front().expect("the queue has a chunk");
         self.parents = values;
         let event = self.begin_expansion(&states, level, snapshot).and_then(|()| {
             let n = self.m.n_variables;
@@ -126,7 +141,7 @@ impl Worker<'_> {
             }
             Ok(())
         });
-        Some(self.end_expansion(states, level, event.err()))
+        self.end_expansion(states, level, event.err())
     }
 
     fn begin_expansion(
@@ -145,16 +160,13 @@ impl Worker<'_> {
             self.recent.clear();
         }
         self.last_parent = states.start;
-        let Snapshot { n_states, depth, n_free_bytes, .. } = *snapshot;
+        self.found.n_spills = snapshot.seen.n_spills;
+
+        let Snapshot { n_states, depth, .. } = *snapshot;
         let (generated, queue) = (self.n_generated, n_states.saturating_sub(states.end));
         let initial = snapshot.n_initial;
         self.m.effects.counters =
             Counters { level, diameter: depth + 1, distinct: n_states, generated, queue, initial, walks: 0 };
-        let n_memo_bytes =
-            if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
-        self.m.budget.bytes = n_free_bytes.saturating_sub(n_memo_bytes);
-        self.m.has_small_memos = n_states < LARGE_SEARCH_STATES;
-        self.allow_garbage(n_states);
         self.m.reserve(0).map_err(|_| Event::stateless(self.limit()))
     }
 
@@ -168,13 +180,44 @@ impl Worker<'_> {
         Expansion { states, level, event, ..found }
     }
 
+    /// Divides the worker's share of the memory. Returns whether that is running out.
+    pub(super) fn plan_memory(&mut self, snapshot: &Snapshot) -> bool {
+        let (n_bytes, state_bytes) = (snapshot.n_free_bytes, size_of::<Id>() * self.m.n_variables);
+        let n_unnumbered: usize = self.unnumbered.iter().map(|it| it.n_states).sum();
+        let n_queue_bytes = self.queue.len() * (self.chunk_states() * state_bytes + 2 * size_of::<Chunk>())
+            + n_unnumbered * (state_bytes + 2 * size_of::<Discovery>());
+        let n_memo_bytes =
+            if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
+
+        self.m.budget.bytes = n_bytes.saturating_sub(n_queue_bytes + n_memo_bytes);
+        self.m.has_small_memos = snapshot.n_states < LARGE_SEARCH_STATES || n_memo_bytes > n_bytes / 4;
+        self.allow_garbage(snapshot.n_states);
+
+        n_queue_bytes > n_bytes / 4
+            || self.m.n_bytes() > self.m.budget.bytes / 5 * 2
+            || self.m.heap.n_words() > MAX_WORDS / 4 * 3
+    }
+
+    /// Returns all memory that the queued states do not need.
+    pub(super) fn release_memory(&mut self) {
+        self.m.memos.iter_mut().for_each(Memo::release);
+        self.drop_dead_values();
+        self.m.heap.shrink();
+        self.queue.shrink_to_fit();
+    }
+
     /// Sets the amount of garbage at which the heap is collected.
     pub(super) fn allow_garbage(&mut self, n_states: usize) {
         let n_bytes = if n_states < LARGE_SEARCH_STATES { 0 } else { GARBAGE_BYTES_PER_STATE * n_states };
         let wanted = MIN_GARBAGE_BYTES.max(n_bytes / self.options.threads.max(1)).max(self.n_live_bytes);
-        let room = (self.m.budget.bytes / 2).saturating_sub(self.n_live_bytes);
+        let room = self.n_spare_bytes();
         self.n_garbage_bytes = wanted.min(room / 2).max(self.n_live_bytes / 8);
         self.m.heap.reserve_bytes(self.n_live_bytes + self.n_garbage_bytes);
+    }
+
+    /// The room for garbage in the heap.
+    fn n_spare_bytes(&self) -> usize {
+        (self.m.budget.bytes / 2).min(size_of::<Id>() * MAX_WORDS).saturating_sub(self.n_live_bytes)
     }
 
     /// Drops all values but the live ones, if there is enough garbage. Memo tables are emptied.
@@ -196,7 +239,7 @@ impl Worker<'_> {
         }
         self.m.heap.collect_garbage(&self.model.heap, &mut roots);
         self.n_live_bytes = self.m.heap.n_used_bytes();
-        let room = (self.m.budget.bytes / 2).saturating_sub(self.n_live_bytes);
+        let room = self.n_spare_bytes();
         self.n_garbage_bytes = self.n_garbage_bytes.max(self.n_live_bytes.min(room / 2));
     }
 }

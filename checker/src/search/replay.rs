@@ -23,9 +23,8 @@ pub(super) enum Waypoint<'a> {
 impl Search<'_> {
     /// The trace to the numbered state, and on to the successor.
     pub(super) fn trace_to(&self, state: u32, successor: Option<&[Value]>) -> Trace {
-        let origins = &self.ledger.origins;
         let mut path: Vec<_> =
-            origins.path_to(state).into_iter().map(|it| Waypoint::Check(origins.check(it))).collect();
+            self.ledger.origins.checks_to(state).into_iter().map(Waypoint::Check).collect();
         path.extend(successor.map(Waypoint::State));
         self.replay(&path)
     }

@@ -40,8 +40,8 @@ impl Search<'_> {
         self.workers.extend((1..n_threads).map(|_| Worker::new(self.model, self.options, self.started)));
         let (mut n_states, mut deadlock, mut last) = (0, None, Walk::default());
 
-        while self.ledger.n_walks < walks.count && last.finding.is_none() {
-            let first = self.ledger.n_walks;
+        while self.ledger.totals.n_walks < walks.count && last.finding.is_none() {
+            let first = self.ledger.totals.n_walks;
             let size = if n_threads == 1 { 1 } else { first.clamp(1, MAX_BATCH) * n_threads as u64 };
             for walk in self.take_walks(first..walks.count.min(first.saturating_add(size)), walks.seed) {
                 n_states += walk.path.len();
@@ -74,11 +74,11 @@ impl Search<'_> {
     }
 
     fn record(&mut self, walk: &Walk) {
-        let ledger = &mut self.ledger;
-        ledger.n_walks += 1;
-        ledger.n_other_states += walk.n_other_states;
-        ledger.depth = ledger.depth.max(walk.path.len().saturating_sub(1));
-        walk.actions.iter().for_each(|action| ledger.transitions[*action as usize] += 1);
+        let totals = &mut self.ledger.totals;
+        totals.n_walks += 1;
+        totals.n_other_states += walk.n_other_states;
+        totals.depth = totals.depth.max(walk.path.len().saturating_sub(1));
+        walk.actions.iter().for_each(|action| totals.transitions[*action as usize] += 1);
     }
 
     /// The walks with these numbers, in order, at least up to the first that has a finding.

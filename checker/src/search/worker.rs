@@ -10,7 +10,7 @@ use lang::source::Span;
 
 use super::NO_PARENT;
 use super::fingerprints::{FingerprintSet, SeenView};
-use super::ledger::{Discovery, Expansion};
+use super::ledger::{Discovery, Expansion, Passed};
 use super::queue::{Chunk, Unnumbered};
 use crate::compile::Operand;
 use crate::heap::{Id, Symmetry};
@@ -74,8 +74,8 @@ pub(super) struct Worker<'a> {
     pub(super) successors: Vec<(usize, u64)>,
     /// The states that were generated, duplicates included.
     pub(super) n_generated: u64,
-    /// For each predicate under `_POSSIBLE`, whether it was true.
-    pub(super) witnessed: Vec<bool>,
+    /// For each predicate under `_POSSIBLE`, how often it was true.
+    pub(super) witnessed: Vec<u64>,
     /// The size of the heap after the last garbage collection, and the growth that triggers the next.
     pub(super) n_live_bytes: usize,
     pub(super) n_garbage_bytes: usize,
@@ -83,6 +83,8 @@ pub(super) struct Worker<'a> {
     pub(super) fallback_labels: Vec<Label>,
     /// The state that is being expanded.
     pub(super) current: Vec<Id>,
+    /// The result of [`Self::prefetch`].
+    fingerprints: Vec<u64>,
     /// Scratch space for fingerprints under symmetry.
     sums: Vec<u64>,
     /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least state.
@@ -112,9 +114,10 @@ impl<'a> Worker<'a> {
             recent: FingerprintSet::default(),
             successors: Vec::new(),
             n_generated: 0,
-            witnessed: vec![false; model.code.possible.len()],
+            witnessed: vec![0; model.code.possible.len()],
             fallback_labels: Vec::new(),
             current: Vec::new(),
+            fingerprints: Vec::new(),
             sums: Vec::new(),
             views: Vec::new(),
         }
@@ -312,6 +315,13 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
+    /// For each predicate under `_POSSIBLE`, how often it was true for any of the workers.
+    pub(super) fn witnessed_by(workers: &[Self]) -> Vec<u64> {
+        (0..workers[0].witnessed.len())
+            .map(|it| workers.iter().map(|worker| worker.witnessed[it]).sum())
+            .collect()
+    }
+
     /// Checks the properties of a step, and those of the state after it if that `is_new`.
     #[inline]
     pub(super) fn check(&mut self, state: &[Id], is_initial: bool, is_new: bool) -> Result<(), Finding> {
@@ -329,9 +339,7 @@ impl<'a> Worker<'a> {
             self.require(&code.action_properties, ViolationKind::ActionProperty)?;
         }
         for (position, (formula, named)) in code.possible.iter().zip(&self.model.task.possible).enumerate() {
-            let is_true = if self.witnessed[position] {
-                true
-            } else if named.formula.level < lang::resolved::Level::Action {
+            let is_true = if named.formula.level < lang::resolved::Level::Action {
                 self.in_state(state, is_initial, |this| this.test(formula))?
             } else {
                 !is_initial && {
@@ -339,9 +347,22 @@ impl<'a> Worker<'a> {
                     self.test(formula)?
                 }
             };
-            self.witnessed[position] = is_true;
+            self.witnessed[position] += u64::from(is_true);
         }
         Ok(())
+    }
+
+    /// Computes the fingerprints of some successors, if that is cheap, and reads their slots. The processor then
+    /// waits for all slots at once.
+    #[inline]
+    fn prefetch(&mut self, produced: &[Id], symmetry: Option<&Symmetry>, seen: &SeenView) {
+        self.fingerprints.clear();
+        if symmetry.is_none() && self.model.code.view.is_none() {
+            let (n, heap) = (self.m.n_variables, &self.m.heap);
+            self.fingerprints
+                .extend(produced.chunks_exact(n + 1).map(|row| heap.state_fingerprint(&row[..n])));
+            seen.prefetch(&self.fingerprints);
+        }
     }
 
     /// Generates and checks the successors of [`Self::current`], whose number is `parent`.
@@ -356,6 +377,7 @@ impl<'a> Worker<'a> {
         let produced = std::mem::take(&mut self.m.produced);
         let liveness = self.model.liveness().filter(|_| !is_initial);
         self.successors.clear();
+        self.prefetch(&produced, symmetry, seen);
         for (position, row) in produced.chunks_exact(n + 1).enumerate() {
             let (state, action) = (&row[..n], row[n].0);
             self.n_generated += 1;
@@ -365,7 +387,8 @@ impl<'a> Worker<'a> {
                 self.m.tick().map_err(|_| self.limit())?;
                 let mut is_new = true;
                 if self.is_in_model(state, is_initial)? {
-                    let fingerprint = self.fingerprint(state, symmetry)?;
+                    let known = self.fingerprints.get(position).copied();
+                    let fingerprint = known.map_or_else(|| self.fingerprint(state, symmetry), Ok)?;
                     is_new = !seen.contains(fingerprint) && self.recent.insert(fingerprint);
                     if is_new {
                         self.found.discovered.push(Discovery { fingerprint, parent, action });
@@ -383,14 +406,16 @@ impl<'a> Worker<'a> {
                 self.check(state, is_initial, is_new)
             };
             if let Err(finding) = visit() {
-                let event = Event { finding, parent, successor: Some(self.export(state)) };
-                let Finding::Violated(kind, _) = event.finding else { return Err(event) };
-                if !self.options.continues {
-                    return Err(event);
-                }
+                let successor = self.export(state);
+                let (&Finding::Violated(kind, position), true) = (&finding, self.options.continues) else {
+                    return Err(Event { finding, parent, successor: Some(successor) });
+                };
                 let is_of_discovery =
                     kind != ViolationKind::ActionProperty && n_discovered < self.found.discovered.len();
-                self.found.passed.push((is_of_discovery.then_some(n_discovered), event));
+                self.found.passed.push((
+                    is_of_discovery.then_some(n_discovered),
+                    Passed { kind, position, parent, successor },
+                ));
             }
         }
         let is_stuck = produced.is_empty() && !is_initial;

@@ -51,9 +51,18 @@ pub struct ModelCheck {
     /// Give up after S seconds
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Give up when memory use exceeds MB megabytes
+    /// Use at most MB megabytes of memory; further states go to disk
     #[arg(long, value_name = "MB", default_value_t = 4096, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
+    /// The folder for the states beyond `--memory`, and for checkpoints; default: that for temporary files
+    #[arg(long, value_name = "DIR")]
+    pub state_dir: Option<PathBuf>,
+    /// Write a checkpoint every S seconds
+    #[arg(long, value_name = "S", requires = "state_dir", conflicts_with_all = ["walks", "unroll"])]
+    pub checkpoint: Option<u64>,
+    /// Go on from the checkpoint in `--state-dir`
+    #[arg(long, requires = "state_dir", conflicts_with_all = ["walks", "unroll", "dump", "dot"])]
+    pub resume: bool,
     /// Do not use symmetry reduction
     #[arg(long)]
     pub no_symmetry: bool,

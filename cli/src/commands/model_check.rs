@@ -10,6 +10,7 @@ mod dump;
 mod instance;
 pub(crate) mod json;
 mod liveness;
+mod storage;
 mod text;
 pub mod tlc;
 mod typed;
@@ -45,6 +46,8 @@ const WALK_DEPTH: usize = 100;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 /// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on.
 const HUGE_PAGE_STATES: usize = 1_000_000;
+/// The memory of the process besides a large search.
+const PROGRAM_BYTES: usize = 64 << 20;
 
 /// A finished search, with everything that is reported about it.
 struct ModelCheckResult {
@@ -99,6 +102,8 @@ struct SearchRequest<'a> {
 struct Listeners<'a> {
     print: &'a (dyn Fn(&str) + Sync),
     progress: &'a (dyn Fn(Progress) + Sync),
+    /// Called after each checkpoint.
+    saved: &'a (dyn Fn() + Sync),
 }
 
 /// Runs the model checker and reports the result.
@@ -106,6 +111,10 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
     let started = Instant::now();
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+
+    if let Some(folder) = args.state_dir.as_ref().filter(|_| !args.resume) {
+        fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
+    }
 
     let mut watcher = ProgressWatcher::new(supervisor);
     let (last_update, printed) = (Mutex::new(started), Mutex::new(Vec::new()));
@@ -122,7 +131,8 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
         TraceFormat::Json => printed.lock().unwrap_or_else(PoisonError::into_inner).push(line.to_owned()),
         TraceFormat::Human | TraceFormat::Itf => {}
     };
-    let checked = search(loaded, args, supervisor, Listeners { print: &print, progress: &progress });
+    let checked =
+        search(loaded, args, supervisor, Listeners { print: &print, progress: &progress, saved: &|| {} });
     watcher.finish();
 
     match checked? {
@@ -149,12 +159,17 @@ fn search(
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
         return Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }));
     }
-    let needs_configuration =
-        args.continues || args.dump.is_some() || args.dot.is_some() || args.deadlock.is_some();
-    ensure!(
-        loaded.configuration.is_some() || !needs_configuration,
-        "`--continue`, `--deadlock`, `--dump` and `--dot` need a TLC configuration"
-    );
+    let configured_options = [
+        ("--checkpoint", args.checkpoint.is_some()),
+        ("--continue", args.continues),
+        ("--deadlock", args.deadlock.is_some()),
+        ("--dot", args.dot.is_some()),
+        ("--dump", args.dump.is_some()),
+        ("--resume", args.resume),
+    ];
+    for (option, is_given) in configured_options {
+        ensure!(loaded.configuration.is_some() || !is_given, "`{option}` needs a TLC configuration");
+    }
 
     supervisor.handle_interrupts()?;
     let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
@@ -177,7 +192,7 @@ fn search(
         limits: Limits {
             states: args.max_states,
             depth: args.depth.unwrap_or(if args.walks.is_some() { WALK_DEPTH } else { usize::MAX }),
-            memory: (args.memory as usize).saturating_mul(1 << 20),
+            memory: search_memory(args.memory),
             ..Limits::default()
         },
         threads: args
@@ -190,12 +205,20 @@ fn search(
         continues: args.continues,
         ..checker::Options::default()
     };
-    let request = SearchRequest { args, options, deadline, supervisor };
-    if loaded.configuration.is_some() {
-        configured::check(loaded, request)
-    } else {
-        typed::check(loaded, request)
-    }
+    storage::with_storage(loaded, args, options, listeners.saved, |loaded, options| {
+        let request = SearchRequest { args, options, deadline, supervisor };
+        if loaded.configuration.is_some() {
+            configured::check(loaded, request)
+        } else {
+            typed::check(loaded, request)
+        }
+    })
+}
+
+/// The bytes for the search itself. The program needs some of the megabytes, and the allocator wastes a part.
+fn search_memory(megabytes: u32) -> usize {
+    let n_bytes = (megabytes as usize).saturating_mul(1 << 20);
+    (n_bytes / 8 * 7).saturating_sub(PROGRAM_BYTES).max(n_bytes / 2)
 }
 
 impl ModelCheckResult {

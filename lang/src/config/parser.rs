@@ -144,6 +144,13 @@ impl Parser {
         }
     }
 
+    /// A name, or the symbol of an infix operator.
+    fn operator(&mut self) -> Parsed<Name> {
+        let is_symbol =
+            self.tokens.peek().is_some_and(|it| it.text.starts_with(|c| "\\+*&|@$%^/".contains(c)));
+        is_symbol.then(|| self.bump()).flatten().map_or_else(|| self.identifier(), Ok)
+    }
+
     fn section(&mut self, keyword: &Name) -> Parsed<()> {
         match keyword.text.as_str() {
             "SPECIFICATION" => self.single(keyword, |config| &mut config.specification),
@@ -221,7 +228,7 @@ impl Parser {
             self.expect("]").map_err(|error| error.help(VALUES))?;
         }
         let to = if is_override {
-            Replacement::Definition(self.identifier()?)
+            Replacement::Definition(self.operator()?)
         } else {
             Replacement::Value(self.value(0)?)
         };

@@ -122,7 +122,7 @@ fn describe_gap(validation: &Validation<'_>, gap: &Gap, line: Option<&Line>) -> 
             format!("more than {} are possible", plural(args.max_states.into(), "state")),
             format!("{log_more}, or raise `--max-states`"),
         ),
-        Gap::Limit(Limit::Memory) => {
+        Gap::Limit(Limit::Memory | Limit::Disk) => {
             (module, "the memory limit was reached".to_owned(), format!("{log_more}, or raise `--memory`"))
         }
         Gap::Limit(Limit::Steps | Limit::Depth) => {

@@ -196,7 +196,7 @@ fn limit_word(limit: Limit) -> Option<&'static str> {
         Limit::States => Some("states"),
         Limit::Depth => Some("depth"),
         Limit::Time | Limit::Steps => Some("time"),
-        Limit::Memory => Some("memory"),
+        Limit::Memory | Limit::Disk => Some("memory"),
         Limit::Interrupted => Some("interrupted"),
         Limit::Exit => None,
     }

@@ -191,6 +191,7 @@ fn describe_limit(limit: Limit, summary: &Summary<'_>) -> String {
         Limit::Depth => format!("stopped at depth {} (`--depth`)", summary.checked.report.depth),
         Limit::Time | Limit::Steps => format!("stopped after {} s (`--timeout`)", args.timeout),
         Limit::Memory => format!("stopped before exceeding {} MB (`--memory`)", args.memory),
+        Limit::Disk => "stopped by a failure of the disk (`--state-dir`)".to_owned(),
         Limit::Interrupted if summary.stop == Some(Reason::Deadline) => {
             "stopped by `--time-limit`".to_owned()
         }

@@ -116,7 +116,7 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     };
     let (first, last_update) = (Once::new(), Mutex::new(Instant::now()));
     let progress = |progress: Progress| {
-        if args.walks.is_none() {
+        if args.walks.is_none() && !args.resume {
             first.call_once(|| initial_states(*console, progress.n_states));
         }
         if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
@@ -127,7 +127,13 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
 
     console.message(code::STARTING, &format!("Starting... ({})", now()));
     console.message(code::COMPUTING_INITIAL, "Computing initial states...");
-    match search(loaded, args, supervisor, Listeners { print: &print, progress: &progress })? {
+    let saved = || args.state_dir.iter().for_each(|folder| console.checkpoint(folder));
+    let checked =
+        search(loaded, args, supervisor, Listeners { print: &print, progress: &progress, saved: &saved });
+    // The folder of this run is only removed if it is empty.
+    let _ = args.state_dir.as_ref().map(std::fs::remove_dir);
+
+    match checked? {
         Ok(checked) => results::report(&checked, invocation),
         Err(SetupErrors { sources, errors }) => {
             let mut fatal = errors.iter().filter(|it| it.severity == Severity::Error);

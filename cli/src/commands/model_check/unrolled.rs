@@ -60,6 +60,7 @@ pub(super) fn search(
         progress: Progress::default(),
         passed: Vec::new(),
         n_passed: 0,
+        disk_error: None,
         bounded: Vec::new(),
     };
     let choices = best.map(|Replayed { run, trace }| {

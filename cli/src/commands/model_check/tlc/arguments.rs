@@ -3,14 +3,14 @@
 //! Invariant: an option is honored, cannot change the result, or is an error.
 
 use std::iter::Peekable;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::slice::Iter;
 use std::time::SystemTime;
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use clap::Parser as _;
 
-use super::messages::Console;
+use super::messages::{Console, now};
 use crate::args::{Cli, Command, Global, ModelCheck};
 
 pub(super) const USAGE: &str = "\
@@ -30,8 +30,12 @@ Usage: paxprove tlc [OPTIONS] MODULE
   -dump [dot] FILE        Write every state, or the state graph
   -dumpTrace json FILE    Write the trace of a violation
   -userFile FILE          Write the lines of Print there
+  -metadir DIR            The parent of this run's folder for states; default: states
+  -checkpoint MINUTES     The time between checkpoints; default: 30; 0 for none
+  -recover DIR            Go on from the checkpoint in the folder of a run
   -tool                   Mark each message with its code, for editors
   -allowWrites            Let the module write files
+  -XmxSIZE                The memory, such as 4g; default: half of the machine's
   -DTLA-Library=DIRS      Folders with further modules
 
 Options that only tune Java or the storage of TLC are accepted.";
@@ -52,8 +56,7 @@ const IGNORED_FLAGS: [&str; 13] = [
     "-server",
     "tlc2.tlc",
 ];
-const IGNORED_VALUES: [&str; 11] = [
-    "-metadir",
+const IGNORED_VALUES: [&str; 10] = [
     "-lncheck",
     "-fp",
     "-fpmem",
@@ -67,6 +70,7 @@ const IGNORED_VALUES: [&str; 11] = [
 ];
 /// The memory for a search if that of the machine is unknown, in megabytes.
 const DEFAULT_MEMORY_MB: u64 = 4096;
+const CHECKPOINT_MINUTES: u32 = 30;
 
 /// What a command line asks for.
 pub(super) struct Invocation {
@@ -91,9 +95,34 @@ struct Reader<'w> {
     workers: &'w str,
     depth: Option<&'w str>,
     seed: Option<i64>,
+    memory_mb: Option<u64>,
+    folders: Folders<'w>,
     trace_file: Option<PathBuf>,
     user_file: Option<PathBuf>,
     warnings: Vec<String>,
+}
+
+/// The options on states and checkpoints.
+#[derive(Default)]
+struct Folders<'w> {
+    parent: Option<&'w str>,
+    recovered: Option<&'w str>,
+    checkpoint_minutes: Option<u32>,
+}
+
+impl Folders<'_> {
+    /// As in TLC, each run has a folder that is named by its time.
+    fn options(&self, module: &str) -> Vec<String> {
+        let parent = self.parent.map_or_else(|| Path::new(module).with_file_name("states"), PathBuf::from);
+        let name = format!("{}-{}", now().replace([' ', ':'], "-"), std::process::id());
+        let folder = self.recovered.map_or_else(|| parent.join(name), PathBuf::from);
+        let minutes = u64::from(self.checkpoint_minutes.unwrap_or(CHECKPOINT_MINUTES));
+
+        let mut options = vec![format!("--state-dir={}", folder.display())];
+        options.extend((minutes > 0).then(|| format!("--checkpoint={}", 60 * minutes)));
+        options.extend(self.recovered.map(|_| "--resume".to_owned()));
+        options
+    }
 }
 
 impl Invocation {
@@ -110,6 +139,8 @@ impl Invocation {
             module,
             flags,
             workers: "1",
+            memory_mb: None,
+            folders: Folders::default(),
             depth,
             seed,
             trace_file,
@@ -172,13 +203,19 @@ impl<'w> Reader<'w> {
                 (format, _) => bail!("-dumpTrace {format} is not supported; use json."),
             },
             "-checkpoint" => {
-                if self.value(word)? != "0" {
-                    self.warnings.push("No checkpoints are written.".to_owned());
-                }
+                let minutes = self.value(word)?.parse();
+                self.folders.checkpoint_minutes =
+                    Some(minutes.context("-checkpoint needs a number of minutes")?);
             }
+            "-metadir" => self.folders.parent = Some(self.value(word)?),
+            "-recover" => self.folders.recovered = Some(self.value(word)?),
             "-generatespecte" => {
                 self.words.next_if(|it| *it == "nomonolith");
                 self.warnings.push("No trace exploration module is written.".to_owned());
+            }
+            _ if word.starts_with("-Xmx") => {
+                self.memory_mb =
+                    Some(megabytes(&name["-Xmx".len()..]).with_context(|| format!("{word} is no size."))?);
             }
             _ if IGNORED_VALUES.contains(&name.as_str()) => drop(self.value(word)?),
             _ if IGNORED_FLAGS.contains(&name.as_str()) || word.starts_with("-X") => {}
@@ -215,7 +252,7 @@ impl<'w> Reader<'w> {
         Ok(())
     }
 
-    /// The equivalent command, which has no limit but the memory of the machine.
+    /// The equivalent command, which has no limit on time or states.
     fn command_line(&self) -> Result<Vec<String>> {
         let is_simulation = self.has("-simulate");
         let random = || SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.subsec_nanos().into());
@@ -225,7 +262,7 @@ impl<'w> Reader<'w> {
         words.extend([
             format!("--timeout={}", u32::MAX),
             format!("--max-states={}", usize::MAX),
-            format!("--memory={}", machine_memory_mb().map_or(DEFAULT_MEMORY_MB, |it| it * 3 / 4)),
+            format!("--memory={}", self.memory_mb.unwrap_or_else(default_memory_mb)),
             format!("--seed={}", seed.cast_unsigned()),
             format!("--deadlock={}", if self.has("-deadlock") { "allow" } else { "error" }),
         ]);
@@ -241,13 +278,28 @@ impl<'w> Reader<'w> {
         words.extend(self.has("-allowwrites").then(|| "--allow-writes".to_owned()));
 
         let module = self.module.context("Missing input TLA+ module.")?;
+        if !is_simulation {
+            words.extend(self.folders.options(module));
+        }
         Ok([&words[..], &self.options, &["--".to_owned(), module.to_owned()]].concat())
     }
 }
 
-fn machine_memory_mb() -> Option<u64> {
-    let figures = std::fs::read_to_string("/proc/meminfo").ok()?;
-    let kilobytes =
-        figures.lines().find_map(|line| line.strip_prefix("MemTotal:"))?.trim().strip_suffix(" kB")?;
-    Some(kilobytes.parse::<u64>().ok()? >> 10)
+/// A size as Java takes it, in lower case.
+fn megabytes(size: &str) -> Option<u64> {
+    let units = [('k', 10), ('m', 20), ('g', 30), ('t', 40)];
+    let scaled = units.into_iter().find_map(|(unit, shift)| Some((size.strip_suffix(unit)?, shift)));
+    let (number, shift) = scaled.unwrap_or((size, 0));
+    Some(number.parse::<u64>().ok()?.checked_mul(1 << shift)? >> 20)
+}
+
+/// Half of the memory of the machine or the container. The rest caches the states on disk.
+fn default_memory_mb() -> u64 {
+    let read = |path| std::fs::read_to_string(path).unwrap_or_default();
+    let figures = read("/proc/meminfo");
+    let of_machine =
+        figures.lines().find_map(|line| line.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB"));
+    let of_machine = of_machine.and_then(|size| megabytes(&format!("{size}k")));
+    let of_container = megabytes(read("/sys/fs/cgroup/memory.max").trim());
+    of_machine.into_iter().chain(of_container).min().map_or(DEFAULT_MEMORY_MB, |it| it / 2)
 }

@@ -1,5 +1,6 @@
 //! Writes messages as TLC does: plainly, or with `-tool` between two lines that give their code.
 
+use std::path::Path;
 use std::time::{Duration, SystemTime};
 
 use checker::Progress;
@@ -29,6 +30,8 @@ pub(super) mod code {
     pub const INITIAL_COMPUTED: u16 = 2190;
     pub const SUCCESS: u16 = 2193;
     pub const DEPTH: u16 = 2194;
+    pub const CHECKPOINT_STARTS: u16 = 2195;
+    pub const CHECKPOINT_ENDS: u16 = 2196;
     pub const STATISTICS: u16 = 2199;
     pub const PROGRESS: u16 = 2200;
     pub const COVERAGE_STARTS: u16 = 2201;
@@ -137,6 +140,11 @@ impl Console {
             "{n_generated} states generated, {n_states} distinct states found, {n_queued} states left on queue."
         );
         self.message(code::PROGRESS, &format!("Progress({}) at {}: {figures}", depth + 1, now()));
+    }
+
+    pub(super) fn checkpoint(self, folder: &Path) {
+        self.message(code::CHECKPOINT_STARTS, &format!("Checkpointing of run {}", folder.display()));
+        self.message(code::CHECKPOINT_ENDS, &format!("Checkpointing completed at ({})", now()));
     }
 
     pub(super) fn finished(self, time: Duration) {

@@ -53,7 +53,7 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
             of_passed.first().copied().unwrap_or_else(|| writer.success())
         }
         Outcome::Stopped(Limit::Memory | Limit::States) => {
-            console.error(code::GENERAL, "The state space is too large for the memory of this machine.");
+            console.error(code::GENERAL, "The state space is too large for the memory; -Xmx sets that.");
             exit::TOO_LARGE
         }
         Outcome::Stopped(_) => {

@@ -1,0 +1,48 @@
+//! Gives a search its folder for states and checkpoints, as the command line asks.
+
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, anyhow};
+use checker::{Options, Outcome};
+use engine::load::LoadedModule;
+use engine::state_folder::{Checkpoints, StateFolder};
+
+use super::{ModelCheckResult, SetupErrors};
+use crate::args::{ModelCheck, version};
+
+/// Runs a search with a disk. A failure of the disk is an error.
+pub(super) fn with_storage(
+    loaded: LoadedModule,
+    args: &ModelCheck,
+    options: Options<'_>,
+    on_saved: &(dyn Fn() + Sync),
+    search: impl FnOnce(LoadedModule, Options<'_>) -> Result<Result<ModelCheckResult, SetupErrors>>,
+) -> Result<Result<ModelCheckResult, SetupErrors>> {
+    let path = args.state_dir.clone().unwrap_or_else(std::env::temp_dir);
+    let failure = || format!("cannot use the state folder `{}`", path.display());
+    let checkpoints = (args.checkpoint.is_some() || args.resume).then(|| Checkpoints {
+        identity: identity(&loaded, args),
+        interval: args.checkpoint.map(Duration::from_secs),
+        resumes: args.resume,
+        on_saved,
+    });
+    let folder = StateFolder::new(&path, checkpoints).with_context(failure)?;
+
+    let checked = search(loaded, Options { storage: Some(&folder), ..options })?;
+    if let Ok(ModelCheckResult { report, .. }) = &checked {
+        if let Some(error) = &report.disk_error {
+            return Err(anyhow!("{error}").context(failure()));
+        }
+        if matches!(report.outcome, Outcome::Complete | Outcome::Violation(_)) {
+            folder.discard_checkpoint();
+        }
+    }
+    Ok(checked)
+}
+
+/// What determines the states and the checks of a search. Its limits, its threads and the paths may change.
+fn identity(loaded: &LoadedModule, args: &ModelCheck) -> String {
+    let texts: Vec<&str> = loaded.sources.files.iter().map(|file| &*file.text).collect();
+    let ModelCheck { instance, check, seed, no_symmetry, deadlock, continues, .. } = args;
+    format!("{:?}", (version(), texts, instance, check, seed, no_symmetry, deadlock, continues))
+}
