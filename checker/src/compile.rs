@@ -146,7 +146,7 @@ impl<'a> Compiler<'a> {
         operand
     }
 
-    fn form(&mut self, node: &Node) -> Form {
+    fn form(&mut self, node: &'a Node) -> Form {
         let span = node.span;
         match &node.op {
             Op::Const(value) => Form::Const(*value),
@@ -211,22 +211,7 @@ impl<'a> Compiler<'a> {
                         .ok_or_else(|| not_in_domain(m, function, key, span))
                 })
             }
-            Op::Except => {
-                let [function, key, value] = self.array(node);
-                Form::value(move |m| {
-                    let (function, key) = (function.value(m)?, key.value(m)?);
-                    let Some((position, old)) = m.heap.arena.lookup(function, key) else {
-                        // Outside its domain a function is left as it is.
-                        return m
-                            .heap
-                            .domain(function)
-                            .map(|_| function)
-                            .ok_or_else(|| not_in_domain(m, function, key, span));
-                    };
-                    let new = value.value(m)?;
-                    Ok(if new == old { function } else { m.heap.replace(function, position, new) })
-                })
-            }
+            Op::Except => self.except(node),
             &Op::Bind(binder, register) => self.binder(node, binder, register),
             &Op::Primitive(primitive) => self.primitive(node, primitive),
             &Op::Call(routine) => {
@@ -253,6 +238,29 @@ impl<'a> Compiler<'a> {
             }
             Op::Compose => self.composition_test(node),
         }
+    }
+
+    /// `[f EXCEPT ![a][b] = v]` is a chain of updates, `[f EXCEPT ![a] = [f[a] EXCEPT ![b] = v]]`. It is compiled
+    /// as one, which evaluates `f` and `a` once.
+    fn except(&mut self, mut node: &'a Node) -> Form {
+        let (graph, function, mut path) = (self.graph, self.operand(node, 0), Vec::new());
+        loop {
+            path.push((self.operand(node, 1), node.span));
+            let inner = &graph[node.args[2]];
+            let is_of_element = inner.op == Op::Except
+                && graph[inner.args[0]].op == Op::Index
+                && graph[inner.args[0]].args.iter().zip(&node.args).all(|(a, b)| graph.is_same(*a, *b));
+            if !is_of_element {
+                break;
+            }
+            node = inner;
+        }
+
+        let value = self.root(node.args[2]);
+        Form::value(move |m| {
+            let function = function.value(m)?;
+            update(m, function, &path, &value)
+        })
     }
 
     fn junction(&mut self, node: &Node) -> Form {
@@ -330,6 +338,23 @@ impl CallSite {
         m.heap.stack.truncate(mark);
         result
     }
+}
+
+/// The function with the value at the end of a path of keys.
+fn update(m: &mut Machine<'_>, function: Id, path: &[(Operand, Span)], value: &Operand) -> Eval<Id> {
+    let [(key, span), rest @ ..] = path else { return value.value(m) };
+    let key = key.value(m)?;
+    let Some((position, old)) = m.heap.arena.lookup(function, key) else {
+        // Outside its domain a function is left as it is.
+        return m
+            .heap
+            .domain(function)
+            .map(|_| function)
+            .ok_or_else(|| not_in_domain(m, function, key, *span));
+    };
+
+    let new = if rest.is_empty() { value.value(m)? } else { update(m, old, rest, value)? };
+    Ok(if new == old { function } else { m.heap.replace(function, position, new) })
 }
 
 #[inline]

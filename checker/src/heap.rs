@@ -223,14 +223,16 @@ impl Arena {
         Some((Kind::of_header(header), &self.words[offset + HEADER..][..(header.0 >> 3) as usize]))
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it is part of every access to a value")]
+    #[inline(always)]
     fn words_of(&self, id: Id, kind: Kind) -> Option<&[Id]> {
         let offset = id.0.checked_sub(ARENA)? as usize;
         let header = self.words[offset].0;
         (header & 7 == kind as u32).then(|| &self.words[offset + HEADER..][..(header >> 3) as usize])
     }
 
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it is part of every application of a function")]
+    #[inline(always)]
     pub(crate) fn set(&self, id: Id) -> Option<&[Id]> {
         self.words_of(id, Kind::Set)
     }
@@ -255,10 +257,13 @@ impl Arena {
 
     #[inline]
     pub(crate) fn int(&self, id: Id) -> Option<i64> {
-        id.as_small_int().or_else(|| {
-            let halves = self.words_of(id, Kind::BigInt)?;
-            Some((u64::from(halves[0].0) << 32 | u64::from(halves[1].0)).cast_signed())
-        })
+        id.as_small_int().or_else(|| self.big_int(id))
+    }
+
+    #[cold]
+    fn big_int(&self, id: Id) -> Option<i64> {
+        let halves = self.words_of(id, Kind::BigInt)?;
+        Some((u64::from(halves[0].0) << 32 | u64::from(halves[1].0)).cast_signed())
     }
 
     #[inline]
@@ -360,13 +365,19 @@ impl Arena {
     }
 
     /// The position of a value among sorted items.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "a call costs more than the search of a record's fields")]
+    #[inline(always)]
     pub(crate) fn position(&self, items: &[Id], item: Id) -> Option<usize> {
         if items.len() <= if item.is_in_arena() { 96 } else { 12 } {
             items.iter().position(|known| *known == item)
         } else {
-            items.binary_search_by(|known| self.compare(*known, item)).ok()
+            self.search(items, item)
         }
+    }
+
+    #[inline(never)]
+    fn search(&self, items: &[Id], item: Id) -> Option<usize> {
+        items.binary_search_by(|known| self.compare(*known, item)).ok()
     }
 }
 

@@ -12,8 +12,9 @@ use lang::source::{FileId, SourceMap};
 pub use self::json::to_json;
 pub(crate) use self::native::Native;
 
-const OVERRIDES: [(&str, &str); 7] = [
+const OVERRIDES: [(&str, &str); 8] = [
     ("BagsExt", include_str!("../overrides/BagsExt.tla")),
+    ("DyadicRationals", include_str!("../overrides/DyadicRationals.tla")),
     ("Graphs", include_str!("../overrides/Graphs.tla")),
     ("UndirectedGraphs", include_str!("../overrides/UndirectedGraphs.tla")),
     ("TLC", include_str!("../overrides/TLC.tla")),

@@ -65,6 +65,9 @@ struct Env {
     scopes: Vec<Span>,
     /// Whether this is the body of a constant definition, whose random choices are made once.
     is_constant: bool,
+    /// The functions and keys of the enclosing `EXCEPT`s. The resolver repeats them in the new value, for `@` and for
+    /// the rest of a path; there they become the same nodes.
+    updated: Vec<(Expr, NodeId)>,
 }
 
 impl<'m> Lowering<'m> {
@@ -134,7 +137,23 @@ impl<'m> Lowering<'m> {
     }
 
     fn expr(&mut self, expr: &Expr, env: &mut Env) -> NodeId {
-        with_stack(|| self.lower(expr, env))
+        let known =
+            env.updated.iter().rfind(|(known, _)| std::ptr::eq(&raw const known.kind, &raw const expr.kind));
+        if let Some((_, node)) = known { *node } else { with_stack(|| self.lower(expr, env)) }
+    }
+
+    /// The operands of an expression.
+    fn operands(&mut self, expr: &Expr, env: &mut Env) -> Vec<NodeId> {
+        let is_update = matches!(expr.kind, ExprKind::Except(..) | ExprKind::FieldUpdate(..));
+        let (n_outer, mut nodes) = (env.updated.len(), Vec::new());
+        expr.kind.for_each_child(|child| {
+            let node = self.expr(child, env);
+            env.updated.extend(is_update.then(|| (child.clone(), node)));
+            nodes.push(node);
+        });
+
+        env.updated.truncate(n_outer);
+        nodes
     }
 
     fn all<'e>(&mut self, exprs: impl IntoIterator<Item = &'e Expr>, env: &mut Env) -> Vec<NodeId> {
@@ -151,9 +170,7 @@ impl<'m> Lowering<'m> {
         if let K::Temporal(operator, operands) = &expr.kind {
             return self.temporal(operator, operands, env, span);
         }
-        let mut operands = Vec::new();
-        expr.kind.for_each_child(|child| operands.push(child));
-        let args = self.all(operands, env);
+        let args = self.operands(expr, env);
         let op = match &expr.kind {
             K::Unsupported(why) => {
                 return self.fail(ErrorKind::Unsupported, &format!("{} is not supported", why.what), span);

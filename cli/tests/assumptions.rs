@@ -229,7 +229,7 @@ fn every_format_shows_added_assumptions() {
     let (file, page) = (write_module(&folder, "Example", module), folder.join("page.html"));
     assert_eq!(run(&["report", file.to_str().unwrap(), "--html", page.to_str().unwrap()]).0, 0);
     let page = std::fs::read_to_string(page).unwrap();
-    assert!(page.contains("1 assumption") && page.contains(r"ASSUME Count \in Int"));
+    assert!(page.contains("1 assumption") && page.contains(r"<code>Count \in Int</code>"));
 }
 
 #[test]

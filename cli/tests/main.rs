@@ -40,4 +40,5 @@ mod scope;
 mod settled;
 mod slips;
 mod stop;
+mod tlc;
 mod translate;

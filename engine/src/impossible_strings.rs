@@ -95,7 +95,7 @@ fn possible_strings(
             let constant = &module.constants[*id];
             match model.and_then(|model| model.family().values.get(&constant.name)) {
                 Some(value) => {
-                    strings.extend(value.to_string().split('"').skip(1).step_by(2).map(str::to_owned))
+                    strings.extend(value.to_string().split('"').skip(1).step_by(2).map(str::to_owned));
                 }
                 None => module.sorts.visit(&constant.sort, &mut |part| is_any |= *part == Sort::Str),
             }

@@ -4,7 +4,8 @@ use super::{Arena, Heap, Id, Kind};
 
 impl Arena {
     /// The position of `function[key]` among the words of the function, and that value.
-    #[inline]
+    #[expect(clippy::inline_always, reason = "it is most of the work of its callers")]
+    #[inline(always)]
     pub(crate) fn lookup(&self, function: Id, key: Id) -> Option<(usize, Id)> {
         let (kind, words) = self.entry(function)?;
         let position = match kind {

@@ -207,8 +207,10 @@ fn fill(template: &str, values: &[&Value]) -> Outcome<String> {
         out.push_str(before);
         match position {
             Some(position) => {
-                out +=
-                    &values.get(position.wrapping_sub(1)).ok_or("the template needs more values")?.to_string()
+                out += &values
+                    .get(position.wrapping_sub(1))
+                    .ok_or("the template needs more values")?
+                    .to_string();
             }
             None => out.push(if after.starts_with('n') { '\n' } else { '%' }),
         }

@@ -6,6 +6,7 @@ mod differential;
 mod generator;
 mod liveness;
 mod semantics;
+mod storage;
 
 use checker::{Model, Named, Settings, Task};
 use lang::ast;

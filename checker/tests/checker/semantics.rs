@@ -364,3 +364,107 @@ fn limits_hold_inside_one_step() {
         assert_eq!(summarize(&check(&model(body, ""), &options)), expected, "{body}");
     }
 }
+
+#[test]
+fn an_assertion_is_checked_in_every_branch() {
+    assert_rows(
+        "Init == x = 0\n",
+        &[
+            (r#"Next == (\E n \in 1..3 : Assert(n < 4, "n")) /\ x' = 1"#, "", "2 states"),
+            (r#"Next == (\E n \in 1..3 : Assert(n < 3, "n")) /\ x' = 1"#, "", "Assertion at 1"),
+            (r#"Next == (TRUE \/ Assert(x = 1, "x")) /\ x' = 1"#, "", "Assertion at 1"),
+        ],
+    );
+}
+
+#[test]
+fn random_draws_are_independent() {
+    assert_rows(
+        "Init == x = 0\nNext == x' = x\nRoll(n) == RandomElement(1..n)\n",
+        &[
+            ("P == Roll(10^8) # Roll(10^8)", "INVARIANT P", "1 states"),
+            (r"P == Cardinality({LET r == Roll(10^8) IN r : i \in 1..3}) = 3", "INVARIANT P", "1 states"),
+            ("P == LET r == Roll(10^8) IN r = r", "INVARIANT P", "1 states"),
+            (r"P == Cardinality(RandomSubset(2000, [1..20 -> 1..9])) = 2000", "INVARIANT P", "1 states"),
+        ],
+    );
+}
+
+#[test]
+fn huge_sets_are_not_built() {
+    assert_rows(
+        COUNTER,
+        &[
+            ("P == Cardinality([1..3 -> 1..2000]) = 2000^3", "INVARIANT P", "4 states"),
+            ("P == Cardinality(SUBSET (1..(40 + x))) = 2^40", "INVARIANT P", "Invariant at 2"),
+            (
+                "P == Cardinality([{} -> {}]) = 1 /\\ Cardinality([1..99 -> {}]) = 0",
+                "INVARIANT P",
+                "4 states",
+            ),
+            ("P == Cardinality(SUBSET (1..64)) > 0", "INVARIANT P", "Undefined at 1"),
+            (r"P == SUBSET (1..(40 + x)) \subseteq SUBSET (1..43)", "INVARIANT P", "4 states"),
+            (r"P == SUBSET (1..(40 + x)) \subseteq SUBSET (1..42)", "INVARIANT P", "Invariant at 4"),
+            ("P == SUBSET (1..40) # {}", "INVARIANT P", "Undefined at 1"),
+        ],
+    );
+}
+
+/// The first test of each body reads only the bound variable, and has no value for one of the elements.
+#[test]
+fn a_first_test_fails_only_where_the_binder_reaches_it() {
+    assert_rows(
+        "Init == x \\in {{1, 2, 3}}\nNext == x' = x\n",
+        &[
+            (r"P == \A n \in 1..2 : \E i \in x : <<0, 0>>[i] = 0 /\ i = n", "INVARIANT P", "1 states"),
+            (r"P == \A n \in 1..3 : \E i \in x : <<0, 0>>[i] = 0 /\ i = n", "INVARIANT P", "Undefined at 1"),
+            (
+                r"P == \A n \in 1..2 : \E i \in x : <<0, 1, 0>>[i] = 0 /\ i = n",
+                "INVARIANT P",
+                "Invariant at 1",
+            ),
+            (r"P == \A n \in 2..3 : \A i \in x : i < 2 => i < n", "INVARIANT P", "1 states"),
+            (r"P == \A n \in 2..3 : \A i \in x : i < 3 => i < n", "INVARIANT P", "Invariant at 1"),
+        ],
+    );
+}
+
+#[test]
+fn a_path_of_keys_updates_one_element() {
+    assert_rows(
+        "Init == x = <<<<1, 2>>, <<3, 4>>>>\nNext == x' = x\n",
+        &[
+            (
+                "P == [x EXCEPT ![1][2] = @ + 5, ![1][1] = @ + x[1][2]] = <<<<3, 7>>, <<3, 4>>>>",
+                "INVARIANT P",
+                "1 states",
+            ),
+            (
+                "P == [x EXCEPT ![1] = [x[2] EXCEPT ![1] = 0]] = <<<<0, 4>>, <<3, 4>>>>",
+                "INVARIANT P",
+                "1 states",
+            ),
+            ("P == [x EXCEPT ![3][1] = 0, ![1][3] = 0] = x", "INVARIANT P", "1 states"),
+            ("P == [x EXCEPT ![1][1][1] = 0] = x", "INVARIANT P", "Undefined at 1"),
+        ],
+    );
+}
+
+#[test]
+fn a_postcondition_reads_how_often_a_predicate_was_possible() {
+    assert_rows(
+        "Init == x = 0\nNext == x < 3 /\\ x' = x + 1\nOdd == x % 2 = 1\nCount == TLCGet(\"s:_possible\").Odd\n",
+        &[
+            ("P == Count = 2", "_POSSIBLE Odd POSTCONDITION P", "4 states"),
+            ("P == Count = 1", "_POSSIBLE Odd POSTCONDITION P", "Postcondition at 0"),
+        ],
+    );
+}
+
+#[test]
+fn an_infix_operator_replaces_a_constant() {
+    assert_rows(
+        "CONSTANT Op(_, _)\nInit == x = 1\nNext == x < 8 /\\ x' = Op(x, 2)\n",
+        &[("", "CONSTANT Op <- +", "5 states"), ("", "CONSTANT Op <- *", "4 states")],
+    );
+}

@@ -45,7 +45,9 @@ pub fn run() -> Output {
             }
         }
         let running = std::mem::take(&mut *calls.lock().unwrap_or_else(PoisonError::into_inner));
-        running.values().for_each(|call| call.cancel());
+        for call in running.values() {
+            call.cancel();
+        }
     });
     Output { text: String::new(), status: ExitStatus::Proved }
 }

@@ -126,7 +126,7 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
     };
     let print = |line: &str| match args.format {
         TraceFormat::Human if style.detail > 0 => {
-            watcher.suspend(|| drop(super::write_stdout(&format!("{line}\n"))))
+            watcher.suspend(|| drop(super::write_stdout(&format!("{line}\n"))));
         }
         TraceFormat::Json => printed.lock().unwrap_or_else(PoisonError::into_inner).push(line.to_owned()),
         TraceFormat::Human | TraceFormat::Itf => {}

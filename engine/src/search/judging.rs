@@ -207,13 +207,11 @@ impl Search<'_, '_> {
                     conjuncts.skip(position).take(1).flat_map(|it| it.obligations.clone()).collect();
 
                 let idx = self.failed_obligations(id).into_iter().find(|idx| own.contains(idx));
-                let answer = match self.answer_for_obligation(id, idx, &owners, panel)? {
-                    // It was proved as long as those were assumed.
-                    Answer::NotProved(_) if !earlier.is_empty() => {
-                        Answer::NotProved(Obstacle::Needs(earlier.clone()))
-                    }
-                    answer => answer,
-                };
+                let mut answer = self.answer_for_obligation(id, idx, &owners, panel)?;
+                // It was proved as long as those were assumed.
+                if matches!(answer, Answer::NotProved(_)) && !earlier.is_empty() {
+                    answer = Answer::NotProved(Obstacle::Needs(earlier.clone()));
+                }
                 if !matches!(answer, Answer::NotProved(Obstacle::Needs(_))) {
                     undecided.extend(owners.iter().map(|goal| self.pool.name(*goal).to_owned()));
                 }

@@ -147,7 +147,9 @@ pub(crate) fn extract_vocabulary(
             flow.analyze(formula, collects_phrases);
         }
     }
-    atoms.iter().for_each(|atom| flow.analyze_atom(atom));
+    for atom in atoms {
+        flow.analyze_atom(atom);
+    }
     let notes = flow.facts;
     let mut extracted = words::build_vocabulary(module, notes, instances);
     visit_reachable(module, phrase_sources, |e| {

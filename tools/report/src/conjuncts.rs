@@ -147,7 +147,7 @@ pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>,
             backup
                 .map(|backup| format!("note: the module has the new conjuncts; its backup is `{backup}`\n")),
         );
-        out.extend(next_step(judgment, request, backup.is_some()).map(|next| format!("next: {next}\n")));
+        out = out + "next: " + &next_step(judgment, request, backup.is_some()) + "\n";
     }
     out + &summary(judgment) + "\n"
 }
@@ -183,7 +183,7 @@ fn abridged(text: &str) -> String {
 }
 
 /// What to do about the most urgent answer.
-fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_written: bool) -> Option<String> {
+fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_written: bool) -> String {
     let first = |is_wanted: fn(&Answer) -> bool| judged.iter().find(|it| is_wanted(&it.answer));
     if let Some(Judged { name, origin, .. }) = first(Answer::is_false) {
         let fix = if *origin == Origin::Property {
@@ -191,23 +191,23 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
         } else {
             "weaken or drop"
         };
-        return Some(format!("{fix} `{name}`"));
+        return format!("{fix} `{name}`");
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotInductive(_))) {
-        return Some(format!("add a conjunct that excludes the state before the step of `{name}`"));
+        return format!("add a conjunct that excludes the state before the step of `{name}`");
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {
-        return Some(format!(
+        return format!(
             "remove the obstacle of `{name}`; or `--write` the conjuncts for `paxprove prove`, which tries harder"
-        ));
+        );
     }
 
     let has_new = judged.iter().any(|it| matches!(it.origin, Origin::New(_)));
-    Some(if has_new && !is_written {
+    if has_new && !is_written {
         "repeat this command with `--write`, which saves the conjuncts".to_owned()
     } else {
         format!("`{}` checks the whole model, and confirms the proof", request.command("", &run.front.file))
-    })
+    }
 }
 
 /// The last line.

@@ -146,7 +146,9 @@ impl ProofJob {
         let (conjunct_marks, of_conjuncts) = self.judge_conjuncts()?;
         if !conjunct_marks.is_empty() {
             self.send(ProofEvent::Begun([marks::pending_marks(&front), conjunct_marks.clone()].concat()));
-            of_conjuncts.iter().for_each(|found| self.send(ProofEvent::Violated(Box::new(found.clone()))));
+            for found in of_conjuncts.iter() {
+                self.send(ProofEvent::Violated(Box::new(found.clone())));
+            }
         }
 
         let (n_all, n_done) = (AtomicUsize::new(0), AtomicUsize::new(0));

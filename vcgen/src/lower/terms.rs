@@ -79,6 +79,7 @@ impl Polarity {
 }
 
 /// The state of lowering one obligation.
+#[expect(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(super) struct Lowering<'p> {
     program: &'p Program,
     pub(super) vc: Vc,

@@ -47,7 +47,6 @@ impl<'m> Explainer<'_, 'm> {
     }
 
     /// The first entry, field or member of a part that is outside its set.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "other sets have no parts")]
     fn inner_part<'s>(&self, part: &Part<'s>, scope: &Scope<'_>) -> Option<Part<'s>>
     where
         'm: 's,

@@ -71,7 +71,7 @@ pub(super) fn conjectures(program: &Program, operator: OperatorId, equation: &Eq
     let arguments: Vec<Expr> = equation.binders.iter().map(|it| program.local_expr(it.local)).collect();
     let guesser = Guesser { program, arguments, result: &equation.left };
 
-    let guesses = match &equation.left.sort {
+    let formulas = match &equation.left.sort {
         Sort::Function(from, item) if **from == Sort::Int && builds_sequences(&equation.right) => {
             vec![("sequence", Some(guesser.is_sequence())), ("items", guesser.has_given_items(item))]
         }
@@ -79,7 +79,7 @@ pub(super) fn conjectures(program: &Program, operator: OperatorId, equation: &Eq
         Sort::Int => vec![("extremum", describe_extremum(program, operator, equation))],
         _ => Vec::new(),
     };
-    guesses.into_iter().filter_map(|(name, formula)| Some(Conjecture { name, formula: formula? })).collect()
+    formulas.into_iter().filter_map(|(name, formula)| Some(Conjecture { name, formula: formula? })).collect()
 }
 
 fn builds_sequences(body: &Expr) -> bool {

@@ -50,7 +50,7 @@ fn translate(words: &[String]) -> Result<u8> {
             "-labelRoot" => options.label_root = words.next().cloned(),
             "-lineWidth" => {
                 options.line_width =
-                    Some(words.next().and_then(|it| it.parse().ok()).context("-lineWidth needs a number.")?)
+                    Some(words.next().and_then(|it| it.parse().ok()).context("-lineWidth needs a number.")?);
             }
             "-nocfg" | "-unixEOL" => {}
             _ if word.starts_with('-') => bail!("The option {word} is not supported."),

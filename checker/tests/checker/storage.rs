@@ -1,0 +1,127 @@
+//! A search on disk, and one that resumes from a checkpoint, have the result of the search in memory.
+#![allow(clippy::disallowed_methods, reason = "the tests provide the files")]
+
+use std::fs::File;
+use std::io::{self, Cursor, Read, Write};
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+use checker::{Limit, Limits, Model, Options, Outcome, Report, Settings, Storage, check};
+
+use crate::compile;
+
+/// It has 22^4 states in wide levels, and steps back to much older states.
+const GRID: &str = r"EXTENDS Integers
+VARIABLE x
+Init == x = [i \in 1..4 |-> 0]
+Next == \E i \in 1..4 : \E n \in {x[i] + 1, 0} : n < 22 /\ x' = [x EXCEPT ![i] = n]
+Spec == Init /\ [][Next]_x
+Inside == \A i \in 1..4 : x[i] < 22
+Unfinished == \E i \in 1..4 : x[i] < 21
+Uneven == x[1] < 20 \/ \E i \in 2..4 : x[i] # x[1]
+Small == \A i \in 1..4 : x[i] < 9
+Returns == []<>(x[1] = 0)";
+/// The fingerprints of this model do not fit into a third of this.
+const LITTLE_MEMORY: usize = 5 << 20;
+
+#[derive(Default)]
+struct TestStorage {
+    /// A checkpoint is due at every this many polls.
+    period: Option<usize>,
+    resumed: Option<Vec<u8>>,
+    /// After this many scratch files, the new ones cannot be written.
+    max_files: Option<usize>,
+    n_polls: AtomicUsize,
+    n_files: AtomicUsize,
+    checkpoints: Mutex<Vec<Vec<u8>>>,
+}
+
+impl Storage for TestStorage {
+    fn scratch_file(&self) -> io::Result<File> {
+        let n_before = self.n_files.fetch_add(1, Relaxed);
+        if self.max_files.is_some_and(|max| n_before >= max) {
+            return File::open(tempfile::NamedTempFile::new()?.path());
+        }
+        tempfile::tempfile()
+    }
+
+    fn is_checkpoint_due(&self) -> bool {
+        self.period.is_some_and(|period| (self.n_polls.fetch_add(1, Relaxed) + 1).is_multiple_of(period))
+    }
+
+    fn save_checkpoint(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+        let mut bytes = Vec::new();
+        write(&mut bytes)?;
+        self.checkpoints.lock().unwrap().push(bytes);
+        Ok(())
+    }
+
+    fn checkpoint_to_resume(&self) -> io::Result<Option<Box<dyn Read>>> {
+        Ok(self.resumed.clone().map(|bytes| Box::new(Cursor::new(bytes)) as Box<dyn Read>))
+    }
+}
+
+fn grid(config: &str) -> Model {
+    compile(GRID, &format!("SPECIFICATION Spec {config}"), &[], Settings::default())
+}
+
+fn run(model: &Model, storage: Option<&TestStorage>, memory: usize, threads: usize) -> Report {
+    let (limits, storage) = (Limits { memory, ..Limits::default() }, storage.map(|it| it as &dyn Storage));
+    let continues = model.task().invariants.iter().any(|it| it.name == "Uneven");
+    check(model, &Options { limits, threads, storage, continues, ..Options::default() })
+}
+
+#[test]
+fn the_disk_changes_no_result() {
+    for (config, threads) in [("INVARIANT Inside", 1), ("INVARIANT Unfinished", 2)] {
+        let (model, storage) = (grid(config), TestStorage::default());
+        let expected = run(&model, None, 1 << 30, 1);
+        assert_eq!(expected.n_states, 22_usize.pow(4));
+
+        assert!(matches!(run(&model, None, LITTLE_MEMORY, threads).outcome, Outcome::Stopped(Limit::Memory)));
+        let found = run(&model, Some(&storage), LITTLE_MEMORY, threads);
+        assert_eq!(format!("{found:?}"), format!("{expected:?}"));
+        assert!(storage.n_files.into_inner() >= 4, "the queue, the origins and two runs have files");
+    }
+}
+
+#[test]
+fn a_resumed_search_ends_as_an_uninterrupted_one() {
+    let rows = [
+        ("INVARIANT Uneven", 600, [LITTLE_MEMORY, 1 << 30]),
+        ("INVARIANT Unfinished", 1500, [1 << 30, LITTLE_MEMORY]),
+        ("CONSTRAINT Small PROPERTY Returns", 20, [1 << 30; 2]),
+    ];
+    for (config, period, [before, after]) in rows {
+        let (model, storage) = (grid(config), TestStorage { period: Some(period), ..TestStorage::default() });
+        let expected = format!("{:?}", run(&model, None, 1 << 30, 1));
+        assert_eq!(format!("{:?}", run(&model, Some(&storage), before, 3)), expected, "{config}");
+
+        let last = storage.checkpoints.into_inner().unwrap().pop().unwrap();
+        let storage = TestStorage { resumed: Some(last), ..TestStorage::default() };
+        assert_eq!(format!("{:?}", run(&model, Some(&storage), after, 2)), expected, "{config}");
+    }
+}
+
+#[test]
+fn a_failing_disk_gives_no_verdict() {
+    let model = grid("INVARIANT Inside");
+    for max_files in 0..4 {
+        let storage = TestStorage { max_files: Some(max_files), ..TestStorage::default() };
+        let report = run(&model, Some(&storage), LITTLE_MEMORY, 2);
+        assert!(matches!(report.outcome, Outcome::Stopped(Limit::Disk)) && report.disk_error.is_some());
+    }
+}
+
+#[test]
+fn a_checkpoint_that_ends_early_gives_no_verdict() {
+    let model = grid("CONSTRAINT Small INVARIANT Inside");
+    let storage = TestStorage { period: Some(30), ..TestStorage::default() };
+    run(&model, Some(&storage), 1 << 30, 1);
+
+    let whole = storage.checkpoints.into_inner().unwrap().pop().unwrap();
+    for length in (0..whole.len()).step_by(997).chain([whole.len() - 1]) {
+        let storage = TestStorage { resumed: Some(whole[..length].to_vec()), ..TestStorage::default() };
+        assert!(matches!(run(&model, Some(&storage), 1 << 30, 1).outcome, Outcome::Stopped(Limit::Disk)));
+    }
+}
