@@ -79,8 +79,7 @@ pub(super) fn restore(
     if header.symbols != symbols(worker) {
         return Err(io::Error::other("the checkpoint is of a model with other strings or model values"));
     }
-    (ledger.totals, ledger.graph) = (header.totals.into_owned(), header.graph.map(Cow::into_owned));
-    worker.n_generated = ledger.totals.n_generated();
+    worker.n_generated = header.totals.n_generated();
     worker.witnessed = header.witnessed;
     worker.m.effects.registers = header.registers.into_iter().collect();
     worker.m.effects.bounded = header.bounded;
@@ -95,6 +94,8 @@ pub(super) fn restore(
             ledger.origins.spill(disk);
         }
     }
+
+    (ledger.totals, ledger.graph) = (header.totals.into_owned(), header.graph.map(Cow::into_owned));
     header.parcels.into_iter().map(|first| Ok((first, disk.enqueue(&read_record(input)?)))).collect()
 }
 

@@ -242,8 +242,10 @@ impl<'a> Ledger<'a> {
         self.totals.n_other_states += n_initial;
         self.totals.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
         self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
+        // Where a chunk ends depends on the threads, so the count stops at the state of an event.
+        let last = event.as_ref().map(|it| it.parent).filter(|it| *it != NO_PARENT);
         (self.totals.n_expanded, self.totals.deadlock, self.event) =
-            (states.end, self.totals.deadlock.or(deadlock), event);
+            (last.map_or(states.end, |it| it as usize + 1), self.totals.deadlock.or(deadlock), event);
         if self.totals.n_expanded.is_multiple_of(CHUNK_STATES) || self.totals.depth > depth {
             (self.options.progress)(self.progress());
         }

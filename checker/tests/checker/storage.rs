@@ -22,7 +22,7 @@ Uneven == x[1] < 20 \/ \E i \in 2..4 : x[i] # x[1]
 Small == \A i \in 1..4 : x[i] < 9
 Returns == []<>(x[1] = 0)";
 /// The fingerprints of this model do not fit into a third of this.
-const LITTLE_MEMORY: usize = 5 << 20;
+const LITTLE_MEMORY: usize = 9 << 19;
 
 #[derive(Default)]
 struct TestStorage {

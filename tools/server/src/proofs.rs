@@ -146,7 +146,7 @@ impl ProofJob {
         let (conjunct_marks, of_conjuncts) = self.judge_conjuncts()?;
         if !conjunct_marks.is_empty() {
             self.send(ProofEvent::Begun([marks::pending_marks(&front), conjunct_marks.clone()].concat()));
-            for found in of_conjuncts.iter() {
+            for found in &of_conjuncts {
                 self.send(ProofEvent::Violated(Box::new(found.clone())));
             }
         }
