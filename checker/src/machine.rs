@@ -130,8 +130,6 @@ pub(crate) struct Machine<'a> {
     pub(crate) n_variables: usize,
     pub(crate) heap: Heap,
     pub(crate) memos: Vec<Memo>,
-    /// Whether memo tables stop growing at a smaller size than usual.
-    pub(crate) has_small_memos: bool,
     pub(crate) routines: &'a [Routine],
     /// The states that an action has produced: for each, the variables and then the action.
     pub(crate) produced: Vec<Id>,
@@ -171,7 +169,6 @@ impl<'a> Machine<'a> {
             n_variables,
             heap,
             memos: Vec::new(),
-            has_small_memos: false,
             routines,
             produced: Vec::new(),
             action: 0,

@@ -14,9 +14,10 @@ use crate::heap::{GOLDEN, Id, hash_step};
 use crate::machine::{Code, Eval, Machine, Reg};
 
 const FIRST_ROWS: usize = 64;
-const MAX_ROWS: usize = 1 << 15;
-/// The limit under [`Machine::has_small_memos`], except for the table of a recursive operator.
-const MAX_SMALL_ROWS: usize = 1 << 13;
+/// A larger table leaves the processor's cache, and costs more than its further hits save.
+const MAX_ROWS: usize = 1 << 13;
+/// The limit for a recursive operator, where a hit can save exponential time.
+const MAX_RECURSION_ROWS: usize = 1 << 15;
 
 /// The cache of one expression in one machine. A row is the result, or [`Id::UNSET`], and then the key.
 #[derive(Clone, Debug, Default)]
@@ -64,8 +65,8 @@ impl Memo {
 
     /// Decides whether to grow the table, keep it, or bypass it for a while.
     #[cold]
-    fn review(&mut self, site: &MemoSite, is_small: bool) {
-        let max_rows = if is_small && site.misses_per_hit.is_some() { MAX_SMALL_ROWS } else { MAX_ROWS };
+    fn review(&mut self, site: &MemoSite) {
+        let max_rows = if site.misses_per_hit.is_some() { MAX_ROWS } else { MAX_RECURSION_ROWS };
         let n_rows = if self.rows.is_empty() { 0 } else { self.mask + 1 };
         let pays = site.misses_per_hit.is_none_or(|misses| self.n_hits * misses >= self.n_misses);
         if n_rows > 4 * FIRST_ROWS && !pays {
@@ -74,7 +75,7 @@ impl Memo {
         } else {
             self.n_bad_reviews = 0;
         }
-        let is_crowded = self.n_hits < 16 * self.n_misses && (pays || n_rows < MAX_ROWS / 8);
+        let is_crowded = self.n_hits < 16 * self.n_misses && (pays || n_rows < MAX_ROWS / 2);
         if n_rows == 0 || (is_crowded && n_rows < max_rows && !site.inputs.is_empty()) {
             let n_rows = if site.inputs.is_empty() { 1 } else { (4 * n_rows).clamp(FIRST_ROWS, max_rows) };
             let width = site.inputs.len() + 1;
@@ -139,7 +140,7 @@ fn evaluate_and_store(m: &mut Machine<'_>, site: &MemoSite, code: &Code<Id>) -> 
     let (memo, registers) = (&mut m.memos[site.index], &m.registers);
     memo.n_misses += 1;
     if memo.n_misses > memo.mask {
-        memo.review(site, m.has_small_memos);
+        memo.review(site);
     }
     let key = site.inputs.iter().map(|input| registers[*input]);
     let start = memo.row_start(key.clone(), site.inputs.len() + 1);

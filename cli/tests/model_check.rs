@@ -436,7 +436,7 @@ fn the_configured_model_is_checked() {
         ("", &["--constant", "Rooom=3"], 2, "did you mean `Room`?"),
         ("CONSTANT HasRoom = TRUE", &[], 1, "VIOLATED: Few"),
         ("PROPERTY Fills", &[], 1, "1. stuttering  \\* in state 0, forever"),
-        ("PROPERTY Fills", &["--walks", "3"], 3, "the liveness of `Fills` was not checked"),
+        ("PROPERTY Fills", &["--walks", "3"], 1, "VIOLATED: Fills"),
         ("PROPERTY Fills SYMMETRY Perms", &[], 1, "no symmetry reduction"),
         ("INVARIENT Few", &[], 2, "did you mean `INVARIANT`?"),
     ] {

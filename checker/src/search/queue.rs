@@ -17,7 +17,7 @@ use crate::machine::Counters;
 use crate::memo::Memo;
 use crate::options::Limit;
 
-/// A search with fewer states keeps its memo tables and its garbage small, since they would outweigh its states.
+/// A search with fewer states keeps its garbage small, since that would outweigh its states.
 const LARGE_SEARCH_STATES: usize = 1 << 18;
 /// A heap is collected when it has this much garbage. In a large search, the heaps together may have this much
 /// for each state.
@@ -190,7 +190,6 @@ impl Worker<'_> {
             if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
 
         self.m.budget.bytes = n_bytes.saturating_sub(n_queue_bytes + n_memo_bytes);
-        self.m.has_small_memos = snapshot.n_states < LARGE_SEARCH_STATES || n_memo_bytes > n_bytes / 4;
         self.allow_garbage(snapshot.n_states);
 
         n_queue_bytes > n_bytes / 4

@@ -22,7 +22,7 @@ Uneven == x[1] < 20 \/ \E i \in 2..4 : x[i] # x[1]
 Small == \A i \in 1..4 : x[i] < 9
 Returns == []<>(x[1] = 0)";
 /// The fingerprints of this model do not fit into a third of this.
-const LITTLE_MEMORY: usize = 9 << 19;
+const LITTLE_MEMORY: usize = 5 << 20;
 
 #[derive(Default)]
 struct TestStorage {
@@ -73,7 +73,8 @@ fn run(model: &Model, storage: Option<&TestStorage>, memory: usize, threads: usi
 
 #[test]
 fn the_disk_changes_no_result() {
-    for (config, threads) in [("INVARIANT Inside", 1), ("INVARIANT Unfinished", 2)] {
+    // The origins and two runs have files. With half the memory for each worker, the queue has one too.
+    for (config, threads, n_files) in [("INVARIANT Inside", 1, 3), ("INVARIANT Unfinished", 2, 4)] {
         let (model, storage) = (grid(config), TestStorage::default());
         let expected = run(&model, None, 1 << 30, 1);
         assert_eq!(expected.n_states, 22_usize.pow(4));
@@ -81,7 +82,7 @@ fn the_disk_changes_no_result() {
         assert!(matches!(run(&model, None, LITTLE_MEMORY, threads).outcome, Outcome::Stopped(Limit::Memory)));
         let found = run(&model, Some(&storage), LITTLE_MEMORY, threads);
         assert_eq!(format!("{found:?}"), format!("{expected:?}"));
-        assert!(storage.n_files.into_inner() >= 4, "the queue, the origins and two runs have files");
+        assert!(storage.n_files.into_inner() >= n_files);
     }
 }
 

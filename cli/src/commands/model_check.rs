@@ -45,7 +45,7 @@ const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 /// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on.
-const HUGE_PAGE_STATES: usize = 1_000_000;
+const HUGE_PAGE_STATES: usize = 100_000;
 /// The memory of the process besides a large search.
 const PROGRAM_BYTES: usize = 64 << 20;
 
