@@ -9,6 +9,7 @@ mod client;
 mod frame;
 mod link;
 mod node;
+mod schema;
 mod server;
 mod wal;
 
@@ -112,7 +113,7 @@ pub struct Config {
     pub index: usize,
     /// The interface to listen on; by default loopback.
     pub interface: Option<IpAddr>,
-    /// The directory of its log and trace.
+    /// The directory of its log and trace, which it locks.
     pub directory: PathBuf,
     /// Whether it logs its steps for [`write_trace`]. A trace is complete only if this was set in every run.
     pub is_traced: bool,

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
@@ -19,13 +19,11 @@ use tokio::time::{MissedTickBehavior, interval};
 use crate::frame::{self, Frame};
 use crate::link::{Command, Link, WINDOW};
 use crate::server::{self, Event};
-use crate::wal::{self, Wal};
-use crate::{Attempt, Config, Machine, MessageOf, Service};
+use crate::wal::{self, Header, Wal};
+use crate::{Attempt, Config, Machine, MessageOf, Service, schema};
 
 /// The period of [`Service::on_tick`].
 pub const TICK: Duration = Duration::from_millis(50);
-
-const WAL_FILE: &str = "wal";
 
 /// The most events in one batch.
 const BATCH: usize = 1024;
@@ -113,10 +111,15 @@ impl<S: Service> Node<S> {
 
     /// Replays the log, and queues the most recent messages again.
     fn recover(&mut self, config: &Config) -> Result<Wal> {
-        fs::create_dir_all(&config.directory)?;
-        let path = config.directory.join(WAL_FILE);
-        let wal = Wal::open(&path, |bytes| {
-            let record: Record<<S::Machine as Machine>::Effect> = postcard::from_bytes(bytes)?;
+        let header = Header {
+            node: config.index,
+            machine: std::any::type_name::<S::Machine>().to_owned(),
+            schema: schema::of::<<S::Machine as Machine>::Effect>(),
+        };
+        let replay = |bytes: &[u8]| {
+            let (record, rest): (Record<<S::Machine as Machine>::Effect>, _) =
+                postcard::take_from_bytes(bytes)?;
+            ensure!(rest.is_empty(), "it has {} bytes more than this specification reads", rest.len());
             self.record.clock = record.clock;
             for effect in &record.effects {
                 self.machine.apply(effect)?;
@@ -124,8 +127,9 @@ impl<S: Service> Node<S> {
             }
             self.sent.drain(..self.sent.len().saturating_sub(WINDOW));
             Ok(())
-        });
-        wal.with_context(|| format!("cannot recover from `{}`", path.display()))
+        };
+        let wal = Wal::open(&config.directory, &header, replay, |warning| eprintln!("warning: {warning}"));
+        wal.with_context(|| format!("cannot recover from `{}`", config.directory.display()))
     }
 
     /// Passes an event to the service. One that cannot be decoded or verified is dropped.
@@ -201,7 +205,6 @@ impl<S: Service> Node<S> {
 pub async fn run<S: Service>(machine: S::Machine, mut service: S, config: &Config) -> Result<()> {
     let port = config.addresses.get(config.index).context("the node has no address")?.port();
     let address = SocketAddr::new(config.interface.unwrap_or(Ipv4Addr::LOCALHOST.into()), port);
-    // The port is taken first, so that a second copy of a node stops before it touches the log.
     let listener = TcpListener::bind(address).await.with_context(|| format!("cannot listen on {address}"))?;
     let link = |(to, address): (usize, &SocketAddr)| {
         (to != config.index).then(|| Link::spawn(config.index, *address, config.faults))
@@ -243,16 +246,14 @@ pub async fn run<S: Service>(machine: S::Machine, mut service: S, config: &Confi
 /// Writes the steps in the log of a stopped node to a file in its directory, for `paxprove conform`, and
 /// returns the path of that file.
 pub fn write_trace(directory: &Path) -> Result<PathBuf> {
-    let (log, path, mut trace) = (directory.join(WAL_FILE), directory.join("trace.ndjson"), String::new());
-    let read = fs::read(&log).map_err(Into::into).and_then(|bytes| {
-        wal::scan(&bytes, |record| {
-            // These are the first fields of a record.
-            let (_clock, lines): (u64, &str) = postcard::from_bytes(record)?;
-            trace += lines;
-            Ok(())
-        })
+    let (path, mut trace) = (directory.join("trace.ndjson"), String::new());
+    let read = wal::read(directory, |record| {
+        // These are the first fields of a record.
+        let (_clock, lines): (u64, &str) = postcard::from_bytes(record)?;
+        trace += lines;
+        Ok(())
     });
-    read.with_context(|| format!("cannot read `{}`", log.display()))?;
+    read.with_context(|| format!("cannot read the log in `{}`", directory.display()))?;
     fs::write(&path, trace)?;
     Ok(path)
 }
