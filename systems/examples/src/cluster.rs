@@ -73,6 +73,15 @@ impl Description {
         Ok(Self { folder: folder.to_owned(), ..serde_json::from_slice(&text)? })
     }
 
+    /// Replaces the file in one step, so that a crash leaves the old or the new one.
+    fn write(&self) -> Result<()> {
+        let draft = self.folder.join(format!("{DESCRIPTION_FILE}.new"));
+        fs::write(&draft, serde_json::to_vec_pretty(self)?)?;
+        File::open(&draft)?.sync_all()?;
+        fs::rename(draft, self.folder.join(DESCRIPTION_FILE))?;
+        Ok(File::open(&self.folder)?.sync_all()?)
+    }
+
     pub fn config(&self, index: usize) -> Config {
         let Self { addresses, is_traced, faults, .. } = self.clone();
         Config {
@@ -133,7 +142,7 @@ pub struct Cluster {
 
 impl Cluster {
     pub fn start(description: Description) -> Result<Self> {
-        fs::write(description.folder.join(DESCRIPTION_FILE), serde_json::to_vec_pretty(&description)?)?;
+        description.write()?;
         let mut cluster =
             Self { processes: description.addresses.iter().map(|_| None).collect(), description };
         (0..cluster.processes.len()).try_for_each(|index| cluster.start_node(index))?;

@@ -9,6 +9,7 @@ pub mod disel;
 #[cfg(feature = "full")]
 mod etcd;
 pub mod faults;
+mod history;
 #[cfg(feature = "full")]
 pub mod reconfiguration;
 pub mod upgrade;

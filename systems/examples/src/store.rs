@@ -1,13 +1,17 @@
-//! A key-value store on a replicated log, each entry of which is a batch of operations as JSON.
-//!
-//! Reads go through the log too. A client numbers its operations and has one at a time, so an operation that
-//! it repeats takes effect once.
+//! A key-value store on a replicated log, each entry of which is a batch of operations as JSON. Reads go
+//! through the log too.
 
-use std::collections::BTreeMap;
+mod requests;
+mod table;
+
 use std::sync::Arc;
 
 use paxprove_runtime::{Node, Reply, Service};
 use serde::{Deserialize, Serialize};
+
+use requests::Requests;
+use table::Table;
+pub use table::{Method, Operation};
 
 /// The entry without operations.
 pub const NO_OPERATIONS: &str = "[]";
@@ -16,15 +20,6 @@ pub const NO_OPERATIONS: &str = "[]";
 /// below the size of a frame.
 const MAX_OPERATION_BYTES: usize = 4096;
 const MAX_BATCH: usize = 128;
-
-/// A write, or without a value a read.
-#[derive(Clone, Serialize, Deserialize)]
-pub struct Operation {
-    pub client: u64,
-    pub number: u64,
-    pub key: String,
-    pub value: Option<String>,
-}
 
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Request {
@@ -35,24 +30,21 @@ pub enum Request {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Response {
-    /// The request is committed. A read has the value of its key.
+    /// The request is committed, with this result. A read has the value of its key.
     Done(Option<String>),
     /// The client should try another node, perhaps this one.
     Redirect(Option<usize>),
     Refused(String),
+    /// Too many clients wait at this node. The client should pause, and try again.
+    Busy,
 }
 
 #[derive(Default)]
 pub struct Store {
-    values: BTreeMap<String, String>,
-    /// The number of each client's last operation.
-    sessions: BTreeMap<u64, u64>,
+    table: Table,
     /// The number of applied entries.
     pub n_applied: i64,
-    /// The unanswered operation of each client.
-    waiting: BTreeMap<u64, (Operation, Reply)>,
-    /// The operations that are not yet proposed.
-    queue: Vec<Operation>,
+    requests: Requests<Reply>,
 }
 
 impl Store {
@@ -66,8 +58,9 @@ impl Store {
             Request::Access(it)
                 if it.key.len() + it.value.as_ref().map_or(0, String::len) <= MAX_OPERATION_BYTES =>
             {
-                self.queue.push(it.clone());
-                self.waiting.insert(it.client, (it, reply));
+                if let Err(reply) = self.requests.add(it, reply) {
+                    node.respond_early(reply, Response::Busy);
+                }
             }
             Request::Access(_) => {
                 node.respond_early(
@@ -83,45 +76,35 @@ impl Store {
 
     /// The next entry to propose, if operations are queued. Call [`Store::mark_proposed`] if it is proposed.
     pub fn next_batch(&self) -> Option<Arc<str>> {
-        let batch = &self.queue[..self.queue.len().min(MAX_BATCH)];
-        (!batch.is_empty()).then(|| serde_json::to_string(batch).expect("operations are JSON").into())
+        let batch: Vec<_> = self.requests.queued().take(MAX_BATCH).collect();
+        (!batch.is_empty()).then(|| serde_json::to_string(&batch).expect("operations are JSON").into())
     }
 
     pub fn mark_proposed(&mut self) {
-        self.queue.drain(..self.queue.len().min(MAX_BATCH));
+        self.requests.dequeue(MAX_BATCH);
     }
 
     /// Queues exactly the unanswered operations, and returns whether there are any.
     #[cfg(feature = "full")]
     pub fn requeue(&mut self) -> bool {
-        self.queue = self.waiting.values().map(|(operation, _)| operation.clone()).collect();
-        !self.queue.is_empty()
+        self.requests.requeue()
     }
 
     /// Applies the next committed entry. One that is no batch has no effect.
     pub fn apply<S: Service<Response = Response>>(&mut self, node: &mut Node<S>, entry: &str) {
         self.n_applied += 1;
-        for Operation { client, number, key, value } in
-            serde_json::from_str::<Vec<_>>(entry).unwrap_or_default()
-        {
-            if self.waiting.get(&client).is_some_and(|(operation, _)| operation.number == number)
-                && let Some((_, reply)) = self.waiting.remove(&client)
-            {
-                let found = self.values.get(&key).filter(|_| value.is_none()).cloned();
-                node.respond_early(reply, Response::Done(found));
-            }
-            let last = self.sessions.entry(client).or_default();
-            if number > *last {
-                *last = number;
-                self.values.extend(value.map(|value| (key, value)));
+        for operation in serde_json::from_str::<Vec<Operation>>(entry).unwrap_or_default() {
+            let reply = self.requests.remove(&operation);
+            let result = self.table.execute_once(operation);
+            if let Some(reply) = reply {
+                node.respond_early(reply, Response::Done(result));
             }
         }
     }
 
     /// Sends all waiting clients to another node.
     pub fn redirect<S: Service<Response = Response>>(&mut self, node: &mut Node<S>, to: Option<usize>) {
-        self.queue.clear();
-        for (_, reply) in std::mem::take(&mut self.waiting).into_values() {
+        for reply in self.requests.remove_all() {
             node.respond_early(reply, Response::Redirect(to));
         }
     }

@@ -9,7 +9,7 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use crate::cluster::{Description, System};
-use crate::store::{Operation, Request, Response};
+use crate::store::{Method, Operation, Request, Response};
 
 const ATTEMPT_TIME: Duration = Duration::from_secs(1);
 const TOTAL_TIME: Duration = Duration::from_secs(60);
@@ -40,10 +40,15 @@ impl StoreClient {
 
     /// Writes a value, or without one reads a key.
     pub async fn access(&mut self, key: &str, value: Option<&str>) -> Result<Option<String>> {
+        self.invoke(Method::Access, key, value).await
+    }
+
+    /// Calls a method exactly once.
+    pub async fn invoke(&mut self, method: Method, key: &str, value: Option<&str>) -> Result<Option<String>> {
         self.n_operations += 1;
         let (key, value) = (key.to_owned(), value.map(str::to_owned));
-        self.call(&Request::Access(Operation { client: self.id, number: self.n_operations, key, value }))
-            .await
+        let operation = Operation { client: self.id, number: self.n_operations, key, value, method };
+        self.call(&Request::Access(operation)).await
     }
 
     pub async fn call(&mut self, request: &Request) -> Result<Option<String>> {
@@ -58,6 +63,11 @@ impl StoreClient {
                 Ok(Ok(Response::Done(value))) => return Ok(value),
                 Ok(Ok(Response::Refused(reason))) => bail!("the request was refused: {reason}"),
                 Ok(Ok(Response::Redirect(Some(leader)))) if leader < self.addresses.len() => leader,
+                Ok(Ok(Response::Busy)) => {
+                    sleep(ATTEMPT_TIME.mul_f64(fastrand::f64())).await;
+                    // A leader that is cut off stays busy, so the next node is asked who leads.
+                    (self.leader + 1) % self.addresses.len()
+                }
                 _ => (self.leader + 1) % self.addresses.len(),
             };
             self.connection = Client::new(self.addresses[self.leader]);

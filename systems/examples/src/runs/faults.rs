@@ -11,6 +11,7 @@ use tokio::task::JoinSet;
 use tokio::time::sleep;
 
 use super::client::StoreClient;
+use super::history::{Access, History};
 use super::validation::{conform, expect_accepted, merged_trace};
 use crate::cluster::{Cluster, Description, System, scratch_folder};
 use crate::store::Request;
@@ -19,6 +20,9 @@ const FAULTS: Faults = Faults { drop: 0.05, duplicate: 0.05, delay: 0.1 };
 const N_CLIENTS: usize = 6;
 /// The number of writes that are acknowledged between two crashes.
 const WRITES_PER_CRASH: usize = 12;
+/// The clients share two keys, and leave one for a new one after this many writes. So a lost write of any
+/// period can show in the reads at the end.
+const WRITES_PER_KEY: usize = 8;
 
 /// Starts a cluster with faulty links.
 pub fn start(system: System) -> Result<Cluster> {
@@ -26,7 +30,7 @@ pub fn start(system: System) -> Result<Cluster> {
     Cluster::start(Description { faults: FAULTS, ..Description::new(system, &folder)? })
 }
 
-/// The number of acknowledged writes, and the node that acknowledged the last.
+/// The number of acknowledged writes, and the node that gave the last answer.
 #[derive(Clone, Copy, Default)]
 struct Acknowledged {
     n_writes: usize,
@@ -51,13 +55,14 @@ pub async fn run(system: System) -> Result<()> {
     expect_accepted(&cluster.description)
 }
 
-/// Writes during crashes, kills all nodes at once, and reads everything back.
+/// Reads and writes during crashes, kills all nodes at once, reads each key, and checks the history.
 async fn exercise(cluster: &mut Cluster) -> Result<String> {
     let description = cluster.description.clone();
     let (progress, mut acknowledged) = watch::channel(Acknowledged::default());
-    let mut clients = JoinSet::new();
+    let (history, mut clients) = (History::default(), JoinSet::new());
     for id in 0..N_CLIENTS {
-        clients.spawn(write_until_stopped(StoreClient::new(&description), id, progress.clone()));
+        let client = StoreClient::new(&description);
+        clients.spawn(access_until_stopped(client, id, history.clone(), progress.clone()));
     }
     let mut admin = StoreClient::new(&description);
     let n_nodes = description.addresses.len();
@@ -82,27 +87,16 @@ async fn exercise(cluster: &mut Cluster) -> Result<String> {
     let running = cluster.kill_all()?;
     running.iter().try_for_each(|index| cluster.start_node(*index))?;
     drop(acknowledged);
-    let (mut n_writes, mut readers) = (0, JoinSet::new());
-    for written in clients.join_all().await {
-        for (key, value) in written? {
-            n_writes += 1;
-            let mut client = StoreClient::new(&description);
-            readers.spawn(async move {
-                let found = client.access(&key, None).await?;
-                ensure!(
-                    found.as_ref() == Some(&value),
-                    "`{key}` was acknowledged as `{value}`, but is {found:?}"
-                );
-                Ok(())
-            });
-        }
+    clients.join_all().await.into_iter().collect::<Result<()>>()?;
+
+    for key in history.keys() {
+        history.record(0, &key, async { Ok(Access::Read(admin.access(&key, None).await?)) }).await?;
     }
-    readers.join_all().await.into_iter().collect::<Result<()>>()?;
     let n_crashes = n_nodes + 1 + running.len();
-    Ok(format!("{n_writes} acknowledged writes were all read back, after {n_crashes} kills"))
+    Ok(format!("{}, with {n_crashes} kills", history.check()?))
 }
 
-/// Waits for further writes, and returns the node that acknowledged the last.
+/// Waits for further writes, and returns the node that gave the last answer.
 async fn wait_for_writes(acknowledged: &mut watch::Receiver<Acknowledged>) -> Result<usize> {
     let wanted = acknowledged.borrow().n_writes + WRITES_PER_CRASH;
     let waiting =
@@ -110,21 +104,29 @@ async fn wait_for_writes(acknowledged: &mut watch::Receiver<Acknowledged>) -> Re
     Ok(waiting.await.context("the store makes no progress")??.leader)
 }
 
-/// Writes distinct keys until nobody watches, and returns the acknowledged writes.
-async fn write_until_stopped(
+/// Reads and overwrites the keys that the other clients use, until nobody watches.
+async fn access_until_stopped(
     mut client: StoreClient,
     id: usize,
+    history: History,
     progress: watch::Sender<Acknowledged>,
-) -> Result<BTreeMap<String, String>> {
-    let mut written = BTreeMap::new();
+) -> Result<()> {
     while !progress.is_closed() {
-        let (key, value) = (format!("{id}/{}", written.len()), fastrand::u32(..).to_string());
-        client.access(&key, Some(&value)).await?;
-        written.insert(key, value);
-        progress.send_modify(|it| *it = Acknowledged { n_writes: it.n_writes + 1, leader: client.leader });
+        let key = format!("k{}", progress.borrow().n_writes / WRITES_PER_KEY + fastrand::usize(..2));
+        let value = fastrand::bool().then(|| fastrand::u64(..).to_string());
+        let access = async {
+            let found = client.access(&key, value.as_deref()).await?;
+            Ok(value.clone().map_or(Access::Read(found), Access::Write))
+        };
+        history.record(id, &key, access).await?;
+
+        progress.send_modify(|it| {
+            *it =
+                Acknowledged { n_writes: it.n_writes + usize::from(value.is_some()), leader: client.leader };
+        });
         sleep(Duration::from_millis(fastrand::u64(..50))).await;
     }
-    Ok(written)
+    Ok(())
 }
 
 /// Runs Multi-Paxos with the planted bug, and checks that `conform` rejects the first step that it affects.

@@ -21,15 +21,22 @@ pub async fn run() -> Result<()> {
 
     let mut description = Description::read(&folder.join("store"))?;
     description.addresses = free_addresses(description.addresses.len())?;
-    let mut cluster = Cluster::start(description)?;
 
+    // The first start adds a header to each log, and the second reads it.
+    for _ in 0..2 {
+        read_back(description.clone()).await?;
+    }
+    println!("the stored keys were all read back");
+    Ok(())
+}
+
+async fn read_back(description: Description) -> Result<()> {
+    let mut cluster = Cluster::start(description)?;
     let mut client = StoreClient::new(&cluster.description);
     for (key, value) in STORED {
         let found = client.access(key, None).await?;
         ensure!(found.as_deref() == Some(value), "`{key}` was stored as `{value}`, but is {found:?}");
     }
 
-    cluster.kill_all()?;
-    println!("the stored keys were all read back");
-    Ok(())
+    cluster.kill_all().map(|_| ())
 }
