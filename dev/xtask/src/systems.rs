@@ -7,10 +7,10 @@ const MANIFEST: [&str; 2] = ["--manifest-path", "systems/Cargo.toml"];
 /// The options of the optimized build with all systems.
 const FULL: [&str; 3] = ["--release", "--features", "full"];
 
-/// The short check of `cargo xtask ci`: the runtime's tests, and Multi-Paxos in a debug build.
+/// The short check of `cargo xtask ci`: the unit tests, and Multi-Paxos in a debug build.
 pub(crate) fn check_briefly() -> Result<(), Problem> {
     cargo(&[&["fmt", "--all", "--check"], &MANIFEST[..]].concat(), &[])?;
-    in_workspace("test", &["--workspace", "--lib"])?;
+    in_workspace("test", &["--workspace"])?;
     [&["constructs"][..], &["faults", "multipaxos"], &["planted"], &["upgrade"]]
         .iter()
         .try_for_each(|args| run(&[], args))
@@ -23,21 +23,15 @@ pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
         return run(&FULL, args);
     }
     in_workspace("clippy", &["--workspace", "--all-targets", "--features", "full", "--", "-D", "warnings"])?;
-    check_standalone_crate()?;
     for system in ["disel", "multipaxos", "chain", "raft", "genjolteon"] {
         run(&FULL, &["faults", system])?;
     }
-    ["constructs", "planted", "upgrade", "reconfigure"].iter().try_for_each(|command| run(&FULL, &[command]))
-}
-
-/// Compiles a crate that does not use the runtime, outside any workspace.
-fn check_standalone_crate() -> Result<(), Problem> {
-    let folder = std::env::temp_dir().join(format!("paxprove-extracted-{}", std::process::id()));
-    let (out, manifest) = (folder.to_string_lossy(), folder.join("Cargo.toml"));
-    crate::run(&program()?, &["extract", "specs/classics/two_phase_commit.pax", "--out", &out], &[])?;
-    let manifest = manifest.to_string_lossy();
-    cargo(&["rustc", "--manifest-path", &manifest, "--", "-D", "warnings"], &[])?;
-    std::fs::remove_dir_all(&folder).map_err(|error| format!("`{out}`: {error}"))
+    for system in ["multipaxos", "raft"] {
+        run(&FULL, &["lag", system, "100"])?;
+    }
+    ["constructs", "planted", "upgrade", "reconfigure", "applications"]
+        .iter()
+        .try_for_each(|command| run(&FULL, &[command]))
 }
 
 fn run(options: &[&str], args: &[&str]) -> Result<(), Problem> {

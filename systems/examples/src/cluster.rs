@@ -47,6 +47,9 @@ pub struct Description {
     pub addresses: Vec<SocketAddr>,
     pub is_traced: bool,
     pub faults: Faults,
+    /// Whether these replicas of Multi-Paxos are a resource manager of two-phase commit instead of a store.
+    #[serde(default)]
+    pub is_manager: bool,
 }
 
 impl Description {
@@ -64,7 +67,14 @@ impl Description {
             crate::nodes::signatures::generate_keys(folder, n_nodes)?;
         }
         let addresses = free_addresses(n_nodes)?;
-        Ok(Self { system, folder: folder.to_owned(), addresses, is_traced: true, faults: Faults::default() })
+        Ok(Self {
+            system,
+            folder: folder.to_owned(),
+            addresses,
+            is_traced: true,
+            faults: Faults::default(),
+            is_manager: false,
+        })
     }
 
     pub fn read(folder: &Path) -> Result<Self> {

@@ -9,19 +9,24 @@ use tokio::task::JoinSet;
 
 use super::client::StoreClient;
 use super::etcd::{Etcd, EtcdClient};
+use crate::applications::N_OBJECTS;
+use crate::applications::commit::Coordinator;
+use crate::applications::key_value::KeyValueClient;
 use crate::cluster::{Cluster, Description, System, scratch_folder};
 
 const VALUE_BYTES: usize = 256;
-const N_TURNS: usize = 5;
+pub const N_TURNS: usize = 5;
 /// The numbers of clients, each with the number of writes per client in a turn.
 const LOADS: [(usize, usize); 3] = [(1, 300), (16, 100), (64, 50)];
 /// The numbers of earlier writes at which the time per write is measured.
 const AGES: [usize; 3] = [1_000, 10_000, 100_000];
 
-/// A client of either store.
-enum Writer {
+/// A client that is measured.
+pub enum Writer {
     Ours(StoreClient),
     Etcd(EtcdClient),
+    KeyValue(Box<KeyValueClient>),
+    Coordinator(Coordinator),
 }
 
 impl Writer {
@@ -32,16 +37,21 @@ impl Writer {
         match self {
             Self::Ours(client) => drop(client.access(&key, Some(&value)).await?),
             Self::Etcd(client) => client.put(&key, &value).await?,
+            Self::KeyValue(client) => client.set(&key, &value).await?,
+            // Only a manager that is still starting makes a transaction for a new key abort.
+            Self::Coordinator(coordinator) => {
+                while !coordinator.handle_request([key.as_str(); N_OBJECTS], &value).await? {}
+            }
         }
         Ok(start.elapsed().as_secs_f64() * 1000.0)
     }
 }
 
 /// The figures of one turn.
-struct Turn {
-    median_ms: f64,
+pub struct Turn {
+    pub median_ms: f64,
     tail_ms: f64,
-    writes_per_second: f64,
+    pub writes_per_second: f64,
 }
 
 /// The value below which this percentage of the values lie.
@@ -52,7 +62,7 @@ pub fn quantile(values: &[f64], percent: usize) -> f64 {
 }
 
 /// Lets each writer make `n_writes` writes, one after the other.
-async fn take_turn(writers: &mut Vec<Writer>, n_writes: usize) -> Result<Turn> {
+pub async fn take_turn(writers: &mut Vec<Writer>, n_writes: usize) -> Result<Turn> {
     let (mut tasks, start) = (JoinSet::new(), Instant::now());
     for mut writer in writers.drain(..) {
         tasks.spawn(async move {
@@ -88,7 +98,7 @@ async fn connect(cluster: &Cluster, n_clients: usize) -> Result<Vec<Writer>> {
 }
 
 /// The median of a figure over turns.
-fn median(turns: &[Turn], figure: fn(&Turn) -> f64) -> f64 {
+pub fn median(turns: &[Turn], figure: fn(&Turn) -> f64) -> f64 {
     quantile(&turns.iter().map(figure).collect::<Vec<_>>(), 50)
 }
 

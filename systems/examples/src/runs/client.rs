@@ -20,7 +20,7 @@ pub struct StoreClient {
     /// Whether one node may lie, so that two must give the same answer.
     is_byzantine: bool,
     id: u64,
-    n_operations: u64,
+    pub n_operations: u64,
     /// The node that it asks first.
     pub leader: usize,
     connection: Client,

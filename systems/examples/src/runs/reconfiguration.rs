@@ -1,13 +1,14 @@
 //! Runs Raft from five replicas to three and back, and plots the latency of each request.
 
-use std::fmt::Write as _;
-use std::fs;
+use std::path::Path;
 use std::time::Instant;
 
 use anyhow::Result;
+use plotters::prelude::{IntoDrawingArea, SVGBackend, WHITE};
 
 use super::bench::quantile;
 use super::client::StoreClient;
+use super::plot::{self, Labels};
 use crate::cluster::{Cluster, Description, System, scratch_folder};
 use crate::store::Request;
 
@@ -40,37 +41,16 @@ pub async fn run() -> Result<()> {
     }
     cluster.kill_all()?;
     let path = folder.join("latency.svg");
-    fs::write(&path, plot(&latencies_ms)?)?;
+    draw(&path, &latencies_ms)?;
     println!("the plot is in {}", path.display());
     Ok(())
 }
 
-/// The latencies as SVG, on a logarithmic scale from 0.1 ms to 1 s.
-fn plot(latencies_ms: &[f64]) -> Result<String> {
-    let x = |request: usize| 70 + request * 700 / latencies_ms.len();
-    let y = |ms: f64| 270.0 - 60.0 * (ms.clamp(0.1, 1000.0).log10() + 1.0);
-    let mut svg = "<svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 800 320' font-family='sans-serif' \
-                   font-size='13' text-anchor='middle'>\n<rect width='800' height='320' fill='white'/>\n\
-                   <text x='420' y='312'>request</text>\n\
-                   <text transform='translate(16 150) rotate(-90)'>latency (ms)</text>\n"
-        .to_owned();
-    for ms in [0.1, 1.0, 10.0, 100.0, 1000.0] {
-        let y = y(ms);
-        writeln!(
-            svg,
-            "<path d='M70 {y:.0}H770' stroke='#ddd'/><text x='62' y='{y:.0}' dy='4' text-anchor='end'>{ms}</text>"
-        )?;
-    }
-    for phase_idx in 0..=SIZES.len() {
-        let first = phase_idx * REQUESTS_PER_PHASE;
-        writeln!(svg, "<path d='M{0} 30V270' stroke='#ddd'/><text x='{0}' y='290'>{first}</text>", x(first))?;
-        if let Some(size) = SIZES.get(phase_idx) {
-            writeln!(svg, "<text x='{}' y='20'>{size} replicas</text>", x(first + REQUESTS_PER_PHASE / 2))?;
-        }
-    }
-    svg += "<polyline fill='none' stroke='#1f5fa8' stroke-width='0.7' points='";
-    for (request, ms) in latencies_ms.iter().enumerate() {
-        write!(svg, "{},{:.0} ", x(request), y(*ms))?;
-    }
-    Ok(svg + "'/>\n</svg>\n")
+fn draw(path: &Path, latencies_ms: &[f64]) -> Result<()> {
+    let canvas = SVGBackend::new(path, (900, 360)).into_drawing_area();
+    canvas.fill(&WHITE)?;
+    let sizes = SIZES.map(|size| size.to_string()).join(", ");
+    let title = format!("{REQUESTS_PER_PHASE} requests each with {sizes} replicas");
+    plot::sequence(&canvas, &Labels { title: &title, x: "request", y: "latency (ms)" }, latencies_ms)?;
+    Ok(canvas.present()?)
 }
