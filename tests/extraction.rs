@@ -21,10 +21,15 @@ THEOREM Typed == Spec => [](msgs \subseteq [type : {"hi"}, from : Node, to : Nod
 /// Checks that an action is extracted, or else rejected with this code at this text.
 #[track_caller]
 fn check(action: &str, error: Option<(&str, &str)>) {
-    let (front, found, status) = extract_example(&MODULE.replace("ACTION", action));
+    check_module(&MODULE.replace("ACTION", action), error);
+}
+
+#[track_caller]
+fn check_module(module: &str, error: Option<(&str, &str)>) {
+    let (front, found, status) = extract_example(module);
     let found: Vec<_> = found.iter().map(|it| (it.code.0, front.sources.text(it.primary.span))).collect();
-    assert_eq!(found, Vec::from_iter(error), "{action}");
-    assert_eq!(status == ExitStatus::Proved, error.is_none(), "{action}");
+    assert_eq!(found, Vec::from_iter(error), "{module}");
+    assert_eq!(status == ExitStatus::Proved, error.is_none(), "{module}");
 }
 
 /// [`check`] for an action with this guard.
@@ -81,4 +86,49 @@ fn sets_are_not_enumerated_beyond_the_state() {
     let subsets = r"(\A S \in SUBSET Node : n \in S \/ x[n] = 0) /\ Set(n, 1) /\ h' = h";
     check(subsets, Some(("not-executable", "SUBSET Node")));
     check(r"Set(n, 9223372036854775808) /\ h' = h", Some(("not-executable", "9223372036854775808")));
+}
+
+/// [`check`] for an action that uses or removes messages, beside `Say` and `Take`.
+#[track_caller]
+fn check_beside_removal(action: &str, culprit: Option<&str>) {
+    let take =
+        r#"\E t \in msgs : t.type = "hi" /\ t.to = n /\ msgs' = msgs \ {t} /\ UNCHANGED <<x, boss, h>>"#;
+    let action = format!("({action}) /\\ UNCHANGED <<x, boss, h>>\nTake(n) == {take}");
+    let module = MODULE.replace("ACTION", &action).replace("Act(n) \\/", "Act(n) \\/ Take(n) \\/");
+    check_module(&module, culprit.map(|text| ("not-local", text)));
+}
+
+#[test]
+fn only_the_recipient_uses_a_message_that_is_removed() {
+    let check_use = |guard: &str, culprit| {
+        let reply = r#"msgs' = msgs \cup {[type |-> "hi", from |-> n, to |-> n]}"#;
+        check_beside_removal(&format!("(x[n] = 0 \\/ {guard}) /\\ {reply}"), culprit);
+    };
+    check_use(r"\E m \in msgs : m.to = n", None);
+    check_use(r"\E m \in msgs : m.from = n", Some("m"));
+    check_use(r"\E m \in msgs : m.to = n \/ m.from = n", Some("m"));
+    check_use(r#"\E m \in msgs : m.type \in {"a", "b"}"#, None);
+    check_use(r#"\E m \in msgs : m.type \in {"a", "hi"}"#, Some("m"));
+    check_use(r#"\A k \in Node : [type |-> "hi", from |-> k, to |-> n] \in msgs"#, None);
+    let sent = r#"[type |-> "hi", from |-> n, to |-> k] \in msgs"#;
+    check_use(&format!(r"\A k \in Node : {sent}"), Some(sent));
+    check_use(r"{m \in msgs : m.to = n} # {}", None);
+    check_use("msgs # {}", Some("msgs"));
+}
+
+#[test]
+fn only_the_recipient_removes_a_message() {
+    check_beside_removal(r"\E m \in msgs : m.to = n /\ msgs' = msgs \ {m}", None);
+    check_beside_removal(r"\E m \in msgs : m.to # n /\ msgs' = msgs \ {m}", Some("m"));
+    check_beside_removal(r#"msgs' = msgs \ {[type |-> "hi", from |-> k, to |-> n] : k \in Node}"#, None);
+    check_beside_removal(r#"msgs' = msgs \ {[type |-> "hi", from |-> n, to |-> k] : k \in Node}"#, Some("t"));
+    // A node cannot remove the messages that have not arrived.
+    let all = r"{m \in msgs : m.to = n}";
+    check_beside_removal(&format!(r"msgs' = msgs \ {all}"), Some(all));
+}
+
+#[test]
+fn a_node_does_not_know_that_its_message_was_removed() {
+    let guard = r#"~ \E m \in msgs : m.type = "hi" /\ m.from = n"#;
+    check_beside_removal(&format!(r"({guard}) /\ msgs' = msgs"), Some("m"));
 }

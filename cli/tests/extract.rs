@@ -81,3 +81,36 @@ fn only_the_specification_that_is_proved_is_extracted() {
         assert!(code == 0 && out.join("src/lib.rs").exists(), "{text}");
     }
 }
+
+#[test]
+fn the_specification_of_the_configuration_is_the_default() {
+    let init_and_next = format!("{DOOR}Cautious == AdmitFirst \\/ \\E g \\in Guest : Knock(g)");
+    for (module, specification, line) in [
+        (DOOR, "SPECIFICATION Careful", "specification: Careful\n"),
+        (&init_and_next, "INIT Init NEXT Cautious", "specification: Init /\\ [][Cautious]_"),
+    ] {
+        let config = format!("{specification}\nCONSTANT Guest = {{g1, g2}}\nINVARIANT Alone");
+        let file = write_model("extract-configured", module, &config);
+        let out = Path::new(&file).with_file_name("out");
+
+        let (code, text) = program::run(&["extract", &file, "--out", &out.to_string_lossy()]);
+        assert!(code == 0 && text.starts_with(line) && text.contains("actions AdmitFirst"), "{text}");
+    }
+}
+
+#[test]
+fn the_program_of_the_user_is_kept() {
+    let file = write_model("extract-twice", &format!("{DOOR}THEOREM Spec => [](inside = inside)"), "");
+    let out = Path::new(&file).with_file_name("out");
+    let extract = || program::run(&["extract", &file, "--out", &out.to_string_lossy(), "--with-runtime"]);
+    let read = |name: &str| fs::read_to_string(out.join(name)).expect("a generated file");
+
+    let (code, text) = extract();
+    assert!(code == 0 && read("src/main.rs").contains("simulation::main"), "{text}");
+    assert!(
+        read("Cargo.toml").contains("path = \"runtime\"") && read("runtime/src/lib.rs").contains("Machine")
+    );
+
+    fs::write(out.join("src/main.rs"), "fn main() {}").expect("a program");
+    assert_eq!((extract().0, read("src/main.rs").as_str()), (0, "fn main() {}"));
+}

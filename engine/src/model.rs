@@ -28,6 +28,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use eval::instance::Instance;
+use eval::show::Names;
 use lang::ast;
 use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
@@ -342,9 +343,8 @@ impl ConfiguredModel {
     }
 
     /// The configured values of the generalized constants as an instance of a module, if they have its sorts.
-    pub(crate) fn instance(&self, module: &typed::Module) -> Option<Instance> {
-        let found = eval::compiled::configured_instance(module, &self.family().values, -1..=3);
-        found.ok().map(|(instance, _)| instance)
+    pub fn named_instance<'m>(&self, module: &'m typed::Module) -> Option<(Instance, Names<'m>)> {
+        eval::compiled::configured_instance(module, &self.family().values, -1..=3).ok()
     }
 
     /// An instance with the configured values, and with substitutes for those that do not have the sorts of their

@@ -192,7 +192,7 @@ pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, E
 /// If a file cannot be read.
 pub fn extract_example(example: &str) -> (Front, Vec<Diagnostic>, ExitStatus) {
     let loaded = load_text("Example.pax", example.to_owned(), &[]).expect("readable files");
-    let options = extract::Options { specification: "Spec".to_owned(), runtime: None };
+    let options = extract::Options { specification: None, runtime: None };
     let (front, extraction) = extract::extract(Path::new("Example.pax"), loaded, &options);
     let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
         let found = front.diagnostics.clone();

@@ -15,11 +15,14 @@ pub struct Extract {
     /// Write the crate to this directory
     #[arg(long, value_name = "DIR", conflicts_with = "only")]
     pub out: PathBuf,
-    /// The specification to extract
-    #[arg(long, value_name = "NAME", default_value = "Spec")]
-    pub spec: String,
+    /// The specification to extract [default: `Spec`, or the configuration's]
+    #[arg(long, value_name = "NAME")]
+    pub spec: Option<String>,
+    /// Add a copy of the runtime crate, and implement its trait
+    #[arg(long)]
+    pub with_runtime: bool,
     /// Implement the trait of the runtime crate, which is in this directory
-    #[arg(long, value_name = "DIR")]
+    #[arg(long, value_name = "DIR", conflicts_with = "with_runtime")]
     pub runtime: Option<PathBuf>,
     /// Prove only locality, and assume the module's own theorems
     #[arg(long)]

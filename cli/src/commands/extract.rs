@@ -9,7 +9,7 @@ use engine::driver::{self, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::select::Selection;
-use extract::{Extraction, Options, THEOREM_PREFIX};
+use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
 use report::text::{Style, render_diagnostics, verdict_line};
 
 use super::Output;
@@ -23,8 +23,9 @@ use crate::supervisor::Supervisor;
 pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let [file] = args.input.files.as_slice() else { bail!("`extract` takes one module") };
     let runtime = args.runtime.as_deref().map(std::path::absolute).transpose()?;
-    let options =
-        Options { specification: args.spec.clone(), runtime: runtime.map(|it| it.display().to_string()) };
+    let runtime = runtime.map(|folder| Runtime::At(folder.display().to_string()));
+    let runtime = runtime.or(args.with_runtime.then_some(Runtime::Copied));
+    let options = Options { specification: args.spec.clone(), runtime };
     let only = Vec::from_iter(args.assume_theorems.then(|| format!("{THEOREM_PREFIX}*")));
     let wanted = args.input.wanted(&only);
     let (front, extraction) = extract::extract(file, driver::load_main(file, &wanted)?, &options);
@@ -69,10 +70,13 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
 }
 
 fn write_crate(folder: &Path, extraction: &Extraction) -> Result<()> {
-    fs::create_dir_all(folder.join("src"))
-        .with_context(|| format!("cannot create `{}`", folder.display()))?;
-    for (name, text) in &extraction.files {
+    // A second program would make `cargo run` ambiguous.
+    let has_program = folder.join(MAIN_FILE).exists() || folder.join("src/bin").exists();
+
+    for (name, text) in extraction.files.iter().filter(|(name, _)| name != MAIN_FILE || !has_program) {
         let path = folder.join(name);
+        let parent = path.parent().unwrap_or(folder);
+        fs::create_dir_all(parent).with_context(|| format!("cannot create `{}`", parent.display()))?;
         fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
     }
     Ok(())

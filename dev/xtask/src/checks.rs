@@ -3,7 +3,9 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use crate::{ALL, Problem, build_program, cargo, package, resolver, root, run, systems, target, tidy};
+use crate::{
+    ALL, Problem, build_program, cargo, extracted, package, resolver, root, run, systems, target, tidy,
+};
 
 /// The tests that `quick` leaves to `ci`, by a part of their names.
 const SLOW_TESTS: &[&str] = &[
@@ -90,6 +92,7 @@ pub(crate) fn ci() -> Result<(), Problem> {
     test(&skipping(LONG_TESTS), &[&COMPARE_SNAPSHOTS[..], &cache].concat())?;
 
     resolver::check_recorded()?;
+    extracted::check()?;
     systems::check_briefly()?;
     package::trial()
 }

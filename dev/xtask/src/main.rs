@@ -2,6 +2,7 @@
 
 mod bench;
 mod checks;
+mod extracted;
 mod mutants;
 mod package;
 mod resolver;

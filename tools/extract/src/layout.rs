@@ -46,11 +46,9 @@ impl Layout {
         let mut declared = declarations(front)?;
         let initial: BTreeMap<VariableId, &Expr> = spec.initial.iter().filter_map(initialization).collect();
         let read = read_variables(spec);
-        let networks = declared.remove("network").unwrap_or_else(|| {
-            read.iter().copied().filter(|variable| is_network(terms, spec, *variable)).collect()
-        });
+        let networks = declared.remove("network").unwrap_or_else(|| possible_networks(terms, spec, &read));
         let (Some(&network), 1) = (networks.first(), networks.len()) else {
-            let help = "keep all messages, as records, in one set that only grows, and name it in \
+            let help = "keep all messages, as records, in one set, and name it in \
                         `Deployment == [network |-> msgs]`";
             return Err(not_executable("cannot tell which variable is the network", spec.span, help));
         };
@@ -156,30 +154,59 @@ fn read_variables(spec: &Specification) -> BTreeSet<VariableId> {
     read
 }
 
-/// Whether a variable is a set of records that only grows.
-fn is_network(terms: &Inliner<'_>, spec: &Specification, variable: VariableId) -> bool {
-    let sort = &terms.module.variables[variable].sort;
-    let mut only_grows = matches!(sort, Sort::Set(element) if matches!(**element, Sort::Record(_)));
-    for disjunct in &spec.disjuncts {
-        visit(&disjunct.body, &mut |expr| {
-            if let Some((_, value)) = assignment(expr).filter(|(id, _)| *id == variable) {
-                only_grows &= added_sets(value, variable).is_some();
-            }
-        });
-    }
-    only_grows
+/// The sets of records that only grow, or else those that change only by unions and differences.
+fn possible_networks(
+    terms: &Inliner<'_>,
+    spec: &Specification,
+    candidates: &BTreeSet<VariableId>,
+) -> BTreeSet<VariableId> {
+    let fits = |variable: VariableId, may_remove: bool| {
+        let sort = &terms.module.variables[variable].sort;
+        let mut fits = matches!(sort, Sort::Set(element) if matches!(**element, Sort::Record(_)));
+        for disjunct in &spec.disjuncts {
+            visit(&disjunct.body, &mut |expr| {
+                if let Some((_, value)) = assignment(expr).filter(|(id, _)| *id == variable) {
+                    fits &=
+                        SetChange::of(value, variable).is_some_and(|it| may_remove || it.removed.is_empty());
+                }
+            });
+        }
+        fits
+    };
+
+    let all = |may_remove| candidates.iter().copied().filter(move |variable| fits(*variable, may_remove));
+    all(all(false).next().is_none()).collect()
 }
 
-/// The other operands of a union that has the variable as an operand.
-pub(crate) fn added_sets(value: &Expr, variable: VariableId) -> Option<Vec<Expr>> {
-    let ExprKind::Union(left, right) = &value.kind else {
-        return is_variable(value, variable).then(Vec::new);
-    };
-    [(left, right), (right, left)].into_iter().find_map(|(old, new)| {
-        let mut sets = added_sets(old, variable)?;
-        sets.push(new.clone());
-        Some(sets)
-    })
+/// A set as the value of a variable without some sets, and then with others.
+#[derive(Default)]
+pub(crate) struct SetChange {
+    pub(crate) removed: Vec<Expr>,
+    pub(crate) added: Vec<Expr>,
+}
+
+impl SetChange {
+    /// The change, if `value` is built from the variable by unions and differences.
+    pub(crate) fn of(value: &Expr, variable: VariableId) -> Option<Self> {
+        match &value.kind {
+            ExprKind::Union(left, right) => {
+                [(left, right), (right, left)].into_iter().find_map(|(old, new)| {
+                    let mut change = Self::of(old, variable)?;
+                    change.added.push(new.clone());
+                    Some(change)
+                })
+            }
+            ExprKind::Minus(old, gone) => {
+                let mut change = Self::of(old, variable)?;
+                for set in &mut change.added {
+                    *set = Expr::new(ExprKind::Minus(set.clone(), gone.clone()), set.sort.clone(), set.span);
+                }
+                change.removed.push(gone.clone());
+                Some(change)
+            }
+            _ => is_variable(value, variable).then(Self::default),
+        }
+    }
 }
 
 /// The variables of each field of [`DECLARATION`]. No theorem mentions it, so it has no typed tree.

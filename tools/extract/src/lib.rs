@@ -3,6 +3,7 @@
 //!
 //! ```text
 //! typed ─inline→ Init, actions ─layout→ roles ─plan→ guarded commands ─locality→ theorems
+//!                                                                     ─removal→ one owner for each message
 //!                                                                     ─rust→ crate
 //! ```
 #![allow(clippy::wildcard_enum_match_arm, reason = "each pass handles a few forms, and rejects the others")]
@@ -11,6 +12,8 @@ mod inline;
 mod layout;
 mod locality;
 mod plan;
+mod removal;
+mod runtime;
 mod rust;
 mod spec;
 mod theorems;
@@ -37,17 +40,29 @@ pub const THEOREM_PREFIX: &str = "Locality_";
 /// The settings of an extraction.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// The name of the specification, a formula `Init /\ [][Next]_vars`.
-    pub specification: String,
-    /// The directory of the runtime crate, if the state machines are to implement its trait.
-    pub runtime: Option<String>,
+    /// The name of the specification, a formula `Init /\ [][Next]_vars`; by default, that of the theorems.
+    pub specification: Option<String>,
+    /// The runtime crate, if the state machines are to implement its trait.
+    pub runtime: Option<Runtime>,
 }
+
+/// Where a generated crate finds the runtime crate.
+#[derive(Clone, Debug)]
+pub enum Runtime {
+    /// In this directory.
+    At(String),
+    /// In a copy among its own files.
+    Copied,
+}
+
+/// The path of the file that starts the simulation. It is the user's to change, so it is written only once.
+pub const MAIN_FILE: &str = "src/main.rs";
 
 /// A generated crate. It is correct only if [`Extraction::unproved_locality`] is empty.
 #[derive(Debug)]
 pub struct Extraction {
     /// The files, by their paths inside the crate.
-    pub files: Vec<(&'static str, String)>,
+    pub files: Vec<(String, String)>,
     /// The roles with their variables and actions, and the parts of the specification that were left out.
     pub summary: String,
     locality: Locality,
@@ -110,11 +125,18 @@ struct System<'a> {
     actions: Vec<Action>,
 }
 
+impl System<'_> {
+    /// Whether some action removes messages. Messages in transit then have logical times.
+    fn removes_messages(&self) -> bool {
+        self.actions.iter().flat_map(|action| action.plan.effects()).any(|effect| !effect.removed.is_empty())
+    }
+}
+
 fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
     let typed = front.typed.clone().expect("a module without errors has sorts");
     let mut terms = Inliner { module: typed, sources: &front.sources };
-    let specification = Specification::find(&mut terms, &options.specification, front.ast.name.span)?;
-    theorems::require_theorems_about(front, &terms.module, &options.specification)?;
+    let selected = theorems::select_specification(front, &terms.module, options.specification.as_deref())?;
+    let specification = Specification::new(&mut terms, selected)?;
     let layout = Layout::infer(&terms, &specification, front)?;
     let (mut actions, mut omitted) = (Vec::new(), Vec::new());
     for disjunct in &specification.disjuncts {
@@ -124,16 +146,25 @@ fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
         }
     }
     let mut system = System { terms, specification, layout, actions };
-    let locality = locality::state_theorems(&mut system, &options.specification)?;
-    let mut files = rust::generate_crate(&system, &locality, options)?;
-    files.push(("locality.tla", locality.module()));
-    Ok(Extraction { files, summary: summarize(&system, &omitted), locality })
+    let locality = locality::state_theorems(&mut system)?;
+    removal::require_one_owner(&system)?;
+
+    let rust::Crate { mut files, obstacle } = rust::generate_crate(&system, &locality, front, options)?;
+    files.push(("locality.tla".to_owned(), locality.module()));
+    let mut summary = summarize(&system, &omitted);
+    summary.extend(obstacle.map(|reason| format!("no simulation: {reason}\n")));
+    Ok(Extraction { files, summary, locality })
 }
 
 fn summarize(system: &System<'_>, omitted: &[String]) -> String {
-    let System { terms, layout, actions, .. } = system;
+    let System { terms, specification, layout, actions } = system;
     let name = |variable: &_| terms.module.variables[*variable].name.as_str();
-    let mut text = format!("network: {}\n", name(&layout.network));
+    let mut text = String::new();
+    if specification.text != theorems::DEFAULT_NAME {
+        let _ = writeln!(text, "specification: {}", specification.text);
+    }
+    let removal = if system.removes_messages() { ", from which nodes remove messages" } else { "" };
+    let _ = writeln!(text, "network: {}{removal}", name(&layout.network));
     for (role_idx, role) in layout.roles.iter().enumerate() {
         let variables: Vec<&str> = role.variables.iter().map(|it| name(&it.variable)).collect();
         let own = actions.iter().filter(|action| action.role_idx == role_idx);

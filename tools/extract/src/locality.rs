@@ -57,7 +57,8 @@ impl Locality {
     }
 }
 
-pub(crate) fn state_theorems(system: &mut System<'_>, specification: &str) -> Outcome<Locality> {
+pub(crate) fn state_theorems(system: &mut System<'_>) -> Outcome<Locality> {
+    let specification = &system.specification.text.clone();
     let network = system.terms.module.variables[system.layout.network].clone();
     let known = system.terms.fresh("known", network.sort.clone(), network.span);
     let own: Vec<_> = (0..system.layout.roles.len()).map(|role_idx| own_messages(system, role_idx)).collect();
@@ -81,8 +82,8 @@ pub(crate) fn state_theorems(system: &mut System<'_>, specification: &str) -> Ou
 /// Describes the messages that only one node of a role can have sent: those with a tag that only this role
 /// sends, always with the sending node in the field [`SENDER`].
 fn own_messages(system: &mut System<'_>, role_idx: usize) -> Option<OwnMessages> {
-    // An action that was left out may send anything.
-    if system.actions.len() != system.specification.disjuncts.len() {
+    // An action that was left out may send anything, and a node does not learn that another has removed its message.
+    if system.actions.len() != system.specification.disjuncts.len() || system.removes_messages() {
         return None;
     }
     let terms = &system.terms;
@@ -183,7 +184,7 @@ impl Walk<'_, '_> {
     }
 
     fn effect(&mut self, effect: &Effect) -> Outcome<()> {
-        let mut values: Vec<&Expr> = effect.sent.iter().collect();
+        let mut values: Vec<&Expr> = effect.sent.iter().chain(&effect.removed).collect();
         for (variable, value) in &effect.writes {
             self.check_owner(*variable, value, "writes")?;
             match &value.kind {

@@ -15,7 +15,7 @@ use crate::inline::{
     Inliner, assignment, conjuncts, constrained, element_sort, equation, is_local, is_variable, variables,
     visit,
 };
-use crate::layout::{Layout, added_sets};
+use crate::layout::{Layout, SetChange};
 use crate::spec::Disjunct;
 use crate::{Outcome, not_executable, not_local};
 
@@ -64,6 +64,8 @@ pub(crate) struct Effect {
     pub(crate) writes: Vec<(VariableId, Expr)>,
     /// The sets of messages that are sent.
     pub(crate) sent: Vec<Expr>,
+    /// The sets of messages that are removed, before the others are sent.
+    pub(crate) removed: Vec<Expr>,
 }
 
 impl Plan {
@@ -73,6 +75,16 @@ impl Plan {
             Self::Check(_, rest) | Self::Bind(_, _, rest) => rest.effects(),
             Self::Either(branches) => branches.iter().flat_map(Self::effects).collect(),
             Self::Step(effect) => vec![effect],
+        }
+    }
+
+    /// The domain of a variable that some path binds.
+    pub(crate) fn domain_of(&self, local: LocalId) -> Option<&Expr> {
+        match self {
+            Self::Bind(binder, ..) if binder.local == local => binder.domain.as_ref(),
+            Self::Check(_, rest) | Self::Bind(_, _, rest) => rest.domain_of(local),
+            Self::Either(branches) => branches.iter().find_map(|branch| branch.domain_of(local)),
+            Self::Step(_) => None,
         }
     }
 }
@@ -330,14 +342,14 @@ impl Planner<'_, '_> {
         for (variable, value) in pending.assignments {
             if variable != self.layout.network {
                 effect.writes.push((variable, value));
-            } else if let Some(sets) = added_sets(&value, variable) {
-                effect.sent = sets;
+            } else if let Some(change) = SetChange::of(&value, variable) {
+                (effect.sent, effect.removed) = (change.added, change.removed);
             } else {
                 let name = &self.terms.module.variables[variable].name;
                 let help =
-                    format!("write `{name}' = {name} \\cup ...`: a lost message is one that is not received");
+                    format!("write `{name}' = {name} \\cup ...` or `{name}' = ({name} \\ {{m}}) \\cup ...`");
                 return Err(not_local(
-                    format!("a node can only add messages to `{name}`"),
+                    format!("a node can only add and remove single messages of `{name}`"),
                     value.span,
                     &help,
                 ));

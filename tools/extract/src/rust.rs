@@ -1,7 +1,8 @@
-//! Writes the crate: its manifest, the types of the specification's values, and a state machine for each
-//! role.
+//! Writes the crate: its manifest, the types of the specification's values, a state machine for each role, and
+//! a program that simulates them.
 
 mod expr;
+mod instance;
 mod names;
 mod role;
 mod types;
@@ -9,6 +10,7 @@ mod types;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use engine::driver::Front;
 use lang::source::Span;
 use lang::typed::{ConstantId, FactKind};
 
@@ -16,10 +18,25 @@ use self::names::{Names, snake_case};
 use self::types::Types;
 use crate::inline::{Inliner, element_sort};
 use crate::locality::Locality;
-use crate::{Options, Outcome, System};
+use crate::{MAIN_FILE, Options, Outcome, Runtime, System, runtime};
 
 /// The module that every generated crate contains.
 const SUPPORT: &str = include_str!("../template/support.rs");
+
+/// The addition to that module if nodes remove messages.
+const REMOVAL_SUPPORT: &str = include_str!("../template/removal.rs");
+
+const SIMULATION: &str = include_str!("../template/simulation.rs");
+
+const MAIN: &str = "//! Simulates the nodes. `paxprove extract` does not overwrite this file.
+
+mod instance;
+mod simulation;
+
+fn main() -> std::process::ExitCode {
+    simulation::main(instance::CONSTANTS, instance::nodes())
+}
+";
 
 /// The length beyond which an expression is broken into lines, and a comment is cut off.
 const WIDTH: usize = 90;
@@ -36,11 +53,27 @@ struct Shared<'a> {
     tested: BTreeSet<ConstantId>,
 }
 
+impl Shared<'_> {
+    /// The type of a message in transit.
+    fn wire_type(&self) -> &'static str {
+        if self.system.removes_messages() { "support::Stamped<Message>" } else { "Message" }
+    }
+}
+
+/// A generated crate.
+pub(crate) struct Crate {
+    /// The files, by their paths.
+    pub(crate) files: Vec<(String, String)>,
+    /// The reason why its program has nothing to simulate.
+    pub(crate) obstacle: Option<String>,
+}
+
 pub(crate) fn generate_crate(
     system: &System<'_>,
     locality: &Locality,
+    front: &Front,
     options: &Options,
-) -> Outcome<Vec<(&'static str, String)>> {
+) -> Outcome<Crate> {
     let module = &system.terms.module;
     let mut fields = Names::default();
     let mut shared = Shared {
@@ -51,11 +84,13 @@ pub(crate) fn generate_crate(
         tested: BTreeSet::new(),
     };
     // The first pass finds out which constants are evaluated.
-    let mut roles = String::new();
+    let (mut roles, mut names) = (String::new(), Vec::new());
     for _ in 0..2 {
-        roles.clear();
+        (roles, names) = (String::new(), Vec::new());
         for (role_idx, kept) in locality.kept.iter().enumerate() {
-            roles += &role::generate_role(&mut shared, role_idx, kept.as_ref(), options.runtime.is_some())?;
+            let role = role::generate_role(&mut shared, role_idx, kept.as_ref(), options.runtime.is_some())?;
+            roles += &role.0;
+            names.push(role.1);
         }
     }
     let constants = constants(&mut shared)?;
@@ -67,16 +102,41 @@ pub(crate) fn generate_crate(
         module.name,
         shared.types.definitions()?
     );
+    let support = [SUPPORT, if system.removes_messages() { REMOVAL_SUPPORT } else { "" }].concat();
+
+    let name = snake_case(&module.name);
+    let instance = instance::generate_instance(&mut shared, &names, front, &name)
+        .map_err(|reason| format!("{reason}; give the constants small values in a configuration"));
+    let obstacle = instance.clone().err();
+
+    let files = [
+        ("Cargo.toml", manifest(&name, options)),
+        ("src/lib.rs", library),
+        ("src/support.rs", support),
+        ("src/instance.rs", instance.unwrap_or_else(|reason| instance::without_instance(&reason))),
+        ("src/simulation.rs", SIMULATION.to_owned()),
+        (MAIN_FILE, MAIN.to_owned()),
+    ];
+    let mut files = Vec::from(files.map(|(path, text)| (path.to_owned(), text)));
+    if matches!(options.runtime, Some(Runtime::Copied)) {
+        files.extend(runtime::files());
+    }
+    Ok(Crate { files, obstacle })
+}
+
+fn manifest(name: &str, options: &Options) -> String {
     let mut manifest = format!(
-        "[package]\nname = \"{}\"\nversion = \"0.1.0\"\nedition = \"2024\"\npublish = false\n\n[dependencies]\n\
-         serde = {{ version = \"1\", features = [\"derive\", \"rc\"] }}\nserde_json = \"1\"\n",
-        snake_case(&module.name)
+        "[package]\nname = \"{name}\"\nversion = \"0.1.0\"\nedition = \"2024\"\npublish = false\n\n[dependencies]\n\
+         serde = {{ version = \"1\", features = [\"derive\", \"rc\"] }}\nserde_json = \"1\"\n"
     );
-    if let Some(path) = &options.runtime {
-        let path = path.replace('\\', "\\\\").replace('"', "\\\"");
+    if let Some(location) = &options.runtime {
+        let path = match location {
+            Runtime::At(path) => path.replace('\\', "\\\\").replace('"', "\\\""),
+            Runtime::Copied => runtime::FOLDER.to_owned(),
+        };
         let _ = writeln!(manifest, "paxprove-runtime = {{ path = \"{path}\" }}");
     }
-    Ok(vec![("Cargo.toml", manifest), ("src/lib.rs", library), ("src/support.rs", SUPPORT.to_owned())])
+    manifest
 }
 
 /// The struct of the constants that the code uses.

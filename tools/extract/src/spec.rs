@@ -8,6 +8,9 @@ use crate::{Outcome, not_executable};
 
 /// A specification, inlined.
 pub(crate) struct Specification {
+    /// The formula before inlining, and its text.
+    pub(crate) formula: Expr,
+    pub(crate) text: String,
     /// The conjuncts of the initial predicate.
     pub(crate) initial: Vec<Expr>,
     /// The disjuncts of the next-state action.
@@ -28,18 +31,18 @@ pub(crate) struct Disjunct {
 }
 
 pub(crate) const HELP: &str =
-    "define `Spec == Init /\\ [][Next]_vars` and state a theorem about it, or pass `--spec`";
+    "state a theorem `Spec => []Inv`, name an invariant in the configuration, or pass `--spec`";
 
 impl Specification {
-    pub(crate) fn find(terms: &mut Inliner<'_>, name: &str, module_span: Span) -> Outcome<Self> {
-        let found = terms.module.operators.iter().find(|it| it.name == name && it.params.is_empty());
-        let Some(operator) = found.cloned() else {
-            return Err(not_executable(format!("no theorem mentions `{name}`"), module_span, HELP));
-        };
-        let mut specification = Self { initial: Vec::new(), disjuncts: Vec::new(), span: operator.span };
-        specification.add_conjunct(terms, &operator.body)?;
+    pub(crate) fn new(terms: &mut Inliner<'_>, formula: Expr) -> Outcome<Self> {
+        let text = lang::print_typed::expr(&terms.module, &formula);
+        let (initial, disjuncts, span) = (Vec::new(), Vec::new(), formula.span);
+        let mut specification = Self { formula: formula.clone(), text, initial, disjuncts, span };
+        specification.add_conjunct(terms, &formula)?;
+
         if specification.disjuncts.is_empty() {
-            return Err(not_executable(format!("`{name}` has no next-state action"), operator.span, HELP));
+            let message = format!("`{}` has no next-state action", specification.text);
+            return Err(not_executable(message, span, HELP));
         }
         Ok(specification)
     }

@@ -1,21 +1,55 @@
-//! Checks that the theorems of a module are about the specification that is extracted.
+//! Selects the specification to extract, and checks that the theorems of the module are about it.
 
 use engine::driver::Front;
 use lang::print_typed;
-use lang::typed::{Expr, ExprKind, Fact, FactKind, Module};
+use lang::sort::Sort;
+use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, Time};
 use vcgen::expr::any_reachable;
 
 use crate::spec::{HELP, is_fairness};
 use crate::{Outcome, not_executable};
 
-/// Fails unless the properties that will be proved are about the specification with this name: those of the
-/// configuration if there are any, and in any case some theorem.
-pub(crate) fn require_theorems_about(front: &Front, module: &Module, name: &str) -> Outcome<()> {
+/// The name of the specification if the user gives none.
+pub(crate) const DEFAULT_NAME: &str = "Spec";
+
+/// The specification with this name. Without one it is `Spec`, unless the configuration's properties are about
+/// another, such as its `INIT` and `NEXT`; or else that of the first theorem that has one.
+pub(crate) fn select_specification(front: &Front, module: &Module, name: Option<&str>) -> Outcome<Expr> {
+    let wanted = name.unwrap_or(DEFAULT_NAME);
+    let mut operators = module.operators.iter_enumerated();
+    let named = operators.find(|(_, it)| it.name == wanted && it.params.is_empty());
+    let named =
+        named.map(|(id, it)| Expr::new(ExprKind::Apply(id, Vec::new(), Time::Now), Sort::Bool, it.span));
+
+    let config = front.model.as_ref().map(|model| &model.configuration().config);
+    let properties = || config.iter().flat_map(|config| config.invariants.iter().chain(&config.properties));
+    let theorems = || module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+    let is_configured = |fact: &&Fact| properties().any(|property| property.text == fact.name);
+    let configured = theorems().filter(is_configured).find_map(|fact| premise(module, fact));
+
+    let selected = match (named, configured) {
+        (named, _) if name.is_some() => named,
+        (Some(named), Some(configured)) if !includes(module, &named, configured) => Some(configured.clone()),
+        (Some(named), _) => Some(named),
+        (None, configured) => configured.or_else(|| theorems().find_map(|it| premise(module, it))).cloned(),
+    };
+    let selected = selected.ok_or_else(|| {
+        not_executable(format!("no theorem mentions `{wanted}`"), front.ast.name.span, HELP)
+    })?;
+    require_theorems_about(front, module, &selected)?;
+    Ok(selected)
+}
+
+/// Fails unless the properties that will be proved are about this specification: those of the configuration if
+/// there are any, and in any case some theorem.
+fn require_theorems_about(front: &Front, module: &Module, specification: &Expr) -> Outcome<()> {
+    let name = print_typed::expr(module, specification);
+    let is_about = |fact: &Fact| premise(module, fact).is_some_and(|it| includes(module, specification, it));
     let theorems = || module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem);
     let config = front.model.as_ref().map(|model| &model.configuration().config);
     let configured = config.iter().flat_map(|config| config.invariants.iter().chain(&config.properties));
     for property in configured {
-        if theorems().any(|fact| fact.name == property.text && !is_about(module, &fact.statement, name)) {
+        if theorems().any(|fact| fact.name == property.text && !is_about(fact)) {
             let message = format!(
                 "the configuration states `{}` of another specification than `{name}`",
                 property.text
@@ -27,7 +61,7 @@ pub(crate) fn require_theorems_about(front: &Front, module: &Module, name: &str)
 
     let is_temporal = |fact: &&Fact| matches!(&fact.statement.kind, ExprKind::Implies(..) if has_always(module, &fact.statement));
     match theorems().find(is_temporal) {
-        Some(other) if !theorems().any(|fact| is_about(module, &fact.statement, name)) => {
+        Some(other) if !theorems().any(is_about) => {
             let message = format!("`{}` is not about `{name}`, and neither is any other theorem", other.name);
             Err(not_executable(message, other.span, HELP))
         }
@@ -35,13 +69,15 @@ pub(crate) fn require_theorems_about(front: &Front, module: &Module, name: &str)
     }
 }
 
-/// Whether a theorem has the form `Spec => P`, where `Spec` has the finite behaviors of the named specification.
-fn is_about(module: &Module, theorem: &Expr, name: &str) -> bool {
-    let ExprKind::Implies(premise, _) = &theorem.kind else { return false };
-    let Some(named) = module.operators.iter().find(|it| it.name == name && it.params.is_empty()) else {
-        return false;
-    };
-    let (stated, extracted) = (safety_conjuncts(module, premise), safety_conjuncts(module, &named.body));
+/// The specification of a theorem `Spec => P`.
+fn premise<'f>(module: &Module, theorem: &'f Fact) -> Option<&'f Expr> {
+    let ExprKind::Implies(premise, _) = &theorem.statement.kind else { return None };
+    has_always(module, premise).then_some(premise)
+}
+
+/// Whether the specification that is extracted has each conjunct of another, except for fairness.
+fn includes(module: &Module, extracted: &Expr, stated: &Expr) -> bool {
+    let (stated, extracted) = (safety_conjuncts(module, stated), safety_conjuncts(module, extracted));
     let is_extracted = |conjunct: &Expr| {
         extracted.iter().any(|known| match (&conjunct.kind, &known.kind) {
             // A configuration with `INIT` and `NEXT` has all variables as its subscript.
@@ -52,7 +88,7 @@ fn is_about(module: &Module, theorem: &Expr, name: &str) -> bool {
             _ => is_same(module, conjunct, known),
         })
     };
-    has_always(module, premise) && stated.iter().all(is_extracted)
+    stated.iter().all(is_extracted)
 }
 
 fn is_same(module: &Module, left: &Expr, right: &Expr) -> bool {

@@ -10,6 +10,7 @@ use lang::ids::IdVec;
 use lang::sort::{RecordId, Sort, SortId};
 use lang::typed::Module;
 
+use super::Instance;
 use crate::value::{InfiniteSet, Value};
 
 /// The maximum number of candidates in a list.
@@ -35,6 +36,14 @@ pub(super) struct ValueEnumerator<'m> {
     pub(super) strings: Vec<Value>,
     /// The record sorts under construction, to limit recursion.
     pub(super) outer: RefCell<Vec<RecordId>>,
+}
+
+impl Instance {
+    /// Values of a sort, up to a limit, that are made of the instance's elements and integers and these strings.
+    pub fn values(&self, module: &Module, sort: &Sort, strings: Vec<Value>) -> Vec<Value> {
+        let (members, sizes, integers) = (&self.sizes, &self.sizes, self.integers.clone());
+        ValueEnumerator { module, members, sizes, integers, strings, outer: RefCell::default() }.values(sort)
+    }
 }
 
 impl ValueEnumerator<'_> {

@@ -43,6 +43,18 @@ struct RoleWriter<'t, 'a> {
     changes: BTreeMap<(VariableId, Change), String>,
     change_names: Names,
     n_labels: usize,
+    /// The method of each action.
+    methods: Vec<String>,
+    /// Whether messages in transit have logical times, because some node removes messages.
+    is_stamped: bool,
+}
+
+/// The names by which other code calls a state machine.
+pub(super) struct RoleNames {
+    /// The prefix of its type names.
+    pub(super) prefix: String,
+    /// The method of each action.
+    pub(super) methods: Vec<String>,
 }
 
 /// A block of statements.
@@ -57,7 +69,7 @@ pub(super) fn generate_role(
     role_idx: usize,
     kept: Option<&OwnMessages>,
     has_runtime: bool,
-) -> Outcome<String> {
+) -> Outcome<(String, RoleNames)> {
     let system = shared.system;
     let (terms, role) = (&system.terms, &system.layout.roles[role_idx]);
     let mut prefixes = Names::default();
@@ -88,24 +100,26 @@ pub(super) fn generate_role(
         used: BTreeSet::new(),
     };
     let (changes, change_names) = (BTreeMap::new(), Names::default());
-    let mut writer = RoleWriter { code, terms, role, name, changes, change_names, n_labels: 0 };
+    let (methods, is_stamped) = (Vec::new(), system.removes_messages());
+    let mut writer =
+        RoleWriter { code, terms, role, name, changes, change_names, n_labels: 0, methods, is_stamped };
     let actions: Vec<&Action> = system.actions.iter().filter(|it| it.role_idx == role_idx).collect();
     let mut text = writer.machine(&actions, kept)?;
     if has_runtime {
-        text += &RUNTIME_IMPL.replace("ROLE", &writer.name);
+        text += &RUNTIME_IMPL.replace("WIRE", writer.code.shared.wire_type()).replace("ROLE", &writer.name);
     }
-    Ok(text)
+    Ok((text, RoleNames { prefix: writer.name, methods: writer.methods }))
 }
 
 const RUNTIME_IMPL: &str = "
 impl paxprove_runtime::Machine for ROLENode {
-    type Message = Message;
+    type Message = WIRE;
     type Step = ROLEStep;
-    type Effect = Effect<ROLEUpdate, Message>;
+    type Effect = Effect<ROLEUpdate, WIRE>;
     type Error = Error;
     const RECEIVERS: &'static [paxprove_runtime::Receiver<Self>] = Self::RECEIVERS;
 
-    fn remember(&mut self, message: &Message) {
+    fn remember(&mut self, message: &WIRE) {
         self.remember(message);
     }
     fn apply(&mut self, effect: &Self::Effect) -> Result<()> {
@@ -117,10 +131,23 @@ impl paxprove_runtime::Machine for ROLENode {
     fn effect(step: ROLEStep) -> Self::Effect {
         step.effect
     }
-    fn sent(effect: &Self::Effect) -> &[Message] {
+    fn sent(effect: &Self::Effect) -> &[WIRE] {
         &effect.sent
     }
 }
+";
+
+const APPLY_TICK: &str = "            ROLEUpdate::Tick(tick) => {
+                self.clock.advance(tick);
+                for message in &tick.removed {
+DISCARDING                }
+            }
+";
+
+const TRACE_TICK: &str = "            ROLEUpdate::Tick(tick) => {
+                line[\"clock\"] = tick.time.into();
+                updates.extend(tick.removed.iter().map(|message| change(NETWORK, &[], \"remove\", message)));
+            }
 ";
 
 impl RoleWriter<'_, '_> {
@@ -142,7 +169,7 @@ impl RoleWriter<'_, '_> {
     }
 
     fn machine(&mut self, actions: &[&Action], kept: Option<&OwnMessages>) -> Outcome<String> {
-        let name = self.name.clone();
+        let (name, wire) = (self.name.clone(), self.code.shared.wire_type());
         let (mut method_names, mut variant_names) = (Names::without(&METHODS), Names::default());
         let (mut methods, mut variants, mut labels) = (String::new(), String::new(), String::new());
         let mut receivers = Vec::new();
@@ -150,7 +177,13 @@ impl RoleWriter<'_, '_> {
             let method = method_names.unique(&snake_case(&action.name));
             let variant = variant_names.unique(&camel_case(&action.name));
             methods += &self.method(action, &method, &variant)?;
-            receivers.extend(action.received.map(|_| format!("Self::{method}")));
+            let receiver = if self.is_stamped {
+                format!("|node, copy| node.{method}(&copy.message)")
+            } else {
+                format!("Self::{method}")
+            };
+            receivers.extend(action.received.map(|_| receiver));
+            self.methods.push(method);
             let (mut types, mut patterns, mut entries) = (Vec::new(), Vec::new(), Vec::new());
             for (position, (parameter, value)) in action.arguments.iter().enumerate() {
                 types.push(self.type_name(&value.sort, value.span)?);
@@ -189,24 +222,25 @@ impl RoleWriter<'_, '_> {
             );
         }
         let constructor = self.constructor()?;
-        let (updates, changing) = self.updates(&labels, kept.is_some())?;
-        let (inbox, remembering) = self.inbox(kept)?;
+        let (inbox, remembering, discarding) = self.inbox(kept)?;
+        let (updates, changing) = self.updates(&labels, &discarding, kept.is_some())?;
+        let clock = if self.is_stamped { "    clock: support::Clock<Message>,\n" } else { "" };
         let id = match &self.role.nodes {
             Some(nodes) => format!("    id: {},\n", self.type_name(element_sort(&nodes.sort), nodes.span)?),
             None => String::new(),
         };
         let receivers = format!(
             "/// The actions whose only input is a received message.\n\
-             pub const RECEIVERS: &'static [fn(&Self, &Message) -> Result<Option<{name}Step>>] = &[{}];\n",
+             pub const RECEIVERS: &'static [fn(&Self, &{wire}) -> Result<Option<{name}Step>>] = &[{}];\n",
             receivers.join(", ")
         );
         let body = indented(&[receivers, constructor, methods, changing, remembering].concat());
         Ok(format!(
             "\n/// A node of the role `{name}`.\npub struct {name}Node {{\n{id}    constants: Arc<Constants>,\n    \
-             state: {name}State,\n    inbox: {name}Inbox,\n}}\n\nimpl {name}Node {{\n{body}}}\n\n\
+             state: {name}State,\n    inbox: {name}Inbox,\n{clock}}}\n\nimpl {name}Node {{\n{body}}}\n\n\
              /// The variables of one node.\n#[derive(Clone, Debug, PartialEq, Eq)]\npub struct {name}State {{\n{state}}}\n\n\
              /// The received messages, indexed for the guards.\n#[derive(Default)]\nstruct {name}Inbox {{\n{inbox}}}\n\n\
-             /// A step of one node.\npub type {name}Step = Step<{name}Action, {name}Update, Message>;\n\n\
+             /// A step of one node.\npub type {name}Step = Step<{name}Action, {name}Update, {wire}>;\n\n\
              /// An action with its arguments.\n#[derive(Clone, Debug, PartialEq, Eq)]\npub enum {name}Action {{\n{variants}}}\n\n\
              /// A change to one variable.\n#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]\n\
              pub enum {name}Update {{\n{updates}}}\n"
@@ -245,9 +279,10 @@ impl RoleWriter<'_, '_> {
                 writeln!(values, "        {}: {value},", self.code.variable_names[owned.variable.index()]);
         }
         self.code.constants = "self.constants";
+        let clock = if self.is_stamped { ", clock: Default::default()" } else { "" };
         Ok(format!(
             "\n/// The node in its initial state.\npub fn new({parameter}constants: Arc<Constants>) -> Result<Self> {{\n{check}    \
-             let state = {name}State {{\n{values}    }};\n    Ok(Self {{ {field}constants, state, inbox: {name}Inbox::default() }})\n}}\n\
+             let state = {name}State {{\n{values}    }};\n    Ok(Self {{ {field}constants, state, inbox: {name}Inbox::default(){clock} }})\n}}\n\
              {getter}\n/// The constants.\npub fn constants(&self) -> &Constants {{\n    &self.constants\n}}\n\n\
              /// The node's variables.\npub fn state(&self) -> &{name}State {{\n    &self.state\n}}\n"
         ))
@@ -318,13 +353,13 @@ impl RoleWriter<'_, '_> {
                     value = Some(self.code.translate(expr)?.passed(&expr.sort));
                     self.code.declare(binder.local);
                 }
-                // The caller vouches for a message, and `new` has checked the node.
+                // The caller vouches for a message unless it may have been removed, and `new` has checked the node.
                 let is_known = binder.domain.as_ref().is_some_and(|domain| {
                     let is_role = self.role.nodes.as_ref().is_some_and(|nodes| terms.is_same(nodes, domain));
                     if action.node == Some(binder.local) {
                         is_role
                     } else {
-                        is_variable(domain, layout.network) && value.is_none()
+                        is_variable(domain, layout.network) && value.is_none() && !self.is_stamped
                     }
                 });
                 let membership = terms.membership(binder).filter(|_| !is_known);
@@ -383,29 +418,36 @@ impl RoleWriter<'_, '_> {
                 self.changes.entry((*variable, change)).or_insert_with(|| self.change_names.unique(&wanted));
             let _ = write!(updates, "\n            {name}Update::{variant}({}),", operands.join(", "));
         }
-        let (mut listed, mut sets) = (String::new(), String::new());
-        for set in &effect.sent {
+        let (updates, sent) = (list(&updates), self.messages(&effect.sent)?);
+        let effect = if self.is_stamped {
+            let removed = self.messages(&effect.removed)?;
+            format!(
+                "self.clock.effect(\n        {name}Update::Tick,\n        {updates},\n        {removed},\n        \
+                 {sent},\n    )?"
+            )
+        } else {
+            format!("Effect {{\n        updates: {updates},\n        sent: {sent},\n    }}")
+        };
+        Ok(format!(
+            "return Ok(Some(Step {{\n    action: {name}Action::{variant}({arguments}),\n    effect: {effect},\n}}));\n"
+        ))
+    }
+
+    /// A vector with the members of some sets of messages.
+    fn messages(&mut self, sets: &[Expr]) -> Outcome<String> {
+        let (mut listed, mut chained) = (String::new(), String::new());
+        for set in sets {
             if let ExprKind::SetEnum(items) = &set.kind {
                 for item in items {
                     let _ = write!(listed, "\n            {},", self.code.owned(item)?);
                 }
             } else {
-                let _ = write!(sets, ".chain({})", self.code.owned(set)?);
+                let _ = write!(chained, ".chain({})", self.code.owned(set)?);
             }
         }
-        let list = |items: String| {
-            if items.is_empty() { "vec![]".to_owned() } else { format!("vec![{items}\n        ]") }
-        };
-        let sent = if sets.is_empty() {
-            list(listed)
-        } else {
-            format!("{}.into_iter(){sets}.collect()", list(listed))
-        };
-        Ok(format!(
-            "return Ok(Some(Step {{\n    action: {name}Action::{variant}({arguments}),\n    effect: Effect {{\n        \
-             updates: {},\n        sent: {sent},\n    }},\n}}));\n",
-            list(updates)
-        ))
+
+        let listed = list(&listed);
+        Ok(if chained.is_empty() { listed } else { format!("{listed}.into_iter(){chained}.collect()") })
     }
 
     /// The cheapest way to give the node's part of a variable a new value, with its operands.
@@ -440,9 +482,9 @@ impl RoleWriter<'_, '_> {
     }
 
     /// The variants of the update enum, and the methods `apply` and `trace`. `labels` has the arms of a
-    /// `match` that turns an action into JSON.
-    fn updates(&mut self, labels: &str, keeps_own: bool) -> Outcome<(String, String)> {
-        let name = self.name.clone();
+    /// `match` that turns an action into JSON, and `discarding` removes `message` from the inbox.
+    fn updates(&mut self, labels: &str, discarding: &str, keeps_own: bool) -> Outcome<(String, String)> {
+        let (name, wire) = (self.name.clone(), self.code.shared.wire_type());
         let (mut variants, mut applying, mut tracing) = (String::new(), String::new(), String::new());
         let node = if self.code.is_indexed { "self.id.itf(), " } else { "" };
         if self.changes.is_empty() {
@@ -507,10 +549,16 @@ impl RoleWriter<'_, '_> {
         let own = "    for message in &effect.sent {\n        self.remember(message);\n    }\n";
         let own = if keeps_own { own } else { "" };
         let network = &self.terms.module.variables[self.code.shared.system.layout.network].name;
+        if self.is_stamped {
+            let discarding = indented(&indented(&indented(&indented(discarding))));
+            variants += "    /// The logical time, and the messages that are removed.\n    Tick(support::Tick<Message>),\n";
+            applying += &APPLY_TICK.replace("ROLE", &name).replace("DISCARDING", &discarding);
+            tracing += &TRACE_TICK.replace("ROLE", &name).replace("NETWORK", &format!("{network:?}"));
+        }
         let id = if self.code.is_indexed { "    line[\"node\"] = self.id.itf();\n" } else { "" };
         let methods = format!(
             "\n/// Takes a step that an action has returned in the current state, or replays it after a restart.\n\
-             pub fn apply(&mut self, effect: &Effect<{name}Update, Message>) -> Result<()> {{\n    \
+             pub fn apply(&mut self, effect: &Effect<{name}Update, {wire}>) -> Result<()> {{\n    \
              for update in &effect.updates {{\n        match update {{\n{applying}        }}\n    }}\n{own}    Ok(())\n}}\n\n\
              /// A step as a line of the trace that `paxprove conform` reads.\n\
              pub fn trace(&self, step: &{name}Step) -> Json {{\n    let mut line = match &step.action {{\n{labels}    }};\n    \
@@ -521,8 +569,8 @@ impl RoleWriter<'_, '_> {
         Ok((variants, methods))
     }
 
-    /// The fields of the inbox, and the methods `remember` and `forget`.
-    fn inbox(&mut self, kept: Option<&OwnMessages>) -> Outcome<(String, String)> {
+    /// The fields of the inbox, the methods `remember` and `forget`, and statements that remove `message`.
+    fn inbox(&mut self, kept: Option<&OwnMessages>) -> Outcome<(String, String, String)> {
         let sort = self.code.shared.types.message();
         let Sort::Record(id) = sort else { unreachable!("the network is a set of records") };
         let record = &self.terms.module.sorts.records[*id];
@@ -563,6 +611,20 @@ impl RoleWriter<'_, '_> {
                 self.code.owned(&own.test)?
             );
         }
+        let discarding = if fields.is_empty() {
+            "    let _ = message;\n".to_owned()
+        } else {
+            inserts.replace(".insert(key, message)", ".remove(key, message)")
+        };
+        let mut parameter = format!("{}message: &Message", if fields.is_empty() { "_" } else { "" });
+        if self.is_stamped {
+            parameter = "copy: &support::Stamped<Message>".to_owned();
+            inserts = if fields.is_empty() {
+                "    self.clock.receive(copy);\n".to_owned()
+            } else {
+                format!("    let Some(message) = self.clock.receive(copy) else {{ return }};\n{inserts}")
+            };
+        }
         let (mut unused, mut forgetting) = ("_", "    self.inbox = Default::default();\n".to_owned());
         if !fields.is_empty() {
             unused = "";
@@ -572,10 +634,15 @@ impl RoleWriter<'_, '_> {
         }
         let methods = format!(
             "\n/// Adds a received message to those that the guards can look up.\n\
-             pub fn remember(&mut self, {unused}message: &Message) {{\n{inserts}}}\n\n\
+             pub fn remember(&mut self, {parameter}) {{\n{inserts}}}\n\n\
              /// Drops received messages, which can only disable actions.\n\
              pub fn forget(&mut self, {unused}is_obsolete: impl Fn(&Message) -> bool) {{\n{forgetting}}}\n{is_own}"
         );
-        Ok((fields, methods))
+        Ok((fields, methods, discarding))
     }
+}
+
+/// A vector of items, each of which is on a line of its own.
+fn list(items: &str) -> String {
+    if items.is_empty() { "vec![]".to_owned() } else { format!("vec![{items}\n        ]") }
 }

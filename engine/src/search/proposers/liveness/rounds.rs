@@ -109,7 +109,8 @@ impl Search<'_, '_> {
         let is_over = || stop.is_set() || budget.is_exhausted();
         let mut program = self.pool.decomposition.program.clone();
         program.module = self.assumptions.restricted(program.module, &self.pool.goals[goal].assumptions);
-        let configured = self.front.model.as_ref().and_then(|model| model.instance(&program.module));
+        let configured =
+            self.front.model.as_ref().and_then(|model| Some(model.named_instance(&program.module)?.0));
         let cases = self.liveness_cases(first).to_vec();
         let search = |case: &Case| {
             (case.id.1, RuleSearch::new(&program, case, &self.front.samples, configured.as_ref(), &is_over))
