@@ -63,13 +63,21 @@ class Coordinator(Node):
         self.votes: list[str] = []
 
     def handle(self, message: Message) -> None:
-        if self.phase != "collecting":
-            return
-        self.votes.append(message.sender)
-        self.record("HearPrepared", args={"p": message.sender})
+        if self.phase == "collecting":
+            self.count_vote(message.sender)
+            self.commit_if_ready()
+
+    def count_vote(self, voter: str) -> None:
+        self.votes.append(voter)
+        self.record("HearPrepared", args={"p": voter})
+
+    def is_ready(self) -> bool:
         # The planted bug counts votes, and not voters.
         n_prepared = len(self.votes) if self.has_bug else len(set(self.votes))
-        if n_prepared == len(PARTICIPANTS):
+        return n_prepared >= len(PARTICIPANTS)
+
+    def commit_if_ready(self) -> None:
+        if self.is_ready():
             self.decide("Commit", "committed")
 
     def time_out(self) -> None:
@@ -96,7 +104,7 @@ class Participant(Node):
             self.enter("Refuse", "aborted")
 
     def handle(self, message: Message) -> None:
-        if self.state == "prepared":
+        if self.state in ("working", "prepared"):
             outcome = "committed" if message.kind == "Commit" else "aborted"
             self.enter(f"Hear{message.kind}", outcome)
 

@@ -29,6 +29,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "standard-module",
     "trace-mismatch",
     "trace-undecided",
+    "trace-violation",
     "unreadable-file",
     "vacuity-unchecked",
 ];

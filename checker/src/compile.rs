@@ -9,6 +9,7 @@ mod actions;
 mod binders;
 mod candidates;
 mod enumeration;
+mod index;
 mod operand;
 mod primitives;
 mod sampling;
@@ -23,6 +24,7 @@ use lang::source::Span;
 use lang::typed::Comparison;
 
 pub(crate) use self::actions::Target;
+pub(crate) use self::index::Index;
 use self::operand::Form;
 pub(crate) use self::operand::Operand;
 pub(crate) use self::tlc::HASH_BITS;
@@ -54,6 +56,8 @@ pub(crate) struct Compiler<'a> {
     memoized: IndexMap<NodeId, Operand>,
     /// The recursive operators that are compiled as actions, or are being compiled.
     stepped: Vec<(usize, Target)>,
+    /// The number of binders that have an [`Index`].
+    n_indexes: usize,
 }
 
 impl<'a> Compiler<'a> {
@@ -63,7 +67,8 @@ impl<'a> Compiler<'a> {
         let mut machine = Machine::new(heap, graph.n_variables, routines, budget);
         machine.registers = vec![Id::UNSET; graph.register_names.len()];
         let (plain, memoized) = (vec![None; graph.nodes.len()], IndexMap::new());
-        let mut compiler = Self { graph, settings, machine, plain, memoized, stepped: Vec::new() };
+        let mut compiler =
+            Self { graph, settings, machine, plain, memoized, stepped: Vec::new(), n_indexes: 0 };
         for (routine, code) in graph.routines.iter().zip(routines) {
             if let Some(body) = routine.body {
                 // Without its table a recursive function may take exponential time, so the table is never
@@ -240,8 +245,8 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// `[f EXCEPT ![a][b] = v]` is a chain of updates, `[f EXCEPT ![a] = [f[a] EXCEPT ![b] = v]]`. It is compiled
-    /// as one, which evaluates `f` and `a` once.
+    /// `[f EXCEPT ![a][b] = v]` is a chain of updates, `[f EXCEPT ![a] = [f[a] EXCEPT ![b] = v]]`. It is
+    /// compiled as one, which evaluates `f` and `a` once.
     fn except(&mut self, mut node: &'a Node) -> Form {
         let (graph, function, mut path) = (self.graph, self.operand(node, 0), Vec::new());
         loop {
@@ -359,7 +364,7 @@ fn update(m: &mut Machine<'_>, function: Id, path: &[(Operand, Span)], value: &O
 
 #[inline]
 fn contains(m: &mut Machine<'_>, set: Id, item: Id, is_strict: bool) -> Eval<bool> {
-    let Some(items) = m.heap.arena.set(set) else { return Err(m.expected("a set", set)) };
+    let Some(items) = m.heap.arena.flat_set(set) else { return tree_contains(m, set, item, is_strict) };
     if m.heap.arena.position(items, item).is_some() {
         return Ok(true);
     }
@@ -369,6 +374,21 @@ fn contains(m: &mut Machine<'_>, set: Id, item: Id, is_strict: bool) -> Eval<boo
         }
         _ => Ok(false),
     }
+}
+
+#[cold]
+fn tree_contains(m: &mut Machine<'_>, set: Id, item: Id, is_strict: bool) -> Eval<bool> {
+    let arena = &m.heap.arena;
+    let Some(pivot) = arena.pivot(set) else { return Err(m.expected("a set", set)) };
+    if arena.rank(set, item).is_some() {
+        return Ok(true);
+    }
+
+    let is_comparable = |known: &Id| m.are_comparable(*known, item);
+    if !is_strict || is_comparable(&pivot) || arena.set(set).unwrap_or_default().iter().any(is_comparable) {
+        return Ok(false);
+    }
+    Err(m.incomparable(item, pivot))
 }
 
 #[cold]

@@ -1,8 +1,10 @@
 //! Evaluates single terms of a specification, for callers that solve its actions by rules of their own.
 //!
-//! A [`Program`] shows the lowered initial predicate and next-state action as [`Term`]s, each with its compiled
-//! code. An [`Evaluator`] holds the registers that the terms read: with `n` variables, `0..n` are the current
-//! state, `n..2n` the next one, and the others are bound variables.
+//! A [`Program`] shows the lowered initial predicate and next-state action as [`Term`]s, each with its
+//! compiled code. An [`Evaluator`] holds the registers that the terms read: with `n` variables, `0..n` are
+//! the current state, `n..2n` the next one, and the others are bound variables.
+
+mod shapes;
 
 use std::sync::Arc;
 
@@ -11,6 +13,8 @@ use lang::ids::Id as _;
 use lang::resolved::Module;
 use lang::source::Span;
 
+use self::shapes::Shapes;
+pub use self::shapes::{Shape, ValueKind};
 use crate::compile::{Compiler, Operand, Target};
 use crate::heap::{Heap, Id};
 use crate::ir::{Binder, Graph, NodeId, Op, Primitive};
@@ -99,8 +103,10 @@ pub struct Program {
     pub init: usize,
     /// The next-state action.
     pub next: usize,
-    /// The assumptions, in the given order.
-    pub assumptions: Vec<usize>,
+    /// The assumptions, with their names.
+    pub assumptions: Vec<(String, usize)>,
+    /// The invariants, with their names.
+    pub invariants: Vec<(String, usize)>,
     /// The name of each register.
     pub register_names: Vec<Arc<str>>,
     /// The number of variables.
@@ -108,19 +114,32 @@ pub struct Program {
     code: Vec<Operand>,
     /// The code for [`Evaluator::solve`], by term and by whether it is part of the initial predicate.
     generators: IndexMap<(usize, bool), Code<bool>>,
+    /// The code for [`Evaluator::candidates`], by term.
+    candidates: IndexMap<usize, Operand>,
+    shapes: Shapes,
     heap: Heap,
     routines: Vec<Routine>,
     n_memos: usize,
 }
 
 impl Program {
-    /// Compiles a specification and assumptions of a module.
-    pub fn new(module: &Module, behavior: &Behavior, assumptions: &[Named], settings: &Settings) -> Self {
-        let mut lowering = Lowering::new(module, settings, Heap::new(Arc::new(symbols(module, settings))));
+    /// Compiles a specification of a module, with assumptions and invariants.
+    pub fn new(
+        module: &Module,
+        behavior: &Behavior,
+        assumptions: &[Named],
+        invariants: &[Named],
+        settings: &Settings,
+    ) -> Self {
+        let heap = Heap::with_trees(Arc::new(symbols(module, settings)));
+        let mut lowering = Lowering::new(module, settings, heap);
         let (init, next) = (lowering.root(&behavior.init), lowering.next_state_action(&behavior.next, true));
+        let shapes = Shapes::infer(&lowering.graph, &lowering.heap);
         let memberships: Vec<Option<NodeId>> =
             (0..lowering.graph.nodes.len()).map(|id| lowering.witness_test(NodeId::from_index(id))).collect();
-        let assumptions = assumptions.iter().map(|named| lowering.root(&named.formula).index()).collect();
+        let [assumptions, invariants] = [assumptions, invariants].map(|formulas| {
+            formulas.iter().map(|named| (named.name.clone(), lowering.root(&named.formula).index())).collect()
+        });
         let Lowering { graph, heap, actions, .. } = lowering;
         let operator = |id: NodeId| match (&graph[id].op, memberships.get(id.index()).copied().flatten()) {
             (&Op::Read(register), _) => Operator::Register(register),
@@ -163,20 +182,36 @@ impl Program {
                 generators.insert((id.index(), target == Target::Initial), compiler.generator(id, target));
             }
         }
+        let choices = ids().filter(|id| matches!(operator(*id), Operator::Exists { .. }));
+        let candidates =
+            choices.filter_map(|id| Some((id.index(), compiler.indexed_domain(&graph[id])?))).collect();
         let (heap, n_memos) = compiler.finish();
         Self {
             terms: ids().map(term).collect(),
             init: init.index(),
             next: next.index(),
             assumptions,
+            invariants,
             register_names: graph.register_names.clone(),
             n_variables: graph.n_variables,
             code,
             generators,
+            candidates,
+            shapes,
             heap,
             routines,
             n_memos,
         }
+    }
+
+    /// The values that a term of the initial predicate or the next-state action may have.
+    pub fn shape_of_term(&self, term: usize) -> Shape<'_> {
+        self.shapes.of_term(term)
+    }
+
+    /// The values that a variable or a bound variable may have.
+    pub fn shape_of_register(&self, register: usize) -> Shape<'_> {
+        self.shapes.of_register(register)
     }
 
     /// Whether a model value has this name.
@@ -260,14 +295,22 @@ impl<'a> Evaluator<'a> {
         self.run(term, |m| code.value(m)).map(Handle)
     }
 
+    /// For a term `\E x \in S : P`, a subset of `S` outside which `P` is false. It is found without scanning
+    /// a large `S`, where `P` has equations such as `x.slot = s`.
+    pub fn candidates(&mut self, term: usize) -> Result<Handle, Stuck> {
+        let domain = self.program.terms[term].operands[0];
+        let code = self.program.candidates.get(&term).unwrap_or(&self.program.code[domain]);
+        self.run(domain, |m| code.value(m)).map(Handle)
+    }
+
     /// The truth value of a term.
     pub fn test(&mut self, term: usize) -> Result<bool, Stuck> {
         let code = &self.program.code[term];
         self.run(term, |m| code.test(m))
     }
 
-    /// The ways to satisfy a term for which [`Program::is_opaque`] holds, by TLC's rules. Each has the values of
-    /// the variables, or of the primed variables, including those that were assigned before.
+    /// The ways to satisfy a term for which [`Program::is_opaque`] holds, by TLC's rules. Each has the values
+    /// of the variables, or of the primed variables, including those that were assigned before.
     pub fn solve(&mut self, term: usize, is_initial: bool) -> Result<Vec<Vec<Option<Handle>>>, Stuck> {
         let (code, n) = (&self.program.generators[&(term, is_initial)], self.program.n_variables);
         self.run(term, |m| code(m))?;
@@ -298,7 +341,7 @@ impl<'a> Evaluator<'a> {
     /// `item \in set`, if that is a set.
     pub fn contains(&self, set: Handle, item: Handle) -> Option<bool> {
         let arena = &self.machine.heap.arena;
-        Some(arena.position(arena.set(set.0)?, item.0).is_some())
+        arena.is_set(set.0).then(|| arena.rank(set.0, item.0).is_some())
     }
 
     /// `function[key]`, if that is defined.
@@ -308,7 +351,8 @@ impl<'a> Evaluator<'a> {
 
     /// The item of a sequence that has this many items after it.
     pub fn item_from_end(&self, sequence: Handle, n_after: usize) -> Option<Handle> {
-        self.machine.heap.arena.sequence(sequence.0)?.iter().rev().nth(n_after).copied().map(Handle)
+        let arena = &self.machine.heap.arena;
+        arena.item_at(sequence.0, arena.size(sequence.0).checked_sub(n_after + 1)?).map(Handle)
     }
 
     /// The memory of its values, including garbage.
@@ -316,11 +360,12 @@ impl<'a> Evaluator<'a> {
         self.machine.heap.n_used_bytes()
     }
 
-    /// Drops the values that the roots do not contain, and updates the roots. All other handles become invalid,
-    /// and the registers are emptied.
+    /// Drops the values that the roots do not contain, and updates the roots. All other handles become
+    /// invalid, and the registers are emptied.
     pub fn collect_garbage(&mut self, roots: &mut [Handle]) {
         let mut ids: Vec<Id> = roots.iter().map(|root| root.0).collect();
-        let Machine { heap, memos, registers, .. } = &mut self.machine;
+        let Machine { heap, memos, indexes, registers, .. } = &mut self.machine;
+        indexes.clear();
         registers.fill(Id::UNSET);
         let mut live: Vec<&mut [Id]> = vec![&mut ids];
         live.extend(memos.iter_mut().filter_map(Memo::clear_unless_constant).map(std::slice::from_mut));

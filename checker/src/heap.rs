@@ -18,6 +18,7 @@ mod convert;
 mod functions;
 mod sets;
 mod symmetry;
+mod trees;
 
 use std::cmp::Ordering;
 use std::sync::Arc;
@@ -25,6 +26,8 @@ use std::sync::Arc;
 use indexmap::IndexSet;
 
 pub(crate) use self::symmetry::Symmetry;
+use self::trees::Flattened;
+pub(crate) use self::trees::Tree;
 
 /// A value in some [`Heap`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -41,8 +44,8 @@ const ARENA: u32 = 0x8000_0000;
 /// The words of an entry before its children: one for the kind and the length, two for the fingerprint, and
 /// one that [`symmetry`] and [`collect`] use.
 const HEADER: usize = 4;
-/// The most words of an arena, so that lengths fit into headers. Offsets may be twice as large, which leaves room
-/// for the growth between two checks. A search moves its queue to disk before it gets there.
+/// The most words of an arena, so that lengths fit into headers. Offsets may be twice as large, which leaves
+/// room for the growth between two checks. A search moves its queue to disk before it gets there.
 pub(crate) const MAX_WORDS: usize = 1 << 29;
 /// The first size of the interning table.
 const MIN_SLOTS: usize = 1024;
@@ -106,6 +109,8 @@ pub(crate) enum Kind {
     Text,
     /// The characters of a [`crate::Value::Symbolic`].
     Symbolic,
+    /// The root of a [`Tree`].
+    Tree,
 }
 
 impl Kind {
@@ -117,7 +122,8 @@ impl Kind {
             2 => Self::Function,
             3 => Self::BigInt,
             4 => Self::Text,
-            _ => Self::Symbolic,
+            5 => Self::Symbolic,
+            _ => Self::Tree,
         }
     }
 
@@ -129,6 +135,11 @@ impl Kind {
 
     /// Whether the words of the entry are ids.
     fn has_children(self) -> bool {
+        self.is_flat_container() || self == Self::Tree
+    }
+
+    /// Whether the words of the entry are its items, after a domain if it has one.
+    fn is_flat_container(self) -> bool {
         matches!(self, Self::Set | Self::Sequence | Self::Function)
     }
 }
@@ -168,6 +179,7 @@ impl Symbols {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Arena {
     pub(crate) words: Vec<Id>,
+    flattened: Flattened,
 }
 
 /// An arena with its interning table.
@@ -177,6 +189,8 @@ pub(crate) struct Heap {
     /// The interning table, with linear probing. A slot has a hash in its upper half and an id in the lower.
     table: Vec<u64>,
     n_entries: usize,
+    /// A value with more items is stored as a [`Tree`].
+    max_flat: usize,
     /// The items of the values under construction, innermost last.
     pub(crate) stack: Vec<Id>,
     /// Fingerprints of values under each permutation; see [`Symmetry`].
@@ -215,6 +229,11 @@ fn hash_words(kind: Kind, words: &[Id]) -> u64 {
 }
 
 impl Arena {
+    /// The arena that has these words, and no trees.
+    pub(crate) fn of_words(words: Vec<Id>) -> Self {
+        Self { words, ..Self::default() }
+    }
+
     /// The kind and the words of an arena entry.
     #[inline]
     pub(crate) fn entry(&self, id: Id) -> Option<(Kind, &[Id])> {
@@ -233,26 +252,53 @@ impl Arena {
 
     #[expect(clippy::inline_always, reason = "it is part of every application of a function")]
     #[inline(always)]
-    pub(crate) fn set(&self, id: Id) -> Option<&[Id]> {
+    pub(crate) fn flat_set(&self, id: Id) -> Option<&[Id]> {
         self.words_of(id, Kind::Set)
     }
 
+    /// The elements of a set. For a tree, the first call takes linear time.
+    #[inline]
+    pub(crate) fn set(&self, id: Id) -> Option<&[Id]> {
+        self.flat_set(id).or_else(|| self.flattened_items(id, Kind::Set))
+    }
+
+    #[inline]
+    pub(crate) fn is_set(&self, id: Id) -> bool {
+        self.flat_set(id).is_some() || self.kind_of_tree(id) == Some(Kind::Set)
+    }
+
+    #[inline]
+    pub(crate) fn is_sequence(&self, id: Id) -> bool {
+        self.words_of(id, Kind::Sequence).is_some() || self.kind_of_tree(id) == Some(Kind::Sequence)
+    }
+
+    /// The items of a sequence. For a tree, the first call takes linear time.
     #[inline]
     pub(crate) fn sequence(&self, id: Id) -> Option<&[Id]> {
-        self.words_of(id, Kind::Sequence)
+        self.words_of(id, Kind::Sequence).or_else(|| self.flattened_items(id, Kind::Sequence))
+    }
+
+    /// [`Self::item_positions`] of a set that is not a tree.
+    #[inline]
+    pub(crate) fn flat_set_positions(&self, id: Id) -> Option<std::ops::Range<usize>> {
+        let n_items = self.flat_set(id)?.len();
+        Some(id.offset() + HEADER..id.offset() + HEADER + n_items)
     }
 
     /// The positions of the elements of a set, or the values of a function, for [`Arena::word`].
     #[inline]
     pub(crate) fn item_positions(&self, id: Id) -> std::ops::Range<usize> {
         let Some((kind, words)) = self.entry(id) else { return 0..0 };
+        if kind == Kind::Tree {
+            return self.positions_in_tree(id);
+        }
         let start = id.offset() + HEADER;
         start + usize::from(kind == Kind::Function)..start + words.len()
     }
 
     #[inline]
     pub(crate) fn word(&self, position: usize) -> Id {
-        self.words[position]
+        self.words.get(position).copied().unwrap_or_else(|| self.word_in_tree(position))
     }
 
     #[inline]
@@ -275,7 +321,8 @@ impl Arena {
             4..8 => Class::Int,
             _ => match Kind::of_header(self.words[id.offset()]) {
                 Kind::Set => Class::Set,
-                Kind::Sequence | Kind::Function => Class::Function,
+                Kind::Tree if self.is_set(id) => Class::Set,
+                Kind::Sequence | Kind::Function | Kind::Tree => Class::Function,
                 Kind::BigInt => Class::Int,
                 Kind::Text => Class::String,
                 Kind::Symbolic => Class::Symbolic,
@@ -299,9 +346,9 @@ impl Arena {
     fn combine(&self, kind: Kind, words: &[Id], of: impl Fn(Id) -> u64) -> u64 {
         let sum = match kind {
             Kind::Set => words.iter().fold(0, |sum: u64, item| sum.wrapping_add(of(*item))),
-            Kind::Sequence => words.iter().fold(0, |hash, item| mix_pair(hash, of(*item))),
+            Kind::Sequence | Kind::Tree => words.iter().fold(0, |hash, item| mix_pair(hash, of(*item))),
             Kind::Function => {
-                let pairs = self.set(words[0]).unwrap_or_default().iter().zip(&words[1..]);
+                let pairs = self.flat_set(words[0]).unwrap_or_default().iter().zip(&words[1..]);
                 pairs.fold(0, |sum: u64, (key, value)| sum.wrapping_add(mix_pair(of(*key), of(*value))))
             }
             Kind::BigInt | Kind::Text | Kind::Symbolic => {
@@ -321,7 +368,7 @@ impl Arena {
         // Equal children have equal ids, so only the first differing pair is visited.
         while a.is_in_arena() || b.is_in_arena() {
             let (left, right) = match (self.entry(a), self.entry(b)) {
-                (Some((kind, left)), Some((other, right))) if kind == other && kind.has_children() => {
+                (Some((kind, left)), Some((other, right))) if kind == other && kind.is_flat_container() => {
                     (left, right)
                 }
                 _ => return self.compare_mixed(a, b),
@@ -334,11 +381,12 @@ impl Arena {
         a.cmp(&b)
     }
 
-    /// The innermost parts at which two different values first differ, as long as their sizes and domains agree.
+    /// The innermost parts at which two different values first differ, as long as their sizes and domains
+    /// agree.
     pub(crate) fn first_difference(&self, mut a: Id, mut b: Id) -> (Id, Id) {
         while let (Some((kind, left)), Some((other, right))) = (self.entry(a), self.entry(b))
             && kind == other
-            && kind.has_children()
+            && kind.is_flat_container()
             && left.len() == right.len()
             && (kind != Kind::Function || left[0] == right[0])
             && let Some((x, y)) = left.iter().zip(right).find(|(x, y)| x != y)
@@ -356,9 +404,14 @@ impl Arena {
             Class::Function => {
                 let (left, right) = (self.pairs(a), self.pairs(b));
                 let keys = left.iter().zip(&right).map(|(x, y)| self.compare(x.0, y.0));
-                keys.fold(left.len().cmp(&right.len()), Ordering::then)
+                let values = left.iter().zip(&right).map(|(x, y)| self.compare(x.1, y.1));
+                left.len().cmp(&right.len()).then_with(|| first_unequal(keys.chain(values)))
             }
-            Class::ModelValue | Class::String | Class::Bool | Class::Set | Class::Symbolic => {
+            Class::Set => self.size(a).cmp(&self.size(b)).then_with(|| {
+                let [left, right] = [a, b].map(|set| self.set(set).unwrap_or_default());
+                first_unequal(left.iter().zip(right).map(|(x, y)| self.compare(*x, *y)))
+            }),
+            Class::ModelValue | Class::String | Class::Bool | Class::Symbolic => {
                 self.entry(a).map(|entry| entry.1).cmp(&self.entry(b).map(|entry| entry.1))
             }
         })
@@ -384,8 +437,8 @@ impl Arena {
 impl Heap {
     pub(crate) fn new(symbols: Arc<Symbols>) -> Self {
         let (arena, stack, permuted, images) = Default::default();
-        let mut heap =
-            Self { arena, table: vec![0; MIN_SLOTS], n_entries: 0, stack, permuted, images, symbols };
+        let (table, max_flat) = (vec![0; MIN_SLOTS], usize::MAX);
+        let mut heap = Self { arena, table, n_entries: 0, max_flat, stack, permuted, images, symbols };
         heap.finish(Kind::Set, 0);
         heap
     }
@@ -395,12 +448,16 @@ impl Heap {
     }
 
     pub(crate) fn n_bytes(&self) -> usize {
-        4 * (self.n_words() + self.images.len()) + 8 * (self.table.len() + self.permuted.len())
+        self.n_value_bytes() + 8 * self.table.len()
     }
 
     /// The memory that its entries account for. Unlike [`Self::n_bytes`], it shrinks in a collection.
     pub(crate) fn n_used_bytes(&self) -> usize {
-        4 * (self.n_words() + self.images.len()) + 16 * self.n_entries + 8 * self.permuted.len()
+        self.n_value_bytes() + 16 * self.n_entries
+    }
+
+    fn n_value_bytes(&self) -> usize {
+        4 * (self.n_words() + self.images.len()) + 8 * self.permuted.len() + self.arena.flattened.n_bytes()
     }
 
     /// Adds an entry of the interning table that is not there yet.
@@ -444,6 +501,12 @@ impl Heap {
 
     #[inline(never)]
     fn insert(&mut self, kind: Kind, mark: usize, hash: u64, slot: usize) -> Id {
+        if self.stack.len() - mark > self.max_flat
+            && let Some(tree) = self.pack(kind, mark)
+        {
+            return tree;
+        }
+
         let (words, arena) = (&self.stack[mark..], &mut self.arena);
         let fingerprint = arena.combine(kind, words, |child| arena.fingerprint(child));
         let is_movable = kind.has_children() && words.iter().any(|child| arena.has_model_values(*child));
@@ -507,6 +570,10 @@ impl Heap {
         }
         self.arena.words_of(id, Kind::Text).map(characters)
     }
+}
+
+fn first_unequal(mut orders: impl Iterator<Item = Ordering>) -> Ordering {
+    orders.find(|order| order.is_ne()).unwrap_or(Ordering::Equal)
 }
 
 fn characters(words: &[Id]) -> String {

@@ -45,7 +45,7 @@ mod stepper;
 mod trace;
 mod value;
 
-pub use evaluator::{Evaluator, Operator, Program, Stuck, Term};
+pub use evaluator::{Evaluator, Operator, Program, Shape, Stuck, Term, ValueKind};
 pub use library::{override_standard_modules, to_json};
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
 pub use options::{

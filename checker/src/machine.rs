@@ -1,8 +1,8 @@
 //! The state on which compiled code runs: registers, a heap, memo tables and a budget. Each thread has one.
 //!
 //! A *register* is a slot for the id of one value. With `n` variables, the registers `0..n` hold the current
-//! state and `n..2n` the next one; each bound variable has a further register. Compiled code is a closure that
-//! takes the [`Machine`], reads and writes registers, and returns an id or a truth value.
+//! state and `n..2n` the next one; each bound variable has a further register. Compiled code is a closure
+//! that takes the [`Machine`], reads and writes registers, and returns an id or a truth value.
 //!
 //! Code that fails leaves the reason in the machine and returns the empty [`Abort`], so that results fit into
 //! a processor register. Loops call [`Machine::tick`], which counts *steps* and enforces the limits.
@@ -14,6 +14,7 @@ use std::time::Instant;
 use indexmap::IndexMap;
 use lang::source::Span;
 
+use crate::compile::Index;
 use crate::heap::{Class, Heap, Id, MAX_WORDS};
 use crate::memo::Memo;
 use crate::options::Limit;
@@ -130,6 +131,8 @@ pub(crate) struct Machine<'a> {
     pub(crate) n_variables: usize,
     pub(crate) heap: Heap,
     pub(crate) memos: Vec<Memo>,
+    /// The indexes of the binders that have ranged over a tree.
+    pub(crate) indexes: Vec<Index>,
     pub(crate) routines: &'a [Routine],
     /// The states that an action has produced: for each, the variables and then the action.
     pub(crate) produced: Vec<Id>,
@@ -169,6 +172,7 @@ impl<'a> Machine<'a> {
             n_variables,
             heap,
             memos: Vec::new(),
+            indexes: Vec::new(),
             routines,
             produced: Vec::new(),
             action: 0,
@@ -216,7 +220,7 @@ impl<'a> Machine<'a> {
     }
 
     pub(crate) fn n_bytes(&self) -> usize {
-        self.heap.n_bytes() + 4 * self.produced.len()
+        self.heap.n_bytes() + 4 * self.produced.len() + self.indexes.iter().map(Index::n_bytes).sum::<usize>()
     }
 
     #[cold]
@@ -277,7 +281,13 @@ impl<'a> Machine<'a> {
     /// The arena positions of the elements of a set.
     #[inline]
     pub(crate) fn elements(&mut self, set: Id) -> Eval<Range<usize>> {
-        if self.heap.arena.set(set).is_none() {
+        self.heap.arena.flat_set_positions(set).map_or_else(|| self.elements_of_tree(set), Ok)
+    }
+
+    #[cold]
+    #[inline(never)]
+    fn elements_of_tree(&mut self, set: Id) -> Eval<Range<usize>> {
+        if !self.heap.arena.is_set(set) {
             return Err(self.expected("a set", set));
         }
         Ok(self.heap.arena.item_positions(set))

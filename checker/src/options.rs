@@ -25,8 +25,8 @@ pub struct Settings {
     pub configuration: Vec<(&'static str, Value)>,
     /// The files that the module may read or write.
     pub files: Option<Arc<dyn Files>>,
-    /// Whether, as in TLC, it is an error to compare values whose first differing parts have different kinds, or
-    /// model values with different type prefixes such as `a_1` and `b_1`.
+    /// Whether, as in TLC, it is an error to compare values whose first differing parts have different kinds,
+    /// or model values with different type prefixes such as `a_1` and `b_1`.
     pub compares_parts: bool,
     /// The files of standard modules; errors in them are reported at the user's call.
     pub standard_files: BTreeSet<FileId>,
@@ -84,8 +84,8 @@ pub trait Storage: Sync {
     /// Replaces the last checkpoint by the bytes that `write` gives, if that succeeds.
     fn save_checkpoint(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()>;
 
-    /// The bytes of the checkpoint from which the search resumes, if it does. They must be intact, and come from
-    /// the same model and the same build.
+    /// The bytes of the checkpoint from which the search resumes, if it does. They must be intact, and come
+    /// from the same model and the same build.
     fn checkpoint_to_resume(&self) -> io::Result<Option<Box<dyn Read>>>;
 }
 
@@ -98,6 +98,8 @@ pub struct Options<'a> {
     pub threads: usize,
     /// Random walks instead of a breadth-first search.
     pub walks: Option<Walks>,
+    /// Whether [`crate::Report::walks`] is wanted.
+    pub keeps_walks: bool,
     /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
     /// go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
@@ -132,6 +134,7 @@ impl Default for Options<'_> {
             limits: Limits::default(),
             threads: 1,
             walks: None,
+            keeps_walks: false,
             stop: &|| None,
             progress: &|_| {},
             fallback: None,

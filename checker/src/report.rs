@@ -25,6 +25,9 @@ pub struct Report {
     pub coverage: Vec<Coverage>,
     /// A shortest trace to a deadlock, where that is only a warning.
     pub deadlock: Option<Trace>,
+    /// With [`crate::Options::keeps_walks`], beginnings of random walks that together take each action, and
+    /// each pair of consecutive actions, that any walk took. The shortest comes first.
+    pub walks: Vec<Trace>,
     /// Whether [`crate::Task::liveness`] holds in all behaviors of the model, or in those that the states
     /// and steps of each random walk form.
     pub is_liveness_checked: bool,

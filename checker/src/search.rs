@@ -7,19 +7,21 @@
 //! chunk ─worker expands→ expansion ─ledger commits→ receipt ─worker queues the new states→ chunks
 //! ```
 //!
-//! Each thread is a [`Worker`], which expands the chunks of its own queue. The [`Ledger`] takes the expansions
-//! strictly in the order of their chunks, and numbers the successors that are new. A worker does not wait for
-//! that: it goes on to its next chunk. The [`Exchange`] connects them.
+//! Each thread is a [`Worker`], which expands the chunks of its own queue. The [`Ledger`] takes the
+//! expansions strictly in the order of their chunks, and numbers the successors that are new. A worker does
+//! not wait for that: it goes on to its next chunk. The [`Exchange`] connects them.
 //!
 //! A state is stored in full only while it is queued. Afterwards its *fingerprint*, a 64-bit hash, and the
 //! number of its parent remain, and a trace is rebuilt by generating successors again. As in TLC, two states
 //! with the same fingerprint are taken to be equal.
 //!
-//! With a [`Storage`], what exceeds the memory goes to `disk`: the queue in `parcel`s, the fingerprints in sorted
-//! `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these three.
+//! With a [`Storage`], what exceeds the memory goes to `disk`: the queue in `parcel`s, the fingerprints in
+//! sorted `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these
+//! three.
 
 mod checkpoint;
 mod conclude;
+mod cover;
 mod disk;
 mod edges;
 mod exchange;
@@ -84,7 +86,8 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
         }
     };
     // NOTE(false sharing): each of several workers is created on a new thread. The allocator then keeps its
-    // registers, which it writes all the time, out of the cache lines of other workers and of the shared code.
+    // registers, which it writes all the time, out of the cache lines of other workers and of the shared
+    // code.
     let report = if n_threads == 1 {
         stacker::grow(STACK_BYTES, run)
     } else {
@@ -97,6 +100,7 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
         disk_error: Some(error.to_string()),
         is_liveness_checked: false,
         deadlock: None,
+        walks: Vec::new(),
         passed: Vec::new(),
         n_passed: 0,
         ..report

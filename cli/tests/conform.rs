@@ -1,6 +1,10 @@
 //! `paxprove conform`: each rule of the log format with a log that fits and one that does not, the limits of
 //! the search, invalid logs, and the chapter of the book.
 
+mod invariants;
+mod large;
+mod layout;
+
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
@@ -99,7 +103,7 @@ fn arguments_bind_infinite_domains() {
     check_twins(&[raise, "{'action': 'Raise', 'args': {'b': ?}}"], "5000000001", "7", "b > n");
     check_twins(&["{'action': 'Raise', 'args': [?]}"], "1", "-1", "the logged `b` is not in this set");
     check_twins(&["{'action': 'Send', 'args': ['a', ?]}"], "'any'", "1", "the logged `w` is not in this set");
-    check_twins(&["{'action': 'Send', 'args': ['a', ?]}"], "{'#string': 'b'}", "'b'", "`w` is not in");
+    check_twins(&["{'action': 'Send', 'args': [?, 'b']}"], "'b'", "{'#string': 'b'}", "`p` is not in");
     check_twins(&[SEND, "{'action': 'Send', 'args': [?, 'hi']}"], "'b'", "'a'", r#""pc[p]":""sent"""#);
 }
 
@@ -254,12 +258,14 @@ fn logs_are_merged_by_clock_and_then_by_file() {
 
 #[test]
 fn states_survive_garbage_collection() {
-    // The sets take several times the memory at which garbage is collected, and the last line backtracks.
+    // The queues take several times the memory at which garbage is collected, and the last line backtracks.
     let mut log = String::new();
     for _ in 0..1500 {
         let _ = writeln!(log, "{{'action': 'Push'}}");
     }
     let module = MODULE.replace("IF n = 10 THEN Push(n + 1) ELSE Tick", "Push(n)");
+    let module =
+        module.replace("queue \\o <<k, k + 1>>", "[i \\in 1..Len(queue) + 2 |-> i * Len(queue) + k]");
     let last = |n: u8| format!("{log}{{'action': 'Tick', 'state': {{'n': {n}}}}}");
     assert_accepted(&validate(&module, &[&last(11)], &[]));
     assert_fails(&validate(&module, &[&last(12)], &[]), 1, 1501, "tried from 2 states");
@@ -317,7 +323,7 @@ fn an_invalid_line_is_an_error_at_its_number() {
         ("{'action': 'At', 'args': {'node': 1}}", "unknown argument `node`; expected `k`"),
         ("{'action': 'At', 'args': [1, 2]}", "too many arguments"),
         ("{'args': [1], 'state': {}}", "needs an `action`"),
-        ("{'action': 'Turn', 'clock': -1}", "`clock` must be a natural number"),
+        ("{'action': 'Turn', 'clock': -1}", "`clock` must be a number that is not negative"),
         ("{'init': true, 'state': {}}", "must come before all steps"),
         ("{'state': {'z': 1}}", "unknown variable `z`"),
         ("{'state': {'x': 1.5}}", "`1.5` is not an integer"),
@@ -372,13 +378,21 @@ fn the_chapter_matches_the_output() {
             (Some(language), None) => fence = Some(language),
             (Some(_), Some(_)) => fence = None,
             (None, Some("python")) => {
-                assert!(include_str!("../../examples/two_phase_commit.py").contains(line));
+                let programs = [
+                    include_str!("../../examples/two_phase_commit.py"),
+                    include_str!("../../examples/replay_two_phase_commit.py"),
+                ];
+                assert!(programs.iter().any(|program| program.contains(line)), "{line}");
             }
             (None, Some(_)) => assert!(printed.lines().any(|it| it == line), "missing: {line}\n\n{printed}"),
             (None, None) if line.starts_with("    ") => {
                 let mut shell = Command::new("sh");
                 shell.args(["-c", &line.replacen("paxprove", "\"$0\"", 1), env!("CARGO_BIN_EXE_paxprove")]);
-                let output = shell.current_dir(folder.path()).output().expect("a shell");
+                let output = shell
+                    .env("PYTHONDONTWRITEBYTECODE", "1")
+                    .current_dir(folder.path())
+                    .output()
+                    .expect("a shell");
                 printed = String::from_utf8(output.stdout).expect("text");
                 n_commands += 1;
             }

@@ -446,6 +446,47 @@ fn the_configured_model_is_checked() {
 }
 
 #[test]
+fn walks_are_exported_as_test_cases() {
+    let folder = write_module("tests", &guarded()).with_extension("tests");
+    let (stale, other) = (folder.join("test-900.itf.json"), folder.join("test-mine.itf.json"));
+    std::fs::create_dir_all(&folder).expect("a folder");
+    for file in [&stale, &other] {
+        std::fs::write(file, "").expect("a file");
+    }
+
+    let (code, report) =
+        simulate("tests", &guarded(), &["--walks", "50", "--tests", folder.to_str().expect("a path")]);
+    assert!(code == 0 && report.contains("no walk takes `Never`"), "{report}");
+    assert!(!stale.exists() && other.exists());
+
+    let mut pairs = std::collections::BTreeSet::new();
+    for test in
+        (1..).map_while(|n| std::fs::read_to_string(folder.join(format!("test-{n:03}.itf.json"))).ok())
+    {
+        serde_json::from_str::<itf::Trace<itf::Value>>(&test).expect("the ITF format");
+        let test: serde_json::Value = serde_json::from_str(&test).expect("JSON");
+        let states = test["states"].as_array().expect("states");
+        assert!(states[1..].iter().all(|state| state["mbt::args"]["c"].is_string()), "{test:#}");
+        pairs
+            .extend(states.windows(2).map(|it| format!("{} {}", it[0]["mbt::action"], it[1]["mbt::action"])));
+    }
+    assert_eq!(Vec::from_iter(pairs).join(", ").replace('"', ""), "Ask Ask, Ask Grant, Grant Ask, Init Ask");
+}
+
+#[test]
+fn without_a_violation_the_itf_file_has_a_walk_or_is_said_to_be_missing() {
+    let path = write_module("walk", &guarded()).with_extension("itf.json");
+    let _ = std::fs::remove_file(&path);
+    let options = ["--itf", path.to_str().expect("a path"), "--walks", "5"];
+
+    let (_, text) = simulate("walk", &guarded(), &options[..2]);
+    assert!(text.contains("is not written, since there is no trace") && !path.exists(), "{text}");
+    let (_, text) = simulate("walk", &guarded(), &options);
+    assert!(text.contains("has a walk of"), "{text}");
+    assert!(std::fs::read_to_string(&path).expect("a trace").contains("Grant(c = "));
+}
+
+#[test]
 fn random_walks_are_the_same_for_the_same_seed() {
     let trace = |seed| {
         simulate(

@@ -5,7 +5,8 @@
 //!
 //! Invariant: a configuration that cannot be read or parsed is an error among the diagnostics, never skipped.
 
-use std::fs;
+use std::fs::{self, File};
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lang::config::{self, Binding, Config, Replacement};
@@ -19,6 +20,8 @@ use crate::wording::listed;
 
 /// The extensions of modules, in the order in which they are tried.
 const MODULE_EXTENSIONS: [&str; 2] = ["tla", "pax"];
+/// The size of the largest configuration file. A model needs up to 500 times as much memory for its values.
+const MAX_CONFIGURATION_KB: usize = 256;
 
 /// A parsed TLC configuration.
 #[derive(Clone, Debug)]
@@ -93,9 +96,17 @@ fn drop_undeclared_constants(loaded: &mut LoadedModule, config: &mut Config) {
 /// Parses a configuration file, or the configuration inside a module's file.
 fn read_file(loaded: &mut LoadedModule, path: &Path) -> (FileId, Checked<Config>) {
     let name = path.display().to_string();
-    let read = match fs::read(path) {
+    let read = match read_bytes(path) {
         Ok(bytes) => read::read(&mut loaded.sources, &name, &bytes),
-        Err(error) => read::unreadable(&mut loaded.sources, &name, &error.to_string()),
+        Err(error) => {
+            let mut unreadable = read::unreadable(&mut loaded.sources, &name, &error.to_string());
+            if error.kind() == io::ErrorKind::FileTooLarge {
+                let help =
+                    "define large values by expressions in the module, and write `CONSTANT C <- Definition`";
+                unreadable.diagnostics = unreadable.diagnostics.into_iter().map(|it| it.help(help)).collect();
+            }
+            unreadable
+        }
     };
     let id = read.value;
     if read.has_errors() {
@@ -104,6 +115,20 @@ fn read_file(loaded: &mut LoadedModule, path: &Path) -> (FileId, Checked<Config>
     let text = &loaded.sources.files[id].text;
     let embedded = is_module(path).then(|| config::embedded(id, text, &loaded.root.name.text)).flatten();
     (id, embedded.unwrap_or_else(|| config::parse(id, text)))
+}
+
+fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    if is_module(path) {
+        return fs::read(path);
+    }
+
+    let (mut bytes, limit) = (Vec::new(), MAX_CONFIGURATION_KB << 10);
+    File::open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+    if bytes.len() > limit {
+        let message = format!("a configuration may have at most {MAX_CONFIGURATION_KB} KB");
+        return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));
+    }
+    Ok(bytes)
 }
 
 /// Parses the configuration inside the module's file. The file is added to the sources again, so that the

@@ -130,6 +130,9 @@ impl Compiler<'_> {
     }
 
     pub(super) fn binder(&mut self, node: &Node, binder: Binder, register: Reg) -> Form {
+        if let Some(narrowed) = self.indexed_domain(node) {
+            return self.iteration(node, binder, register, Some(Domain::Set(narrowed)));
+        }
         let Some(candidates) = self.candidates(node) else {
             return self.iteration(node, binder, register, None);
         };

@@ -1,5 +1,5 @@
-//! The operations on numbers, sets, functions and sequences that are *strict*: they evaluate all their operands
-//! first.
+//! The operations on numbers, sets, functions and sequences that are *strict*: they evaluate all their
+//! operands first.
 
 use lang::typed::Arithmetic;
 
@@ -122,16 +122,17 @@ impl Compiler<'_> {
             P::Cardinality => self.strict(node, |m, [set]| Ok(Id::count(m.elements(set)?.len()))),
             P::SubsetEq => self.strict(node, |m, [a, b]| {
                 let arena = &m.heap.arena;
-                let (Some(left), Some(right)) = (arena.set(a), arena.set(b)) else {
+                let Some(left) = arena.set(a).filter(|_| arena.is_set(b)) else {
                     return Err(not_sets(m, &[a, b]));
                 };
-                Ok(Id::bool(
-                    left.len() <= right.len()
-                        && left.iter().all(|item| arena.position(right, *item).is_some()),
-                ))
+                Ok(Id::bool(match arena.flat_set(b) {
+                    _ if left.len() > arena.size(b) => false,
+                    Some(right) => left.iter().all(|item| arena.position(right, *item).is_some()),
+                    None => left.iter().all(|item| arena.rank(b, *item).is_some()),
+                }))
             }),
-            P::IsSet => self.kind_test(node, |m, value| m.heap.arena.set(value).is_some()),
-            P::IsSequence => self.kind_test(node, |m, value| m.heap.arena.sequence(value).is_some()),
+            P::IsSet => self.kind_test(node, |m, value| m.heap.arena.is_set(value)),
+            P::IsSequence => self.kind_test(node, |m, value| m.heap.arena.is_sequence(value)),
             P::IsInt => self.kind_test(node, |m, value| m.heap.arena.class(value) == Class::Int),
             P::IsString => self.kind_test(node, |m, value| m.heap.arena.class(value) == Class::String),
             P::HasDomain => self.strict(node, |m, [function, domain]| {
@@ -145,10 +146,7 @@ impl Compiler<'_> {
             P::OutsideDomain => self.strict(node, |m, [key]| {
                 Err(m.fail(format!("{} is not in the domain of the function", m.show(key))))
             }),
-            P::Len => self.strict(node, |m, [value]| match m.heap.arena.sequence(value) {
-                Some(items) => Ok(Id::count(items.len())),
-                None => Ok(Id::count(text(m, value)?.len())),
-            }),
+            P::Len => self.strict(node, |m, [value]| length(m, value).map(Id::count)),
             P::Head => self.strict(node, |m, [value]| match m.heap.arena.sequence(value) {
                 Some([first, ..]) => Ok(*first),
                 _ => Err(m.expected("a nonempty sequence", value)),
@@ -165,15 +163,15 @@ impl Compiler<'_> {
                 slice(m, value, if first <= last { first as usize - 1..last as usize } else { 0..0 })
             }),
             P::Append => self.strict(node, |m, [value, item]| {
-                let mark = m.heap.stack.len();
-                push_items(m, value)?;
-                m.heap.stack.push(item);
-                Ok(m.heap.finish(Kind::Sequence, mark))
+                m.heap.append(value, item).ok_or_else(|| m.expected("a sequence", value))
             }),
             P::Concat => self.strict(node, |m, [a, b]| {
                 if let (Some(left), Some(right)) = (m.heap.text(a), m.heap.text(b)) {
                     m.reserve(left.len() + right.len())?;
                     return Ok(m.heap.string(&(left + &right)));
+                }
+                if let Some(extended) = m.heap.extend_tree(a, b) {
+                    return Ok(extended);
                 }
                 let mark = m.heap.stack.len();
                 push_items(m, a)?;
@@ -274,7 +272,7 @@ fn arithmetic(m: &mut Machine<'_>, operator: Arithmetic, a: Id, b: Id) -> Eval<I
 
 #[cold]
 fn not_sets(m: &mut Machine<'_>, values: &[Id]) -> Abort {
-    let culprit = values.iter().find(|value| m.heap.arena.set(**value).is_none());
+    let culprit = values.iter().find(|value| !m.heap.arena.is_set(**value));
     m.expected("a set", culprit.copied().unwrap_or_default())
 }
 
@@ -291,8 +289,9 @@ fn text(m: &mut Machine<'_>, value: Id) -> Eval<Vec<char>> {
     m.heap.text(value).map(|text| text.chars().collect()).ok_or_else(|| m.expected("a sequence", value))
 }
 
+#[inline]
 fn length(m: &mut Machine<'_>, value: Id) -> Eval<usize> {
-    m.heap.arena.sequence(value).map(<[Id]>::len).map_or_else(|| Ok(text(m, value)?.len()), Ok)
+    if m.heap.arena.is_sequence(value) { Ok(m.heap.arena.size(value)) } else { Ok(text(m, value)?.len()) }
 }
 
 fn slice(m: &mut Machine<'_>, value: Id, range: std::ops::Range<usize>) -> Eval<Id> {

@@ -2,7 +2,7 @@
 //!
 //! An entry is created after its children, so they lie before it, and sliding keeps that order.
 
-use super::{ARENA, HEADER, Heap, Id, Kind, MIN_SLOTS, hash_words};
+use super::{ARENA, Flattened, HEADER, Heap, Id, Kind, MIN_SLOTS, hash_words};
 
 /// During a collection, the last word of a header has this bit if the entry is live. Its lowest bit says
 /// whether the value has model values, and the bits between are the new offset.
@@ -62,6 +62,7 @@ impl Heap {
         self.table.fill(0);
         self.permuted.clear();
         self.images.clear();
+        self.arena.flattened = Flattened::default();
         self.n_entries = 0;
         let (mut offset, mut n_live) = (0, 0);
         while offset < self.arena.words.len() {
@@ -72,6 +73,9 @@ impl Heap {
                 let hash = hash_words(kind, &words[offset + HEADER..end]);
                 words.copy_within(offset..end, n_live);
                 self.add_to_table(hash << 32 | u64::from(ARENA + n_live as u32));
+                if kind == Kind::Tree {
+                    self.arena.flattened.register(Id(ARENA + n_live as u32));
+                }
                 self.n_entries += 1;
                 n_live += end - offset;
             }

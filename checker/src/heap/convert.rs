@@ -46,8 +46,10 @@ impl Heap {
         if let Some(index) = id.as_model_value() {
             return Value::Model(self.symbols.model_values[index].clone());
         }
+        if let Some(items) = self.arena.set(id) {
+            return with_stack(|| Value::Set(items.iter().map(|item| self.export(*item)).collect()));
+        }
         with_stack(|| match self.arena.entry(id) {
-            Some((Kind::Set, items)) => Value::Set(items.iter().map(|item| self.export(*item)).collect()),
             Some((Kind::Symbolic, words)) => Value::Symbolic(characters(words)),
             Some(_) => {
                 let pairs = self.arena.pairs(id).into_iter();

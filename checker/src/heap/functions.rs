@@ -1,6 +1,6 @@
 //! Application, update and construction of functions in a heap. Records and tuples are functions.
 
-use super::{Arena, Heap, Id, Kind};
+use super::{Arena, Heap, Id, Kind, Tree};
 
 impl Arena {
     /// The position of `function[key]` among the words of the function, and that value.
@@ -10,7 +10,8 @@ impl Arena {
         let (kind, words) = self.entry(function)?;
         let position = match kind {
             Kind::Sequence => key.0.wrapping_sub(Id::count(1).0) as usize,
-            Kind::Function => 1 + self.position(self.set(*words.first()?)?, key)?,
+            Kind::Function => 1 + self.position(self.flat_set(*words.first()?)?, key)?,
+            Kind::Tree => return self.lookup_in_tree(function, key),
             Kind::Set | Kind::BigInt | Kind::Text | Kind::Symbolic => return None,
         };
         Some((position, *words.get(position)?))
@@ -18,17 +19,17 @@ impl Arena {
 
     /// The keys and values of a function; nothing for other values.
     pub(crate) fn pairs(&self, function: Id) -> Vec<(Id, Id)> {
-        match self.entry(function) {
-            Some((Kind::Sequence, values)) => (1..).map(Id::count).zip(values.iter().copied()).collect(),
-            Some((Kind::Function, words)) => self
-                .set(words[0])
-                .unwrap_or_default()
-                .iter()
-                .copied()
-                .zip(words[1..].iter().copied())
-                .collect(),
-            _ => Vec::new(),
-        }
+        let (domain, values) = match (self.entry(function), self.tree(function)) {
+            (Some((Kind::Function, words)), _) => (words[0], &words[1..]),
+            (_, Some(Tree::Function { domain, values })) => {
+                (domain, self.sequence(values).unwrap_or_default())
+            }
+            _ => {
+                let values = self.sequence(function).unwrap_or_default();
+                return (1..).map(Id::count).zip(values.iter().copied()).collect();
+            }
+        };
+        self.set(domain).unwrap_or_default().iter().copied().zip(values.iter().copied()).collect()
     }
 
     /// Whether a set is `1..n`.
@@ -45,10 +46,10 @@ impl Arena {
     pub(crate) fn has_domain(&self, function: Id, domain: Id) -> bool {
         match self.entry(function) {
             Some((Kind::Function, words)) => words[0] == domain,
-            Some((Kind::Sequence, values)) => {
-                self.is_index_set(domain) && self.set(domain).is_some_and(|keys| keys.len() == values.len())
+            _ if self.is_sequence(function) => {
+                self.is_index_set(domain) && self.size(domain) == self.size(function)
             }
-            _ => false,
+            _ => matches!(self.tree(function), Some(Tree::Function { domain: own, .. }) if own == domain),
         }
     }
 }
@@ -79,6 +80,9 @@ impl Heap {
     #[inline]
     pub(crate) fn replace(&mut self, function: Id, position: usize, value: Id) -> Id {
         let Some((kind, words)) = self.arena.entry(function) else { return function };
+        if kind == Kind::Tree {
+            return self.replace_in_tree(function, position, value);
+        }
         let mark = self.stack.len();
         self.stack.extend_from_slice(words);
         self.stack[mark + position] = value;
@@ -88,11 +92,13 @@ impl Heap {
     pub(crate) fn domain(&mut self, function: Id) -> Option<Id> {
         match self.arena.entry(function)? {
             (Kind::Function, words) => Some(words[0]),
-            (Kind::Sequence, values) => {
-                let length = values.len();
-                Some(self.intern(Kind::Set, (1..=length).map(Id::count)))
+            _ if self.arena.is_sequence(function) => {
+                Some(self.intern(Kind::Set, (1..=self.arena.size(function)).map(Id::count)))
             }
-            _ => None,
+            _ => match self.arena.tree(function)? {
+                Tree::Function { domain, .. } => Some(domain),
+                Tree::Set { .. } | Tree::Sequence { .. } => None,
+            },
         }
     }
 }

@@ -33,7 +33,9 @@ impl Heap {
     /// `a \cup b`; `None` unless both are sets.
     pub(crate) fn union(&mut self, a: Id, b: Id) -> Option<Id> {
         let Self { arena, stack, .. } = self;
-        let (left, right) = (arena.set(a)?, arena.set(b)?);
+        let (Some(left), Some(right)) = (arena.flat_set(a), arena.flat_set(b)) else {
+            return self.union_of_trees(a, b);
+        };
         let (large_id, mut large, mut small) =
             if left.len() < right.len() { (b, right, left) } else { (a, left, right) };
         let mark = stack.len();
@@ -62,7 +64,9 @@ impl Heap {
     /// `a \cap b` if `is_kept`, else `a \ b`; `None` unless both are sets.
     pub(crate) fn select(&mut self, a: Id, b: Id, is_kept: bool) -> Option<Id> {
         let Self { arena, stack, .. } = self;
-        let (left, right) = (arena.set(a)?, arena.set(b)?);
+        let (Some(left), Some(right)) = (arena.flat_set(a), arena.flat_set(b)) else {
+            return self.select_in_trees(a, b, is_kept);
+        };
         let mark = stack.len();
         stack.extend(left.iter().filter(|item| arena.position(right, **item).is_some() == is_kept));
         Some(self.finish(Kind::Set, mark))

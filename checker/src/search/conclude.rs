@@ -71,6 +71,7 @@ impl Search<'_> {
             depth: self.ledger.totals.depth,
             coverage,
             deadlock: None,
+            walks: Vec::new(),
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
             n_permutations: self.symmetry.as_ref().map_or(1, Symmetry::order),

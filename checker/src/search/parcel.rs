@@ -44,6 +44,6 @@ impl Parcel {
             chunks.push(Chunk { states: start..end, level, values: rest[4..][..n_values].to_vec() });
             rest = &rest[4 + n_values..];
         }
-        Self { chunks, arena: Arena { words: rest.to_vec() } }
+        Self { chunks, arena: Arena::of_words(rest.to_vec()) }
     }
 }

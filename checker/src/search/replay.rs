@@ -12,6 +12,7 @@ use crate::trace::{Cycle, Label, Step, Trace};
 use crate::value::Value;
 
 /// Identifies a state among the successors of the one before.
+#[derive(Clone, Copy)]
 pub(super) enum Waypoint<'a> {
     /// By the low half of its fingerprint.
     Check(u32),
@@ -29,7 +30,8 @@ impl Search<'_> {
         self.replay(&path)
     }
 
-    /// The trace of a lasso, given the check of each of its states. It has no [`Trace::cycle`] if it ends early.
+    /// The trace of a lasso, given the check of each of its states. It has no [`Trace::cycle`] if it ends
+    /// early.
     pub(super) fn trace_of(&self, lasso: &Lasso, check: &dyn Fn(u32) -> u32) -> Trace {
         let closing = lasso.cycle.first().filter(|_| !lasso.is_stuttering);
         let states = lasso.prefix.iter().chain(&lasso.cycle).chain(closing);

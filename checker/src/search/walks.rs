@@ -1,11 +1,13 @@
-//! Random walks. Every successor is checked. As in TLC's simulation mode, a step first picks an action, and then one
-//! of its successors inside the constraints.
+//! Random walks. Every successor is checked. As in TLC's simulation mode, a step first picks an action, and
+//! then one of its successors inside the constraints.
 //!
-//! A walk depends only on its number, and the results are taken in that order, so they do not depend on the threads.
+//! A walk depends only on its number, and the results are taken in that order, so they do not depend on the
+//! threads.
 
 use std::ops::Range;
 use std::thread;
 
+use super::cover::Cover;
 use super::replay::Waypoint;
 use super::worker::{Finding, Worker};
 use super::{Search, join, spawn, walk_graph};
@@ -39,6 +41,7 @@ impl Search<'_> {
     pub(super) fn walk(mut self, walks: Walks, n_threads: usize) -> Report {
         self.workers.extend((1..n_threads).map(|_| Worker::new(self.model, self.options, self.started)));
         let (mut n_states, mut deadlock, mut last) = (0, None, Walk::default());
+        let mut cover = Cover::default();
 
         while self.ledger.totals.n_walks < walks.count && last.finding.is_none() {
             let first = self.ledger.totals.n_walks;
@@ -46,6 +49,9 @@ impl Search<'_> {
             for walk in self.take_walks(first..walks.count.min(first.saturating_add(size)), walks.seed) {
                 n_states += walk.path.len();
                 self.record(&walk);
+                if self.options.keeps_walks {
+                    cover.offer(&walk.path, &walk.actions);
+                }
                 if walk.is_stuck && self.model.task.deadlock == Deadlock::Warn && deadlock.is_none() {
                     deadlock = Some(self.replay(&walk.path));
                 }
@@ -70,7 +76,8 @@ impl Search<'_> {
         // A property that cannot be compiled does not keep the others from being checked.
         let finding =
             last.finding.or_else(|| self.model.liveness.as_ref().err().cloned().map(Finding::Error));
-        Report { n_states, deadlock, ..self.report(finding, trace) }
+        let walks = cover.into_paths().iter().map(|path| self.replay(path)).collect();
+        Report { n_states, deadlock, walks, ..self.report(finding, trace) }
     }
 
     fn record(&mut self, walk: &Walk) {
@@ -130,8 +137,8 @@ impl Worker<'_> {
         Walk { finding: result.err(), ..walk }
     }
 
-    /// Picks an initial state, if there is one. They are the same in every walk, so they are generated once and kept
-    /// in `parents`, each with its position.
+    /// Picks an initial state, if there is one. They are the same in every walk, so they are generated once
+    /// and kept in `parents`, each with its position.
     fn start(&mut self, number: u64, seed: u64, walk: &mut Walk) -> Result<bool, Finding> {
         let n = self.m.n_variables;
         (self.m.effects.counters.level, self.m.effects.walk) = (1, 0);
@@ -192,8 +199,8 @@ impl Worker<'_> {
         Ok(true)
     }
 
-    /// Generates and checks the states that may come next. Returns them, and the positions of those that satisfy the
-    /// constraints.
+    /// Generates and checks the states that may come next. Returns them, and the positions of those that
+    /// satisfy the constraints.
     fn checked_successors(&mut self, walk: &mut Walk) -> Result<(Vec<Id>, Vec<usize>), Finding> {
         let (n, is_initial) = (self.m.n_variables, walk.path.is_empty());
         self.generate(is_initial)?;

@@ -87,9 +87,13 @@ pub struct ModelCheck {
     /// The output format
     #[arg(long, value_enum, default_value_t = TraceFormat::Human)]
     pub format: TraceFormat,
-    /// Write the trace to this file, in ITF
+    /// Write the trace to this file, in ITF; with `--walks` and no violation, the walk with the most actions
     #[arg(long, value_name = "FILE")]
     pub itf: Option<PathBuf>,
+    /// Write test cases to this folder, in ITF: walks that cover the actions, and the pairs of consecutive
+    /// actions
+    #[arg(long, value_name = "DIR", requires = "walks")]
+    pub tests: Option<PathBuf>,
     /// Draw the trace, state by state, to this SVG file
     #[arg(long, value_name = "FILE.svg")]
     pub picture: Option<PathBuf>,

@@ -1,6 +1,7 @@
 //! `paxprove conform`: checks that logs of an implementation are a behavior of a specification.
 //!
-//! Invariant: the exit code is 0 only if the logs were read to their ends, and a behavior fits all their lines.
+//! Invariant: the exit code is 0 only if the logs were read to their ends, and a behavior fits all their
+//! lines and violates no configured invariant.
 
 pub(crate) mod json;
 mod text;
@@ -13,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use checker::{Evaluator, Limit, Program, Task};
-use conform::{Log, Outcome, Report};
+use conform::{Layout, Log, Outcome, Report};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured};
@@ -101,13 +102,15 @@ fn compile(
         prepare(&mut loaded.sources, &loaded.root, &loaded.library, &config).and_then(|prepared| {
             let Prepared { mut module, settings } = prepared;
             let mut task = Task::configured(&mut module, &config, &settings)?;
+            // The theorems of the module are not checked, so these are taken first.
+            let invariants = if args.no_invariants { Vec::new() } else { task.invariants.clone() };
             if task.behavior.is_none() {
                 task.add_theorems(&mut module, at)?;
             }
             let behavior = task.behavior.as_ref().expect("a task without errors has a specification now");
-            let program = Program::new(&module, behavior, &task.assumptions, &settings);
+            let program = Program::new(&module, behavior, &task.assumptions, &invariants, &settings);
             let mut evaluator = Evaluator::new(&program, 1 << 30, &|| None);
-            for (assumption, term) in task.assumptions.iter().zip(&program.assumptions) {
+            for (assumption, (name, term)) in task.assumptions.iter().zip(&program.assumptions) {
                 evaluator.allow_steps(ASSUMPTION_STEPS);
                 match evaluator.test(*term) {
                     Ok(true) => {}
@@ -121,7 +124,7 @@ fn compile(
                         );
                         return Err(vec![error.help("give the constants the values that the program had")]);
                     }
-                    Err(_) => unevaluated.push(assumption.name.clone()),
+                    Err(_) => unevaluated.push(name.clone()),
                 }
             }
             Ok(program)
@@ -149,6 +152,7 @@ fn search(
         }
     };
     let options = conform::Options {
+        layout: &layout(args),
         unlogged: &args.unlogged,
         max_unlogged: max_unlogged(args).into(),
         max_states: args.max_states as usize,
@@ -161,6 +165,22 @@ fn search(
     report.map_err(|message| anyhow!("`--unlogged`: {message}"))
 }
 
+fn layout(args: &Conform) -> Layout {
+    let given = args.layout.clone();
+    Layout {
+        action_key: given.action_key,
+        args_key: given.args_key,
+        state_key: given.state_key,
+        clock_key: given.clock_key,
+        skipped_keys: given.skip_key,
+        skipped_lines: given.skip_lines,
+        only_lines: given.only_lines,
+        skipped_prefix: given.skip_prefix,
+        action_names: given.action_name,
+        null: given.null,
+    }
+}
+
 fn max_unlogged(args: &Conform) -> u16 {
     args.max_unlogged.unwrap_or(if args.unlogged.is_empty() { 0 } else { DEFAULT_MAX_UNLOGGED })
 }
@@ -169,6 +189,7 @@ impl Validation<'_> {
     fn status(&self) -> ExitStatus {
         match self.report.as_ref().map(|report| &report.outcome) {
             Ok(Outcome::Accepted) => ExitStatus::Proved,
+            Ok(Outcome::Violated) => ExitStatus::Refuted,
             Ok(Outcome::Empty) => ExitStatus::NothingSelected,
             Ok(Outcome::Failed(failure)) if failure.gap.is_none() => ExitStatus::Refuted,
             Ok(Outcome::Failed(_)) => ExitStatus::Undecided,

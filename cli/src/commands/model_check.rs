@@ -7,6 +7,7 @@
 
 mod configured;
 mod dump;
+mod export;
 mod instance;
 pub(crate) mod json;
 mod liveness;
@@ -23,7 +24,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Trace, Walks};
+use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Walks};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured};
@@ -141,6 +142,7 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
             if checked.report.trace().is_none() && checked.report.n_passed > 0 {
                 checked.report.outcome = Outcome::Violation(checked.report.passed.remove(0));
             }
+            checked.export(args)?;
             checked.output(args, style, started.elapsed(), supervisor.stop.reason())
         }
         Err(SetupErrors { sources, errors }) => {
@@ -199,6 +201,7 @@ fn search(
             .jobs
             .map_or_else(|| thread::available_parallelism().map_or(1, std::num::NonZero::get), usize::from),
         walks: args.walks.map(|count| Walks { count, seed: args.seed }),
+        keeps_walks: args.tests.is_some() || args.itf.is_some() || args.format == TraceFormat::Itf,
         stop: &stop,
         progress: &progress,
         print: listeners.print,
@@ -249,19 +252,6 @@ impl ModelCheckResult {
         }
     }
 
-    /// A trace in the Informal Trace Format.
-    fn itf(&self, trace: &Trace) -> serde_json::Value {
-        let mut itf = trace.to_itf(&self.model);
-        for (position, step) in trace.steps.iter().enumerate() {
-            for (name, value) in
-                self.model.variables().zip(self.sorted_itf.get(&step.state).into_iter().flatten())
-            {
-                itf["states"][position][name] = value.clone();
-            }
-        }
-        itf
-    }
-
     fn output(
         &self,
         args: &ModelCheck,
@@ -269,18 +259,12 @@ impl ModelCheckResult {
         time: Duration,
         stop: Option<Reason>,
     ) -> Result<Output> {
-        let itf = |trace: &Trace| serde_json::to_string_pretty(&self.itf(trace)).map(|text| text + "\n");
-        let trace =
-            self.report.trace().or(self.report.deadlock.as_ref().filter(|_| self.configuration.is_some()));
-        if let (Some(file), Some(trace)) = (&args.itf, trace) {
-            fs::write(file, itf(trace)?).with_context(|| format!("cannot write `{}`", file.display()))?;
-        }
         let file = module_path(&args.file).display().to_string();
         let summary = Summary { checked: self, args, file, status: self.status(args), time, stop };
         let text = match args.format {
             TraceFormat::Human => text::render(&summary, style),
             TraceFormat::Json => json::render(&summary)?,
-            TraceFormat::Itf => itf(trace.unwrap_or(&Trace::default()))?,
+            TraceFormat::Itf => self.itf_text()?,
         };
         Ok(Output { text, status: summary.status })
     }

@@ -42,11 +42,39 @@ def multipaxos(n_steps: int) -> Iterator[Line]:
             yield {"action": "Phase2b", "args": {"a": a, "m": accept}}
 
 
+def requests() -> Iterator[Line]:
+    """For Requests.tla: each step adds a message."""
+    for number in itertools.count():
+        yield {"action": "Ask", "args": {"id": number}}
+        yield {"action": "Answer", "args": {"id": number}}
+
+
+def store() -> Iterator[Line]:
+    """For the model of the Multi-Paxos store: nine steps fill a slot, as in a run."""
+    nodes = ["n0", "n1", "n2"]
+    yield {"action": "Prepare", "args": {"p": "n0", "b": 0}}
+    prepare = {"type": "prepare", "bal": 0, "base": 0}
+    for a in nodes:
+        yield {"action": "Promise", "args": {"a": a, "m": prepare}}
+    for slot in itertools.count(1):
+        value = f"put key{slot}"
+        yield {"action": "Propose", "args": {"p": "n0", "v": value}}
+        accept = {"type": "accept", "from": "n0", "bal": 0, "slot": slot, "val": value}
+        for a in nodes:
+            yield {"action": "Vote", "args": {"a": a, "m": accept}}
+        yield {"action": "Decide", "args": {"p": "n0"}}
+        for q in nodes[1:]:
+            yield {"action": "Tell", "args": {"p": "n0", "q": q, "s": slot}}
+            yield {"action": "Learn", "args": {"p": q}}
+
+
 def main() -> None:
     kind, n_steps = sys.argv[1], int(sys.argv[2])
     logs = {
         "ring_buffer": itertools.islice(ring_buffer(), n_steps),
         "multipaxos": multipaxos(n_steps),
+        "requests": itertools.islice(requests(), n_steps),
+        "store": itertools.islice(store(), n_steps),
     }
     for line in logs[kind]:
         print(json.dumps(line))

@@ -1,12 +1,14 @@
 //! One line of a log, with its names resolved against the specification.
 
-use checker::{Program, Value};
+use checker::{Operator, Program, Shape, Value};
 use serde_json::{Map, Value as Json};
 
-use crate::itf::{decode, decode_all};
+use crate::decode::Decoder;
+use crate::layout::{Layout, WHOLE_LINE, clock, take};
 use crate::plan::{Plan, Role, Site, unknown};
 
-const KEYS: [&str; 8] = ["action", "args", "node", "clock", "state", "updates", "init", "meta"];
+/// The keys that are for the reader of a log.
+const REMARKS: [&str; 2] = ["node", "meta"];
 /// Lines are quoted up to this length.
 const MAX_QUOTED_CHARS: usize = 300;
 
@@ -15,7 +17,7 @@ const MAX_QUOTED_CHARS: usize = 300;
 pub enum Position {
     /// A line, counted from 1.
     Line(u64),
-    /// A state of an ITF trace, counted from 0.
+    /// A state of a trace in ITF or from TLC, counted from 0.
     State(u64),
 }
 
@@ -30,6 +32,33 @@ pub struct Line {
     pub text: String,
 }
 
+/// Why a line cannot be read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Problem {
+    /// What is wrong.
+    pub message: String,
+    /// An option, or a change to the log, that may help.
+    pub help: Option<String>,
+}
+
+impl Problem {
+    pub(crate) fn help(self, help: impl Into<String>) -> Self {
+        Self { help: Some(help.into()), ..self }
+    }
+}
+
+impl From<String> for Problem {
+    fn from(message: String) -> Self {
+        Self { message, help: None }
+    }
+}
+
+impl From<&str> for Problem {
+    fn from(message: &str) -> Self {
+        message.to_owned().into()
+    }
+}
+
 /// The facts that a log states about one step, or about the initial state.
 #[derive(Default)]
 pub(crate) struct Entry<'p> {
@@ -37,7 +66,9 @@ pub(crate) struct Entry<'p> {
     pub(crate) line: Option<Line>,
     pub(crate) n_bytes: usize,
     pub(crate) is_initial: bool,
-    pub(crate) clock: Option<u64>,
+    pub(crate) clock: Option<i128>,
+    /// A value that has several readings, as text.
+    pub(crate) ambiguous: Option<String>,
     /// The applications of the action; none if the line names no action.
     pub(crate) calls: Vec<Call<'p>>,
     pub(crate) args: Vec<Value>,
@@ -81,88 +112,151 @@ impl<V> Update<V> {
 pub(crate) struct Vocabulary<'p> {
     pub(crate) program: &'p Program,
     pub(crate) next: &'p Plan,
+    pub(crate) layout: &'p Layout,
 }
 
 impl<'p> Vocabulary<'p> {
     /// Reads a line of NDJSON.
-    pub(crate) fn entry(self, json: Json) -> Result<Entry<'p>, String> {
-        let mut entry = Entry::default();
-        let (mut action, mut args, mut has_values) = (None, None, false);
-        for (key, value) in object(json, "a line")?.into_iter().filter(|field| !field.1.is_null()) {
-            has_values |= key == "state" || key == "updates";
-            match (key.as_str(), value) {
-                ("action", Json::String(name)) => action = Some(name),
-                ("action", _) => return Err("`action` must be a string".to_owned()),
-                ("args", value) => args = Some(value),
-                ("init", value) => entry.is_initial = value.as_bool().ok_or("`init` must be a Boolean")?,
-                ("clock", value) => {
-                    let digits = value.get("#bigint").and_then(Json::as_str);
-                    let clock = value.as_u64().or_else(|| digits?.parse().ok());
-                    entry.clock = Some(clock.ok_or("`clock` must be a natural number of 64 bits")?);
-                }
-                ("state", value) => entry.updates.extend(self.state(object(value, "`state`")?)?),
-                ("updates", Json::Array(updates)) => {
-                    for update in updates {
-                        self.add_update(&mut entry.updates, update)?;
-                    }
-                }
-                ("updates", _) => return Err("`updates` must be an array".to_owned()),
-                ("node" | "meta", _) => {}
-                _ => return Err(unknown("key", &key, KEYS)),
-            }
+    pub(crate) fn entry(self, json: Json) -> Result<Entry<'p>, Problem> {
+        let (layout, mut fields) = (self.layout, object(json, "a line")?);
+        layout.remove_skipped_keys(&mut fields);
+        let keys =
+            [&layout.action_key, &layout.clock_key, &layout.state_key, "updates", "init", &layout.args_key];
+        let [action, time, mut state, updates, init, mut args] =
+            keys.map(|key| take(&mut fields, key).filter(|value| !value.is_null()));
+
+        let action = match action {
+            None => None,
+            Some(Json::String(name)) => Some(layout.action_name(name)),
+            Some(_) => return Err(format!("`{}` must be a string", layout.action_key).into()),
+        };
+        if layout.state_key == WHOLE_LINE {
+            let values: Map<_, _> = self.variables().filter_map(|name| fields.remove_entry(name)).collect();
+            state = (!values.is_empty()).then(|| values.into());
         }
+        if let Some(action) = action.as_ref().filter(|_| layout.args_key == WHOLE_LINE) {
+            fields.retain(|key, _| !REMARKS.contains(&key.as_str()) || self.is_argument(action, key));
+            args = Some(std::mem::take(&mut fields).into());
+        }
+        fields.retain(|key, value| !value.is_null() && !REMARKS.contains(&key.as_str()));
+        if !fields.is_empty() {
+            return Err(self.unknown_keys(&fields, action.as_deref(), state.is_some() || updates.is_some()));
+        }
+
+        let mut entry = Entry {
+            is_initial: init.map_or(Some(false), |it| it.as_bool()).ok_or("`init` must be a Boolean")?,
+            clock: time.map(|time| clock(&time).ok_or_else(|| self.invalid_clock())).transpose()?,
+            ..Entry::default()
+        };
+        let mut decoder = Decoder::new(self.program, layout.null.as_ref());
+        let has_values = state.is_some() || updates.is_some();
+        if let Some(state) = state {
+            entry.updates =
+                self.whole_values(&mut decoder, object(state, &format!("`{}`", layout.state_key))?)?;
+        }
+        match updates {
+            None => {}
+            Some(Json::Array(updates)) => {
+                updates
+                    .into_iter()
+                    .try_for_each(|it| self.add_update(&mut decoder, &mut entry.updates, it))?;
+            }
+            Some(_) => return Err("`updates` must be an array".into()),
+        }
+
+        let Layout { action_key, args_key, state_key, .. } = layout;
         match action {
-            Some(_) if entry.is_initial => return Err("a line with `init` has no `action`".to_owned()),
-            Some(action) => self.add_calls(&mut entry, &action, args)?,
-            None if args.is_some() => return Err("a line with `args` needs an `action`".to_owned()),
-            None if !has_values => return Err("a line needs `action`, `state` or `updates`".to_owned()),
+            Some(_) if entry.is_initial => {
+                return Err(format!("a line with `init` has no `{action_key}`").into());
+            }
+            Some(action) => self.add_calls(&mut decoder, &mut entry, &action, args)?,
+            None if args.is_some() => {
+                return Err(self.no_step(format!("a line with `{args_key}` needs an `{action_key}`").into()));
+            }
+            None if !has_values => {
+                return Err(
+                    self.no_step(format!("a line needs `{action_key}`, `{state_key}` or `updates`").into())
+                );
+            }
             None => {}
         }
-        Ok(entry)
+        Ok(Entry { ambiguous: decoder.ambiguous, ..entry })
     }
 
-    /// Reads the whole values of variables.
-    pub(crate) fn state(self, values: Map<String, Json>) -> Result<Vec<Update<Value>>, String> {
+    /// Reads a state of a trace.
+    pub(crate) fn state(self, mut values: Map<String, Json>) -> Result<Entry<'p>, Problem> {
+        self.layout.remove_skipped_keys(&mut values);
+        let mut decoder = Decoder::new(self.program, self.layout.null.as_ref());
+        let updates = self.whole_values(&mut decoder, values)?;
+        Ok(Entry { updates, ambiguous: decoder.ambiguous, ..Entry::default() })
+    }
+
+    fn whole_values(
+        self,
+        decoder: &mut Decoder<'_>,
+        values: Map<String, Json>,
+    ) -> Result<Vec<Update<Value>>, Problem> {
         let update = |(name, value): (String, Json)| {
             let variable = self.variable(&name)?;
-            let value = decode(value, self.program).map_err(|why| format!("in `{name}`: {why}"))?;
+            let value = decoder.value(value, &self.program.shape_of_register(variable));
+            let value =
+                value.map_err(|why| Problem { message: format!("in `{name}`: {}", why.message), ..why })?;
             Ok(Update { variable, path: Vec::new(), relation: Relation::Equals, value })
         };
         values.into_iter().map(update).collect()
     }
 
-    fn variable(self, name: &str) -> Result<usize, String> {
-        let variables = &self.program.register_names[..self.program.n_variables];
-        variables
-            .iter()
-            .position(|known| **known == *name)
-            .ok_or_else(|| unknown("variable", name, variables))
+    fn variables(self) -> impl Iterator<Item = &'p str> {
+        self.program.register_names[..self.program.n_variables].iter().map(|name| &**name)
     }
 
-    fn add_update(self, updates: &mut Vec<Update<Value>>, json: Json) -> Result<(), String> {
-        let (mut variable, mut path, mut relation, mut value) = (None, Vec::new(), None, None);
+    fn variable(self, name: &str) -> Result<usize, String> {
+        self.variables()
+            .position(|known| known == name)
+            .ok_or_else(|| unknown("variable", name, self.variables()))
+    }
+
+    fn add_update(
+        self,
+        decoder: &mut Decoder<'_>,
+        updates: &mut Vec<Update<Value>>,
+        json: Json,
+    ) -> Result<(), Problem> {
+        let (mut variable, mut keys, mut relation, mut value) = (None, Vec::new(), None, None);
         for (key, content) in object(json, "an update")? {
             match (key.as_str(), content) {
                 ("var", Json::String(name)) => variable = Some(self.variable(&name)?),
-                ("path", Json::Array(keys)) => path = decode_all(keys, self.program)?,
+                ("path", Json::Array(path)) => keys = path,
                 ("op", Json::String(name)) => {
                     relation = Some(match name.as_str() {
                         "set" => Relation::Equals,
                         "add" => Relation::Contains,
                         "remove" => Relation::Lacks,
                         "append" => Relation::EndsWith(0),
-                        _ => return Err(unknown("`op`", &name, ["set", "add", "remove", "append"])),
+                        _ => return Err(unknown("`op`", &name, ["set", "add", "remove", "append"]).into()),
                     });
                 }
-                ("value", content) => value = Some(decode(content, self.program)?),
-                ("var" | "op", _) => return Err(format!("`{key}` must be a string")),
-                ("path", _) => return Err("`path` must be an array".to_owned()),
-                _ => return Err(unknown("key of an update", &key, ["var", "path", "op", "value"])),
+                ("value", content) => value = Some(content),
+                ("var" | "op", _) => return Err(format!("`{key}` must be a string").into()),
+                ("path", _) => return Err("`path` must be an array".into()),
+                _ => return Err(unknown("key of an update", &key, ["var", "path", "op", "value"]).into()),
             }
         }
         let (Some(variable), Some(relation), Some(value)) = (variable, relation, value) else {
-            return Err("an update needs `var`, `op` and `value`".to_owned());
+            return Err("an update needs `var`, `op` and `value`".into());
         };
+
+        let (mut shape, mut path) = (self.program.shape_of_register(variable), Vec::new());
+        for key in keys {
+            path.push(decoder.argument(key, &shape)?);
+            shape = shape.values(path.last());
+        }
+        let shape = match relation {
+            Relation::Equals => shape,
+            Relation::Contains | Relation::Lacks => shape.elements(),
+            Relation::EndsWith(_) => shape.values(None),
+        };
+
         if relation == Relation::EndsWith(0) {
             for earlier in updates.iter_mut().filter(|it| it.variable == variable && it.path == path) {
                 if let Relation::EndsWith(n_after) = &mut earlier.relation {
@@ -170,46 +264,161 @@ impl<'p> Vocabulary<'p> {
                 }
             }
         }
-        updates.push(Update { variable, path, relation, value });
+        updates.push(Update { variable, path, relation, value: decoder.value(value, &shape)? });
         Ok(())
     }
 
-    fn add_calls(self, entry: &mut Entry<'p>, action: &str, args: Option<Json>) -> Result<(), String> {
+    fn add_calls(
+        self,
+        decoder: &mut Decoder<'_>,
+        entry: &mut Entry<'p>,
+        action: &str,
+        args: Option<Json>,
+    ) -> Result<(), Problem> {
         // An argument without a name is identified by its position.
         let mut given: Vec<(usize, (Option<String>, Json))> = match args {
             None => Vec::new(),
             Some(Json::Object(args)) => args.into_iter().map(|it| (Some(it.0), it.1)).enumerate().collect(),
             Some(Json::Array(args)) => args.into_iter().map(|value| (None, value)).enumerate().collect(),
-            Some(_) => return Err("`args` must be an object or an array".to_owned()),
+            Some(_) => return Err(format!("`{}` must be an object or an array", self.layout.args_key).into()),
         };
-        given.retain(|arg| !arg.1.1.is_null());
-        let mut problem = String::new();
-        for site in self.next.sites_of(action)? {
-            let role = |position: usize, name: Option<&String>| match name {
-                Some(name) => site.roles.get_key_value(name).ok_or_else(|| {
-                    format!("for `{action}`, {}", unknown("argument", name, site.roles.keys()))
-                }),
-                None => {
-                    site.roles.get_index(position).filter(|_| position < site.n_params).ok_or_else(|| {
-                        format!("too many arguments for `{action}`, which takes {}", site.n_params)
-                    })
-                }
-            };
-            match given.iter().map(|arg| role(arg.0, arg.1.0.as_ref())).collect() {
+        // A line may have the arguments of other actions too, as `null`.
+        let has_value =
+            |name: &Option<String>| name.as_ref().is_none_or(|name| self.is_argument(action, name));
+        given
+            .retain(|(_, (name, value))| !value.is_null() || (self.layout.null.is_some() && has_value(name)));
+
+        let mut problem = None;
+        for site in self.next.sites_of(action).map_err(|message| unknown_action(message, action))? {
+            match given.iter().map(|arg| self.role(action, site, arg.0, arg.1.0.as_deref())).collect() {
                 Ok(roles) => entry.calls.push(Call { site, roles }),
-                Err(why) => problem = why,
+                Err(why) => problem = Some(why),
             }
         }
-        entry.args = given.into_iter().map(|arg| decode(arg.1.1, self.program)).collect::<Result<_, _>>()?;
-        if entry.calls.is_empty() { Err(problem) } else { Ok(()) }
+        if let Some(problem) = problem.filter(|_| entry.calls.is_empty()) {
+            return Err(problem);
+        }
+
+        for (position, (_, (_, value))) in given.into_iter().enumerate() {
+            let shapes = entry.calls.iter().flat_map(|call| self.shapes(call.roles[position].1));
+            let shape = shapes.reduce(Shape::or).expect("an argument is passed or bound");
+            entry.args.push(decoder.value(value, &shape)?);
+        }
+        Ok(())
+    }
+
+    /// The name and the role of an argument, which is given by name or else by position.
+    fn role(
+        self,
+        action: &str,
+        site: &'p Site,
+        position: usize,
+        name: Option<&str>,
+    ) -> Result<(&'p String, &'p Role), Problem> {
+        let Some(name) = name else {
+            let role = site.roles.get_index(position).filter(|_| position < site.n_params);
+            return role.ok_or_else(|| {
+                format!("too many arguments for `{action}`, which takes {}", site.n_params).into()
+            });
+        };
+
+        site.roles.get_key_value(name).ok_or_else(|| {
+            let parent = &self.layout.args_key;
+            let path = if parent == WHOLE_LINE { name.to_owned() } else { format!("{parent}.{name}") };
+            Problem::from(format!("for `{action}`, {}", unknown("argument", name, site.roles.keys())))
+                .help(format!("if it is not an argument, pass `--skip-key {path}`"))
+        })
+    }
+
+    /// The shapes of the places that an argument is compared with, or binds.
+    fn shapes(self, role: &'p Role) -> impl Iterator<Item = Shape<'p>> {
+        let bound = role.binders.iter().filter_map(move |binder| {
+            let Operator::Exists { register, .. } =
+                self.program.terms[self.next.nodes[*binder].term].operator
+            else {
+                return None;
+            };
+            Some(self.program.shape_of_register(register))
+        });
+        role.passed.map(|term| self.program.shape_of_term(term)).into_iter().chain(bound)
+    }
+
+    fn is_argument(self, action: &str, name: &str) -> bool {
+        self.next.sites_of(action).is_ok_and(|sites| sites.iter().any(|site| site.roles.contains_key(name)))
+    }
+
+    /// The error for keys without a meaning, with the options that give them one.
+    fn unknown_keys(self, fields: &Map<String, Json>, action: Option<&str>, has_values: bool) -> Problem {
+        let Layout { action_key, args_key, state_key, clock_key, .. } = self.layout;
+        let known =
+            [action_key, args_key, state_key, clock_key, "updates", "init"].into_iter().chain(REMARKS);
+        let first = fields.keys().next().map_or("", String::as_str);
+        let problem = Problem::from(unknown("key", first, known.filter(|key| *key != WHOLE_LINE)));
+
+        let Some(action) = action else {
+            return match self.key_of_action(fields) {
+                Some(key) => problem.help(format!("if `{key}` names the action, pass `--action-key {key}`")),
+                None if has_values => problem.help(skip_keys(fields.keys())),
+                None => self.no_step(problem),
+            };
+        };
+        let has_arguments = |value: &Json| {
+            value.as_object().is_some_and(|it| it.keys().any(|key| self.is_argument(action, key)))
+        };
+        let help = fields.iter().find_map(|(key, value)| {
+            if self.is_argument(action, key) {
+                Some("if the arguments are keys of the line itself, pass `--args-key .`".to_owned())
+            } else if self.variable(key).is_ok() {
+                Some("if the variables are keys of the line itself, pass `--state-key .`".to_owned())
+            } else {
+                has_arguments(value).then(|| format!("if `{key}` has the arguments, pass `--args-key {key}`"))
+            }
+        });
+        problem.help(help.unwrap_or_else(|| skip_keys(fields.keys())))
+    }
+
+    /// The path of a string that names an action.
+    fn key_of_action(self, fields: &Map<String, Json>) -> Option<String> {
+        fields.iter().find_map(|(key, value)| match value {
+            Json::String(name) => self.next.sites.contains_key(name).then(|| key.clone()),
+            Json::Object(inner) => self.key_of_action(inner).map(|rest| format!("{key}.{rest}")),
+            Json::Null | Json::Bool(_) | Json::Number(_) | Json::Array(_) => None,
+        })
+    }
+
+    fn no_step(self, problem: Problem) -> Problem {
+        let key = self.layout.action_key.rsplit('.').next().unwrap_or_default();
+        problem.help(format!(
+            "name the action with `--action-key`, or skip such lines with `--only-lines '\"{key}\"'`"
+        ))
+    }
+
+    fn invalid_clock(self) -> Problem {
+        let key = &self.layout.clock_key;
+        Problem::from(format!(
+            "`{key}` must be a number that is not negative, or a timestamp such as `2026-03-01T10:00:00Z`"
+        ))
+        .help(format!("a single log needs no clock: pass `--skip-key {key}`"))
     }
 }
 
+fn unknown_action(message: String, action: &str) -> Problem {
+    let action = excerpt(action);
+    Problem::from(message).help(format!(
+        "rename it with `--action-name '{action}=ACTION'`, or skip its lines with `--skip-lines`"
+    ))
+}
+
+fn skip_keys<'k>(keys: impl Iterator<Item = &'k String>) -> String {
+    let keys: Vec<&str> = keys.map(String::as_str).collect();
+    format!("pass `--skip-key {}`, or name a clock with `--clock-key`", excerpt(&keys.join(",")))
+}
+
 impl Entry<'_> {
-    /// Whether it gives the whole values of all of this many variables.
+    /// Whether it determines the whole values of all of this many variables.
     pub(crate) fn is_complete(&self, n_variables: usize) -> bool {
-        (0..n_variables)
-            .all(|variable| self.updates.iter().any(|it| it.variable == variable && it.is_whole()))
+        let is_given = |variable| self.updates.iter().any(|it| it.variable == variable && it.is_whole());
+        self.ambiguous.is_none() && (0..n_variables).all(is_given)
     }
 
     /// The values in it, with all their elements, keys and components.
@@ -229,8 +438,12 @@ impl Entry<'_> {
     }
 }
 
-pub(crate) fn object(json: Json, subject: &str) -> Result<Map<String, Json>, String> {
-    if let Json::Object(fields) = json { Ok(fields) } else { Err(format!("{subject} must be a JSON object")) }
+pub(crate) fn object(json: Json, subject: &str) -> Result<Map<String, Json>, Problem> {
+    if let Json::Object(fields) = json {
+        Ok(fields)
+    } else {
+        Err(format!("{subject} must be a JSON object").into())
+    }
 }
 
 /// The beginning of a text, for quoting it.

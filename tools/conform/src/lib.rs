@@ -7,26 +7,35 @@
 //! The modules, in an order for reading:
 //!
 //! 1. `plan`: an action as a tree, with the places where each named action is applied.
-//! 2. `entry` and `itf`: one line of a log, and the values in it.
-//! 3. `log`: reads the files, and merges them by their clocks.
-//! 4. `step`: finds the successors of a state that fit a line.
-//! 5. `mismatch`: explains why there is none.
-//! 6. `search`: chains the steps, with backtracking.
+//! 2. `layout` and `entry`: the keys of a log, and one of its lines.
+//! 3. `decode` and `literal`: the values in a line.
+//! 4. `log` and `document`: read the files, and merge them by their clocks.
+//! 5. `step`: finds the successors of a state that fit a line.
+//! 6. `mismatch`: explains why there is none.
+//! 7. `invariants`: evaluates the configured invariants in a state.
+//! 8. `search`: chains the steps, with backtracking.
 //!
-//! Invariant: a log is accepted only if a behavior was found that fits all its lines, and rejected only if the
-//! search was exhaustive.
+//! Invariant: a log is accepted only if a behavior was found that fits all its lines and violates no
+//! invariant, and rejected only if the search for one was exhaustive.
 #![warn(clippy::disallowed_methods)]
 
+mod decode;
+mod document;
 mod entry;
-mod itf;
+mod invariants;
+mod layout;
+mod literal;
 mod log;
 mod mismatch;
 mod plan;
 mod search;
 mod step;
 
-pub use entry::{Line, Position};
+pub use entry::{Line, Position, Problem};
+pub use invariants::Violation;
+pub use layout::Layout;
 pub use log::{InvalidLog, Log};
 pub use mismatch::Mismatch;
+pub use regex_lite::Regex;
 pub use search::{Failure, Options, Outcome, Report, validate};
 pub use step::Gap;

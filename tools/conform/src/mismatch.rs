@@ -69,7 +69,7 @@ impl<'a> Explainer<'a> {
         }
     }
 
-    fn explain(&self, evaluator: &mut Evaluator<'_>, cause: Cause<'_>) -> Mismatch {
+    pub(crate) fn explain(&self, evaluator: &mut Evaluator<'_>, cause: Cause<'_>) -> Mismatch {
         let names = &self.program.register_names;
         let bare = |term: usize, reason: &str| Mismatch {
             span: self.program.terms[term].span,

@@ -7,6 +7,8 @@ use std::ops::Range;
 use checker::{Operator, Program};
 use indexmap::IndexMap;
 
+use crate::entry::excerpt;
+
 /// The tree of a formula. Its nodes are numbered in preorder, so the root is 0.
 pub(crate) struct Plan {
     pub(crate) nodes: Vec<Node>,
@@ -102,8 +104,8 @@ impl Plan {
             let binders = outer.iter().filter(|it| is_passed(it.1)).map(|it| it.0).take(1).collect();
             roles.insert(name.clone(), Role { passed: Some(*passed), binders });
         }
-        // A name means a choice of the action rather than one around it, and that rather than the witness of a
-        // guard.
+        // A name means a choice of the action rather than one around it, and that rather than the witness of
+        // a guard.
         let (guards, choices): (Vec<_>, Vec<_>) =
             self.nodes[node].subtree.clone().filter_map(binder).partition(|it| self.nodes[it.0].is_guard);
         let groups = std::iter::once(&choices[..]).chain(outer.chunks(1)).chain([&guards[..]]);
@@ -125,6 +127,7 @@ impl Plan {
 /// The message for a name that is none of the known ones.
 pub(crate) fn unknown(kind: &str, name: &str, known: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     const MAX_LISTED: usize = 20;
+    let name = &excerpt(name);
     let known: Vec<String> = known.into_iter().map(|it| it.as_ref().to_owned()).collect();
     let distance = |other: &&String| strsim::osa_distance(&name.to_lowercase(), &other.to_lowercase());
     let hint = match known.iter().min_by_key(distance) {

@@ -1,9 +1,15 @@
 //! Searches for a behavior that fits all lines of a log: depth first, with as few unlogged steps as possible.
 //!
-//! A *level* holds a line and the states from which it may be taken. The search always works on the last level
-//! that has work left, so it follows one behavior until a line does not fit, and only then tries alternatives.
-//! The levels form a sliding window: the first is dropped when it has no work left, so a log that leaves nothing
-//! open needs one level. The window is bounded, and dropping a level with work is a [`Gap`].
+//! A *level* holds a line and the states from which it may be taken. The search always works on the last
+//! level that has work left, so it follows one behavior until a line does not fit, and only then tries
+//! alternatives. The levels form a sliding window: the first is dropped when it has no work left, so a log
+//! that leaves nothing open needs one level. The window is bounded, and dropping a level with work is a
+//! [`Gap`].
+//!
+//! A state that violates an invariant is *set aside*, since another behavior may fit the log and violate
+//! none. Only when no other work is left is the search resumed from such a state, to see whether it fits the
+//! last line. If so, the search *commits* to that behavior, and follows it to find the other invariants that
+//! it violates.
 
 use std::collections::VecDeque;
 
@@ -12,13 +18,13 @@ use indexmap::{IndexMap, IndexSet};
 use lang::source::SourceMap;
 
 use crate::entry::{Call, Entry, Line, Vocabulary};
-use crate::log::{InvalidLog, Log, Merged};
+use crate::invariants::{Monitor, Violation};
+use crate::layout::Layout;
+use crate::log::{InvalidLog, LINE_SHARE, Log, Merged};
 use crate::mismatch::{Explainer, Mismatch};
 use crate::plan::Plan;
 use crate::step::{Gap, Goal, Imported, Solver, State};
 
-/// The window holds lines of at most this total length.
-const MAX_WINDOW_BYTES: usize = 4 << 20;
 /// The window's values take at most this fraction of [`Options::memory`], besides those of its current level.
 const WINDOW_SHARE: usize = 16;
 /// Garbage is collected when there is this much more of it than live values.
@@ -29,13 +35,15 @@ const MAX_EXPLAINED_STATES: usize = 10_000;
 /// The options of a validation.
 #[derive(Clone, Copy)]
 pub struct Options<'a> {
+    /// How the lines are laid out.
+    pub layout: &'a Layout,
     /// The actions that may be taken without a line; all, if this is empty.
     pub unlogged: &'a [String],
     /// The number of unlogged steps before each line.
     pub max_unlogged: u32,
     /// The number of states that are kept for backtracking, and that are visited to fit one line.
     pub max_states: usize,
-    /// Bytes of memory for values.
+    /// Bytes of memory for values. They also bound the length of a line, and of all lines in the window.
     pub memory: usize,
     /// Polled often; this is where time limits and interrupts go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
@@ -52,13 +60,21 @@ pub struct Report {
     pub n_steps: u64,
     /// The number of states that the search visited.
     pub n_states: u64,
+    /// The number of lines that the [`Layout`] skipped.
+    pub n_skipped: u64,
+    /// The invariants that one behavior violates, which fits the log up to the last of them.
+    pub violations: Vec<Violation>,
+    /// The names of the invariants that had no value in some state.
+    pub unevaluated_invariants: Vec<String>,
 }
 
 /// The verdict on a log.
 #[derive(Clone, Debug)]
 pub enum Outcome {
-    /// A behavior of the specification fits all lines.
+    /// A behavior of the specification fits all lines, and violates no invariant.
     Accepted,
+    /// Some behaviors fit the log up to a line, and each of them violates an invariant.
+    Violated,
     /// The logs have no lines.
     Empty,
     /// No behavior was found.
@@ -78,7 +94,8 @@ pub struct Failure {
     pub n_tried: usize,
     /// The conjunct that does not fit.
     pub mismatch: Option<Mismatch>,
-    /// Why the search was incomplete, with the line at which that happened. Without a gap, no behavior exists.
+    /// Why the search was incomplete, with the line at which that happened. Without a gap, no behavior
+    /// exists.
     pub gap: Option<(Gap, Option<Line>)>,
 }
 
@@ -104,7 +121,10 @@ pub fn validate(
         unlogged,
         options,
         evaluator: Evaluator::new(program, options.memory, options.stop),
-        logs: Merged::new(logs, Vocabulary { program, next: &next }),
+        logs: Merged::new(logs, Vocabulary { program, next: &next, layout: options.layout }, options.memory),
+        monitor: Monitor::new(program, sources),
+        resumed: None,
+        settled: None,
         window: VecDeque::new(),
         cursor: 0,
         held: Held::default(),
@@ -114,7 +134,14 @@ pub fn validate(
         n_states_at_progress: 0,
     };
     let outcome = search.run().unwrap_or_else(Outcome::Invalid);
-    Ok(Report { outcome, n_steps: search.n_steps, n_states: search.n_states })
+    Ok(Report {
+        outcome: search.settled.unwrap_or(outcome),
+        n_steps: search.n_steps,
+        n_states: search.n_states,
+        n_skipped: search.logs.n_skipped(),
+        violations: search.monitor.violations,
+        unevaluated_invariants: search.monitor.unevaluated.into_iter().collect(),
+    })
 }
 
 /// A line with the states before it.
@@ -128,11 +155,35 @@ struct Level<'a> {
     n_tried: usize,
     /// The positions of the states whose unlogged steps are not explored.
     unexpanded: VecDeque<usize>,
+    /// The states that violate an invariant, each with the step that reached it.
+    set_aside: Vec<(State, Step)>,
+}
+
+/// A step from a state of a level.
+#[derive(Clone, Copy)]
+enum Step {
+    /// That of the level's line.
+    Logged,
+    /// An unlogged one, which has this number since the line before.
+    Unlogged(u32),
+}
+
+/// The state that was set aside from which the search has resumed.
+struct Resumed {
+    state: State,
+    step: Step,
+    line: Option<Line>,
+    /// Why the search for a behavior without a violation was incomplete.
+    gap: Option<(Gap, Option<Line>)>,
 }
 
 impl Level<'_> {
     fn has_work(&self) -> bool {
         self.n_tried < self.states.len() || !self.unexpanded.is_empty()
+    }
+
+    fn is_exhausted(&self) -> bool {
+        !self.has_work() && self.set_aside.is_empty()
     }
 }
 
@@ -154,6 +205,10 @@ struct Search<'a> {
     options: Options<'a>,
     evaluator: Evaluator<'a>,
     logs: Merged<'a>,
+    monitor: Monitor<'a>,
+    resumed: Option<Resumed>,
+    /// The verdict, once the search has committed to a violation.
+    settled: Option<Outcome>,
     window: VecDeque<Level<'a>>,
     /// No level after this one has work.
     cursor: usize,
@@ -176,35 +231,101 @@ impl<'a> Search<'a> {
         self.held.states = 1;
         loop {
             let level = &self.window[self.cursor];
-            let result = if let Some(limit) = self.exceeded_limit() {
+            let fitting = if let Some(limit) = self.exceeded_limit() {
                 Err(limit)
             } else if level.n_tried < level.states.len() {
-                match self.try_line() {
-                    Ok(found) if found.is_empty() => Ok(()),
-                    Ok(found) => {
-                        if self.cursor + 1 == self.window.len() && !self.read_next_line()? {
-                            return Ok(Outcome::Accepted);
-                        }
-                        self.cursor += 1;
-                        self.add_states(found, 0);
-                        Ok(())
-                    }
-                    Err(limit) => Err(limit),
-                }
+                self.try_line()
             } else if level.has_work() {
-                self.expand()
+                self.expand().map(|()| IndexSet::new())
             } else if self.cursor > 0 {
                 self.cursor -= 1;
                 continue;
+            } else if let Some(fitting) = self.resume() {
+                Ok(fitting)
             } else {
                 return Ok(self.fail());
             };
-            if let Err(limit) = result {
-                self.note_gap(Gap::Limit(limit), self.cursor);
-                return Ok(self.fail());
+
+            match fitting.and_then(|found| self.screen(found, Step::Logged)) {
+                Ok(found) if found.is_empty() => {}
+                Ok(found) => {
+                    if self.cursor + 1 == self.window.len() && !self.read_next_line()? {
+                        return Ok(Outcome::Accepted);
+                    }
+                    self.cursor += 1;
+                    self.add_states(found, 0);
+                }
+                Err(limit) => {
+                    self.note_gap(Gap::Limit(limit), self.cursor);
+                    return Ok(self.fail());
+                }
             }
             self.bound_memory();
         }
+    }
+
+    /// Of the states after a step from the current level, sets aside those that violate an invariant.
+    fn screen(&mut self, found: IndexSet<State>, step: Step) -> Result<IndexSet<State>, Limit> {
+        let is_last_line = matches!(step, Step::Logged) && self.cursor + 1 == self.window.len();
+        if let Some(resumed) = self.resumed.take_if(|_| is_last_line && !found.is_empty()) {
+            self.commit(resumed)?;
+        }
+        if self.resumed.is_some() || self.program.invariants.is_empty() {
+            return Ok(found);
+        }
+
+        let mut kept = IndexSet::new();
+        for state in found {
+            if self.monitor.violated(&mut self.evaluator, &state)?.is_empty() {
+                kept.insert(state);
+            } else {
+                self.window[self.cursor].set_aside.push((state, step));
+                self.held.states += 1;
+                self.n_states += 1;
+            }
+        }
+        Ok(kept)
+    }
+
+    /// Goes on from the last state that was set aside, if there is one. Returns it if it comes after the
+    /// line.
+    fn resume(&mut self) -> Option<IndexSet<State>> {
+        self.cursor = self.window.iter().rposition(|level| !level.set_aside.is_empty())?;
+        let level = &mut self.window[self.cursor];
+        let (state, step) = level.set_aside.pop()?;
+        self.held.states -= 1;
+
+        // If the line determines the state, then no behavior that was missed avoids it.
+        let is_determined = matches!(step, Step::Logged) && level.entry.is_complete(self.program.n_variables);
+        let gap = self.resumed.take().map_or_else(|| self.gap.clone(), |earlier| earlier.gap);
+        let (line, gap) = (level.entry.line.clone(), gap.filter(|_| !is_determined));
+        self.resumed = Some(Resumed { state: state.clone(), step, line, gap });
+
+        let found = IndexSet::from([state]);
+        let Step::Unlogged(n_unlogged) = step else { return Some(found) };
+        self.add_states(found, n_unlogged);
+        Some(IndexSet::new())
+    }
+
+    /// Reports the violations in a state from which the last line was found to fit, and keeps only that
+    /// behavior.
+    fn commit(&mut self, Resumed { state, step, line, gap }: Resumed) -> Result<(), Limit> {
+        let is_unlogged = matches!(step, Step::Unlogged(_));
+        self.monitor.record(&mut self.evaluator, &state, line.as_ref(), is_unlogged)?;
+        self.drop_alternatives();
+
+        let Entry { line, is_initial, .. } = &self.window[self.cursor].entry;
+        self.settled.get_or_insert_with(|| match gap {
+            None => Outcome::Violated,
+            Some(_) => Outcome::Failed(Box::new(Failure {
+                line: line.clone(),
+                is_initial: *is_initial,
+                n_tried: 0,
+                mismatch: None,
+                gap,
+            })),
+        });
+        Ok(())
     }
 
     fn exceeded_limit(&self) -> Option<Limit> {
@@ -226,6 +347,7 @@ impl<'a> Search<'a> {
         let n_unlogged = level.states[position];
         if n_unlogged < self.options.max_unlogged {
             let found = self.successors(self.cursor, position, false, None)?;
+            let found = self.screen(found, Step::Unlogged(n_unlogged + 1))?;
             self.add_states(found, n_unlogged + 1);
         } else if self.gap.is_none() {
             // The bound hides nothing if the steps beyond it lead to no new state.
@@ -265,8 +387,8 @@ impl<'a> Search<'a> {
         Ok(found)
     }
 
-    /// Records a gap. The latest one is nearest to the failure, but one that names an expression says more than
-    /// one that names a bound.
+    /// Records a gap. The latest one is nearest to the failure, but one that names an expression says more
+    /// than one that names a bound.
     fn note_gap(&mut self, gap: Gap, level_idx: usize) {
         if self.gap.is_none() || !matches!(gap, Gap::Unlogged | Gap::Discarded) {
             self.gap = Some((gap, self.window[level_idx].entry.line.clone()));
@@ -283,11 +405,12 @@ impl<'a> Search<'a> {
         if entry.is_complete(self.program.n_variables) {
             // Every behavior that fits the line is in the same state after it, so none can have been missed.
             self.gap = None;
-            for level in &mut self.window {
-                level.n_tried = level.states.len();
-                level.unexpanded.clear();
-            }
+            self.drop_alternatives();
         }
+        if self.monitor.is_done() {
+            return Ok(false);
+        }
+
         let Some(next) = self.logs.next_step()? else { return Ok(false) };
         self.push_level(next);
         self.n_states_at_progress = self.n_states;
@@ -296,8 +419,19 @@ impl<'a> Search<'a> {
 
     fn push_level(&mut self, entry: Entry<'a>) {
         self.held.line_bytes += entry.n_bytes;
-        let (states, unexpanded) = Default::default();
-        self.window.push_back(Level { entry, imported: None, states, n_tried: 0, unexpanded });
+        let (ambiguous, (states, unexpanded, set_aside)) = (entry.ambiguous.clone(), Default::default());
+        self.window.push_back(Level { entry, imported: None, states, n_tried: 0, unexpanded, set_aside });
+        if let Some(value) = ambiguous {
+            self.note_gap(Gap::Ambiguous(value), self.window.len() - 1);
+        }
+    }
+
+    fn drop_alternatives(&mut self) {
+        for level in &mut self.window {
+            level.n_tried = level.states.len();
+            level.unexpanded.clear();
+            self.held.states -= std::mem::take(&mut level.set_aside).len();
+        }
     }
 
     /// Adds states to the current level.
@@ -322,9 +456,9 @@ impl<'a> Search<'a> {
     /// Slides the window, and collects garbage.
     fn bound_memory(&mut self) {
         while self.cursor > 0
-            && (!self.window[0].has_work()
+            && (self.window[0].is_exhausted()
                 || self.held.states > self.options.max_states
-                || self.held.line_bytes > MAX_WINDOW_BYTES)
+                || self.held.line_bytes > self.options.memory / LINE_SHARE)
         {
             self.drop_first_level();
         }
@@ -339,24 +473,32 @@ impl<'a> Search<'a> {
     }
 
     fn drop_first_level(&mut self) {
-        if self.window[0].has_work() {
+        if !self.window[0].is_exhausted() {
             self.note_gap(Gap::Discarded, 0);
         }
         let level = self.window.pop_front().expect("the cursor is after the first level");
-        self.held.states -= level.states.len();
+        self.held.states -= level.states.len() + level.set_aside.len();
         self.held.line_bytes -= level.entry.n_bytes;
         self.cursor -= 1;
     }
 
     fn collect_garbage(&mut self) {
+        let set_aside = self.window.iter().flat_map(|level| &level.set_aside).map(|it| &it.0);
         let states = self.window.iter().flat_map(|level| level.states.keys());
+        let states = states.chain(set_aside).chain(self.resumed.iter().map(|it| &it.state));
         let mut roots: Vec<Handle> = states.flat_map(|state| state.iter().copied()).collect();
         self.evaluator.collect_garbage(&mut roots);
+
         let mut moved = roots.into_iter();
+        let mut relocate = |old: &State| -> State { moved.by_ref().take(old.len()).collect() };
         for level in &mut self.window {
             level.imported = None;
-            let relocate = |old: (&State, &u32)| (moved.by_ref().take(old.0.len()).collect(), *old.1);
-            level.states = level.states.iter().map(relocate).collect();
+            level.states =
+                level.states.iter().map(|(state, n_unlogged)| (relocate(state), *n_unlogged)).collect();
+        }
+        let set_aside = self.window.iter_mut().flat_map(|level| &mut level.set_aside).map(|it| &mut it.0);
+        for state in set_aside.chain(self.resumed.iter_mut().map(|it| &mut it.state)) {
+            *state = relocate(state);
         }
         self.held.value_bytes = self.evaluator.n_bytes();
     }

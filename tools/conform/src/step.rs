@@ -44,6 +44,8 @@ pub enum Gap {
         /// The action.
         span: Span,
     },
+    /// A value in the line has several readings, of which one was tried. The text says which value.
+    Ambiguous(String),
     /// More unlogged steps were possible than are allowed.
     Unlogged,
     /// Alternatives for earlier lines were discarded to bound the memory.
@@ -286,7 +288,10 @@ impl<'g, 'a> Solver<'g, 'a> {
     fn values(&mut self, choice: usize, domain: usize, register: usize, rest: Rest<'_>) -> Search<Values> {
         let term = &self.program.terms[domain];
         if !term.is_infinite && !self.is_large(domain)? {
-            match self.evaluator.value(domain) {
+            // An explanation comes from the element that fits best, which need not be a candidate.
+            let is_narrowed = self.explainer.is_none()
+                && matches!(self.program.terms[choice].operator, Operator::Exists { .. });
+            match if is_narrowed { self.evaluator.candidates(choice) } else { self.evaluator.value(domain) } {
                 Err(Stuck::Error(error)) if error.kind == ErrorKind::Infinite => {}
                 result => {
                     let set = self.attempt(|_| result)?;

@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use checker::Limit;
-use conform::{Failure, Gap, Line, Outcome, Position};
-use engine::wording::grouped;
+use conform::{Failure, Gap, Line, Outcome, Position, Report, Violation};
+use engine::wording::{grouped, listed};
 use lang::diag::{Code, Diagnostic};
 use report::text::{Style, render_diagnostics};
 
@@ -28,40 +28,91 @@ pub(super) fn render(validation: &Validation<'_>, style: Style) -> String {
         let _ = write!(out, "\n{diagnostics}");
         if let Outcome::Invalid(invalid) = &report.outcome {
             let place = place(validation, &invalid.line);
-            let _ = writeln!(out, "error[{}]: {place}: {}", INVALID_LOG.0, invalid.message);
+            let _ = writeln!(out, "error[{}]: {place}: {}", INVALID_LOG.0, invalid.problem.message);
             if !invalid.line.text.is_empty() {
                 let _ = writeln!(out, "  = the line: {}", invalid.line.text);
+            }
+            if let Some(help) = &invalid.problem.help {
+                let _ = writeln!(out, "  = help: {help}");
             }
             out.push('\n');
         }
         let (states, seconds) = (plural(report.n_states, "state"), validation.time.as_secs_f64());
         let _ = writeln!(out, "{states} visited; {seconds:.1} s");
     }
+    let _ = writeln!(out, "{}{}", verdict(validation, report), caveats(report));
+    out
+}
+
+fn verdict(validation: &Validation<'_>, report: &Report) -> String {
     let steps = plural(report.n_steps, "step");
-    let _ = match &report.outcome {
-        Outcome::Accepted => writeln!(out, "ACCEPTED: the log of {steps} is a behavior of the specification"),
-        Outcome::Empty => writeln!(out, "NOTHING CHECKED: the log is empty"),
+    let violated = report.violations.iter().map(|it| format!("`{}` {}", it.name, moment(validation, it)));
+    let violated = violated.collect::<Vec<_>>().join(", ");
+
+    match &report.outcome {
+        Outcome::Accepted => format!("ACCEPTED: the log of {steps} is a behavior of the specification"),
+        Outcome::Violated => format!("REJECTED: the log violates {violated}"),
+        Outcome::Empty => "NOTHING CHECKED: the log is empty".to_owned(),
         Outcome::Invalid(invalid) => {
-            writeln!(out, "INVALID LOG: {} cannot be read", place(validation, &invalid.line))
+            format!("INVALID LOG: {} cannot be read", place(validation, &invalid.line))
         }
+        Outcome::Failed(_) if !violated.is_empty() => format!("UNDECIDED: the log may violate {violated}"),
         Outcome::Failed(failure) => match (&failure.gap, subject(validation, failure.line.as_ref())) {
-            (None, subject) => writeln!(out, "REJECTED: {subject} does not fit, after {steps}"),
-            (Some(_), subject) => writeln!(out, "UNDECIDED: the search stopped at {subject}, after {steps}"),
+            (None, subject) => format!("REJECTED: {subject} does not fit, after {steps}"),
+            (Some(_), subject) => format!("UNDECIDED: the search stopped at {subject}, after {steps}"),
         },
-    };
+    }
+}
+
+/// What the verdict alone would hide.
+fn caveats(report: &Report) -> String {
+    let mut out = String::new();
+    if report.n_skipped > 0 {
+        let _ = write!(out, "; {} skipped", plural(report.n_skipped, "line"));
+    }
+    if !report.unevaluated_invariants.is_empty() {
+        let _ = write!(out, "; {} could not be evaluated", listed(&report.unevaluated_invariants));
+    }
     out
 }
 
 /// The errors that are located in the specification.
 pub(super) fn diagnostics(validation: &Validation<'_>) -> Vec<Diagnostic> {
-    let failure = match validation.report.as_ref().map(|report| &report.outcome) {
-        Ok(Outcome::Failed(failure)) => failure,
-        Ok(Outcome::Accepted | Outcome::Empty | Outcome::Invalid(_)) => return Vec::new(),
+    let report = match &validation.report {
+        Ok(report) => report,
         Err(errors) => return errors.clone(),
     };
-    let gap = failure.gap.as_ref().map(|gap| describe_gap(validation, &gap.0, gap.1.as_ref()));
-    let is_shown = failure.mismatch.is_some() || gap.is_none();
-    is_shown.then(|| describe_mismatch(validation, failure)).into_iter().chain(gap).collect()
+    let mut found: Vec<Diagnostic> =
+        report.violations.iter().map(|it| describe_violation(validation, it)).collect();
+
+    if let Outcome::Failed(failure) = &report.outcome {
+        if failure.mismatch.is_some() || failure.gap.is_none() {
+            found.push(describe_mismatch(validation, failure));
+        }
+        found.extend(failure.gap.iter().map(|gap| describe_gap(validation, &gap.0, gap.1.as_ref())));
+    }
+    found
+}
+
+fn describe_violation(validation: &Validation<'_>, violation: &Violation) -> Diagnostic {
+    let Violation { name, line, conjunct, .. } = violation;
+    let message = format!("invariant `{name}` is violated {}", moment(validation, violation));
+    let mut error = Diagnostic::error(Code("trace-violation"), message, conjunct.span, &conjunct.reason);
+
+    error.notes.extend(line.iter().map(|line| format!("the line: {}", line.text)));
+    error.notes.extend(conjunct.values.iter().map(|(name, value)| format!("{name} = {value}")));
+    error
+}
+
+/// Where in the log an invariant is violated.
+fn moment(validation: &Validation<'_>, violation: &Violation) -> String {
+    match &violation.line {
+        None => "in the initial state".to_owned(),
+        Some(line) if violation.is_unlogged => {
+            format!("in an unlogged step before {}", place(validation, line))
+        }
+        Some(line) => format!("at {}", place(validation, line)),
+    }
 }
 
 fn describe_mismatch(validation: &Validation<'_>, failure: &Failure) -> Diagnostic {
@@ -109,6 +160,9 @@ fn describe_gap(validation: &Validation<'_>, gap: &Gap, line: Option<&Line>) -> 
             format!("`{name}` is given no value"),
             "assign it in the specification, or log it".to_owned(),
         ),
+        Gap::Ambiguous(value) => {
+            (module, value.clone(), "write the value with `#set`, `#tup` or `#map`".to_owned())
+        }
         Gap::Unlogged => (
             module,
             format!("more than {} can be taken", plural(max_unlogged(args).into(), "unlogged step")),

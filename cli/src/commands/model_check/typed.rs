@@ -127,7 +127,8 @@ pub(super) fn check_instance(
         Outcome::EvaluationError(_, trace) => Some(trace),
         Outcome::Complete | Outcome::Stopped(_) => None,
     };
-    for step in trace.into_iter().chain(&mut checked.report.deadlock).flat_map(|trace| &mut trace.steps) {
+    let traces = trace.into_iter().chain(&mut checked.report.deadlock).chain(&mut checked.report.walks);
+    for step in traces.flat_map(|trace| &mut trace.steps) {
         let state = converter.typed_state(&step.state);
         let arguments = step.label.args.iter_mut().chain(&mut step.label.witnesses).map(|(_, value)| value);
         step.state.iter_mut().chain(arguments).for_each(|value| *value = compiled::without_variants(value));

@@ -54,6 +54,7 @@ pub(super) fn search(
         depth: unrolled.searched.unwrap_or(0),
         coverage: Vec::new(),
         deadlock: None,
+        walks: Vec::new(),
         is_liveness_checked: false,
         may_hide_loops: false,
         n_permutations: 1,
