@@ -1,5 +1,7 @@
-//! The applications of chapter 4 of Honoré's dissertation, as clients of replicated objects. Each object is a
-//! cluster of its own. They are written by hand after `specs/objects` and `specs/transactions`, and are tested.
+//! The applications of chapter 4 of Honoré's dissertation, as clients of replicated objects.
+//!
+//! Each object is a cluster of its own. The clients follow `specs/objects` and `specs/transactions`, but are
+//! written by hand and only tested.
 
 pub mod commit;
 pub mod key_value;

@@ -1,7 +1,7 @@
 //! The coordinator of two-phase commit with replicated resource managers, after figure 4.11.
 //!
-//! A transaction writes a value to one key of each manager, and fits if none of these keys is taken. A manager
-//! votes by reserving its key.
+//! A transaction writes a value to one key of each manager, and fits if none of these keys is taken. A
+//! manager votes by reserving its key.
 
 use std::time::Duration;
 

@@ -32,8 +32,8 @@ impl Design {
     }
 }
 
-/// A client of a store. Each of its calls of an object takes effect exactly once. Clients of different designs
-/// may share objects, but not keys.
+/// A client of a store. Each of its calls of an object takes effect exactly once. Clients of different
+/// designs may share objects, but not keys.
 pub struct KeyValueClient {
     design: Design,
     /// Its name as the lock's owner.

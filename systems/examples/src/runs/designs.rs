@@ -191,7 +191,7 @@ fn compare(stores: &[Series], commit_ms: &[f64]) {
     println!();
     for ((_, name), (latencies, rates)) in PROTOCOLS.iter().zip(latencies.chunks(n).zip(rates.chunks(n))) {
         println!(
-            "{name}: KVPrimitive, KVLockFree and KVLock are in this order by latency {}, and by throughput {}",
+            "{name}: KVPrimitive, KVLockFree, KVLock is the order by latency {}, and by throughput {}",
             n_rising(&Vec::from_iter(latencies)),
             n_rising(&rates.iter().rev().collect::<Vec<_>>())
         );
