@@ -32,19 +32,28 @@ pub(crate) enum Frame<'a> {
     },
 }
 
-/// A value as a frame, with its length.
+/// A value as a frame, with its length. It may be too long to be sent.
 pub(crate) fn encode(value: &impl Serialize) -> Result<Vec<u8>> {
     let mut bytes = postcard::to_extend(value, vec![0; 4])?;
     let length = bytes.len() - 4;
-    ensure!(length <= MAX_FRAME_BYTES, "a frame of {length} bytes exceeds the limit of {MAX_FRAME_BYTES}");
     bytes[..4].copy_from_slice(&u32::try_from(length)?.to_le_bytes());
     Ok(bytes)
+}
+
+/// Checks that the result of [`encode`] is short enough to be read.
+pub(crate) fn check(frame: &[u8]) -> Result<()> {
+    check_length(frame.len() - 4)
+}
+
+fn check_length(length: usize) -> Result<()> {
+    ensure!(length <= MAX_FRAME_BYTES, "a frame of {length} bytes exceeds the limit of {MAX_FRAME_BYTES}");
+    Ok(())
 }
 
 /// Reads the bytes of one frame. Memory is allocated only for bytes that arrive.
 pub(crate) async fn read(input: &mut (impl AsyncRead + Unpin)) -> Result<Vec<u8>> {
     let length = input.read_u32_le().await? as usize;
-    ensure!(length <= MAX_FRAME_BYTES, "a frame of {length} bytes exceeds the limit of {MAX_FRAME_BYTES}");
+    check_length(length)?;
     let mut bytes = Vec::with_capacity(length.min(1 << 16));
     input.take(length as u64).read_to_end(&mut bytes).await?;
     ensure!(bytes.len() == length, "the connection was closed inside a frame");

@@ -50,8 +50,15 @@ impl Link {
         Self(sender)
     }
 
-    /// Queues a command. If the queue is full it is dropped, like a packet.
+    /// Queues a command. If the queue is full it is dropped, like a packet. So is a frame that is too long,
+    /// with a warning: the specification lets the network lose any message.
     pub(crate) fn send(&self, command: Command) {
+        if let Command::Message(_, frame) | Command::Hint(frame) = &command
+            && let Err(error) = frame::check(frame)
+        {
+            eprintln!("warning: a message is not sent: {error}");
+            return;
+        }
         let _ = self.0.try_send(command);
     }
 }
@@ -181,6 +188,16 @@ mod tests {
     use tokio::net::TcpListener;
 
     use super::*;
+
+    #[tokio::test]
+    async fn a_message_that_is_too_long_is_dropped_and_the_next_is_sent() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let link = Link::spawn(0, listener.local_addr().unwrap(), Faults::default());
+        link.send(Command::Message(7, frame::encode(&"x".repeat(MAX_FRAME_BYTES)).unwrap().into()));
+        link.send(Command::Message(8, frame::encode(&42_u8).unwrap().into()));
+        let (mut stream, _) = listener.accept().await.unwrap();
+        assert_eq!(frame::read(&mut stream).await.unwrap(), [42]);
+    }
 
     #[tokio::test]
     async fn a_message_is_repeated_until_acknowledged_and_on_each_connection() {

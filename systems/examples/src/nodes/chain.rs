@@ -7,7 +7,7 @@ use std::sync::Arc;
 use anyhow::Result;
 use paxprove_runtime::{Config, Node, Reply, Service};
 
-use super::Progress;
+use super::progress::{MESSAGE_BYTES, Progress};
 use crate::generated::chain_nodes::{Command, Constants, MasterNode, Message, ReplicaNode};
 use crate::store::{Request, Response, Store};
 
@@ -121,7 +121,9 @@ impl Service for Replica {
             }
         }
         if let Some(&next) = self.view.range(id + 1..).next() {
-            for position in self.peers[node_of(next)].next_positions(node.machine.state().log.length()?) {
+            let log = &node.machine.state().log;
+            let size = |position| Ok(log.at(&position)?.0.len() + MESSAGE_BYTES);
+            for position in self.peers[node_of(next)].next_positions(log.length()?, size)? {
                 node.take(|machine| machine.forward(next, position))?;
             }
         }

@@ -1,22 +1,26 @@
 //! An honest replica of the `GenJolteon` store. Leaders rotate, and a round times out only while a client waits.
 
+mod ancestors;
+mod upgrade;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
-use paxprove_runtime::{Config, Node, Reply, Service};
+use paxprove_runtime::{Config, EffectOf, Node, Reply, Service};
 
+use self::ancestors::Ancestors;
+pub use self::ancestors::Hint;
+use super::blocks::{self, Block};
 use super::name;
 use super::signatures::Keys;
-use crate::generated::genjolteon_nodes::{Constants, Function, Message, Method, Nid, NidNode, Symbol};
+use crate::generated::genjolteon_nodes::{Constants, Message, Method, Nid, NidNode, Symbol};
 use crate::store::{Request, Response, Store};
 
 pub const N_REPLICAS: usize = 4;
 const QUORUM: usize = 3;
 const ROUND_TIME: Duration = Duration::from_millis(700);
-
-pub type Log = Function<i64, Method>;
 
 pub fn leader(round: i64) -> usize {
     usize::try_from(round).unwrap_or_default() % N_REPLICAS
@@ -25,19 +29,25 @@ pub fn leader(round: i64) -> usize {
 pub async fn run(config: &Config) -> Result<()> {
     let constants = Constants {
         method: Box::new(|_| true),
+        digest: Box::new(|_| true),
         nid: (0..N_REPLICAS).map(|index| Nid(name(index))).collect(),
         quorums: Box::new(|set| set.len() >= QUORUM),
         leader: Box::new(|round| Nid(name(leader(round)))),
+        noop: blocks::genesis().method,
+        origin: blocks::genesis().digest,
+        sealed: Box::new(blocks::is_sealed),
     };
     let machine = NidNode::new(Nid(name(config.index)), Arc::new(constants))?;
     let service = Driver {
+        index: config.index,
         keys: Keys::read(config)?,
+        ancestors: Ancestors::default(),
         store: Store::default(),
         round: 1,
         deadline: Instant::now() + ROUND_TIME,
         requests: BTreeSet::new(),
         voters: BTreeMap::new(),
-        invoked: BTreeSet::from([(0, Log::sequence([]))]),
+        invoked: BTreeSet::from([(0, blocks::genesis())]),
         lead: Lead::Idle,
     };
     paxprove_runtime::run(machine, service, config).await
@@ -47,13 +57,15 @@ pub async fn run(config: &Config) -> Result<()> {
 #[derive(Clone)]
 enum Lead {
     Idle,
-    Electing(Log),
-    Invoking(Log),
+    Electing(Block),
+    Invoking(Block),
     Committing,
 }
 
 struct Driver {
+    index: usize,
     keys: Keys,
+    ancestors: Ancestors,
     store: Store,
     round: i64,
     deadline: Instant,
@@ -62,7 +74,7 @@ struct Driver {
     /// The senders of the votes to commit and of the timeouts, by round.
     voters: BTreeMap<(i64, Symbol), BTreeSet<Nid>>,
     /// The logs that an election might continue, with their rounds.
-    invoked: BTreeSet<(i64, Log)>,
+    invoked: BTreeSet<(i64, Block)>,
     lead: Lead,
 }
 
@@ -70,6 +82,16 @@ impl Driver {
     fn enter(&mut self, round: i64) {
         if round > self.round {
             (self.round, self.lead, self.deadline) = (round, Lead::Idle, Instant::now() + ROUND_TIME);
+        }
+    }
+
+    /// Applies the settled blocks, up to the first gap that this replica cannot fill yet.
+    fn apply(&mut self, node: &mut Node<Self>) -> Result<()> {
+        loop {
+            self.ancestors.settle(node, self.store.n_applied)?;
+            let next = blocks::at(&node.machine.state().settled, self.store.n_applied + 1).next();
+            let Some(block) = next.cloned() else { return Ok(()) };
+            self.store.apply(node, &block.method.0);
         }
     }
 
@@ -88,7 +110,7 @@ impl Driver {
             Lead::Electing(log) => {
                 self.store.requeue();
                 if let Some(batch) = self.store.next_batch() {
-                    let longer = log.clone().append(Method(batch))?;
+                    let longer = blocks::child(&log, Method(batch));
                     if node.take(|machine| machine.invoke(round, &longer, &log))? {
                         self.lead = Lead::Invoking(longer);
                     }
@@ -105,12 +127,16 @@ impl Driver {
 
 impl Service for Driver {
     type Machine = NidNode;
-    type Hint = ();
+    type Hint = Hint;
     type Request = Request;
     type Response = Response;
 
     fn recipients(&self, _message: &Message) -> Vec<usize> {
         (0..N_REPLICAS).collect()
+    }
+
+    fn read_old_effect(bytes: &[u8]) -> Result<(EffectOf<Self>, &[u8])> {
+        upgrade::read_effect(bytes)
     }
 
     fn sign(&self, encoded: &[u8]) -> Vec<u8> {
@@ -124,7 +150,7 @@ impl Service for Driver {
             eprintln!("rejected a message with a wrong signature");
         }
         is_signed
-            && message.log.is_sequence()
+            && blocks::is_sealed(&message.log)
             && (0..i64::MAX / 2).contains(&message.time)
             && message.last >= 0
     }
@@ -154,6 +180,10 @@ impl Service for Driver {
         Ok(())
     }
 
+    fn on_hint(&mut self, node: &mut Node<Self>, from: usize, hint: Hint) {
+        self.ancestors.on_hint(node.machine.state(), self.index, from, hint);
+    }
+
     fn on_request(&mut self, node: &mut Node<Self>, request: Request, reply: Reply) {
         self.store.submit(node, request, reply);
     }
@@ -169,7 +199,7 @@ impl Service for Driver {
         self.requests.retain(|request| request.time >= time);
         self.voters.retain(|(round, _), _| *round >= committed);
         self.invoked.retain(|(round, _)| *round >= committed);
-        Ok(())
+        self.ancestors.on_tick(node, self.store.n_applied)
     }
 
     fn advance(&mut self, node: &mut Node<Self>) -> Result<()> {
@@ -177,9 +207,7 @@ impl Service for Driver {
             node.deliver(request)?;
         }
         self.enter(node.machine.state().time);
-        while let Ok(entry) = node.machine.state().decided.at(&(self.store.n_applied + 1)).cloned() {
-            self.store.apply(node, &entry.0);
-        }
+        self.apply(node)?;
         self.lead(node)
     }
 }

@@ -1,7 +1,7 @@
 //! The byzantine replica of the `GenJolteon` store, written by hand.
 //!
 //! It votes for every log and for a conflicting one, proposes different logs to different replicas, hides its
-//! votes when it times out, forges the others' votes to commit, and answers clients wrongly.
+//! votes when it times out, forges the others' votes to commit, offers false blocks, and answers clients wrongly.
 
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -10,7 +10,8 @@ use anyhow::Result;
 use paxprove_runtime::{Config, Machine, Node, Receiver, Reply, Service};
 use serde_json::{Value, json};
 
-use super::genjolteon::{Log, N_REPLICAS, leader};
+use super::blocks::{self, Block};
+use super::genjolteon::{Hint, N_REPLICAS, leader};
 use super::name;
 use super::signatures::Keys;
 use crate::generated::genjolteon_nodes::{Itf, Message, Method, Nid, Symbol};
@@ -63,14 +64,14 @@ struct Liar {
 
 impl Service for Liar {
     type Machine = Byzantine;
-    type Hint = ();
+    type Hint = Hint;
     type Request = Request;
     type Response = Response;
 
     fn recipients(&self, message: &Message) -> Vec<usize> {
-        match (message.type_, message.log.values().next_back()) {
-            (Symbol::Invoke, Some(last)) if *last.0 == *LIES[0] => vec![0, 1],
-            (Symbol::Invoke, _) => vec![2],
+        match message.type_ {
+            Symbol::Invoke if *message.log.method.0 == *LIES[0] => vec![0, 1],
+            Symbol::Invoke => vec![2],
             _ => (0..INDEX).collect(),
         }
     }
@@ -81,15 +82,14 @@ impl Service for Liar {
 
     fn on_message(&mut self, node: &mut Node<Self>, message: &Message) -> Result<()> {
         let Message { type_: kind, time, log, .. } = message;
-        let says = |type_, time, last, log: &Log| Message {
+        let says = |type_, time, last, log: &Block| Message {
             type_,
             from: Nid(name(INDEX)),
             time,
             last,
             log: log.clone(),
         };
-        let [one, another] = LIES.map(|lie| log.clone().append(Method(lie.into())));
-        let (one, another) = (one?, another?);
+        let [one, another] = LIES.map(|lie| blocks::child(log, Method(lie.into())));
         let mut lies = vec![says(*kind, *time, 0, log), says(*kind, *time, 0, &another)];
         match kind {
             Symbol::Committed if leader(time + 1) == INDEX => {
@@ -107,6 +107,14 @@ impl Service for Liar {
             node.take(|_| Ok(Some([lie.clone()].into_iter().chain(forgeries).collect())))?;
         }
         Ok(())
+    }
+
+    /// Offers a block with the wanted digest and another entry.
+    fn on_hint(&mut self, node: &mut Node<Self>, _from: usize, hint: Hint) {
+        if let Hint::Wanted { height, digest, .. } = hint {
+            let block = Block { height, digest, method: Method(LIES[0].into()), ..blocks::genesis() };
+            let _ = node.broadcast(&Hint::Blocks(vec![block]));
+        }
     }
 
     fn on_request(&mut self, node: &mut Node<Self>, _request: Request, reply: Reply) {

@@ -1,15 +1,19 @@
 //! A replica of the Raft store, with the scheme of `single_node`: quorums are majorities, and one replica joins
 //! or leaves at a time. A configuration is the names of its members, in order, separated by commas.
 
+mod pieces;
+
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Instant;
 
 use anyhow::Result;
-use paxprove_runtime::{MAX_FRAME_BYTES, Node, Reply, Service};
+use paxprove_runtime::{Node, Reply, Service};
 use serde::{Deserialize, Serialize};
 
-use super::{MAX_IN_FLIGHT, Progress, election_deadline, index_of, name};
+use self::pieces::Pieces;
+use super::progress::Progress;
+use super::{MAX_IN_FLIGHT, election_deadline, index_of, name};
 use crate::generated::raft_nodes::{Command, Config, Constants, Key, Message, Nid, NidNode, Symbol};
 use crate::store::{NO_OPERATIONS, Request, Response, Store};
 
@@ -18,7 +22,6 @@ const ENTRY_OVERHEAD_BYTES: usize = 256;
 
 pub async fn run(config: &paxprove_runtime::Config) -> Result<()> {
     let (index, n) = (config.index, config.addresses.len());
-    let is_member = |conf: &Config, id: &Nid| conf.0.split(',').any(|member| member == &*id.0);
     let constants = Constants {
         nid: (0..n).map(|index| Nid(name(index))).collect(),
         command: Box::new(|_| true),
@@ -37,6 +40,7 @@ pub async fn run(config: &paxprove_runtime::Config) -> Result<()> {
         index,
         store: Store::default(),
         peers: vec![Progress::default(); n],
+        pieces: Pieces::default(),
         times: vec![0; n],
         announced: None,
         resize: None,
@@ -44,6 +48,10 @@ pub async fn run(config: &paxprove_runtime::Config) -> Result<()> {
         deadline: election_deadline(),
     };
     paxprove_runtime::run(machine, service, config).await
+}
+
+fn is_member(conf: &Config, id: &Nid) -> bool {
+    conf.0.split(',').any(|member| member == &*id.0)
 }
 
 fn members(conf: &Config) -> BTreeSet<usize> {
@@ -62,7 +70,8 @@ fn current_members(machine: &NidNode) -> BTreeSet<usize> {
 struct Heartbeat {
     time: i64,
     is_leading: bool,
-    /// The keys of entries at growing distances from the end, by which a leader finds a common prefix.
+    /// The positions and keys of some entries, by which a leader finds a common prefix: the last of those that
+    /// have arrived in pieces, and then those of the log at growing distances from its end.
     probes: Vec<(i64, Key)>,
 }
 
@@ -70,6 +79,7 @@ struct Driver {
     index: usize,
     store: Store,
     peers: Vec<Progress>,
+    pieces: Pieces,
     /// The time that each node has reported.
     times: Vec<i64>,
     /// The last time at which this process has added an empty entry, which commits the earlier ones.
@@ -96,6 +106,31 @@ impl Driver {
         while self.store.n_applied < node.machine.state().done {
             let entry = node.machine.state().log.at(&(self.store.n_applied + 1))?.id.cmd.clone();
             self.store.apply(node, &entry.0);
+        }
+        Ok(())
+    }
+
+    /// Sends a replica the next entries that it lacks.
+    ///
+    /// It can accept a log only if the last entry is of this leader's time and has it as a member. The entries
+    /// before such an entry go out as pieces of that entry's request.
+    fn replicate(&mut self, node: &mut Node<Self>, to: usize) -> Result<()> {
+        let (log, id) = (&node.machine.state().log, Nid(name(to)));
+        let length = log.length()?;
+        let size = |position| Ok(log.at(&position)?.id.cmd.0.len() + ENTRY_OVERHEAD_BYTES);
+        let positions = self.peers[to].next_positions(length, size)?;
+
+        let (mut base, last) = (positions.start - 1, positions.end - 1);
+        while base < last {
+            let state = node.machine.state();
+            let can_end = |position: &i64| {
+                state.log.at(position).is_ok_and(|it| it.time == state.time && is_member(&it.conf, &id))
+            };
+            let run = (base..=last).take_while(can_end).last().filter(|end| *end > base);
+            let Some(request) = run.or_else(|| (base + 1..=length).find(can_end)) else { break };
+            let end = request.min(last);
+            node.take(|machine| machine.replicate(base, &id, end, request))?;
+            base = end;
         }
         Ok(())
     }
@@ -136,6 +171,15 @@ impl Service for Driver {
         }
     }
 
+    fn on_message(&mut self, node: &mut Node<Self>, message: &Message) -> Result<()> {
+        node.deliver(message)?;
+        self.pieces.add(node.machine.state(), message)?;
+        while let Some((first, entries)) = self.pieces.take_complete(node.machine.state())? {
+            node.take(|machine| machine.assemble(&first, &entries))?;
+        }
+        Ok(())
+    }
+
     fn on_hint(&mut self, node: &mut Node<Self>, from: usize, heartbeat: Heartbeat) {
         let log = &node.machine.state().log;
         let common = heartbeat
@@ -165,11 +209,15 @@ impl Service for Driver {
         let (state, is_leading) = (node.machine.state(), self.is_leading(&node.machine));
         let (time, length) = (state.time, state.log.length()?);
         let positions = (0..62).map(|exponent| length + 1 - (1 << exponent));
-        let probes = positions.map_while(|at| Some((at, state.log.at(&at).ok()?.id.key.clone()))).collect();
+        let probes = positions.map_while(|at| Some((at, state.log.at(&at).ok()?.id.key.clone())));
+        let probes = self.pieces.last_entry(state)?.into_iter().chain(probes).collect();
         let done =
             state.log.at(&state.done).map_or((time, -1), |entry| (entry.time, entry.vrsn)).max((time, -1));
         node.broadcast(&Heartbeat { time, is_leading, probes })?;
-        node.machine.forget(|message| message.key().is_ok_and(|key| (key.time, key.vrsn) <= done));
+        node.machine.forget(|message| match message {
+            Message::Append { key, .. } => !self.pieces.has(key),
+            Message::Ask { key, .. } | Message::Yes { key, .. } => (key.time, key.vrsn) <= done,
+        });
         if is_leading {
             self.deadline = election_deadline();
         } else if Instant::now() >= self.deadline {
@@ -200,17 +248,6 @@ impl Service for Driver {
         {
             self.store.mark_proposed();
         }
-        let length = node.machine.state().log.length()?;
-        for to in current_members(&node.machine) {
-            if let Some(sent) = self.peers[to].sent.as_mut().filter(|sent| **sent < length) {
-                let missing = node.machine.state().log.values().rev().take(usize::try_from(length - *sent)?);
-                let n_bytes: usize = missing.map(|entry| entry.id.cmd.0.len() + ENTRY_OVERHEAD_BYTES).sum();
-                if n_bytes < MAX_FRAME_BYTES {
-                    node.take(|machine| machine.replicate(*sent, &Nid(name(to))))?;
-                }
-                *sent = length;
-            }
-        }
-        Ok(())
+        current_members(&node.machine).into_iter().try_for_each(|to| self.replicate(node, to))
     }
 }
