@@ -1,0 +1,1 @@
+../objects/cas_lock.pax

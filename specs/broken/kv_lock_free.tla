@@ -1,0 +1,1 @@
+../objects/kv_lock_free.pax

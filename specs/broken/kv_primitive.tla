@@ -1,0 +1,1 @@
+../objects/kv_primitive.pax

@@ -1,0 +1,1 @@
+../transactions/replicated_commit.pax

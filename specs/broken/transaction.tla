@@ -1,0 +1,1 @@
+../transactions/transaction.pax

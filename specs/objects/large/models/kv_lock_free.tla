@@ -1,0 +1,1 @@
+../../kv_lock_free.pax

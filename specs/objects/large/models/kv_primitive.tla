@@ -1,0 +1,1 @@
+../../kv_primitive.pax

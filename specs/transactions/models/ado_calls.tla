@@ -1,0 +1,1 @@
+../../ado_calls.pax
