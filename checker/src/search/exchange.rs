@@ -125,8 +125,7 @@ impl<'a> Exchange<'a> {
                     if worker.plan_memory(&snapshot) && self.disk.storage.is_some() {
                         self.lock().is_storing = true;
                         self.store_queue(worker, false);
-                        worker.release_memory();
-                        worker.plan_memory(&snapshot);
+                        worker.release_memory(&snapshot);
                     }
                     self.hand_in(index, worker.expand_next_chunk(symmetry, &snapshot));
                     self.relieve(index, worker);

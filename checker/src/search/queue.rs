@@ -197,12 +197,17 @@ impl Worker<'_> {
             || self.m.heap.n_words() > MAX_WORDS / 4 * 3
     }
 
-    /// Returns all memory that the queued states do not need.
-    pub(super) fn release_memory(&mut self) {
+    /// Returns all memory that the queued states do not need. Those that await their numbers cannot go to disk,
+    /// and their amount depends on the schedule, so until they have, the ledger's memory is not charged.
+    pub(super) fn release_memory(&mut self, snapshot: &Snapshot) {
         self.m.memos.iter_mut().for_each(Memo::release);
         self.drop_dead_values();
         self.m.heap.shrink();
         self.queue.shrink_to_fit();
+
+        if self.plan_memory(snapshot) {
+            self.m.budget.bytes = self.options.limits.memory / self.options.threads.max(1);
+        }
     }
 
     /// Sets the amount of garbage at which the heap is collected.

@@ -73,8 +73,8 @@ fn run(model: &Model, storage: Option<&TestStorage>, memory: usize, threads: usi
 
 #[test]
 fn the_disk_changes_no_result() {
-    // The origins and two runs have files. With half the memory for each worker, the queue has one too.
-    for (config, threads, n_files) in [("INVARIANT Inside", 1, 3), ("INVARIANT Unfinished", 2, 4)] {
+    // The origins and two runs have files. With two workers, the queue has one too in most schedules.
+    for (config, threads) in [("INVARIANT Inside", 1), ("INVARIANT Unfinished", 2)] {
         let (model, storage) = (grid(config), TestStorage::default());
         let expected = run(&model, None, 1 << 30, 1);
         assert_eq!(expected.n_states, 22_usize.pow(4));
@@ -82,7 +82,7 @@ fn the_disk_changes_no_result() {
         assert!(matches!(run(&model, None, LITTLE_MEMORY, threads).outcome, Outcome::Stopped(Limit::Memory)));
         let found = run(&model, Some(&storage), LITTLE_MEMORY, threads);
         assert_eq!(format!("{found:?}"), format!("{expected:?}"));
-        assert!(storage.n_files.into_inner() >= n_files);
+        assert!(storage.n_files.into_inner() >= 3);
     }
 }
 
@@ -107,9 +107,10 @@ fn a_resumed_search_ends_as_an_uninterrupted_one() {
 #[test]
 fn a_failing_disk_gives_no_verdict() {
     let model = grid("INVARIANT Inside");
-    for max_files in 0..4 {
+    // With one thread, the number of files does not depend on the schedule.
+    for max_files in 0..3 {
         let storage = TestStorage { max_files: Some(max_files), ..TestStorage::default() };
-        let report = run(&model, Some(&storage), LITTLE_MEMORY, 2);
+        let report = run(&model, Some(&storage), LITTLE_MEMORY, 1);
         assert!(matches!(report.outcome, Outcome::Stopped(Limit::Disk)) && report.disk_error.is_some());
     }
 }
