@@ -71,7 +71,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
     ),
     ("tools/allocator", &[]),
     ("tools/shared-cache", &["vcgen", "solver", "engine"]),
-    ("tools/extract", &["lang", "vcgen", "engine"]),
+    ("tools/extract", &["lang", "vcgen", "eval", "engine"]),
     ("tools/server", &["budget", "lang", "vcgen", "solver", "engine", "report"]),
     (
         "cli",

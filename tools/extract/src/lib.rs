@@ -136,7 +136,7 @@ fn translate(front: &Front, options: &Options) -> Outcome<Extraction> {
     let typed = front.typed.clone().expect("a module without errors has sorts");
     let mut terms = Inliner { module: typed, sources: &front.sources };
     let selected = theorems::select_specification(front, &terms.module, options.specification.as_deref())?;
-    let specification = Specification::new(&mut terms, selected)?;
+    let specification = Specification::new(&mut terms, &selected)?;
     let layout = Layout::infer(&terms, &specification, front)?;
     let (mut actions, mut omitted) = (Vec::new(), Vec::new());
     for disjunct in &specification.disjuncts {

@@ -110,7 +110,9 @@ impl<'a> Path<'a, '_> {
     fn add_uses(&self, expr: &Expr, uses: &mut Vec<(Pattern, Span)>) {
         let is_network = |set: &Expr| is_variable(set, self.system.layout.network);
         let mut add_bound = |binders: &[Binder], tests: &[Expr], body: &Expr| {
-            binders.iter().for_each(|binder| self.add_binder_uses(binder, tests, uses));
+            for binder in binders {
+                self.add_binder_uses(binder, tests, uses);
+            }
             self.add_uses(body, uses);
         };
 

@@ -102,7 +102,14 @@ pub(crate) fn generate_crate(
         module.name,
         shared.types.definitions()?
     );
-    let support = [SUPPORT, if system.removes_messages() { REMOVAL_SUPPORT } else { "" }].concat();
+    let mut support = SUPPORT.to_owned();
+    if system.removes_messages() {
+        let _ = writeln!(
+            support,
+            "\npub use self::removal::*;\n\nmod removal {{\n{}}}",
+            indented(REMOVAL_SUPPORT)
+        );
+    }
 
     let name = snake_case(&module.name);
     let instance = instance::generate_instance(&mut shared, &names, front, &name)

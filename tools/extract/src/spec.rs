@@ -34,11 +34,11 @@ pub(crate) const HELP: &str =
     "state a theorem `Spec => []Inv`, name an invariant in the configuration, or pass `--spec`";
 
 impl Specification {
-    pub(crate) fn new(terms: &mut Inliner<'_>, formula: Expr) -> Outcome<Self> {
-        let text = lang::print_typed::expr(&terms.module, &formula);
+    pub(crate) fn new(terms: &mut Inliner<'_>, formula: &Expr) -> Outcome<Self> {
+        let text = lang::print_typed::expr(&terms.module, formula);
         let (initial, disjuncts, span) = (Vec::new(), Vec::new(), formula.span);
         let mut specification = Self { formula: formula.clone(), text, initial, disjuncts, span };
-        specification.add_conjunct(terms, &formula)?;
+        specification.add_conjunct(terms, formula)?;
 
         if specification.disjuncts.is_empty() {
             let message = format!("`{}` has no next-state action", specification.text);

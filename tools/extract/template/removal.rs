@@ -1,3 +1,6 @@
+//! The logical times by which a node tells a duplicate of a message that it has removed from a new message.
+
+use super::{BTreeMap, Deserialize, Effect, Error, Index, Itf, Json, Result, Serialize};
 /// A message in transit, with the logical time of the step that sent it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Stamped<M> {

@@ -137,6 +137,9 @@ impl paxprove_runtime::Machine for ROLENode {
 }
 ";
 
+/// The parameter for a message in transit that has a logical time.
+const STAMPED: &str = "copy: &support::Stamped<Message>";
+
 const APPLY_TICK: &str = "            ROLEUpdate::Tick(tick) => {
                 self.clock.advance(tick);
                 for message in &tick.removed {
@@ -616,15 +619,12 @@ impl RoleWriter<'_, '_> {
         } else {
             inserts.replace(".insert(key, message)", ".remove(key, message)")
         };
-        let mut parameter = format!("{}message: &Message", if fields.is_empty() { "_" } else { "" });
-        if self.is_stamped {
-            parameter = "copy: &support::Stamped<Message>".to_owned();
-            inserts = if fields.is_empty() {
-                "    self.clock.receive(copy);\n".to_owned()
-            } else {
-                format!("    let Some(message) = self.clock.receive(copy) else {{ return }};\n{inserts}")
-            };
-        }
+        let (parameter, receipt) = match (self.is_stamped, fields.is_empty()) {
+            (false, false) => ("message: &Message", ""),
+            (false, true) => ("_message: &Message", ""),
+            (true, false) => (STAMPED, "    let Some(message) = self.clock.receive(copy) else { return };\n"),
+            (true, true) => (STAMPED, "    self.clock.receive(copy);\n"),
+        };
         let (mut unused, mut forgetting) = ("_", "    self.inbox = Default::default();\n".to_owned());
         if !fields.is_empty() {
             unused = "";
@@ -634,7 +634,7 @@ impl RoleWriter<'_, '_> {
         }
         let methods = format!(
             "\n/// Adds a received message to those that the guards can look up.\n\
-             pub fn remember(&mut self, {parameter}) {{\n{inserts}}}\n\n\
+             pub fn remember(&mut self, {parameter}) {{\n{receipt}{inserts}}}\n\n\
              /// Drops received messages, which can only disable actions.\n\
              pub fn forget(&mut self, {unused}is_obsolete: impl Fn(&Message) -> bool) {{\n{forgetting}}}\n{is_own}"
         );
