@@ -58,6 +58,9 @@ pub trait Machine: Sized + 'static {
 /// The messages of a service's machine.
 pub type MessageOf<S> = <<S as Service>::Machine as Machine>::Message;
 
+/// The effects of a service's machine.
+pub type EffectOf<S> = <<S as Service>::Machine as Machine>::Effect;
+
 /// The hand-written part of a node. Nodes are numbered as in [`Config::addresses`]. An error stops the node.
 pub trait Service: Sized {
     /// The extracted state machine.
@@ -91,6 +94,12 @@ pub trait Service: Sized {
     /// Takes the actions that have become possible. It is called after each batch of events.
     fn advance(&mut self, _node: &mut Node<Self>) -> Result<()> {
         Ok(())
+    }
+
+    /// Takes an effect from the front of a record of release 0.1.0, and returns it with the remaining bytes.
+    /// Override this if the specification's types have changed since; the log is converted once.
+    fn read_old_effect(bytes: &[u8]) -> Result<(EffectOf<Self>, &[u8])> {
+        Ok(postcard::take_from_bytes(bytes)?)
     }
 
     /// The signature of an outgoing message; by default there is none.

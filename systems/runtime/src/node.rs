@@ -39,6 +39,20 @@ struct Record<E> {
     effects: Vec<E>,
 }
 
+/// A record of release 0.1.0, with today's effects.
+fn convert_record<S: Service>(bytes: &[u8]) -> Result<Vec<u8>> {
+    let ((clock, trace, n_effects), mut rest): ((u64, String, usize), _) = postcard::take_from_bytes(bytes)?;
+    let mut record = Record { clock, trace, effects: Vec::new() };
+    for _ in 0..n_effects {
+        let (effect, after) = S::read_old_effect(rest)?;
+        record.effects.push(effect);
+        rest = after;
+    }
+
+    ensure!(rest.is_empty(), "it has {} bytes more than this specification reads", rest.len());
+    Ok(postcard::to_stdvec(&record)?)
+}
+
 /// A state machine, with the steps and outputs that are not yet durable.
 pub struct Node<S: Service> {
     /// The state machine. Call its actions and `forget`, and leave `apply` and `remember` to the node.
@@ -64,7 +78,10 @@ impl<S: Service> Node<S> {
         self.record.clock = self.record.clock.saturating_add(1);
         if self.is_traced {
             let mut line = self.machine.trace(&step);
-            line["clock"] = self.record.clock.into();
+            // A machine that removes messages has a clock of its own, which orders its steps.
+            if line.get("clock").is_none() {
+                line["clock"] = self.record.clock.into();
+            }
             self.record.trace += &(line.to_string() + "\n");
         }
         let effect = S::Machine::effect(step);
@@ -128,7 +145,8 @@ impl<S: Service> Node<S> {
             self.sent.drain(..self.sent.len().saturating_sub(WINDOW));
             Ok(())
         };
-        let wal = Wal::open(&config.directory, &header, replay, |warning| eprintln!("warning: {warning}"));
+        let warn = |warning| eprintln!("warning: {warning}");
+        let wal = Wal::open(&config.directory, &header, convert_record::<S>, replay, warn);
         wal.with_context(|| format!("cannot recover from `{}`", config.directory.display()))
     }
 

@@ -67,19 +67,24 @@ pub(crate) struct Wal {
 }
 
 impl Wal {
-    /// Locks a directory, opens or creates its log, and passes each record to `replay`. What the operator
-    /// should know goes to `warn`.
+    /// Locks a directory, opens or creates its log, and passes each record to `replay`. The records of a
+    /// log without a header go through `convert` first. What the operator should know goes to `warn`.
     pub(crate) fn open(
         directory: &Path,
         header: &Header,
+        convert: impl Fn(&[u8]) -> Result<Vec<u8>>,
         replay: impl FnMut(&[u8]) -> Result<()>,
         mut warn: impl FnMut(String),
     ) -> Result<Self> {
         let folder = Folder::lock(directory)?;
         let bytes = folder.read_log()?;
-        let contents = format::parse(&bytes)?;
+        let mut converted = Vec::new();
+        let mut contents = format::parse(&bytes)?;
         if let Some(found) = contents.header {
             header.check(&serde_json::from_slice(found)?)?;
+        } else {
+            replay_all(&contents, |record| convert(record).map(|record| converted.push(record)))?;
+            contents.records = converted.iter().map(Vec::as_slice).collect();
         }
         replay_all(&contents, replay)?;
 

@@ -1,7 +1,7 @@
 //! An honest replica of the `GenJolteon` store. Leaders rotate, and a round times out only while a client waits.
 
 mod ancestors;
-mod upgrade;
+pub mod upgrade;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

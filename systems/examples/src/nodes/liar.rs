@@ -11,7 +11,7 @@ use paxprove_runtime::{Config, Machine, Node, Receiver, Reply, Service};
 use serde_json::{Value, json};
 
 use super::blocks::{self, Block};
-use super::genjolteon::{Hint, N_REPLICAS, leader};
+use super::genjolteon::{Hint, N_REPLICAS, leader, upgrade};
 use super::name;
 use super::signatures::Keys;
 use crate::generated::genjolteon_nodes::{Itf, Message, Method, Nid, Symbol};
@@ -67,6 +67,10 @@ impl Service for Liar {
     type Hint = Hint;
     type Request = Request;
     type Response = Response;
+
+    fn read_old_effect(bytes: &[u8]) -> Result<(Vec<Message>, &[u8])> {
+        upgrade::read_messages(bytes)
+    }
 
     fn recipients(&self, message: &Message) -> Vec<usize> {
         match message.type_ {

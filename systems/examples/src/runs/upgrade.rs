@@ -1,4 +1,4 @@
-//! Starts a store from the write-ahead logs that an earlier release wrote.
+//! Starts stores from the write-ahead logs that an earlier release wrote.
 
 use std::path::Path;
 use std::process::Command;
@@ -8,14 +8,24 @@ use anyhow::{Context, Result, ensure};
 use super::client::StoreClient;
 use crate::cluster::{Cluster, Description, free_addresses, scratch_folder};
 
-/// The folder of a stopped Multi-Paxos store, relative to this crate.
-const ARCHIVE: &str = "../../tests/releases/4514686/multipaxos-store.tar.gz";
-/// The keys of that store, with their values.
+/// The folder with the archives of stopped stores, relative to this crate.
+const ARCHIVES: &str = "../../tests/releases/4514686";
+/// Their systems; all but the first need the feature `full`.
+const SYSTEMS: [&str; 4] = ["multipaxos", "chain", "raft", "genjolteon"];
+/// The keys of each store, with their values.
 const STORED: [(&str, &str); 2] = [("color", "green"), ("size", "7")];
 
 pub async fn run() -> Result<()> {
+    for system in &SYSTEMS[..if cfg!(feature = "full") { SYSTEMS.len() } else { 1 }] {
+        upgrade(system).await.with_context(|| format!("cannot upgrade {system}"))?;
+        println!("{system}: the stored keys were all read back");
+    }
+    Ok(())
+}
+
+async fn upgrade(system: &str) -> Result<()> {
     let folder = scratch_folder("upgrade")?;
-    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join(ARCHIVE);
+    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("{ARCHIVES}/{system}-store.tar.gz"));
     let status = Command::new("tar").arg("-xzf").arg(&archive).current_dir(&folder).status();
     ensure!(status.context("cannot run `tar`")?.success(), "cannot unpack `{}`", archive.display());
 
@@ -26,7 +36,6 @@ pub async fn run() -> Result<()> {
     for _ in 0..2 {
         read_back(description.clone()).await?;
     }
-    println!("the stored keys were all read back");
     Ok(())
 }
 

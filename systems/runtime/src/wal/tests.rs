@@ -33,7 +33,13 @@ impl Scratch {
             records.push(record.to_vec());
             Ok(())
         };
-        let wal = Wal::open(&self.0, header, replay, |warning| warnings.push(warning))?;
+        let wal = Wal::open(
+            &self.0,
+            header,
+            |record| Ok(record.to_vec()),
+            replay,
+            |warning| warnings.push(warning),
+        )?;
         Ok(Recovery { wal, records, warnings })
     }
 

@@ -45,15 +45,20 @@ pub fn read_effect(bytes: &[u8]) -> Result<(Effect<NidUpdate, Message>, &[u8])> 
         }
     }
 
-    let mut sent = Vec::new();
-    for OldMessage { type_, from, time, last, log } in old.sent {
-        let log = last_block(&log);
-        if type_ == Symbol::Invoked {
-            updates.push(NidUpdate::AddKept([log.clone()].into()));
-        }
-        sent.push(Message { type_, from, time, last, log });
-    }
+    let sent: Vec<Message> = old.sent.into_iter().map(convert_message).collect();
+    let votes = sent.iter().filter(|message| message.type_ == Symbol::Invoked);
+    updates.extend(votes.map(|vote| NidUpdate::AddKept([vote.log.clone()].into())));
     Ok((Effect { updates, sent }, rest))
+}
+
+/// Takes old messages from the front of `bytes`.
+pub fn read_messages(bytes: &[u8]) -> Result<(Vec<Message>, &[u8])> {
+    let (old, rest): (Vec<OldMessage>, _) = postcard::take_from_bytes(bytes)?;
+    Ok((old.into_iter().map(convert_message).collect(), rest))
+}
+
+fn convert_message(OldMessage { type_, from, time, last, log }: OldMessage) -> Message {
+    Message { type_, from, time, last, log: last_block(&log) }
 }
 
 /// A block for each entry of a log.
