@@ -29,8 +29,8 @@ use crate::cluster::{Description, System};
 /// The most entries that a leader has proposed and not committed. Further operations wait, and form batches.
 const MAX_IN_FLIGHT: i64 = 2;
 
-/// The size of the entries in one message, and of those on their way to one node. One more entry may exceed it,
-/// and no entry of the store is larger, so a message fills at most half a frame.
+/// The size of the entries in one message, and of those on their way to one node. One more entry may exceed
+/// it, and no entry of the store is larger, so a message fills at most half a frame.
 const TRANSFER_BYTES: usize = MAX_FRAME_BYTES / 4;
 
 /// Runs one node until an error stops it.

@@ -1,4 +1,4 @@
-//! The blocks by which `GenJolteon` represents logs: each has one entry, and the SHA-256 digest of the one before.
+//! The blocks by which `GenJolteon` represents logs: each has one entry, and its parent's SHA-256 digest.
 
 use std::collections::BTreeSet;
 

@@ -70,8 +70,8 @@ fn current_members(machine: &NidNode) -> BTreeSet<usize> {
 struct Heartbeat {
     time: i64,
     is_leading: bool,
-    /// The positions and keys of some entries, by which a leader finds a common prefix: the last of those that
-    /// have arrived in pieces, and then those of the log at growing distances from its end.
+    /// The positions and keys of some entries, by which a leader finds a common prefix: the last of those
+    /// that have arrived in pieces, and then those of the log at growing distances from its end.
     probes: Vec<(i64, Key)>,
 }
 
@@ -112,8 +112,8 @@ impl Driver {
 
     /// Sends a replica the next entries that it lacks.
     ///
-    /// It can accept a log only if the last entry is of this leader's time and has it as a member. The entries
-    /// before such an entry go out as pieces of that entry's request.
+    /// It can accept a log only if the last entry is of this leader's time and has it as a member. The
+    /// entries before such an entry go out as pieces of that entry's request.
     fn replicate(&mut self, node: &mut Node<Self>, to: usize) -> Result<()> {
         let (log, id) = (&node.machine.state().log, Nid(name(to)));
         let length = log.length()?;

@@ -44,7 +44,7 @@ pub async fn run(system: System, megabytes: usize) -> Result<()> {
     Ok(())
 }
 
-/// Returns the seconds from the start of a majority that needs the lagging replica until it has served a read.
+/// Returns the seconds until a majority that needs the lagging replica has served a read.
 async fn lag_and_return(cluster: &mut Cluster, megabytes: usize, is_first: bool) -> Result<f64> {
     let description = cluster.description.clone();
     let n_nodes = description.addresses.len();

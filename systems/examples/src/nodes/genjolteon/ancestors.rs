@@ -1,6 +1,6 @@
-//! How a replica of `GenJolteon` gets the ancestors of the block that it has decided, and gives them to others.
+//! How a replica of `GenJolteon` gets the ancestors of its decided block, and gives them to others.
 //!
-//! They travel as hints, which are not signed: the action `Settle` takes only the block with the right digest.
+//! They travel as hints, which are not signed: `Settle` takes only the block with the right digest.
 
 use std::collections::{BTreeMap, BTreeSet};
 

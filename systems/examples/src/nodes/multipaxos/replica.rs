@@ -46,8 +46,8 @@ fn owner(ballot: i64, n_replicas: usize) -> usize {
     usize::try_from(ballot).unwrap_or_default() % n_replicas
 }
 
-/// Whether a promise for the slots after `base` is small, also after a vote for `proposal`. The first of those
-/// slots does not count, so that a replica can always vote in the slot that it must learn next.
+/// Whether a promise for the slots after `base` is small, also after a vote for `proposal`. The first of
+/// those slots does not count, so that a replica can always vote in the slot that it must learn next.
 fn is_promise_small(state: &ReplicaState, base: i64, proposal: Option<(i64, &Value)>) -> Result<bool> {
     let mut n_bytes = 0;
     for slot in base + 2..=proposal.map_or(state.top, |(slot, _)| slot.max(state.top)) {
