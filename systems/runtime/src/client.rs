@@ -31,9 +31,9 @@ impl Client {
             stream.set_nodelay(true)?;
             BufReader::new(stream)
         };
-        stream
-            .write_all(&frame::encode(&Frame::Request { encoded: &postcard::to_stdvec(request)? })?)
-            .await?;
+        let frame = frame::encode(&Frame::Request { encoded: &postcard::to_stdvec(request)? })?;
+        frame::check(&frame)?;
+        stream.write_all(&frame).await?;
         let response = postcard::from_bytes(&frame::read(&mut stream).await?)?;
         self.stream = Some(stream);
         Ok(response)
