@@ -43,7 +43,8 @@ fn an_error_leaves_its_file_alone_and_the_others_are_translated() {
 #[test]
 fn an_algorithm_without_a_translation_is_proved_or_refuted_at_its_line() {
     let folder = project("memory", &[("Count.tla", COUNT), ("Count.cfg", CONFIG)]);
-    assert_eq!(run_in(&folder, &["Count"]).0, 0);
+    let (code, text) = run_in(&folder, &["Count"]);
+    assert!(code == 0 && text.contains("note: the algorithm was translated in memory"), "{text}");
 
     fs::write(folder.join("Count.tla"), COUNT.replace("x + 2", "x + 3")).unwrap();
     let (code, text) = run_in(&folder, &["Count"]);

@@ -133,7 +133,7 @@ impl Front {
 
     /// Keeps a decomposition, unless it has found an error.
     fn set_decomposition(&mut self, Checked { mut value, diagnostics }: Checked<Decomposition>) {
-        value.tree.notes.extend(origin_note(&self.ast, &self.sources));
+        value.tree.notes.extend(origin_notes(&self.ast, &self.sources));
         self.decomposition = (!has_errors(&diagnostics)).then_some(value);
         self.add_diagnostics(diagnostics);
     }
@@ -459,15 +459,25 @@ pub fn check_model(mut front: Front, solving: &Solving<'_>) -> Run {
     Run { front, proof: None, model }
 }
 
-/// The note that names the files from which theorems were added to a module.
-pub(crate) fn origin_note(root: &ast::Module, sources: &SourceMap) -> Option<String> {
+/// The notes on what was added to a module: theorems from other files, and the translation of its algorithm.
+pub(crate) fn origin_notes(root: &ast::Module, sources: &SourceMap) -> Vec<String> {
     let added = root
         .units
         .iter()
         .filter(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_)) && unit.span.file != root.span.file);
     let mut names: Vec<String> = added.map(|unit| sources.files[unit.span.file].name.clone()).collect();
     names.dedup();
-    (!names.is_empty()).then(|| format!("the properties come from {}", crate::wording::listed(&names)))
+
+    let mut notes = Vec::new();
+    if !names.is_empty() {
+        notes.push(format!("the properties come from {}", crate::wording::listed(&names)));
+    }
+    if lang::pluscal::is_translated_in_memory(root.span.file, &sources.files[root.span.file].text) {
+        notes.push(
+            "the algorithm was translated in memory; `paxprove translate` writes the result".to_owned(),
+        );
+    }
+    notes
 }
 
 /// Searches for the proofs, explains contradictions, and collects internal errors.

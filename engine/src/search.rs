@@ -147,7 +147,7 @@ pub(crate) fn prove(problem: Problem<'_>, solving: &Solving<'_>) -> Result<Concl
         let limit = StepLimit::new(Arc::clone(solving.stop.flag()));
         let mut decomposition =
             timed(&mut times.decompose, || Decomposition::new(&module, limit, front.extras).value);
-        decomposition.tree.notes.extend(crate::driver::origin_note(&front.ast, &front.sources));
+        decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
 
         let imports = std::mem::take(&mut search.pool.imports);
         search = start(module, decomposition, times);

@@ -74,6 +74,11 @@ pub fn parse_modules(file: FileId, text: &str) -> Checked<Vec<Module>> {
     parsed
 }
 
+/// Whether [`parse_modules`] translates an algorithm of this text.
+pub fn is_translated_in_memory(file: FileId, text: &str) -> bool {
+    Source::find(file, text).is_some_and(|source| !source.has_written_translation())
+}
+
 /// Whether a diagnostic of [`parse_modules`] means that the declarations of a translation are missing.
 pub fn prevents_translation(diagnostic: &Diagnostic) -> bool {
     diagnostic.severity == Severity::Error && diagnostic.code.0.starts_with("pluscal-")

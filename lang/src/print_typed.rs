@@ -24,7 +24,7 @@ enum Precedence {
     Negation,
     /// `=`, `\in`, `<`
     Relation,
-    /// `\cup`, `..`, `+`
+    /// `\cup`, `..`, `+`, and `%`, whose precedence conflicts with that of `+`
     Sum,
     /// `*`, `\X`
     Product,
@@ -206,7 +206,9 @@ fn strength(kind: &ExprKind) -> Precedence {
         | ExprKind::Intersect(..)
         | ExprKind::Minus(..)
         | ExprKind::Range(..)
-        | ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract, ..) => Precedence::Sum,
+        | ExprKind::Arithmetic(Arithmetic::Add | Arithmetic::Subtract | Arithmetic::Modulo, ..) => {
+            Precedence::Sum
+        }
         ExprKind::Arithmetic(..) | ExprKind::Product(_) | ExprKind::Negate(_) => Precedence::Product,
         ExprKind::Powerset(_) | ExprKind::BigUnion(_) | ExprKind::Domain(_) => Precedence::Prefix,
         _ => Precedence::Atom,

@@ -447,6 +447,13 @@ fn chains_are_read_from_the_left() {
 }
 
 #[test]
+fn a_remainder_in_a_sum_is_printed_in_parentheses() {
+    let front = front("CONSTANT a\nLEMMA L == (a % 2) + 1 = a % 3", &[]);
+    let text = print_typed::module(&front.module);
+    assert!(text.contains("(a % 2) + 1 = a % 3"), "{text}");
+}
+
+#[test]
 fn doubling_definitions_stay_within_bounds() {
     let mut text = String::from("D0(x) == <<x, x>>\n");
     for n in 1..14 {

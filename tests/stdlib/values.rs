@@ -14,8 +14,9 @@ use tests::{files, read, read_file, render_diagnostics, root};
 /// A module, and expressions with their values.
 type Table = (&'static str, &'static [(&'static str, &'static str)]);
 
-/// Modules whose definitions are about infinite sets, or about states.
-const WITHOUT_VALUES: [&str; 3] = ["CacheTree", "NaturalsInduction", "WellFoundedInduction"];
+/// Modules whose definitions are about infinite sets, or about states, or are only for the model checker.
+const WITHOUT_VALUES: [&str; 5] =
+    ["CacheTree", "NaturalsInduction", "SVG", "WellFoundedInduction", "_Possible"];
 
 const TABLES: &[Table] = &[
     (
