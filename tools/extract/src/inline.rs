@@ -192,6 +192,11 @@ pub(crate) fn equation(expr: &Expr) -> Option<[&Expr; 2]> {
     }
 }
 
+/// The sides of the equations among some formulas, in both orders.
+pub(crate) fn equations(formulas: &[Expr]) -> impl Iterator<Item = (&Expr, &Expr)> {
+    formulas.iter().filter_map(equation).flat_map(|[left, right]| [(left, right), (right, left)])
+}
+
 /// The variable and the value of `x' = e`, where `e` has no primes.
 pub(crate) fn assignment(expr: &Expr) -> Option<(VariableId, &Expr)> {
     let [left, right] = equation(expr)?;

@@ -174,8 +174,12 @@ fn possible_networks(
         fits
     };
 
-    let all = |may_remove| candidates.iter().copied().filter(move |variable| fits(*variable, may_remove));
-    all(all(false).next().is_none()).collect()
+    let growing: BTreeSet<VariableId> = candidates.iter().copied().filter(|it| fits(*it, false)).collect();
+    if growing.is_empty() {
+        candidates.iter().copied().filter(|it| fits(*it, true)).collect()
+    } else {
+        growing
+    }
 }
 
 /// A set as the value of a variable without some sets, and then with others.

@@ -12,8 +12,8 @@ use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier, Time, VariableId}
 use vcgen::expr::{and, any, equal, free_locals, map_children, not};
 
 use crate::inline::{
-    Inliner, assignment, conjuncts, constrained, element_sort, equation, is_local, is_variable, variables,
-    visit,
+    Inliner, assignment, conjuncts, constrained, element_sort, equation, equations, is_local, is_variable,
+    variables, visit,
 };
 use crate::layout::{Layout, SetChange};
 use crate::spec::Disjunct;
@@ -396,7 +396,7 @@ fn is_tag_test(guard: &Expr) -> bool {
 
 /// The value that a guard `x = e` gives to a variable.
 fn defining_value(pending: &Pending, binder: &Binder) -> Option<Expr> {
-    let sides = pending.guards.iter().filter_map(equation).flat_map(|[a, b]| [(a, b), (b, a)]);
+    let sides = equations(&pending.guards);
     let mut values = sides.filter(|(name, _)| is_local(name, binder.local)).map(|(_, value)| value);
     values.find(|value| pending.is_ready(value, None)).cloned()
 }

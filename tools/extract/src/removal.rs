@@ -9,7 +9,7 @@ use std::sync::Arc;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Quantifier};
 
-use crate::inline::{conjuncts, equation, is_local, is_variable, mentions};
+use crate::inline::{conjuncts, equations, is_local, is_variable, mentions};
 use crate::plan::{Action, Effect, Plan};
 use crate::{Outcome, System, not_local};
 
@@ -228,11 +228,6 @@ impl<'a> Path<'a, '_> {
     fn domain_of(&self, local: LocalId) -> Option<&'a Expr> {
         self.binders.iter().find(|binder| binder.local == local)?.domain.as_ref()
     }
-}
-
-/// The sides of the equations among some formulas, in both orders.
-fn equations(formulas: &[Expr]) -> impl Iterator<Item = (&Expr, &Expr)> {
-    formulas.iter().filter_map(equation).flat_map(|[left, right]| [(left, right), (right, left)])
 }
 
 fn string(expr: &Expr) -> Option<Arc<str>> {

@@ -13,7 +13,7 @@ use vcgen::expr::{free_locals, is_bool};
 use super::names::{Names, snake_case};
 use super::types::{is_copy, tuple};
 use super::{Shared, WIDTH, indented};
-use crate::inline::{conjuncts, element_sort, equation, is_local, is_variable};
+use crate::inline::{conjuncts, element_sort, equations, is_local, is_variable};
 use crate::plan::is_enumerable;
 use crate::{Outcome, not_executable};
 
@@ -455,7 +455,7 @@ impl Translator<'_, '_> {
             return self.iterator(domain);
         }
         let (mut tag, mut keys) = (None, BTreeMap::new());
-        for (field, value) in tests.iter().filter_map(equation).flat_map(|[a, b]| [(a, b), (b, a)]) {
+        for (field, value) in equations(tests) {
             let free = free_locals(value);
             if let ExprKind::Field(record, position) = &field.kind
                 && is_local(record, binder.local)
