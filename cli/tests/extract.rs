@@ -114,3 +114,14 @@ fn the_program_of_the_user_is_kept() {
     fs::write(out.join("src/main.rs"), "fn main() {}").expect("a program");
     assert_eq!((extract().0, read("src/main.rs").as_str()), (0, "fn main() {}"));
 }
+
+#[test]
+fn a_role_may_have_any_name() {
+    let module = format!("{DOOR}THEOREM Spec => [](inside = inside)").replace("Guest", "ALARMS");
+    let file = write_model("extract-name", &module, "");
+    let out = Path::new(&file).with_file_name("out");
+
+    let (code, text) = program::run(&["extract", &file, "--out", &out.to_string_lossy()]);
+    assert_eq!(code, 0, "{text}");
+    assert!(fs::read_to_string(out.join("src/instance.rs")).expect("an instance").contains("\"ALARMS\""));
+}

@@ -161,12 +161,14 @@ impl InstanceWriter<'_, '_> {
             Some(_) => format!("format!(\"{{}} {{}}\", {:?}, self.id().itf())", role.name),
             None => format!("{:?}.to_owned()", role.name),
         };
-        PROCESS
+
+        // The role's name and the arms hold the user's text, in which nothing may be replaced.
+        let template = PROCESS
             .replace("N_ACTIONS", &names.methods.len().to_string())
-            .replace("WIRE", self.shared.wire_type())
-            .replace("ROLE", &names.prefix)
-            .replace("NAME", &name)
-            .replace("ARMS", &indented(&indented(&indented(&arms))))
+            .replace("WIRE", self.shared.wire_type());
+        let (head, tail) = template.split_once("ARMS").expect("the template has a place for the arms");
+        let head = head.replace("ROLE", &names.prefix).replace("NAME", &name);
+        head + &indented(&indented(&indented(&arms))) + tail
     }
 
     /// Statements that draw the inputs of an action, and a call of its method.
