@@ -25,6 +25,11 @@ fn each_broken_spec_has_the_verdict_in_its_header() {
             lines.map(str::trim).collect::<Vec<&str>>()
         };
         let expected = header("fails: ");
+        if expected.is_empty() && !header("run: ").is_empty() {
+            // Only the model checker refutes this spec, in `cli/tests/broken.rs`.
+            continue;
+        }
+
         let verdict = header("verdict: ").first().copied().unwrap_or("refuted");
         // Select only the obligations named in the header: this budget is too small for some true ones. A
         // refused theorem has no obligations.

@@ -25,8 +25,10 @@ fn check_header_commands(key: &str) -> usize {
         let text = std::fs::read_to_string(&path).expect("a spec");
         for line in text.lines().filter_map(|line| line.strip_prefix(&prefix)) {
             let mut args: Vec<&str> = line.split_whitespace().collect();
-            let name = path.file_name().and_then(|name| name.to_str()).expect("a name");
-            assert!(args[1].ends_with(name), "{name}: its header runs another spec");
+            let name = path.file_stem().and_then(|name| name.to_str()).expect("a name");
+            let own_files =
+                [format!("specs/broken/{name}.pax"), format!("specs/broken/models/MC_{name}.tla")];
+            assert!(own_files.iter().any(|file| file == args[1]), "{name}: its header runs another spec");
             // A generous limit, so that the search never times out.
             args.extend(["--timeout", "600"]);
             let output = paxprove(&args);
@@ -42,7 +44,7 @@ fn check_header_commands(key: &str) -> usize {
 
 #[test]
 fn header_commands_find_a_violation() {
-    assert!(check_header_commands("run") >= 16);
+    assert!(check_header_commands("run") >= 30);
 }
 
 #[test]

@@ -29,6 +29,11 @@ fn fails(text: &str) -> Vec<String> {
 /// Runs the search on a spec, and returns the missing and the unexpected counterexamples.
 fn misses(path: &Path) -> Vec<String> {
     let text = std::fs::read_to_string(path).expect("a spec");
+    let expected = fails(&text);
+    if expected.is_empty() {
+        return Vec::new();
+    }
+
     let module = common::module(&path.display().to_string(), &text);
     let questions = common::questions(&module);
     let mut missed = Vec::new();
@@ -40,7 +45,7 @@ fn misses(path: &Path) -> Vec<String> {
                 .is_some_and(|_| eval::specification::invariance_claim(&module, fact).is_none())
         })
     };
-    for name in fails(&text).into_iter().filter(|name| !is_refinement(name)) {
+    for name in expected.into_iter().filter(|name| !is_refinement(name)) {
         let (_, module, question) =
             questions.iter().find(|(other, ..)| other.starts_with(&name)).expect("a question of that name");
         let question = question(module);

@@ -1,0 +1,15 @@
+-------------------- MODULE MC_commit_on_ado_presumes_yes --------------------
+\* One resource manager, and one operation without conflicts.
+EXTENDS commit_on_ado_presumes_yes
+
+MCFits(u, t) == TRUE
+MCNat == 0..3
+==============================================================================
+-------------------- CONFIG MC_commit_on_ado_presumes_yes --------------------
+SPECIFICATION Spec
+CONSTANTS
+  RM = {r1}
+  Ops = {o1}
+  Fits <- MCFits
+  Nat <- MCNat
+==============================================================================

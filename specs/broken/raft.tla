@@ -1,0 +1,1 @@
+../adore/large/raft.pax

@@ -1,0 +1,1 @@
+../adore/large/raft_nodes.pax

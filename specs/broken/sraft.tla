@@ -1,0 +1,1 @@
+../adore/sraft.pax
