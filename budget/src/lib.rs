@@ -1,5 +1,5 @@
 //! The limits of a search: a deterministic [`Budget`] of work, a [`stop`] flag, the processor [`clock`], and
-//! the stacks of [`threads`].
+//! the pool of [`threads`].
 //!
 //! Each thread counts its *work*: evaluation steps, gates, resource units and so on, at the rates of [`Work`].
 //! Work is expressed as the time that it takes on a typical machine, but it depends on neither the machine nor
@@ -103,6 +103,13 @@ pub fn measure<T>(run: impl FnOnce() -> T) -> (T, Duration) {
     let start = SPENT.get();
     let result = run();
     (result, Duration::from_nanos(SPENT.get() - start))
+}
+
+/// Runs a function whose work does not count for this thread.
+fn uncharged(run: impl FnOnce()) {
+    let start = SPENT.get();
+    run();
+    SPENT.set(start);
 }
 
 fn nanoseconds(time: Duration) -> u64 {

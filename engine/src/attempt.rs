@@ -11,7 +11,6 @@ use std::borrow::{Borrow, Cow};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::thread;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
@@ -486,26 +485,17 @@ pub fn lower_all(
     solving: &Solving<'_>,
 ) -> Option<Vec<Job>> {
     let n_threads = solving.n_workers.clamp(1, obligations.len().max(1));
-    thread::scope(|scope| {
-        let threads: Vec<_> = obligations
-            .chunks(obligations.len().div_ceil(n_threads).max(1))
-            .map(|chunk| {
-                let program = program.clone();
-                scope.spawn(move || {
-                    let job = |obligation: &Cow<'_, Obligation>| {
-                        let is_wanted = !solving.stop.is_set();
-                        is_wanted.then(|| solver_job(&program, obligation, solving))
-                    };
-                    chunk.iter().map(job).collect::<Option<Vec<Job>>>()
-                })
-            })
-            .collect();
-        let joined = threads.into_iter().map(|thread| match thread.join() {
-            Ok(jobs) => jobs,
-            Err(panic) => std::panic::resume_unwind(panic),
+    let chunks = obligations.chunks(obligations.len().div_ceil(n_threads).max(1));
+
+    let jobs =
+        budget::threads::map(n_threads, chunks.map(|it| (program.clone(), it)), |_, (program, chunk)| {
+            let job = |obligation: &Cow<'_, Obligation>| {
+                let is_wanted = !solving.stop.is_set();
+                is_wanted.then(|| solver_job(&program, obligation, solving))
+            };
+            chunk.iter().map(job).collect::<Option<Vec<Job>>>()
         });
-        Some(joined.collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
-    })
+    Some(jobs.into_iter().collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
 /// The obligation without the hypotheses that depend on `withdrawn` obligations.

@@ -8,7 +8,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
-use std::thread;
 
 use solver::backend::SolverError;
 use solver::canonical::Key;
@@ -149,17 +148,7 @@ fn look_up_all(cache: &Cache, jobs: &[Job], solving: &Solving<'_>) -> Vec<(Key, 
         let earlier = || cache.look_up(unscheduled, job).filter(|_| cache.has_hints);
         (key, cache.look_up(key, job).or_else(earlier))
     };
-    let n_threads = solving.n_workers.clamp(1, jobs.len().max(1));
-    thread::scope(|scope| {
-        let chunks = jobs.chunks(jobs.len().div_ceil(n_threads).max(1));
-        let threads: Vec<_> =
-            chunks.map(|chunk| scope.spawn(move || chunk.iter().map(recall).collect::<Vec<_>>())).collect();
-        let joined = threads.into_iter().map(|thread| match thread.join() {
-            Ok(known) => known,
-            Err(panic) => std::panic::resume_unwind(panic),
-        });
-        joined.flatten().collect()
-    })
+    budget::threads::map(solving.n_workers, jobs, |_, job| recall(job))
 }
 
 /// Solves the jobs at the given indices.

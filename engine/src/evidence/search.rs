@@ -7,9 +7,8 @@
 //! obligation that the solver has not proved so far.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::thread;
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
@@ -393,25 +392,13 @@ impl Refuter<'_> {
         let queries: Vec<CounterexampleQuery<'_>> =
             targets.iter().map(|it| self.query(&module, it.claim)).collect();
         let (typed, limits) = (self.module, self.limits);
-        let next = AtomicUsize::new(0);
-        let entries = Mutex::new(Vec::new());
-        let work = || loop {
-            let position = next.fetch_add(1, Ordering::Relaxed);
-            let Some((query, target)) = queries.get(position).zip(targets.get(position)) else { break };
-            let found = budget::measure(|| search_one(typed, query, target, effort, limits));
-            entries.lock().unwrap_or_else(PoisonError::into_inner).push((address(target.claim), found));
-        };
-        thread::scope(|scope| {
-            for _ in 0..limits.n_workers.min(queries.len()) {
-                if budget::threads::builder().spawn_scoped(scope, work).is_err() {
-                    // The threads that did start take over its share.
-                    break;
-                }
-            }
-        });
-        for (address, (entry, work)) in entries.into_inner().unwrap_or_else(PoisonError::into_inner) {
+        let entries =
+            budget::threads::map(limits.n_workers, queries.iter().zip(targets), |_, (query, target)| {
+                budget::measure(|| search_one(typed, query, target, effort, limits))
+            });
+        for (target, (entry, work)) in targets.iter().zip(entries) {
             budget::charge(work);
-            searches.by_goal.insert(address, entry);
+            searches.by_goal.insert(address(target.claim), entry);
         }
 
         for target in targets {

@@ -3,11 +3,9 @@
 //!
 //! Invariant: after a timeout or an interrupt, the search ends promptly with its best result so far.
 
-use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc;
-use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -107,8 +105,7 @@ fn search_with_violations<'a>(
         violation
     };
 
-    thread::scope(|scope| {
-        let deep_search = budget::threads::builder().spawn_scoped(scope, deep_search)?;
+    let (violation, outcome) = budget::threads::beside(deep_search, || {
         let outcome = match instances {
             Ok(instances) if natural.is_some() => Session::sample(storage, inputs, explorer, instances)
                 .and_then(|mut session| search(&mut session, judge)),
@@ -124,9 +121,9 @@ fn search_with_violations<'a>(
         drop(searching);
         let _ = deep_search_ends.recv_timeout(grace_period);
         stop.set(Reason::Time);
-        let violation = deep_search.join().unwrap_or_else(|panic| resume_unwind(panic));
-        violation.map_or(outcome, |violation| Ok(Outcome::Violation(violation)))
-    })
+        outcome
+    });
+    violation.flatten().map_or(outcome, |violation| Ok(Outcome::Violation(violation)))
 }
 
 fn prove_unchanged(judge: &mut dyn ModuleJudge, effort: Effort, time: Duration) -> Result<bool> {

@@ -7,7 +7,6 @@
 
 use std::collections::BTreeSet;
 use std::num::NonZero;
-use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use budget::Budget;
@@ -381,22 +380,13 @@ impl<'a> Pool<'a> {
     /// Continues the walks of each instance up to its sample size.
     fn walk_all(&mut self) {
         let (explorer, n_states, n_good) = (self.explorer, self.n_states, self.separator.n_good());
-        let mut swarms: Vec<_> =
-            self.instance_ids().map(|id| (id, self.n_reached(id), Default::default())).collect();
-        let queue = Mutex::new(self.swarms.iter_mut().zip(&mut swarms));
-        let next = || queue.lock().unwrap_or_else(PoisonError::into_inner).next();
-        let walk = || {
-            while let Some(((swarm, divisor), (_, _, violated))) = next() {
-                *violated = budget::measure(|| explorer.walk(swarm, n_states / *divisor));
-            }
-        };
-        thread::scope(|scope| {
-            for _ in 0..thread::available_parallelism().map_or(1, NonZero::get) {
-                budget::threads::builder().spawn_scoped(scope, walk).expect("a thread starts");
-            }
+        let known: Vec<_> = self.instance_ids().map(|id| (id, self.n_reached(id))).collect();
+        let n_workers = thread::available_parallelism().map_or(1, NonZero::get);
+        let walks = budget::threads::map(n_workers, &mut self.swarms, |_, (swarm, divisor)| {
+            budget::measure(|| explorer.walk(swarm, n_states / *divisor))
         });
 
-        for (id, n_known, (violated, work)) in swarms {
+        for ((id, n_known), (violated, work)) in known.into_iter().zip(walks) {
             budget::charge(work);
             let swarm = &self.swarms[id.index()].0;
             if let (Some((state, claim)), None) = (violated, &self.violation) {

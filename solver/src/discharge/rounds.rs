@@ -10,9 +10,8 @@
 use std::borrow::Borrow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::Duration;
 
 use super::tactics::{InProgress, Solver};
@@ -230,23 +229,10 @@ impl<J: Borrow<Job> + Sync> Rounds<'_, J> {
 
     /// Runs a round of the `wanted` jobs. Returns the jobs that are still open.
     fn run(&self, wanted: &[usize], round: Round) -> Vec<usize> {
-        let next = AtomicUsize::new(0);
-        let work = |worker_idx: usize| {
+        budget::threads::map(self.backends.len(), wanted, |worker_idx, job_idx| {
             let mut backend = self.backends[worker_idx].lock().unwrap_or_else(PoisonError::into_inner);
-            while !self.stop.load(Ordering::Relaxed) {
-                let Some(job_idx) = wanted.get(next.fetch_add(1, Ordering::Relaxed)) else { return };
+            if !self.stop.load(Ordering::Relaxed) {
                 self.advance(*job_idx, round, worker_idx, &mut backend);
-            }
-        };
-        thread::scope(|scope| {
-            let mut n_started = 0;
-            for worker_idx in 0..self.backends.len().min(wanted.len()) {
-                let work = &work;
-                let thread = budget::threads::builder();
-                n_started += usize::from(thread.spawn_scoped(scope, move || work(worker_idx)).is_ok());
-            }
-            if n_started == 0 {
-                work(0);
             }
         });
         budget::charge(Duration::from_nanos(self.work.swap(0, Ordering::Relaxed)));

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use engine::stop::Stop;
@@ -94,24 +94,18 @@ impl Pool {
 
     /// Solves queries in parallel, until the cost of those that have finished exceeds the budget.
     fn solve_all(&self, queries: &[(&String, &Query)]) -> BTreeMap<String, QueryResult> {
-        let (next, spent) = (AtomicUsize::new(0), AtomicU64::new(self.spent()));
-        let solved = Mutex::new(BTreeMap::new());
-        let work = |worker: &Mutex<Subprocess>| {
-            while !self.stop.is_set() && spent.load(Ordering::Relaxed) < self.budget {
-                let Some((key, query)) = queries.get(next.fetch_add(1, Ordering::Relaxed)) else { break };
-                let cached = self.cached.get(*key).copied();
-                if let Some(result) = cached.or_else(|| self.solve(&mut lock(worker), query)) {
-                    spent.fetch_add(result.cost, Ordering::Relaxed);
-                    lock(&solved).insert((*key).clone(), result);
-                }
+        let spent = AtomicU64::new(self.spent());
+        let solved = budget::threads::map(self.workers.len(), queries, |worker, (key, query)| {
+            if self.stop.is_set() || spent.load(Ordering::Relaxed) >= self.budget {
+                return None;
             }
-        };
-        std::thread::scope(|scope| {
-            for worker in self.workers.iter().take(queries.len()) {
-                scope.spawn(|| work(worker));
-            }
+
+            let cached = self.cached.get(*key).copied();
+            let result = cached.or_else(|| self.solve(&mut lock(&self.workers[worker]), query))?;
+            spent.fetch_add(result.cost, Ordering::Relaxed);
+            Some(((*key).clone(), result))
         });
-        solved.into_inner().unwrap_or_else(PoisonError::into_inner)
+        solved.into_iter().flatten().collect()
     }
 
     fn solve(&self, worker: &mut Subprocess, query: &Query) -> Option<QueryResult> {

@@ -9,9 +9,6 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
@@ -89,26 +86,13 @@ pub fn certify(run: &Run, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<Vec<Cros
     let queries = build_queries(run, solving);
     let names: Vec<&str> = queries.iter().map(|query| query.id.as_str()).collect();
     (solving.on_event)(Event::Expected(&names));
-    let results: Vec<Mutex<Option<Result<CrossCheck>>>> = queries.iter().map(|_| Mutex::new(None)).collect();
-    let next = AtomicUsize::new(0);
-    let work = || {
-        while let Some(query) = queries.get(next.fetch_add(1, Ordering::Relaxed)) {
-            (solving.on_event)(Event::Started(&query.id));
-            let answered = cross_check_query(query, cvc5, solving);
-            (solving.on_event)(Event::Asked(&query.id));
-            let index = queries.iter().position(|other| std::ptr::eq(other, query)).unwrap_or(0);
-            *results[index].lock().unwrap_or_else(PoisonError::into_inner) = Some(answered);
-        }
-    };
-    thread::scope(|scope| {
-        for _ in 1..solving.n_workers.clamp(1, queries.len().max(1)) {
-            scope.spawn(work);
-        }
-        work();
+    let answers = budget::threads::map(solving.n_workers, &queries, |_, query| {
+        (solving.on_event)(Event::Started(&query.id));
+        let answer = cross_check_query(query, cvc5, solving);
+        (solving.on_event)(Event::Asked(&query.id));
+        answer
     });
-    let answered =
-        results.into_iter().filter_map(|result| result.into_inner().unwrap_or_else(PoisonError::into_inner));
-    answered.collect()
+    answers.into_iter().collect()
 }
 
 fn cross_check_query(query: &Cvc5Query, cvc5: &Cvc5, solving: &Solving<'_>) -> Result<CrossCheck> {

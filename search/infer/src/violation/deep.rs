@@ -5,8 +5,6 @@
 //! Invariant: all threads end once one finds a violation.
 
 use std::ops::RangeInclusive;
-use std::panic::resume_unwind;
-use std::thread;
 use std::time::Duration;
 
 use budget::Budget;
@@ -61,22 +59,20 @@ impl Explorer<'_> {
             return Some(found);
         }
         let last = |found: Option<Box<Violation>>| found.inspect(|_| self.stop.set(Reason::Time));
-        thread::scope(|scope| {
-            let threads = [self.options.size, self.options.size + 1].map(|size| {
-                budget::threads::builder().spawn_scoped(scope, move || last(self.search_with_fresh_ids(size)))
-            });
-            let found = last(
+        let with_fresh_ids = || {
+            let sizes = [self.options.size, self.options.size + 1];
+            budget::threads::map(sizes.len(), sizes, |_, size| last(self.search_with_fresh_ids(size)))
+        };
+        let in_rounds = || {
+            last(
                 (2..)
                     .take_while(|_| !self.stop.is_set())
                     .find_map(|round| self.run_round(round, &mut rounds)),
-            );
-            found.or_else(|| {
-                threads
-                    .into_iter()
-                    .flatten()
-                    .find_map(|source| source.join().unwrap_or_else(|panic| resume_unwind(panic)))
-            })
-        })
+            )
+        };
+
+        let (others, found) = budget::threads::beside(with_fresh_ids, in_rounds);
+        found.or_else(|| others?.into_iter().flatten().next())
     }
 
     fn run_round(

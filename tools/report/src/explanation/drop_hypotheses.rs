@@ -5,9 +5,6 @@
 //! step, and that the goal is false.
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Mutex, PoisonError};
-use std::thread;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -167,32 +164,17 @@ fn find_counterexamples(
         Some(CounterexampleQuery { module: &module, assumptions: assumptions.clone(), before, step, goal })
     };
     let questions: Vec<Option<CounterexampleQuery<'_>>> = labels.iter().map(question).collect();
-    let next = AtomicUsize::new(0);
-    let found: Mutex<Vec<Option<Counterexample>>> = Mutex::new(nothing());
-    let work = || loop {
-        let position = next.fetch_add(1, Ordering::Relaxed);
-        let Some(question) = questions.get(position) else { break };
-        let Some(question) = question else { continue };
+    budget::threads::map(solving.n_workers, &questions, |_, question| {
+        let question = question.as_ref()?;
         let budget = SearchBudget {
             conflicts: CONFLICTS,
             sizes: InstanceSize::schedule().into_iter().take(N_SIZES).collect(),
             ..SearchBudget::new(BACKSTOP, solving.stop.flag())
         };
         let mut confirm = |candidate: &Counterexample| replay(question, candidate);
-        if let SearchOutcome::Found { counterexample, .. } = refute(question, &budget, &mut confirm)
-            && replay(question, &counterexample)
-        {
-            found.lock().unwrap_or_else(PoisonError::into_inner)[position] = Some(*counterexample);
-        }
-    };
-    thread::scope(|scope| {
-        for _ in 0..solving.n_workers.min(questions.len()) {
-            let thread = budget::threads::builder().spawn_scoped(scope, work);
-            if thread.is_err() {
-                // The threads already running take over its work.
-                break;
-            }
-        }
-    });
-    found.into_inner().unwrap_or_else(PoisonError::into_inner)
+        let SearchOutcome::Found { counterexample, .. } = refute(question, &budget, &mut confirm) else {
+            return None;
+        };
+        replay(question, &counterexample).then_some(*counterexample)
+    })
 }

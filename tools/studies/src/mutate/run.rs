@@ -6,7 +6,6 @@
 //! the first failed obligation that one of its theorems cannot do without, regardless of the other
 //! obligations.
 
-mod parallel;
 mod reason;
 mod spec;
 mod table;
@@ -34,7 +33,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use solver::backend::Backend;
 
-use self::parallel::in_parallel;
 use self::reason::describe_outcome;
 use self::spec::final_property_indices;
 use self::table::{Recorder, Replayer, ResultTable};
@@ -196,13 +194,14 @@ fn find_mutants(subject: &mut MutationTarget, options: &MutationOptions<'_>) {
     let candidates =
         candidate_mutants(&modules, &sorts_by_span(typed), &final_property_indices(&subject.run));
     let inputs = &subject.inputs;
-    let texts = in_parallel(options.solving.n_workers, &candidates, options.solving.stop, |mutant| {
-        let front = analyze_mutant(inputs, mutant, Until::Typed);
-        Some(front.typed.map(|typed| lang::print_typed::module(&typed)))
+    let texts = budget::threads::map(options.solving.n_workers, &candidates, |_, mutant| {
+        let is_wanted = !options.solving.stop.is_set();
+        let front = is_wanted.then(|| analyze_mutant(inputs, mutant, Until::Typed))?;
+        front.typed.map(|typed| lang::print_typed::module(&typed))
     });
     let mut seen = IndexSet::from([lang::print_typed::module(typed)]);
     for (mutant, text) in candidates.into_iter().zip(texts) {
-        match text.flatten() {
+        match text {
             None => subject.n_ill_formed += 1,
             Some(text) => {
                 if seen.insert(text) {
@@ -240,11 +239,14 @@ pub fn run_mutants(
     options: &MutationOptions<'_>,
     on_done: &(dyn Fn(usize, &MutantResult) + Sync),
 ) -> Vec<Option<MutantResult>> {
-    let indices: Vec<usize> = (0..mutants.len()).collect();
     let inputs = &subject.inputs;
-    in_parallel(options.solving.n_workers, &indices, options.solving.stop, |index| {
-        let judged = run_mutant(inputs, mutants[*index], options)?;
-        on_done(*index, &judged);
+    budget::threads::map(options.solving.n_workers, mutants.iter().enumerate(), |_, (index, mutant)| {
+        if options.solving.stop.is_set() {
+            return None;
+        }
+
+        let judged = run_mutant(inputs, mutant, options)?;
+        on_done(index, &judged);
         Some(judged)
     })
 }
