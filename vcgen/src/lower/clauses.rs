@@ -152,6 +152,8 @@ pub(super) fn clausify(
             });
         }
     }
+
+    triggers::add_guard_triggers(vc, &mut out);
     Some((out, templates))
 }
 

@@ -11,6 +11,7 @@
 //! verification condition.
 
 mod candidates;
+mod unmatched;
 mod wide;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,6 +23,7 @@ use super::terms::{DOMAIN, NAME};
 use crate::vc::{AUXILIARY, ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 pub(super) use candidates::Candidates;
 use candidates::{Candidate, VarSet, covers};
+pub(super) use unmatched::add_guard_triggers;
 
 /// Maximum number of alternative triggers for a clause.
 const MAX_ALTERNATIVES: usize = 4;
