@@ -93,6 +93,8 @@ pub(crate) struct Effects {
     pub(crate) counters: Counters,
     /// The registers of `TLCSet`.
     pub(crate) registers: IndexMap<Value, Value>,
+    /// The value of `TLCGet("spec")`.
+    pub(crate) description: Option<Value>,
     /// Whether a trace is being rebuilt, so that nothing is printed or written again.
     pub(crate) is_repeating: bool,
     pub(crate) wants_exit: bool,

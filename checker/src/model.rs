@@ -1,6 +1,7 @@
 //! A model: a module with the formulas to check, compiled.
 
 mod configured;
+pub(crate) mod description;
 mod fair_actions;
 mod temporal;
 
@@ -9,7 +10,7 @@ use std::sync::Arc;
 use indexmap::IndexSet;
 use lang::ids::Id as _;
 use lang::resolved::{Expr, ExprKind, Module};
-use lang::source::Span;
+use lang::source::{SourceMap, Span};
 
 pub use self::fair_actions::FairAction;
 use crate::compile::{Compiler, Operand, Target};
@@ -161,6 +162,8 @@ pub struct Model {
     pub(crate) is_sequential: bool,
     /// Whether the `VIEW` depends on more than the state.
     pub(crate) is_view_volatile: bool,
+    /// The texts that `TLCGet("spec")` refers to, if the module may read that.
+    sources: Option<SourceMap>,
     /// The heap with the constants that the code mentions.
     pub(crate) heap: Heap,
     pub(crate) routines: Vec<Routine>,
@@ -233,6 +236,7 @@ impl Model {
             actions,
             is_sequential,
             is_view_volatile,
+            sources: settings.sources.clone().filter(|_| is_sequential),
             heap,
             routines,
             n_registers,
@@ -312,6 +316,7 @@ impl Model {
             Machine::new(self.heap.clone(), self.module.variables.len(), &self.routines, budget);
         machine.registers = vec![Id::UNSET; self.n_registers];
         machine.memos = vec![Memo::default(); self.n_memos];
+        machine.effects.description = self.describe(None);
         machine
     }
 }

@@ -7,7 +7,7 @@ use std::io::{self, Read, Write};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
-use lang::source::FileId;
+use lang::source::{FileId, SourceMap};
 use lang::typed::ConstantId;
 
 use crate::report::EvaluationError;
@@ -23,6 +23,8 @@ pub struct Settings {
     pub environment: Vec<(String, String)>,
     /// The fields of `TLCGet("config")` that differ from those of a default breadth-first search.
     pub configuration: Vec<(&'static str, Value)>,
+    /// The texts of the modules, without which `TLCGet("spec")` is an error.
+    pub sources: Option<SourceMap>,
     /// The files that the module may read or write.
     pub files: Option<Arc<dyn Files>>,
     /// Whether, as in TLC, it is an error to compare values whose first differing parts have different kinds,

@@ -3,6 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use crate::program::{project, run_in};
+
 /// Clients request a lock from a server. Tests replace `GUARD` with the condition for granting it.
 const LOCK: &str = r"---- MODULE Lock ----
 EXTENDS Integers
@@ -174,6 +176,45 @@ Never == \A c \in Clients : <<c, 9>> \notin pairs
 THEOREM Spec => [](Same /\ Apart /\ Never)
 ====
 ";
+
+#[test]
+fn a_property_of_steps_is_checked_or_refused() {
+    let module = "---- MODULE M ----\nEXTENDS Naturals\nVARIABLE x\nSpec == x = 0 /\\ [][x' = (x + 1) % 3]_x\n\
+                  THEOREM Grows == Spec => [][x < x']_x\n====\n";
+    let folder = project("steps", &[("M.tla", module)]);
+
+    let (code, text) = run_in(&folder, &["model-check", "M", "--check", "Grows"]);
+    assert!(code == 1 && text.contains("`Grows` is violated"), "{text}");
+
+    let (code, text) = run_in(&folder, &["model-check", "M", "--check", "Grows", "--unroll", "5"]);
+    assert!(code == 2 && !text.contains("checked: Grows"), "{text}");
+}
+
+#[test]
+fn a_module_reads_the_parts_of_its_model() {
+    let module = r#"---- MODULE M ----
+EXTENDS Naturals, TLC
+VARIABLE x
+Init == x = 0
+Up == x < 2 /\ x' = x + 1
+Never == x > 2 /\ x' = 0
+Next == Up \/ Never
+Small == x < 3
+ASSUME {part.name : part \in TLCGet("spec").invariants} = {"Small"}
+ASSUME {part.location : part \in TLCGet("spec").inits}
+  = {[beginLine |-> 4, beginColumn |-> 9, endLine |-> 4, endColumn |-> 13, module |-> "M"]}
+Counted == {<<it.name, it.coverage.distinct>> : it \in TLCGet("spec").actions} = {<<"Up", 2>>, <<"Never", 0>>}
+Covered == \A it \in TLCGet("spec").actions : it.coverage.generated > 0
+====
+"#;
+    for (postcondition, expected) in [("Counted", 0), ("Covered", 1)] {
+        let config = format!("INIT Init NEXT Next INVARIANT Small POSTCONDITION {postcondition}");
+        let folder = project("parts", &[("M.tla", module), ("M.cfg", &config)]);
+
+        let (code, text) = run_in(&folder, &["model-check", "M"]);
+        assert_eq!(code, expected, "{text}");
+    }
+}
 
 #[test]
 fn bounded_and_explicit_search_agree_on_values() {

@@ -98,10 +98,13 @@ pub(super) fn get(
                 ("mode", Value::Str("bfs".to_owned())),
                 ("worker", Value::Int(1)),
                 ("deadlock", Value::Bool(true)),
+                ("fingerprint", Value::Str("0".to_owned())),
             ];
             // Of two fields with the same name, the first counts.
             Some(Value::record(given.iter().cloned().chain(usual)))
         }
+        Some("spec") => m.effects.description.clone(),
+        Some("revision") => Some(revision()),
         // Each register has a value for each worker, and a search that uses registers has one worker.
         Some(all @ ("all" | "all:named")) => {
             let registers =
@@ -126,4 +129,16 @@ pub(super) fn get(
         let message = format!("`TLCGet({})` {problem}", m.show(key));
         m.abort(Failure::Error { kind, message, span: None })
     })
+}
+
+/// The revision of TLC that the model checker follows. Modules assume one that is recent enough for them.
+fn revision() -> Value {
+    let text = |text: &str| Value::Str(text.to_owned());
+    Value::record([
+        ("tag", text("development")),
+        ("count", Value::Int(0)),
+        ("timestamp", Value::Int(1_777_481_289)),
+        ("date", text("2026-04-29T16:48:09.0Z")),
+        ("calver", text("2026.04.29.164809")),
+    ])
 }

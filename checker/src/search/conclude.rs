@@ -5,6 +5,7 @@ use super::ledger::Passed;
 use super::worker::{Event, Finding, Worker};
 use crate::heap::Symmetry;
 use crate::liveness::{Lasso, Property};
+use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Named};
 use crate::options::Limit;
 use crate::reference::confirm;
@@ -91,6 +92,11 @@ impl Search<'_> {
         let counts = Worker::witnessed_by(&self.workers);
         let effects = &mut self.workers[0].m.effects;
         effects.counters = self.ledger.counters();
+        let totals = &self.ledger.totals;
+        effects.description = self.model.describe(Some(&SearchCounts {
+            initial: (effects.counters.initial as u64, effects.counters.initial as u64),
+            of_action: &|action| (totals.transitions[action], totals.discoveries[action]),
+        }));
         if !counts.is_empty() {
             let names = self.model.task.possible.iter().map(|it| it.name.as_str());
             let record = Value::record(names.zip(counts.iter().map(|it| Value::Int(it.cast_signed()))));

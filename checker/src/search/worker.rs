@@ -16,6 +16,7 @@ use crate::compile::Operand;
 use crate::heap::{Id, Symmetry};
 use crate::liveness::Lasso;
 use crate::machine::{Budget, Failure, Machine};
+use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Model};
 use crate::options::{Arrival, Limit, Options};
 use crate::report::{ErrorKind, EvaluationError, ViolationKind};
@@ -161,7 +162,13 @@ impl<'a> Worker<'a> {
     }
 
     pub(super) fn check_assumptions(&mut self) -> Result<(), Finding> {
-        self.require(&self.model.code.assumptions, ViolationKind::Assumption)
+        let before_search = SearchCounts { initial: (0, 0), of_action: &|_| (0, 0) };
+        let during_search =
+            std::mem::replace(&mut self.m.effects.description, self.model.describe(Some(&before_search)));
+
+        let result = self.require(&self.model.code.assumptions, ViolationKind::Assumption);
+        self.m.effects.description = during_search;
+        result
     }
 
     pub(super) fn symmetry(&mut self) -> Result<Option<Symmetry>, Finding> {

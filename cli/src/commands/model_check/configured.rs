@@ -98,6 +98,7 @@ pub(super) fn compile(
             Err(errors) => return Ok(Err(errors)),
         };
     (settings.seed, settings.compares_parts) = (args.seed, true);
+    settings.sources = Some(loaded.sources.clone());
     settings.files = Some(Arc::new(ModuleFiles::new(&module_path(&args.file), args.allow_writes)));
     let mut task = match Task::configured(&mut module, config, &settings) {
         Ok(task) => task,

@@ -14,15 +14,15 @@ use lang::diag::{Code, Diagnostic};
 use super::{ModelCheckResult, SearchRequest, configured};
 use crate::args::ModelCheck;
 
-/// The liveness parts of the module's theorems, or of the formulas of `--check`.
-pub(super) fn requested(loaded: &LoadedModule, args: &ModelCheck) -> Vec<Named> {
+/// The parts of the module's theorems, or of the formulas of `--check`.
+pub(super) fn requested(loaded: &LoadedModule, args: &ModelCheck) -> Task {
     let prepared = prepare(&mut loaded.sources.clone(), &loaded.root, &loaded.library, &Config::default());
-    let Ok(Prepared { mut module, .. }) = prepared else { return Vec::new() };
+    let Ok(Prepared { mut module, .. }) = prepared else { return Task::default() };
     let mut task = Task::default();
     // The search with sorts reports the errors that concern it.
     let _ = task.add_theorems(&mut module, loaded.root.name.span);
     let _ = configured::apply_check_option(&mut task, &mut module, args);
-    task.liveness
+    task
 }
 
 /// Checks all properties without sorts, where the constants have these values. The error says why that is not
@@ -34,7 +34,7 @@ pub(super) fn check(
 ) -> Result<Result<ModelCheckResult, String>> {
     let args = request.args;
     if args.unroll.is_some() || args.walks.is_some() || args.picture.is_some() {
-        return Ok(Err("`--unroll`, `--walks` and `--picture` look for finite traces only".to_owned()));
+        return Ok(Err("`--unroll`, `--walks` and `--picture` look for violated invariants only".to_owned()));
     }
     let mut config = Config::default();
     for (name, text) in constants {

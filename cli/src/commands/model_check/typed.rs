@@ -5,7 +5,7 @@ use std::fs;
 use std::time::Instant;
 
 use anyhow::{Context as _, Result, anyhow, bail};
-use checker::{Confirmation, Outcome};
+use checker::{Confirmation, Named, Outcome};
 use engine::configuration::module_path;
 use engine::driver::{self, Front, Until};
 use engine::load::LoadedModule;
@@ -50,15 +50,21 @@ pub(super) fn check(
         request.deadline.saturating_duration_since(Instant::now()),
     )?;
     let names = Names::new(module, &found.instance);
-    let (liveness_parts, mut reason) = (liveness::requested(&untyped, args), String::new());
-    if !liveness_parts.is_empty() {
+
+    let (requested, mut reason) = (liveness::requested(&untyped, args), String::new());
+    let of_steps = requested.action_properties.first().filter(|_| !args.check.is_empty());
+    if !requested.liveness.is_empty() || of_steps.is_some() {
         match liveness::check(untyped.clone(), &constant_values(module, &found.instance, &names), request)? {
             Ok(checked) => return Ok(Ok(checked)),
             Err(problem) => reason = problem,
         }
     }
+    if let Some(Named { name, .. }) = of_steps {
+        bail!("`--check {name}`: this property of steps cannot be checked here, since {reason}");
+    }
+
     let mut checked = check_instance(&front, module, found, names, request)?;
-    liveness::report_skipped(&mut checked, liveness_parts, &reason);
+    liveness::report_skipped(&mut checked, requested.liveness, &reason);
     checked.warnings.extend(untyped.diagnostics);
     Ok(Ok(checked))
 }
