@@ -51,6 +51,13 @@ fn a_false_conjunct_proves_nothing() {
 }
 
 #[test]
+fn a_conjunct_may_write_a_sum_as_inference_does() {
+    let sum = |bound| format!("SumOver([c \\in Client |-> 1], Client) >= {bound}");
+    let (_, found) = answers("sum", TICKETS, &[&sum(0), &sum(9)]);
+    assert_eq!(found[1..], ["proved", "false"]);
+}
+
+#[test]
 fn an_error_in_a_conjunct_is_reported_there() {
     let (code, text) = run_in(&tickets("error", TICKETS), &["try", "Tickets", "nxt > 0"]);
     assert_eq!(code, 2);

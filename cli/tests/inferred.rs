@@ -68,6 +68,25 @@ Inv == Len(received) <= Len(sent) /\ \A i \in 1..Len(received) : received[i] = s
 }
 
 #[test]
+fn the_channels_of_a_shared_queue_are_inferred() {
+    let shared = Model {
+        name: "shared",
+        body: r"CONSTANTS Client, Data
+VARIABLES sent, queue, done
+Init == sent = [c \in Client |-> <<>>] /\ queue = <<>> /\ done = [c \in Client |-> <<>>]
+Send(c, d) == /\ Len(sent[c]) < 2 /\ sent' = [sent EXCEPT ![c] = Append(@, d)]
+              /\ queue' = Append(queue, [by |-> c, data |-> d]) /\ UNCHANGED done
+Serve == /\ queue # <<>> /\ queue' = Tail(queue) /\ UNCHANGED sent
+         /\ done' = [done EXCEPT ![Head(queue).by] = Append(@, Head(queue).data)]
+Next == Serve \/ \E c \in Client, d \in Data : Send(c, d)
+Inv == \A c \in Client : Len(done[c]) <= Len(sent[c]) /\ \A i \in 1..Len(done[c]) : done[c][i] = sent[c][i]",
+        constants: "Client = {c1, c2} Data = {d1, d2}",
+        bug: ("Head(queue).data", "queue[Len(queue)].data"),
+    };
+    shared.assert_proved_with("SelectSeq(queue, LAMBDA item_ : item_.by = c)");
+}
+
+#[test]
 fn the_partial_result_of_a_loop_is_inferred() {
     let count = Model {
         name: "loop",

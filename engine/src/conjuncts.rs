@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use eval::replay::Counterexample;
+use infer::{SUM_NAME, sum_definition, used_names};
 use lang::ast::{self, Statement, UnitKind};
 use lang::diag::Diagnostic;
 use lang::parse;
@@ -46,8 +47,17 @@ pub struct Judgment {
     pub run: Run,
     /// The properties, and then the conjuncts. It is empty if the module, a conjunct or the model has an error.
     pub judged: Vec<Judged>,
-    /// The standard modules that the new conjuncts need.
-    pub imports: Vec<&'static str>,
+    /// What the new conjuncts need.
+    pub prelude: Prelude,
+}
+
+/// What is added to a module before new conjuncts.
+#[derive(Clone, Debug, Default)]
+pub struct Prelude {
+    /// Standard modules.
+    imports: Vec<&'static str>,
+    /// The definition of the operator with which inferred conjuncts write sums, or nothing.
+    sum: String,
 }
 
 /// A property or a conjunct with its answer.
@@ -182,9 +192,9 @@ pub fn judge(
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
     let candidates = candidates(&loaded.root, conjuncts);
-    let (mut front, imports) = well_formed(file, loaded, &candidates);
+    let (mut front, prelude) = well_formed(file, loaded, &candidates);
     if front.has_errors() {
-        return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), imports });
+        return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), prelude });
     }
 
     let violated = front.model.as_ref().map(|model| model.violated_invariants(solving)).unwrap_or_default();
@@ -215,7 +225,7 @@ pub fn judge(
         }));
     }
     judged.sort_by_key(|it| candidates.iter().position(|(name, _)| *name == it.name));
-    Ok(Judgment { run, judged, imports })
+    Ok(Judgment { run, judged, prelude })
 }
 
 /// The saved conjuncts and the given ones, by name.
@@ -236,9 +246,12 @@ fn candidates(root: &ast::Module, conjuncts: &[String]) -> Vec<(String, Origin)>
     all
 }
 
-/// The text that defines new conjuncts, each with its name, after the `imports` that they need.
-pub fn definitions_text<'c>(conjuncts: impl Iterator<Item = (&'c str, &'c str)>, imports: &[&str]) -> String {
-    let imports = imports.iter().map(|name| format!("LOCAL INSTANCE {name}\n"));
+/// The text that defines new conjuncts, each with its name, after their prelude.
+pub fn definitions_text<'c>(
+    conjuncts: impl Iterator<Item = (&'c str, &'c str)>,
+    prelude: &Prelude,
+) -> String {
+    let imports = prelude.imports.iter().map(|name| format!("LOCAL INSTANCE {name}\n"));
     let definition = |(name, text): (&str, &str)| {
         // The lines of a list of conjuncts must stay aligned.
         if text.contains('\n') {
@@ -247,26 +260,25 @@ pub fn definitions_text<'c>(conjuncts: impl Iterator<Item = (&'c str, &'c str)>,
             format!("{name} == {text}\n")
         }
     };
-    imports.chain(conjuncts.map(definition)).collect()
+    imports.chain([prelude.sum.clone()]).chain(conjuncts.map(definition)).collect()
 }
 
 /// The module with the candidates and the fewest standard modules that they need, or else with its errors.
-fn well_formed(
-    file: &Path,
-    loaded: &LoadedModule,
-    candidates: &[(String, Origin)],
-) -> (Front, Vec<&'static str>) {
-    let with = |imports: &[&str]| {
-        driver::front(
-            file,
-            with_candidates(loaded.clone(), candidates, imports),
-            StageTimes::default(),
-            Until::Typed,
-        )
+fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin)]) -> (Front, Prelude) {
+    let analyze = |loaded| driver::front(file, loaded, StageTimes::default(), Until::Typed);
+    let call = format!("{SUM_NAME}(");
+    let has_sum = candidates.iter().any(|(_, it)| matches!(it, Origin::New(text) if text.contains(&call)));
+    let module = has_sum.then(|| analyze(loaded.clone()).typed).flatten();
+    let without_sum = module.filter(|it| !used_names(it).contains(SUM_NAME));
+    let sum = without_sum.map(|it| sum_definition(&it, SUM_NAME)).unwrap_or_default();
+
+    let with = |imports| {
+        let prelude = Prelude { imports, sum: sum.clone() };
+        (analyze(with_candidates(loaded.clone(), candidates, &prelude)), prelude)
     };
-    let plain = with(&[]);
-    if !plain.has_errors() || candidates.iter().all(|(_, origin)| *origin == Origin::Definition) {
-        return (plain, Vec::new());
+    let plain = with(Vec::new());
+    if !plain.0.has_errors() || candidates.iter().all(|(_, origin)| *origin == Origin::Definition) {
+        return plain;
     }
 
     let mut subsets = vec![Vec::new()];
@@ -275,24 +287,24 @@ fn well_formed(
     }
     subsets.sort_by_key(Vec::len);
 
-    let mut fronts = subsets.into_iter().skip(1).map(|imports| (with(&imports), imports));
-    fronts.find(|(front, _)| !front.has_errors()).unwrap_or((plain, Vec::new()))
+    let mut fronts = subsets.into_iter().skip(1).map(with);
+    fronts.find(|(front, _)| !front.has_errors()).unwrap_or(plain)
 }
 
 /// Adds the definitions of the new candidates to a module, and a theorem for each candidate and property.
 fn with_candidates(
     mut loaded: LoadedModule,
     candidates: &[(String, Origin)],
-    imports: &[&str],
+    prelude: &Prelude,
 ) -> LoadedModule {
     let new = candidates.iter().filter_map(|(name, origin)| {
         if let Origin::New(text) = origin { Some((name.as_str(), text.as_str())) } else { None }
     });
-    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new, imports));
+    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new, prelude));
     let parsed = parse::parse(loaded.sources.add(SOURCE, text.as_str()), &text);
     loaded.diagnostics.extend(parsed.diagnostics);
     loaded.root.units.extend(parsed.value.units);
-    for name in imports {
+    for name in &prelude.imports {
         add_standard(name, &mut loaded.sources, &mut loaded.library);
     }
 

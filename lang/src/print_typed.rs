@@ -8,7 +8,8 @@ use std::fmt::Write as _;
 use crate::ids::Id;
 use crate::sort::{Sort, SortTable};
 use crate::typed::{
-    Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, FactKind, LocalId, Module, Quantifier, Time,
+    Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, FactKind, LocalId, Module, Operator,
+    Quantifier, Time,
 };
 
 /// Precedence levels: an expression of lower precedence than its context is parenthesized.
@@ -260,6 +261,43 @@ fn applied(names: &Names<'_>, name: &str, args: &[Expr], out: &mut String) {
     }
 }
 
+/// Whether an operator is an instance of `SelectSeq`, whose calls are printed as TLA+ although it has no such name.
+pub fn is_selection(operator: &Operator) -> bool {
+    operator.name.starts_with("SelectSeq[") && operator.name.ends_with(']')
+}
+
+/// The text of a call of an instance of `SelectSeq`, with its test as a `LAMBDA`. The instance takes the variables
+/// that the test captures, and then the sequence.
+fn selection(names: &Names<'_>, instance: &Operator, args: &[Expr]) -> Option<String> {
+    if !is_selection(instance) {
+        return None;
+    }
+
+    let ExprKind::Index(function, _) = &instance.body.kind else { return None };
+    let ExprKind::Apply(function, ..) = function.kind else { return None };
+    let ExprKind::Function(_, value) = &names.module.operators[function].body.kind else { return None };
+    let ExprKind::If(_, _, step) = &value.kind else { return None };
+    let ExprKind::If(passes, ..) = &step.kind else { return None };
+    let ExprKind::Apply(test, ..) = passes.kind else { return None };
+    let test = &names.module.operators[test];
+    let ((item, captured), (sequence, values)) = (test.params.split_last()?, args.split_last()?);
+    if captured.len() != values.len() {
+        return None;
+    }
+
+    let text = |e: &Expr, around| {
+        let mut text = String::new();
+        write(names, e, around, &mut text);
+        text
+    };
+    let local = |id| match captured.iter().position(|it| *it == id) {
+        Some(position) => text(&values[position], Precedence::Atom),
+        None => (names.local)(id),
+    };
+    let body = expr_naming(names.module, &local, &test.body);
+    Some(format!("SelectSeq({}, LAMBDA {} : {body})", text(sequence, Precedence::Open), (names.local)(*item)))
+}
+
 fn fields(names: &Names<'_>, e: &Expr, shape: usize, values: &[Expr], arrow: &str, out: &mut String) {
     let sort = if let Sort::Set(element) = &e.sort { element.as_ref() } else { &e.sort };
     let record = if let Sort::Record(id) = sort { Some(&names.module.sorts.records[*id]) } else { None };
@@ -307,7 +345,10 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             prime(*time, out);
         }
         ExprKind::Apply(id, args, time) => {
-            applied(names, &names.module.operators[*id].name, args, out);
+            match selection(names, &names.module.operators[*id], args) {
+                Some(text) => out.push_str(&text),
+                None => applied(names, &names.module.operators[*id].name, args, out),
+            }
             prime(*time, out);
         }
         ExprKind::Not(inner) => match &inner.kind {

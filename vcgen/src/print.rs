@@ -111,7 +111,7 @@ fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
         // The arguments of an instance's operator include those of the instance.
         let is_of_instance = args.is_empty() && operator.name.contains('!') && !operator.name.contains('.');
         let has_name = operator.definition.is_some() && (is_word || is_of_instance);
-        if !has_name && !operator.recursive {
+        if !has_name && !operator.recursive && !print_typed::is_selection(operator) {
             return with_unnamed_expanded(program, &program.unfold(*id, args, *time));
         }
     }

@@ -347,6 +347,11 @@ impl Program {
         self.domains[id.index()][shape]
     }
 
+    /// Whether an operator is a recursive function that selects items, as `SelectSeq` does.
+    pub(crate) fn is_selection(&self, operator: OperatorId) -> bool {
+        self.recursion(operator).is_some_and(|it| it.selection.is_some())
+    }
+
     /// Whether the operator is recursive, so that nothing may unfold it.
     pub fn is_recursive(&self, operator: OperatorId) -> bool {
         self.module.operators[operator].recursive

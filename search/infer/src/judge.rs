@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use anyhow::Result;
 use eval::replay::Counterexample;
-use lang::typed::{Expr, Module};
+use lang::typed::{Expr, ExprKind, Module, Operator};
 
 use crate::protocol::Protocol;
 
@@ -18,6 +18,21 @@ pub struct Formula {
     pub expr: Expr,
     /// The predicate as TLA+, for reports and edits.
     pub text: String,
+}
+
+impl Formula {
+    /// Whether the text can be added to the module. A condition of definedness may have operators without a name.
+    pub fn is_source(&self) -> bool {
+        !vcgen::expr::any(&self.expr, &mut |part| {
+            matches!(part.kind, ExprKind::IsSequence(_))
+                || matches!(part.kind, ExprKind::Apply(id, ..) if is_local(&self.module.operators[id]))
+        })
+    }
+}
+
+/// Whether an operator comes from a `LET`.
+fn is_local(operator: &Operator) -> bool {
+    operator.name.contains('.') && !lang::print_typed::is_selection(operator)
 }
 
 /// Formulas that seem to be an inductive invariant together.

@@ -43,4 +43,4 @@ pub use judge::{Effort, Formula, Gaps, InvariantForm, Judge, Proposal, ProverCou
 pub use protocol::{Demand, Protocol, is_type_constraint};
 pub use session::{Options, Problem, Request, SearchEnd, Session, Storage};
 pub use typing::{type_parts, types_in_text};
-pub use vocabulary::sums::sum_definition;
+pub use vocabulary::sums::{SUM_NAME, sum_definition};

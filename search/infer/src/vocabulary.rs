@@ -72,7 +72,9 @@ impl Word {
                 ExprKind::Range(low, high) => [low, high].into_iter().any(|end| any(end, &mut { is_bound })),
                 _ => false,
             };
-            if !e.binders().is_empty() && any(e, &mut is_order) {
+            // The constructor of a sequence, as in `\o`, orders its index without asking for a next number.
+            let is_constructor = matches!(e.kind, ExprKind::Function(..));
+            if !e.binders().is_empty() && !is_constructor && any(e, &mut is_order) {
                 size += e.n_nodes();
             }
         });
@@ -162,7 +164,7 @@ pub(crate) fn extract_vocabulary(
     for (sort, span) in symbols.chain(extracted.words.iter().map(|word| (&word.body.sort, word.body.span))) {
         module.sorts.visit(sort, &mut |part| sorts.extend([(part.clone(), span)]));
     }
-    extracted.sum_name = fresh_name(&mut used_names(module), "SumOver");
+    extracted.sum_name = fresh_name(&mut used_names(module), sums::SUM_NAME);
     for (sort, span) in sorts {
         if !extracted.counters.is_empty() {
             let operator = sums::add_sum_operator(module, &extracted.sum_name, &sort, span);

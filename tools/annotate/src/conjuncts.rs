@@ -3,7 +3,7 @@
 use engine::conjuncts::{Judgment, Origin, definitions_text};
 
 /// The text of the module with the new conjuncts that are not false; `None` if there are none.
-pub fn with_new_conjuncts(Judgment { run, judged, imports }: &Judgment) -> Option<String> {
+pub fn with_new_conjuncts(Judgment { run, judged, prelude }: &Judgment) -> Option<String> {
     let new = judged.iter().filter(|it| !it.answer.is_false()).filter_map(|it| {
         if let Origin::New(text) = &it.origin { Some((it.name.as_str(), text.as_str())) } else { None }
     });
@@ -15,5 +15,5 @@ pub fn with_new_conjuncts(Judgment { run, judged, imports }: &Judgment) -> Optio
     let (before, after) = text.split_at(last_line);
 
     let gap = if before.ends_with("\n\n") { "" } else { "\n" };
-    Some(format!("{before}{gap}{}{after}", definitions_text(new, imports)))
+    Some(format!("{before}{gap}{}{after}", definitions_text(new, prelude)))
 }

@@ -10,10 +10,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
+use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, FactKind, Form, OperatorId, Proof, Quantifier, Time};
 
 use super::Specification;
 use super::goal::{Leaf, conjunct_keys, split_into_leaves};
+use super::recursion::selections::comparison::{SelectionCall, closed_calls};
 use crate::action::{NextValue, Step};
 use crate::alpha::{Key, key};
 use crate::expr;
@@ -644,10 +646,62 @@ pub(crate) fn definitions<'f>(
             },
         );
     }
+
+    descriptions.extend(compared_selections(program, step, goal, &out));
     out.into_values()
         .chain(descriptions)
         .filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true))
         .collect()
+}
+
+/// Returns the laws that relate each selection in a goal to the selections among these definitions.
+fn compared_selections(
+    program: &Program,
+    step: Option<&Step<'_>>,
+    goal: &Expr,
+    definitions: &BTreeMap<(OperatorId, Time), Hypothesis>,
+) -> Vec<Hypothesis> {
+    if !definitions.keys().any(|(operator, _)| program.is_selection(*operator)) {
+        return Vec::new();
+    }
+
+    let call = |operator, time, args: &dyn Fn(usize, &Sort) -> Option<Expr>| {
+        SelectionCall::new(program, operator, args, &|part| read_at(program, step, time, part))
+    };
+    let mut laws = Vec::new();
+    for (own, number) in closed_calls(program, goal).iter().zip(1..) {
+        let ExprKind::Apply(operator, args, time) = &own.kind else { continue };
+        let Some(own) = call(*operator, *time, &|position, _| args.get(position).cloned()) else { continue };
+        let definition = &definitions[&(*operator, *time)];
+
+        // A step changes the sequence, and not the key by which it is selected.
+        let same_key = |position: usize, sort: &Sort| {
+            let is_scalar = matches!(sort, Sort::Int | Sort::Str | Sort::Uninterpreted(_));
+            args.get(position).filter(|arg| is_scalar && arg.sort == *sort).cloned()
+        };
+        for ((operator, time), other) in definitions {
+            let Some(law) = call(*operator, *time, &same_key).and_then(|any| own.compare(&any)) else {
+                continue;
+            };
+            laws.push(Hypothesis {
+                role: Role::Known,
+                label: format!("selection {number} and {}", other.label),
+                formula: rewrite_closed(program, &law),
+                sources: [&definition.sources[..], &other.sources[..]].concat(),
+                tier: definition.tier.max(other.tier),
+            });
+        }
+    }
+    laws
+}
+
+/// A part of a definition, as it reads at a time.
+fn read_at(program: &Program, step: Option<&Step<'_>>, time: Time, part: &Expr) -> Expr {
+    match (time, step) {
+        (Time::Now, _) => part.clone(),
+        (Time::Next, None) => expr::prime(program, part),
+        (Time::Next, Some(step)) => step.substitute_next(&expr::prime(program, part)),
+    }
 }
 
 /// Returns the equations of a recursive operator, which depend on its termination; `TRUE` if it has no
@@ -660,11 +714,7 @@ fn recursive_definition(
     tier: u8,
 ) -> (Hypothesis, Vec<Hypothesis>) {
     let definition = &program.module.operators[operator];
-    let read = |part: &Expr| match (time, step) {
-        (Time::Now, _) => part.clone(),
-        (Time::Next, None) => expr::prime(program, part),
-        (Time::Next, Some(step)) => step.substitute_next(&expr::prime(program, part)),
-    };
+    let read = |part: &Expr| read_at(program, step, time, part);
     let rewritten = |part: &Expr| match (time, step) {
         (Time::Next, Some(step)) => rewrite(program, step.known, &read(part)),
         (Time::Next | Time::Now, _) => rewrite_closed(program, &read(part)),
@@ -683,16 +733,14 @@ fn recursive_definition(
     let mut sources = vec![Source::Definition(format!("{}{prime}", definition.name))];
     sources.extend(known.iter().flat_map(|known| known.sources.iter().cloned()));
     let label = definition_label(program, operator, time);
-    let selection = known.and_then(|known| {
-        let Equation { binders, guard, .. } = known.equations.first()?;
-        let described = expr::implies(guard, &known.selection.as_ref()?.items);
-        let formula = rewritten(&expr::quantifier(Quantifier::Forall, binders.clone(), described));
-        Some(Hypothesis {
-            role: Role::Known,
-            label: format!("items of {label}"),
-            formula,
-            sources: sources.clone(),
-            tier,
+    let selection = known.and_then(|known| Some((known.equations.first()?, known.selection.as_ref()?)));
+    let descriptions = selection.into_iter().flat_map(|(Equation { binders, guard, .. }, selection)| {
+        let parts =
+            [("size", &selection.size, tier), ("items", &selection.items, tier.max(super::tier::ALL))];
+        parts.map(|(name, part, tier)| {
+            let formula = expr::quantifier(Quantifier::Forall, binders.clone(), expr::implies(guard, part));
+            let (label, sources) = (format!("{name} of {label}"), sources.clone());
+            Hypothesis { role: Role::Known, label, formula: rewritten(&formula), sources, tier }
         })
     });
     let postconditions = known.iter().flat_map(|known| &known.postconditions).map(|it| Hypothesis {
@@ -702,7 +750,7 @@ fn recursive_definition(
         sources: it.sources.clone(),
         tier,
     });
-    let of_results = selection.into_iter().chain(postconditions).collect();
+    let of_results = descriptions.chain(postconditions).collect();
 
     // Postconditions get a stage without the equations, whose instances would swamp theirs.
     let has_postconditions = known.is_some_and(|it| !it.postconditions.is_empty());

@@ -29,7 +29,7 @@ use crate::vc::Origin;
 /// The suffixes of the names and definition labels of a recursive operator's twins.
 pub(super) const TWINS: [&str; 2] = ["(deeper)", "(deepest)"];
 
-/// The tier of the defining equations of sums over sets.
+/// The tier of the defining equations of sums over sets and of selections, whose laws say more.
 const LAST: u8 = 3;
 
 /// Maximum number of equation instances computed for one obligation.
@@ -102,7 +102,11 @@ fn twin_equations(
     computed: Vec<Expr>,
 ) -> Vec<TieredHypothesis> {
     let Some([first, second]) = program.twins(operator) else { return Vec::new() };
-    let tier = if is_sum(program, operator) { hypothesis.tier.max(LAST) } else { hypothesis.tier };
+    let tier = if program.is_selection(operator) || is_sum(program, operator) {
+        hypothesis.tier.max(LAST)
+    } else {
+        hypothesis.tier
+    };
     let levels = [(operator, first, String::new(), tier), (first, second, TWINS[0].to_owned(), tier.max(1))];
     let mut more = computed;
     levels
@@ -163,6 +167,7 @@ fn same_values(
 fn of_twins(program: &Program, formula: &Expr) -> Expr {
     let mut found = BTreeSet::new();
     below_binders(program, formula, &mut Vec::new(), &mut found);
+    found.retain(|operator| !program.is_selection(*operator));
     if found.is_empty() {
         return formula.clone();
     }

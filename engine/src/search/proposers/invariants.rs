@@ -256,7 +256,7 @@ impl<'s> Search<'_, 's> {
         let imported =
             self.pool.decomposition.import(&formula.module, |importer| importer.formula(&formula.expr))?;
         let conjuncts = self.pool.decomposition.conjuncts(&imported);
-        for leaf in &conjuncts {
+        for leaf in conjuncts.iter().filter(|_| formula.is_source()) {
             self.pool.readable.entry(key(&leaf.formula)).or_insert_with(|| formula.text.clone());
         }
         Some(conjuncts)

@@ -9,6 +9,9 @@ use vcgen::expr::{bool, equal};
 
 use crate::expr::{fresh_name, global_names, local_expr};
 
+/// The name of the operator, unless the module uses that.
+pub const SUM_NAME: &str = "SumOver";
+
 /// The definition of the operator as TLA+.
 pub fn sum_definition(module: &Module, name: &str) -> String {
     let mut taken = global_names(module);

@@ -22,7 +22,7 @@ use super::flow::{FlowFacts, MAX_PARTS, Occurrence};
 use super::loops::{loop_of_guard, partial_results, prefix_bound, replace_bound};
 use super::roles::{Part, Role};
 use super::senders::counts_of_senders;
-use super::sequences::{QUEUE, concatenation};
+use super::sequences::{Projection, QUEUE, add_selection, concatenation};
 use super::weaken::weaken_quorum_condition;
 use super::windows::{generalize_lookup, window_of_guard};
 use super::{RecordForm, Vocabulary, Word, WordId, WordKind};
@@ -222,8 +222,15 @@ impl VocabularyBuilder<'_> {
 
             for (record, queue_role, queue) in &all {
                 for field in self.projectable_fields((*record, queue), (*item, like)) {
+                    let projection = Projection { sort: &queue.sort, field, selection: None };
                     for n_parts in 2..(by_role.len() + 1).min(MAX_PARAMS) {
-                        self.add_concatenation(*role, like, n_parts, Some((*queue_role, &queue.sort, field)));
+                        self.add_concatenation(*role, like, n_parts, Some((projection, *queue_role, None)));
+                    }
+
+                    for (key, key_role) in self.key_fields((*record, queue), field) {
+                        let selection = add_selection(self.module, &queue.sort, key, queue.span);
+                        let keyed = (Projection { selection, ..projection }, *queue_role, Some(key_role));
+                        self.add_concatenation(*role, like, 2, Some(keyed));
                     }
                 }
             }
@@ -242,14 +249,23 @@ impl VocabularyBuilder<'_> {
         fields.filter(fits).map(|(at, _)| at).collect()
     }
 
+    /// The other fields of the items of a queue that may tell its channels apart, each with its role.
+    fn key_fields(&mut self, (record, queue): (Role, &Expr), projected: usize) -> Vec<(usize, Role)> {
+        let Sort::Function(_, sort) = &queue.sort else { return Vec::new() };
+        let fields = part_sorts(self.module, sort).into_iter().enumerate();
+        let keys = fields.filter(|(at, sort)| *at != projected && is_scalar(sort));
+        keys.map(|(at, _)| (at, self.facts.roles.part(record, Part::Field(at)))).collect()
+    }
+
+    /// Adds one concatenation. A projection comes with the roles of its queue and its key.
     fn add_concatenation(
         &mut self,
         role: Role,
         like: &Expr,
         n_parts: usize,
-        queue: Option<(Role, &Sort, usize)>,
+        queue: Option<(Projection<'_>, Role, Option<Role>)>,
     ) {
-        let projected = queue.map(|(_, sort, field)| (sort, field));
+        let projected = queue.map(|(projection, ..)| projection);
         let Some((body, params)) = concatenation(self.module, &like.sort, n_parts, projected, like.span)
         else {
             return;
@@ -257,8 +273,11 @@ impl VocabularyBuilder<'_> {
         self.reads = Reads::new(self.module);
 
         let mut params: Vec<(LocalId, Role)> = params.into_iter().map(|param| (param, role)).collect();
-        if let Some((of_queue, ..)) = queue {
+        if let Some((_, of_queue, of_key)) = queue {
             params[QUEUE].1 = of_queue;
+            if let Some(of_key) = of_key {
+                params[n_parts + 1].1 = of_key;
+            }
         }
         self.add(Word::phrase(body, params, role, 0));
     }

@@ -4,8 +4,12 @@
 //! By induction on `i`, `F[i]` is the sequence of `e(j)` for the `j \in 1..i` with `t(j)`, in increasing
 //! order. A solver cannot do that induction, so its result is stated beside the definition.
 
+pub(crate) mod comparison;
+
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, OperatorId, Quantifier, Time};
+use lang::typed::{
+    Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, OperatorId, Quantifier, Time,
+};
 
 use super::sums::{Sum, SumDefinition};
 use crate::alpha::is_alpha_equivalent;
@@ -16,21 +20,25 @@ use crate::rewrite::rewrite_closed;
 /// What is known of such a function, in terms of the operator's parameters.
 #[derive(Clone, Debug)]
 pub(crate) struct Selection {
-    /// The description of `F[i]` for all `i`.
+    /// For all `i`: that `F[i]` is a sequence of at most `i` items, and which those are.
+    pub(crate) size: Expr,
     pub(crate) items: Expr,
     /// `Len(F[i])`, as a count.
     pub(crate) length: SumDefinition,
+    /// `i`, `n`, `t(i)` and `e(i)`.
+    index: LocalId,
+    last: Expr,
+    test: Expr,
+    item: Expr,
 }
 
 pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Option<Selection> {
     let K::Function(index, body) = &program.module.operators[operator].body.kind else { return None };
-    let K::Range(first, _) = &index.domain.as_ref()?.kind else { return None };
+    let K::Range(first, last) = &index.domain.as_ref()?.kind else { return None };
     let K::If(is_first, empty, step) = &body.kind else { return None };
     let K::If(test, appended, skipped) = &step.kind else { return None };
-    let (K::Apply(_, args, _), Sort::Function(_, item_sort)) = (&appended.kind, &body.sort) else {
-        return None;
-    };
-    let [_, item] = args.as_slice() else { return None };
+    let Sort::Function(_, item_sort) = &body.sort else { return None };
+    let item = appended_item(appended)?;
 
     let span = body.span;
     let int = |kind| Expr::new(kind, Sort::Int, span);
@@ -59,6 +67,7 @@ pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Opt
         && item.sort == **item_sort
         && !recurs(test)
         && !recurs(item)
+        && appended.binders().iter().all(|it| !expr::mentions_free(item, it.local))
         && is_alpha_equivalent(
             &rewrite_closed(program, appended),
             &rewrite_closed(program, &Expr::new(append, body.sort.clone(), span)),
@@ -104,9 +113,13 @@ pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Opt
     let rejected = expr::and([expr::not(&of(test, &j)), expr::implies(&lacks_two, &is_second)], span);
     let rejected = expr::quantifier(Quantifier::Exists, vec![first, second], rejected);
     let items = expr::and([only_selected, is_ordered, all_selected], span);
+    let is_sequence = expr::formula(K::IsSequence(result.clone()), span);
+    let bounds = [(&int(K::Int(0)), &length), (&length, &i)]
+        .map(|(low, high)| compare(Comparison::LessEqual, low, high));
+    let size =
+        [expr::and(bounds, span), is_sequence].map(|it| expr::for_all(std::slice::from_ref(index), it));
+    let size = expr::and(size, span);
     let parts = [
-        expr::formula(K::IsSequence(result.clone()), span),
-        compare(Comparison::LessEqual, &length, &i),
         expr::implies(&is_shorter, &rejected),
         expr::quantifier(Quantifier::Exists, mappings.to_vec(), items),
     ];
@@ -122,5 +135,25 @@ pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Opt
         base: int(K::Int(0)),
     };
     let variables = [&program.module.operators[operator].params[..], &[index.local]].concat();
-    Some(Selection { items, length: SumDefinition { variables, is_unprimed: true, sum } })
+    let length = SumDefinition { variables, is_unprimed: true, sum };
+    Some(Selection {
+        size,
+        items,
+        length,
+        index: index.local,
+        last: last.clone(),
+        test: test.clone(),
+        item: item.clone(),
+    })
+}
+
+/// The probable `e` of `Append(s, e)`, as a call or unfolded.
+fn appended_item(appended: &Expr) -> Option<&Expr> {
+    if let K::Apply(_, args, _) = &appended.kind {
+        return args.last();
+    }
+
+    let K::Function(_, value) = &appended.kind else { return None };
+    let K::If(_, item, _) = &value.kind else { return None };
+    Some(item)
 }

@@ -144,7 +144,12 @@ impl Lowering<'_> {
         let Some(definition) = definition.cloned() else { return };
 
         self.symbols.cancel_recording();
-        for instance in self.closed_instances(value) {
+        let mut instances = self.closed_instances(value);
+        if is_length {
+            // The laws of selections relate a quantified one to the goal's.
+            instances.retain(|it| is_alpha_equivalent(it, value));
+        }
+        for instance in instances {
             let (sums, sum_key) = (&mut self.measured.sums, key(&instance));
             if sums.met.len() >= MAX_SUMS || sums.met.contains_key(&sum_key) {
                 continue;
