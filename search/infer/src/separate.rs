@@ -335,10 +335,7 @@ impl<'m> Separator<'m> {
             .flat_map(|cost| levels.map(|level| (level, cost.saturating_sub(PENALTIES[level as usize]))));
         for (level, cost) in turns {
             for (scope, cases) in cases.iter_mut().enumerate() {
-                // A clause needs several literals to relate several bound variables.
-                let Scope { bound_variables: names, cost: scope_cost, .. } = &self.scopes[scope];
-                let least = scope_cost + LITERAL_COST * u32::try_from(names.len().clamp(1, 3)).unwrap_or(0);
-                if !(least..=self.language.cost).contains(&cost) {
+                if !(self.least_cost(&self.scopes[scope])..=self.language.cost).contains(&cost) {
                     continue;
                 }
                 for case in
@@ -356,6 +353,17 @@ impl<'m> Separator<'m> {
             }
         }
         None
+    }
+
+    /// The cost at which a scope is first searched. A clause needs several literals to relate several bound
+    /// variables, but none for one that only selects the domain of another, as `p` does in `\A m \in inbox[p]`.
+    fn least_cost(&self, scope: &Scope) -> u32 {
+        let terms = &self.grammar.terms;
+        let domains = scope.bound_variables.iter().map(|name| terms.node(*name).1[0]);
+        let in_domains = domains.fold(0, |slots, domain| slots | terms[domain].slots);
+
+        let n_related = u32::try_from(scope.bound_variables.len()).unwrap_or(0) - in_domains.count_ones();
+        scope.cost + LITERAL_COST * n_related.clamp(1, 3)
     }
 
     /// The first [splitting](generalize) of a clause that holds in all good states, or else the clause.

@@ -247,6 +247,7 @@ impl<'a> Explorer<'a> {
         let is_over = || self.is_past(until);
         let n_known = swarm.states().len();
         swarm.grow(n, &is_over);
+        swarm.complete(n, &is_over);
         let new = n_known..swarm.states().len();
         let evaluator = Evaluator::new(self.module, swarm.task().instance, Bounds::Bounded).until(&is_over);
         let mut violation_at = |position| {

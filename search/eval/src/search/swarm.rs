@@ -54,6 +54,8 @@ pub struct Swarm<'m> {
     novelty: Option<Novelty>,
     dice: Dice,
     n_fruitless: usize,
+    /// The number of leading states whose successors are all known.
+    n_expanded: usize,
     /// The number of consecutive walks without a new state after which the search ends.
     pub max_fruitless: usize,
     /// The evaluation error that last ended a walk, if any.
@@ -88,6 +90,7 @@ impl<'m> Swarm<'m> {
             novelty: None,
             dice: Dice::new(seed),
             n_fruitless: 0,
+            n_expanded: 0,
             max_fruitless: MAX_FRUITLESS_WALKS,
             error: None,
         }
@@ -130,6 +133,32 @@ impl<'m> Swarm<'m> {
                 n if n == n_before => self.n_fruitless + 1,
                 _ => 0,
             };
+        }
+    }
+
+    /// Once the walks find nothing new, adds the successors that they have missed, until about `n` states are
+    /// known. Walks rarely pass many steps in a row that each have an alternative which ends the behavior.
+    pub fn complete(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
+        while self.is_saturated()
+            && self.n_expanded < self.states.len()
+            && self.states.len() < n
+            && !is_over()
+        {
+            let parent = self.n_expanded;
+            let origin = Origin { parent: Some(parent), depth: self.states[parent].depth + 1 };
+            self.n_expanded += 1;
+            if origin.depth > MAX_DEPTH {
+                continue;
+            }
+
+            match self.generator.successors(Some(&self.states.keys()[parent]), is_over) {
+                Ok(successors) => {
+                    for state in successors {
+                        self.record_state(state, origin);
+                    }
+                }
+                Err(error) => self.error = Some(error),
+            }
         }
     }
 

@@ -20,6 +20,8 @@ use super::terms::{Op, Term};
 /// The maximum numbers of rows, and of columns of each kind.
 const MAX_ROWS: usize = 600;
 const MAX_COLUMNS: usize = 24;
+/// Fewer rows satisfy equations by coincidence.
+const MIN_ROWS_OF_PHASE: i64 = 12;
 /// Equations with larger coefficients or more summands are coincidences.
 const MAX_COEFFICIENT: i64 = 4;
 const MAX_SUMMANDS: usize = 7;
@@ -52,18 +54,27 @@ pub(super) struct Equations {
     pub(super) simple: Vec<Term>,
     /// Those that the grammar generates too.
     pub(super) short: Vec<Term>,
+    /// Those that hold only in one phase, such as one value of a program counter.
+    of_phases: Vec<Term>,
     /// Those with [`Aggregates`] or products, and inequalities.
     aggregated: Vec<Term>,
 }
 
 impl Equations {
     pub(super) fn with_costs(&self, grammar: &Grammar<'_>, aggregate_cost: u32) -> Vec<(Term, u32)> {
-        let all = self
-            .simple
-            .iter()
+        // The grammar's own equation costs more if the module never compares its sides, as in `s[i] = i`.
+        let is_unrelated = |atom: &&Term| {
+            let &[left, right] = grammar.terms.node(**atom).1 else { return false };
+            let is_plain = |side: Term| !matches!(grammar.terms.node(side).0, Op::Indicator | Op::Sum);
+            is_plain(left) && is_plain(right) && grammar.terms[left].role != grammar.terms[right].role
+        };
+
+        let unrelated = self.short.iter().filter(is_unrelated).map(|atom| (*atom, COST));
+
+        let all = (self.simple.iter().chain(&self.of_phases))
             .map(|it| (*it, 0))
             .chain(self.aggregated.iter().map(|it| (*it, aggregate_cost)));
-        all.map(|(atom, more)| (atom, grammar.terms[atom].cost + more)).collect()
+        all.map(|(atom, more)| (atom, grammar.terms[atom].cost + more)).chain(unrelated).collect()
     }
 }
 
@@ -102,6 +113,9 @@ pub(super) fn find_equations<'m, 's>(
     short.retain(|summands| {
         summands.iter().filter(|(_, term)| grammar.terms[*term].reads_state()).count() > 1
     });
+    let mut of_phases = columns.equations_of_phases(grammar, &numbers);
+    of_phases.retain(|summands| !simple.contains(summands));
+
     let found = [
         columns.explain(&more.counts, &|_| true),
         // A sum of few distinct amounts is a combination of the counts of each.
@@ -115,9 +129,10 @@ pub(super) fn find_equations<'m, 's>(
     // An equation between counts alone follows from simpler clauses.
     let is_counter = |(_, term): &(i64, Term)| quantities.contains(term) || more.sums.contains(term);
     aggregated.retain(|summands| summands.len() > 1 && summands.iter().any(is_counter));
-    let [short, simple, mut aggregated]: [Vec<Term>; 3] = [short, simple, aggregated].map(|all| {
-        all.iter().filter_map(|summands| relation(grammar, Op::Equal, summands, names.len())).collect()
-    });
+    let [short, simple, of_phases, mut aggregated]: [Vec<Term>; 4] = [short, simple, of_phases, aggregated]
+        .map(|all| {
+            all.iter().filter_map(|summands| relation(grammar, Op::Equal, summands, names.len())).collect()
+        });
     let amounts: Vec<Term> =
         quantities.iter().chain(&more.sums).copied().filter(|it| grammar.is_stored_amount(*it)).collect();
     let limits = [&[one], &constants[..], sizes].concat();
@@ -125,7 +140,7 @@ pub(super) fn find_equations<'m, 's>(
         let is_exceeded = relation(grammar, Op::Less, &excess, names.len());
         aggregated.extend(is_exceeded.map(|it| grammar.atom(Op::Not, &[it], BOUND_COST)));
     }
-    Equations { simple, short, aggregated }
+    Equations { simple, short, of_phases, aggregated }
 }
 
 /// The products of two numbers, if the module multiplies or divides unknowns.
@@ -179,6 +194,33 @@ impl Columns {
             Some((summands.last().map(|(_, last)| *last).filter(|it| explained.contains(it))?, summands))
         };
         found.into_iter().filter_map(with_terms).collect()
+    }
+
+    /// The equations with at least three summands that hold wherever some condition does. The learner finds
+    /// the condition again, and the grammar has the shorter equations.
+    fn equations_of_phases(&self, grammar: &Grammar<'_>, numbers: &Numbers) -> Vec<Sum> {
+        let Numbers { quantities, counts, sizes, .. } = numbers;
+        let is_plain = |term: &Term| !counts.contains(term) && !sizes.contains(term);
+        let n_quantities = |summands: &Sum| summands.iter().filter(|(_, it)| quantities.contains(it)).count();
+
+        let mut found = IndexSet::new();
+        for (_, holds) in self.0.iter().filter(|(term, _)| grammar.terms.node(*term).0 == Op::Indicator) {
+            if holds.iter().sum::<i64>() < MIN_ROWS_OF_PHASE {
+                continue;
+            }
+
+            let in_phase =
+                |column: &[i64]| column.iter().zip(holds).filter(|it| *it.1 == 1).map(|it| *it.0).collect();
+            let plain = self.0.iter().filter(|(term, _)| is_plain(term));
+            let phase = Self(plain.map(|(term, column)| (*term, in_phase(column))).collect());
+            found.extend(
+                phase
+                    .explain(quantities, &|_| true)
+                    .into_values()
+                    .filter(|it| n_quantities(it) > 1 && it.len() > 2),
+            );
+        }
+        found.into_iter().collect()
     }
 
     /// An equation for each quantity that depends on the other numbers.
