@@ -53,7 +53,7 @@ impl Failure {
     pub(crate) fn into_error(self, default: Span) -> Result<EvaluationError, Limit> {
         match self {
             Self::Error { kind, message, span } => {
-                Ok(EvaluationError { kind, message, span: span.unwrap_or(default) })
+                Ok(EvaluationError::new(kind, message, span.unwrap_or(default)))
             }
             Self::Limit(limit) => Err(limit),
         }
@@ -62,7 +62,7 @@ impl Failure {
     /// The error of a constant expression, which may be that it is too costly.
     pub(crate) fn into_constant_error(self, span: Span) -> EvaluationError {
         let message = "this is too costly to evaluate".to_owned();
-        self.into_error(span).unwrap_or(EvaluationError { kind: ErrorKind::Infinite, message, span })
+        self.into_error(span).unwrap_or(EvaluationError::new(ErrorKind::Infinite, message, span))
     }
 }
 

@@ -202,6 +202,8 @@ pub enum Limit {
 pub struct Progress {
     /// Distinct states.
     pub n_states: usize,
+    /// Distinct initial states.
+    pub n_initial: usize,
     /// Initial states and successors, duplicates included.
     pub n_generated: u64,
     /// Random walks.

@@ -147,6 +147,15 @@ pub struct EvaluationError {
     pub message: String,
     /// The expression.
     pub span: Span,
+    /// The kind of the checked formula that has the expression, if it is in one.
+    pub formula: Option<ViolationKind>,
+}
+
+impl EvaluationError {
+    /// An error outside the checked formulas.
+    pub fn new(kind: ErrorKind, message: String, span: Span) -> Self {
+        Self { kind, message, span, formula: None }
+    }
 }
 
 /// Why an expression has no value.

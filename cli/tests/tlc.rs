@@ -19,6 +19,7 @@ Valid == hour \in 0..3
 Undefined == <<1>>[hour] = 1
 Asserted == Assert(hour < 3, "late")
 Ends == <>(hour = 3)
+Later == <<1>>[hour + 1] = 1
 Saved == JsonSerialize("hours.json", <<hour>>)
 ====
 "#;
@@ -60,6 +61,7 @@ fn each_result_has_the_exit_code_and_the_line_of_tlc() {
         ("PROPERTY Ends", "-deadlock", 13, "Stuttering"),
         ("INVARIANT Asserted", "-deadlock", 14, "The first argument of Assert evaluated to FALSE"),
         ("INVARIANT Undefined", "-deadlock", 75, "0 is not in the domain"),
+        ("INVARIANT Later", "-deadlock", 76, "2 is not in the domain"),
         ("INVARIANT Missing", "-deadlock", 151, "`Missing`"),
         ("INVARIANT Valid", "-dfid", 255, "The option -dfid is not supported"),
     ];
@@ -111,7 +113,7 @@ fn a_link_named_java_takes_the_command_line_of_the_editor() {
     let output = java(words).unwrap();
     let text = String::from_utf8(output.stdout).unwrap();
     assert_eq!(output.status.code(), Some(12));
-    for code in [2187, 2220, 2219, 2185, 2189, 2190, 2110, 2217, 2772, 2200, 2186] {
+    for code in [2187, 2220, 2219, 2185, 2189, 2190, 2110, 2217, 2772, 2773, 2200, 2186] {
         assert!(text.contains(&format!("@!@!@ENDMSG {code} @!@!@")), "{code}\n{text}");
     }
 }

@@ -253,5 +253,5 @@ fn choice(condition: Formula, then: Formula, otherwise: Formula) -> Formula {
 }
 
 fn unsupported(message: &str, span: Span) -> EvaluationError {
-    EvaluationError { kind: ErrorKind::Unsupported, message: message.to_owned(), span }
+    EvaluationError::new(ErrorKind::Unsupported, message.to_owned(), span)
 }

@@ -57,7 +57,7 @@ impl Model {
     }
 
     /// The name and the body of the definition that a formula is, or else TLC's name for any formula.
-    fn body_of(&self, formula: &Expr) -> (&str, Span) {
+    pub fn body_of(&self, formula: &Expr) -> (&str, Span) {
         let ExprKind::Apply(id, ..) = formula.kind else { return ("UnnamedAction", formula.span) };
         let definition = &self.module.defs[id];
         (&definition.name, definition.body.span)

@@ -151,7 +151,7 @@ impl Search<'_> {
             let message =
                 format!("a loop that seems to violate `{}` cannot be replayed: {cause}", violation.name);
             let span = view.map_or(*span, |view| view.span);
-            let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
+            let error = EvaluationError::new(ErrorKind::Unsupported, message, span);
             return Outcome::EvaluationError(error, Trace::default());
         }
         // Under a view, the loop may return to a state that only looks like its first.
@@ -162,7 +162,7 @@ impl Search<'_> {
                 "a loop that seems to violate `{}` cannot be confirmed: this cannot be evaluated on it",
                 violation.name
             );
-            let error = EvaluationError { kind: ErrorKind::Unsupported, message, span };
+            let error = EvaluationError::new(ErrorKind::Unsupported, message, span);
             return Outcome::EvaluationError(error, violation.trace);
         }
         Outcome::Violation(Violation {

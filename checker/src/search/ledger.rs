@@ -284,6 +284,7 @@ impl<'a> Ledger<'a> {
     pub(super) fn progress(&self) -> Progress {
         Progress {
             n_states: self.origins.len(),
+            n_initial: self.totals.n_initial,
             n_generated: self.totals.n_generated(),
             n_walks: self.totals.n_walks,
             n_queued: self.origins.len() - self.totals.n_expanded,
@@ -293,16 +294,15 @@ impl<'a> Ledger<'a> {
 
     /// The figures for `TLCGet` after the search.
     pub(super) fn counters(&self) -> Counters {
-        let Progress { n_states: distinct, n_generated: generated, n_walks: walks, n_queued: queue, depth } =
-            self.progress();
+        let progress = self.progress();
         Counters {
             level: 0,
-            diameter: depth + 1,
-            distinct,
-            generated,
-            queue,
-            initial: self.totals.n_initial,
-            walks,
+            diameter: progress.depth + 1,
+            distinct: progress.n_states,
+            generated: progress.n_generated,
+            queue: progress.n_queued,
+            initial: progress.n_initial,
+            walks: progress.n_walks,
         }
     }
 }

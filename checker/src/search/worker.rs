@@ -152,6 +152,9 @@ impl<'a> Worker<'a> {
                 (Err(Finding::Error(_)), Some(fallback)) if kind == ViolationKind::Invariant => {
                     !fallback.violates(position, &self.export(&self.m.registers[..self.m.n_variables]))
                 }
+                (Err(Finding::Error(error)), _) => {
+                    return Err(Finding::Error(EvaluationError { formula: Some(kind), ..error }));
+                }
                 (result, _) => result?,
             };
             if !holds {
@@ -238,7 +241,7 @@ impl<'a> Worker<'a> {
                 (format!("`{name}`"), *span)
             });
         let message = format!("{subject} does not assign a value to {}", missing.join(", "));
-        Finding::Error(EvaluationError { kind: ErrorKind::Unassigned, message, span })
+        Finding::Error(EvaluationError::new(ErrorKind::Unassigned, message, span))
     }
 
     /// Evaluates formulas of a state.

@@ -167,11 +167,9 @@ impl Fallback for EvaluatorFallback<'_> {
 
 fn evaluation_error(failure: &SuccessorError, names: &Names<'_>) -> EvaluationError {
     match failure {
-        SuccessorError::Stuck(stuck) => EvaluationError {
-            kind: ErrorKind::Undefined,
-            message: stuck.reason.to_string(),
-            span: stuck.span,
-        },
+        SuccessorError::Stuck(stuck) => {
+            EvaluationError::new(ErrorKind::Undefined, stuck.reason.to_string(), stuck.span)
+        }
         SuccessorError::NotAssigned { variable, within, read_at } => {
             let name = &names.module().variables[*variable].name;
             let problem = if read_at.is_some() {
@@ -179,11 +177,11 @@ fn evaluation_error(failure: &SuccessorError, names: &Names<'_>) -> EvaluationEr
             } else {
                 "is not assigned a value"
             };
-            EvaluationError {
-                kind: ErrorKind::Unassigned,
-                message: format!("`{name}` {problem}"),
-                span: read_at.unwrap_or(*within),
-            }
+            EvaluationError::new(
+                ErrorKind::Unassigned,
+                format!("`{name}` {problem}"),
+                read_at.unwrap_or(*within),
+            )
         }
     }
 }

@@ -301,7 +301,7 @@ impl<'g, 'a> Solver<'g, 'a> {
                             let message =
                                 format!("expected a set, found {}", self.evaluator.export(set).abbreviated());
                             let kind = ErrorKind::Undefined;
-                            self.gap = Some(Gap::Error(EvaluationError { kind, message, span: term.span }));
+                            self.gap = Some(Gap::Error(EvaluationError::new(kind, message, term.span)));
                         }
                         (_, Some(values)) if values.is_empty() => self.miss(rest, Cause::Empty(choice)),
                         _ => {}

@@ -39,6 +39,7 @@ mod exit {
     pub(super) const LIVENESS: u8 = 13;
     pub(super) const ASSERTION: u8 = 14;
     pub(super) const EVALUATION: u8 = 75;
+    pub(super) const INVARIANT_EVALUATION: u8 = 76;
     pub(super) const MODULE: u8 = 150;
     pub(super) const CONFIGURATION: u8 = 151;
     pub(super) const TOO_LARGE: u8 = 152;

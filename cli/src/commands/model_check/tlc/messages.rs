@@ -46,6 +46,7 @@ pub(super) mod code {
     pub const COUNTEREXAMPLE: u16 = 2264;
     pub const POSTCONDITION_FALSE: u16 = 2404;
     pub const COVERAGE_OF_ACTION: u16 = 2772;
+    pub const COVERAGE_OF_INIT: u16 = 2773;
     pub const PARSING_FAILED: u16 = 3002;
 }
 
@@ -131,7 +132,7 @@ impl Console {
         self.message(code, &format!("Running {mode} with seed {} with {workers}.", args.seed.cast_signed()));
     }
 
-    pub(super) fn progress(self, Progress { n_states, n_generated, n_walks, n_queued, depth }: Progress) {
+    pub(super) fn progress(self, Progress { n_states, n_generated, n_walks, n_queued, depth, .. }: Progress) {
         if n_walks > 0 {
             let text = format!("Progress: {n_generated} states checked, {n_walks} traces generated");
             return self.message(code::SIMULATION_PROGRESS, &text);

@@ -47,7 +47,11 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
                 &format!("An expression cannot be evaluated: {}\n0. {place}", error.message),
             );
             writer.behavior(trace);
-            exit::EVALUATION
+            match error.formula {
+                Some(ViolationKind::Assumption | ViolationKind::Postcondition) => exit::ASSUMPTION,
+                Some(ViolationKind::Invariant) if trace.steps.len() > 1 => exit::INVARIANT_EVALUATION,
+                Some(_) | None => exit::EVALUATION,
+            }
         }
         Outcome::Complete | Outcome::Stopped(Limit::Exit) => {
             of_passed.first().copied().unwrap_or_else(|| writer.success())
@@ -261,7 +265,16 @@ impl Writer<'_> {
 
     fn coverage(&self) {
         self.console.message(code::COVERAGE_STARTS, &format!("The coverage statistics at {}", now()));
-        for action in &self.checked.report.coverage {
+        let ModelCheckResult { report, model, .. } = self.checked;
+        if let Some(behavior) = &model.task().behavior {
+            let (name, span) = model.body_of(&behavior.init);
+            let n_generated = report.progress.n_generated.saturating_sub(report.n_transitions);
+            let text =
+                format!("<{name} {}>: {}:{n_generated}", self.location(span), report.progress.n_initial);
+            self.console.message(code::COVERAGE_OF_INIT, &text);
+        }
+
+        for action in &report.coverage {
             let (name, place) = (self.definition(&action.action).0, self.location(action.span));
             let name = name.rsplit('!').next().unwrap_or(name);
             self.console.message(
