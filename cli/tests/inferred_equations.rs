@@ -42,6 +42,25 @@ Inv == \A c \in C : out[c] >= 0",
 }
 
 #[test]
+fn an_equation_may_hold_in_one_phase_only() {
+    Model {
+        name: "phase",
+        body: r#"CONSTANT Max
+VARIABLES phase, done, left, undone, kept
+Init == phase = "run" /\ done = 0 /\ left = 0 /\ undone = 0 /\ kept = 0
+Do == phase = "run" /\ done < Max /\ done' = done + 1 /\ UNCHANGED <<phase, left, undone, kept>>
+Fail == phase = "run" /\ phase' = "undo" /\ left' = done /\ UNCHANGED <<done, undone, kept>>
+Undo == /\ phase = "undo" /\ left > 0 /\ left' = left - 1 /\ UNCHANGED <<phase, done>>
+        /\ \E n \in 0..1 : undone' = undone + n /\ kept' = kept + 1 - n
+Next == Do \/ Fail \/ Undo
+Inv == phase = "undo" /\ left = 0 /\ kept = 0 => undone = done"#,
+        constants: "Max = 5",
+        bug: ("left' = done", "left' = done + 1"),
+    }
+    .assert_proved_with("kept + undone + left");
+}
+
+#[test]
 fn a_counter_is_the_sum_of_a_queue() {
     Model {
         name: "bytes",

@@ -658,6 +658,23 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
     assert_eq!(swarm.trace(20).expect("a behaviour").labels.len(), 20);
 }
 
+#[test]
+fn a_swarm_is_completed_with_the_states_that_its_walks_miss() {
+    let fixture = SearchFixture::small(
+        "VARIABLES x, y\nInit == x = 0 /\\ y = 0\n\
+         Next == y = 0 /\\ x < 12 /\\ x' = x + 1 /\\ y' \\in 0..9",
+    );
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let mut swarm = Swarm::new(SearchTask::unchecked(&steps, &fixture.instance), 0);
+
+    swarm.grow(1_000, &|| false);
+    assert!(swarm.states().len() < 121);
+
+    swarm.complete(1_000, &|| false);
+    assert_eq!(swarm.states().len(), 121);
+    assert_eq!(swarm.trace(120).expect("a behavior").labels.len(), 12);
+}
+
 /// A module whose `x` starts at 0.
 fn counter(definitions: &str) -> SearchFixture {
     SearchFixture::small(&format!("VARIABLE x\nInit == x = 0\n{definitions}"))

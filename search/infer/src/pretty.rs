@@ -10,12 +10,12 @@ use std::sync::Arc;
 
 use eval::substitute::substitute;
 use indexmap::IndexMap;
-use lang::print_typed::expr as print;
+use lang::print_typed::{expr as print, is_selection};
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Module, Quantifier};
-use vcgen::expr::{conjuncts, for_all, implies, map_children, mentions_free};
+use vcgen::expr::{any, conjuncts, for_all, free_locals, implies, map_children, mentions_free};
 
 use crate::candidate::Candidate;
-use crate::expr::{formula, is_literal, local_expr};
+use crate::expr::{formula, fresh_name, is_literal, local_expr, used_names};
 use crate::judge::Formula;
 use crate::vocabulary::{Vocabulary, WordKind};
 use names::Namer;
@@ -66,8 +66,27 @@ pub(crate) fn readable_formula(module: &Module, vocabulary: &Vocabulary, candida
         (binders, body) = (outer, formula(K::SubsetEq(set.clone(), other.clone()), &body));
     }
 
-    let text = quantifier_prefix(&module, binders, &guards) + &print(&module, &body);
+    let text = quantifier_prefix(&module, binders, &guards) + &with_named_selection(&module, &body);
     Formula { expr: quantified(binders, &guards, body), text, module: Arc::new(module) }
+}
+
+/// The text of a formula, with a `LET` for a `SelectSeq` that it repeats. The prover would take each copy of the
+/// `LAMBDA` for another operator.
+fn with_named_selection(module: &Module, body: &Expr) -> String {
+    let free = free_locals(body);
+    let mut selection = None;
+    any(body, &mut |part| {
+        let is_call = matches!(part.kind, K::Apply(id, ..) if is_selection(&module.operators[id]));
+        if is_call && free_locals(part).iter().all(|local| free.contains(local)) {
+            selection = Some(print(module, part));
+        }
+        selection.is_some()
+    });
+
+    let text = print(module, body);
+    let Some(selection) = selection.filter(|it| text.matches(it).count() > 1) else { return text };
+    let name = fresh_name(&mut used_names(module), "selected");
+    format!("LET {name} == {selection} IN {}", text.replace(&selection, &name))
 }
 
 /// The number of leading variables that one quantifier can bind.

@@ -165,6 +165,13 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 self.session.chooser.pool.ban_word(word);
                 continue;
             }
+            // A hard property that only helps is left to its own search, before it takes the larger budget.
+            let stated = self.stated_claims(form);
+            let failed_claims: Vec<usize> = gaps.claims.iter().map(|position| stated[*position]).collect();
+            if self.session.chooser.give_up_helpers(&failed_claims) {
+                continue;
+            }
+
             let may_add_claims =
                 form == InvariantForm::WithoutClaims && claims == ClaimHandling::OmitIfImplied;
             // The proof of a computed fact exceeds the smaller budgets, with or without the properties.
@@ -183,11 +190,6 @@ impl<'s, 'a> StageContext<'s, 'a> {
                     Some(still_open) => gaps = still_open,
                 }
                 failed = selection.unproved_candidates(&gaps);
-            }
-            let stated = self.stated_claims(form);
-            let failed_claims: Vec<usize> = gaps.claims.iter().map(|position| stated[*position]).collect();
-            if self.session.chooser.give_up_helpers(&failed_claims) {
-                continue;
             }
             if may_add_claims {
                 claims = ClaimHandling::Include;

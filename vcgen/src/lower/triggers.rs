@@ -555,7 +555,7 @@ fn instances(clause: &Clause, variables: &[VarId], values: &[Term]) -> Vec<Claus
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::vc::{Quant, Symbol};
+    use crate::vc::{LabeledHypothesis, Origin, Quant, Symbol};
 
     /// A VC over one sort `S` with `f: S -> S`, `n: S -> Int`, the integer `k`, the predicates `p`, `q`,
     /// `r(_, _)` and `at(S, Int)`, the opaque predicates `op@1` and `op@2`, and `skolem!1: S -> S`.
@@ -615,6 +615,27 @@ mod tests {
         let goal = text.lines().last().unwrap();
         let from = goal.find('{').unwrap_or(goal.len());
         assert_eq!(goal[from..].trim_end_matches(" true)"), expected);
+    }
+
+    #[test]
+    fn a_goal_gets_its_guards_as_a_trigger_only_if_nothing_else_can_match() {
+        let (vc, sort) = condition();
+        let (guard, opaque) = (app(&vc, "p", [var(1)]), app(&vc, "op@1", [var(1)]));
+        let formula = Term::Quant(Box::new(Quant {
+            forall: true,
+            vars: vec![(VarId::from_index(1), sort)],
+            triggers: vec![vec![opaque.clone()]],
+            body: Term::Or(vec![not(guard), not(opaque)]),
+            name: String::new(),
+        }));
+        let goal = LabeledHypothesis { origin: Origin::Goal, ..LabeledHypothesis::axiom("goal", 0, formula) };
+        let instance = app(&vc, "op@1", [app(&vc, "c", [])]);
+
+        for (label, n_triggers) in [("definition:op@1", 2), ("fact", 1)] {
+            let mut all = [goal.clone(), LabeledHypothesis::axiom(label, 0, instance.clone())];
+            add_guard_triggers(&vc, &mut all);
+            assert!(matches!(&all[0].formula, Term::Quant(it) if it.triggers.len() == n_triggers), "{label}");
+        }
     }
 
     #[test]

@@ -13,9 +13,10 @@ use vcgen::alpha::key;
 
 use self::aggregates::Aggregates;
 use self::elimination::{dependencies, shortened};
+use super::atoms::UNRELATED_ROLE_COST;
 use super::evaluate::{InternedState, TermEvaluator};
 use super::grammar::Grammar;
-use super::terms::{Op, Term};
+use super::terms::{Literal, Op, Term};
 
 /// The maximum numbers of rows, and of columns of each kind.
 const MAX_ROWS: usize = 600;
@@ -31,6 +32,8 @@ const COST: u32 = 1;
 const SUM_COST: u32 = 3;
 /// The extra cost of an inequality, which is weaker than an equation of the same terms.
 const BOUND_COST: u32 = 1;
+/// The cost of comparing two numbers that are always in one order: that of any two numbers of one role.
+const ORDER_COST: u32 = 2;
 /// The maximum number of numbers that are multiplied with each other.
 const MAX_FACTORS: usize = 6;
 
@@ -56,12 +59,14 @@ pub(super) struct Equations {
     pub(super) short: Vec<Term>,
     /// Those that hold only in one phase, such as one value of a program counter.
     of_phases: Vec<Term>,
+    /// Each atom `high < low` that is always false, for two numbers that the module never compares.
+    never_less: Vec<Term>,
     /// Those with [`Aggregates`] or products, and inequalities.
     aggregated: Vec<Term>,
 }
 
 impl Equations {
-    pub(super) fn with_costs(&self, grammar: &Grammar<'_>, aggregate_cost: u32) -> Vec<(Term, u32)> {
+    pub(super) fn with_costs(&self, grammar: &Grammar<'_>, aggregate_cost: u32) -> Vec<(Literal, u32)> {
         // The grammar's own equation costs more if the module never compares its sides, as in `s[i] = i`.
         let is_unrelated = |atom: &&Term| {
             let &[left, right] = grammar.terms.node(**atom).1 else { return false };
@@ -69,12 +74,16 @@ impl Equations {
             is_plain(left) && is_plain(right) && grammar.terms[left].role != grammar.terms[right].role
         };
 
-        let unrelated = self.short.iter().filter(is_unrelated).map(|atom| (*atom, COST));
+        let unrelated = self.short.iter().filter(is_unrelated).map(|atom| ((*atom, true), COST));
+        let orders = self.never_less.iter().map(|atom| ((*atom, false), ORDER_COST));
 
         let all = (self.simple.iter().chain(&self.of_phases))
             .map(|it| (*it, 0))
             .chain(self.aggregated.iter().map(|it| (*it, aggregate_cost)));
-        all.map(|(atom, more)| (atom, grammar.terms[atom].cost + more)).chain(unrelated).collect()
+        all.map(|(atom, more)| ((atom, true), grammar.terms[atom].cost + more))
+            .chain(unrelated)
+            .chain(orders)
+            .collect()
     }
 }
 
@@ -140,7 +149,15 @@ pub(super) fn find_equations<'m, 's>(
         let is_exceeded = relation(grammar, Op::Less, &excess, names.len());
         aggregated.extend(is_exceeded.map(|it| grammar.atom(Op::Not, &[it], BOUND_COST)));
     }
-    Equations { simple, short, of_phases, aggregated }
+
+    let mut never_less = Vec::new();
+    for [low, high] in columns.tight_orders(quantities) {
+        let sides = [low, high].map(|it| grammar.terms[it].clone());
+        if sides[0].role != sides[1].role && sides.iter().all(|it| it.depth() == names.len()) {
+            never_less.push(grammar.atom(Op::Less, &[high, low], UNRELATED_ROLE_COST));
+        }
+    }
+    Equations { simple, short, of_phases, never_less, aggregated }
 }
 
 /// The products of two numbers, if the module multiplies or divides unknowns.

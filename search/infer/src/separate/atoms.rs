@@ -19,7 +19,7 @@ use crate::vocabulary::WordKind;
 const MAX_COST: u32 = 8;
 const MAX_COST_OF_CALLS: u32 = 5;
 /// The extra cost of comparing values of different roles, and of a quantifier inside an atom.
-const UNRELATED_ROLE_COST: u32 = 4;
+pub(super) const UNRELATED_ROLE_COST: u32 = 4;
 const QUANTIFIER_COST: u32 = 2;
 /// The extra cost of asserting a [chain](Grammar::is_chain).
 const CHAIN_COST: u32 = 4;
@@ -37,9 +37,9 @@ impl Grammar<'_> {
         &mut self,
         names: &[Term],
         most: usize,
-        equations: &[(Term, u32)],
+        equations: &[(Literal, u32)],
     ) -> Vec<(Literal, u32)> {
-        let mut all: Vec<_> = equations.iter().map(|(atom, cost)| ((*atom, true), *cost)).collect();
+        let mut all = equations.to_vec();
         for atom in self.atoms(names, most) {
             let (cost, (op, args)) = (self.terms[atom].cost, self.terms.node(atom));
             // "No such message exists" reads better as a clause over all messages, so the negation costs

@@ -17,6 +17,22 @@ struct Search<'a> {
 }
 
 impl Columns {
+    /// The pairs of numbers of which the first never exceeds the second, but reaches its greatest value.
+    pub(super) fn tight_orders(&self, numbers: &[Term]) -> Vec<[Term; 2]> {
+        let columns = || self.0.iter().filter(|(term, _)| numbers.contains(term));
+
+        let mut pairs = Vec::new();
+        for (low, lows) in columns() {
+            for (high, highs) in columns() {
+                let is_below = lows != highs && lows.iter().zip(highs).all(|(low, high)| low <= high);
+                if is_below && lows.iter().max() == highs.iter().max() {
+                    pairs.push([*low, *high]);
+                }
+            }
+        }
+        pairs
+    }
+
     /// The maximal sums of `amounts` and `counts` that reach one of `limits` and never exceed it. Each has an amount,
     /// and ends in its negated limit.
     pub(super) fn bounded_sums(&self, amounts: &[Term], counts: &[Term], limits: &[Term]) -> Vec<Sum> {
