@@ -98,7 +98,6 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::HashSet;
     use std::sync::Barrier;
 
     use super::*;
@@ -119,7 +118,12 @@ mod tests {
 
     #[test]
     fn threads_are_reused() {
-        let ids: HashSet<_> = (0..100).flat_map(|_| map(2, 0..2, |_, _| thread::current().id())).collect();
+        let mut ids = Vec::new();
+        for id in (0..100).flat_map(|_| map(2, 0..2, |_, _| thread::current().id())) {
+            if !ids.contains(&id) {
+                ids.push(id);
+            }
+        }
 
         // The other tests lease a few threads too.
         assert!(ids.len() < 20, "{} threads", ids.len());

@@ -278,9 +278,9 @@ fn selection(names: &Names<'_>, instance: &Operator, args: &[Expr]) -> Option<St
     let ExprKind::Function(_, value) = &names.module.operators[function].body.kind else { return None };
     let ExprKind::If(_, _, step) = &value.kind else { return None };
     let ExprKind::If(passes, ..) = &step.kind else { return None };
-    let ExprKind::Apply(test, ..) = passes.kind else { return None };
-    let test = &names.module.operators[test];
-    let ((item, captured), (sequence, values)) = (test.params.split_last()?, args.split_last()?);
+    let ExprKind::Apply(predicate, ..) = passes.kind else { return None };
+    let predicate = &names.module.operators[predicate];
+    let ((item, captured), (sequence, values)) = (predicate.params.split_last()?, args.split_last()?);
     if captured.len() != values.len() {
         return None;
     }
@@ -294,7 +294,7 @@ fn selection(names: &Names<'_>, instance: &Operator, args: &[Expr]) -> Option<St
         Some(position) => text(&values[position], Precedence::Atom),
         None => (names.local)(id),
     };
-    let body = expr_naming(names.module, &local, &test.body);
+    let body = expr_naming(names.module, &local, &predicate.body);
     Some(format!("SelectSeq({}, LAMBDA {} : {body})", text(sequence, Precedence::Open), (names.local)(*item)))
 }
 
