@@ -115,7 +115,7 @@ Inv == done => \A r \in R : st[r] = "new""#,
         constants: "R = {a,b,c}",
         bug: ("pending = 0 /", "pending <= 1 /"),
     }
-    .assert_proved_with(r"IsFiniteSet(net) /\ Cardinality(net) = pending");
+    .assert_proved_with(r"IsFiniteSet(net) /\ pending = Cardinality(net)");
 }
 
 #[test]
