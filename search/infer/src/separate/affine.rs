@@ -73,17 +73,13 @@ impl Equations {
             let is_plain = |side: Term| !matches!(grammar.terms.node(side).0, Op::Indicator | Op::Sum);
             is_plain(left) && is_plain(right) && grammar.terms[left].role != grammar.terms[right].role
         };
+        let asserted = |atom: &Term, more| ((*atom, true), grammar.terms[*atom].cost + more);
 
-        let unrelated = self.short.iter().filter(is_unrelated).map(|atom| ((*atom, true), COST));
-        let orders = self.never_less.iter().map(|atom| ((*atom, false), ORDER_COST));
-
-        let all = (self.simple.iter().chain(&self.of_phases))
-            .map(|it| (*it, 0))
-            .chain(self.aggregated.iter().map(|it| (*it, aggregate_cost)));
-        all.map(|(atom, more)| ((atom, true), grammar.terms[atom].cost + more))
-            .chain(unrelated)
-            .chain(orders)
-            .collect()
+        let mut all: Vec<_> = self.simple.iter().chain(&self.of_phases).map(|it| asserted(it, 0)).collect();
+        all.extend(self.aggregated.iter().map(|it| asserted(it, aggregate_cost)));
+        all.extend(self.short.iter().filter(is_unrelated).map(|atom| ((*atom, true), COST)));
+        all.extend(self.never_less.iter().map(|atom| ((*atom, false), ORDER_COST)));
+        all
     }
 }
 

@@ -38,8 +38,8 @@ enum End {
 }
 
 impl<'a> SelectionCall<'a> {
-    /// The call with the arguments that `args` gives for a position and a sort; the others are arbitrary. `read` gives a part of the definition its meaning at
-    /// the time of the call. `None` if the operator is no selection.
+    /// The call with the arguments that `args` gives for a position and a sort; the others are arbitrary. `read`
+    /// gives a part of the definition its meaning at the time of the call. `None` if the operator is no selection.
     pub(crate) fn new(
         program: &'a Program,
         operator: OperatorId,
@@ -58,6 +58,10 @@ impl<'a> SelectionCall<'a> {
             });
             map.insert(*param, value);
         }
+
+        // No argument can mention a fresh index.
+        let own_index = program.fresh_like(*index);
+        map.insert(*index, program.local_expr(own_index));
         let copy = |part: &Expr| expr::substitute(program, &read(part), &map);
 
         Some(Self {
@@ -68,7 +72,7 @@ impl<'a> SelectionCall<'a> {
             last: copy(last),
             test: copy(test),
             item: copy(item),
-            index: *index,
+            index: own_index,
         })
     }
 
