@@ -47,6 +47,7 @@ mod value;
 
 pub use evaluator::{Evaluator, Operator, Program, Shape, Stuck, Term, ValueKind};
 pub use library::{override_standard_modules, to_json};
+pub use model::description::Location;
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
 pub use options::{
     Arrival, Choice, Fallback, Files, Limit, Limits, Options, Progress, Settings, Storage, Walks,

@@ -236,7 +236,7 @@ impl Model {
             actions,
             is_sequential,
             is_view_volatile,
-            sources: settings.sources.clone().filter(|_| is_sequential),
+            sources: settings.sources.as_ref().filter(|it| is_sequential && description::is_named_in(it)).cloned(),
             heap,
             routines,
             n_registers,

@@ -6,23 +6,81 @@ use lang::resolved::{Expr, ExprKind};
 use lang::source::{SourceMap, Span};
 
 use super::{Model, Named};
+use crate::report::Coverage;
 use crate::value::Value;
 
 /// The states that were generated, and those among them that were new.
 pub(crate) type Counts = (u64, u64);
 
-/// The counts of a search: of the initial predicate, and of an action by its index.
+/// The counts of a search, for the initial predicate and for each action.
 pub(crate) struct SearchCounts<'a> {
     pub(crate) initial: Counts,
-    pub(crate) of_action: &'a dyn Fn(usize) -> Counts,
+    pub(crate) actions: &'a [Coverage],
+}
+
+/// The first and the last line and column of a span, and its module.
+#[derive(Clone, Debug)]
+pub struct Location {
+    /// The line and the column of the first character.
+    pub begin: (usize, usize),
+    /// Those of the last character.
+    pub end: (usize, usize),
+    /// The name of the module.
+    pub module: String,
+}
+
+impl Location {
+    /// The location of a span.
+    pub fn new(sources: &SourceMap, span: Span) -> Self {
+        let (last_line, column_after) = sources.line_col(Span { start: span.end, ..span });
+        let module = Path::new(&sources.files[span.file].name).file_stem().unwrap_or_default();
+
+        Self {
+            begin: sources.line_col(span),
+            end: (last_line, column_after.saturating_sub(1)),
+            module: module.to_string_lossy().into_owned(),
+        }
+    }
+
+    /// The record with which TLC describes it.
+    pub fn to_value(self) -> Value {
+        let number = |value: usize| Value::Int(value as i64);
+        Value::record([
+            ("beginLine", number(self.begin.0)),
+            ("beginColumn", number(self.begin.1)),
+            ("endLine", number(self.end.0)),
+            ("endColumn", number(self.end.1)),
+            ("module", Value::Str(self.module)),
+        ])
+    }
 }
 
 impl Model {
+    /// The coverage of the actions, from their counts by index. An action that consists of named parts is listed
+    /// only if it has steps of its own.
+    pub(crate) fn coverage(&self, counts: impl Fn(usize) -> Counts) -> Vec<Coverage> {
+        let mut coverage = Vec::new();
+        for (index, ((name, span), info)) in self.actions.iter().enumerate() {
+            let (n_transitions, n_states) = counts(index);
+            if n_transitions > 0 || !info.is_group {
+                coverage.push(Coverage { action: name.clone(), span: *span, n_transitions, n_states });
+            }
+        }
+        coverage
+    }
+
+    /// The body of the definition that an action is, or else the action's own text.
+    pub fn body_of_action(&self, name: &str, span: Span) -> Span {
+        let definition = self.module.defs.iter().find(|it| it.span == span && it.name == name);
+        definition.map_or(span, |it| it.body.span)
+    }
+
     /// The description, if the module can ask for it. Only with `counts` do its actions have the field `coverage`.
     pub(crate) fn describe(&self, counts: Option<&SearchCounts<'_>>) -> Option<Value> {
         let sources = self.sources.as_ref()?;
         let part = |name: &str, span: Span, counts: Option<Counts>| {
-            let fields = [("name", Value::Str(name.to_owned())), ("location", location(sources, span))];
+            let location = Location::new(sources, span).to_value();
+            let fields = [("name", Value::Str(name.to_owned())), ("location", location)];
             Value::record(fields.into_iter().chain(counts.map(|it| ("coverage", coverage(it)))))
         };
         let formulas = |list: &[Named]| {
@@ -33,10 +91,10 @@ impl Model {
             part(name, span, counts)
         };
 
-        let actions = self.actions.iter().enumerate().filter(|(_, (_, info))| !info.is_group);
-        let actions = actions.map(|(index, ((name, span), _))| {
-            let definition = self.module.defs.iter().find(|it| it.span == *span);
-            part(name, definition.map_or(*span, |it| it.body.span), counts.map(|it| (it.of_action)(index)))
+        let unexplored = self.coverage(|_| (0, 0));
+        let actions = counts.map_or(&unexplored[..], |it| it.actions).iter().map(|it| {
+            let body = self.body_of_action(&it.action, it.span);
+            part(&it.action, body, counts.map(|_| (it.n_transitions, it.n_states)))
         });
         let task = &self.task;
         let inits = task.behavior.iter().map(|it| unnamed(&it.init, counts.map(|it| it.initial)));
@@ -69,17 +127,7 @@ fn coverage((n_generated, n_distinct): Counts) -> Value {
     Value::record([("generated", generated), ("distinct", distinct)])
 }
 
-fn location(sources: &SourceMap, span: Span) -> Value {
-    let (begin_line, begin_column) = sources.line_col(span);
-    let (end_line, column_after) = sources.line_col(Span { start: span.end, ..span });
-    let module = Path::new(&sources.files[span.file].name).file_stem().unwrap_or_default();
-
-    let number = |value: usize| Value::Int(value as i64);
-    Value::record([
-        ("beginLine", number(begin_line)),
-        ("beginColumn", number(begin_column)),
-        ("endLine", number(end_line)),
-        ("endColumn", number(column_after - 1)),
-        ("module", Value::Str(module.to_string_lossy().into_owned())),
-    ])
+/// Whether some text has the string with which a module asks for the description.
+pub(super) fn is_named_in(sources: &SourceMap) -> bool {
+    sources.files.iter().any(|file| file.text.contains("\"spec\""))
 }

@@ -49,18 +49,7 @@ impl Search<'_> {
                 Outcome::Violation(self.violation(kind, position, trace))
             }
         };
-        let mut coverage = Vec::new();
-        for (action, ((name, span), info)) in self.model.actions.iter().enumerate() {
-            let n_transitions = self.ledger.totals.transitions[action];
-            if n_transitions > 0 || !info.is_group {
-                coverage.push(Coverage {
-                    action: name.clone(),
-                    span: *span,
-                    n_transitions,
-                    n_states: self.ledger.totals.discoveries[action],
-                });
-            }
-        }
+        let coverage = self.coverage();
         let mut bounded: Vec<_> =
             self.workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect();
         bounded.sort_unstable();
@@ -84,19 +73,24 @@ impl Search<'_> {
         }
     }
 
+    fn coverage(&self) -> Vec<Coverage> {
+        let totals = &self.ledger.totals;
+        self.model.coverage(|action| (totals.transitions[action], totals.discoveries[action]))
+    }
+
     fn passed_violation(&self, Passed { kind, position, parent, successor }: &Passed) -> Violation {
         self.violation(*kind, *position, self.trace_to(*parent, Some(successor)))
     }
 
     fn check_postconditions(&mut self) -> Result<(), Finding> {
         let counts = Worker::witnessed_by(&self.workers);
+        let (actions, counters) = (self.coverage(), self.ledger.counters());
+        let n_transitions: u64 = actions.iter().map(|action| action.n_transitions).sum();
+        let initial = (counters.generated.saturating_sub(n_transitions), counters.initial as u64);
+
         let effects = &mut self.workers[0].m.effects;
-        effects.counters = self.ledger.counters();
-        let totals = &self.ledger.totals;
-        effects.description = self.model.describe(Some(&SearchCounts {
-            initial: (effects.counters.initial as u64, effects.counters.initial as u64),
-            of_action: &|action| (totals.transitions[action], totals.discoveries[action]),
-        }));
+        effects.counters = counters;
+        effects.description = self.model.describe(Some(&SearchCounts { initial, actions: &actions }));
         if !counts.is_empty() {
             let names = self.model.task.possible.iter().map(|it| it.name.as_str());
             let record = Value::record(names.zip(counts.iter().map(|it| Value::Int(it.cast_signed()))));

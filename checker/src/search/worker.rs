@@ -165,7 +165,8 @@ impl<'a> Worker<'a> {
     }
 
     pub(super) fn check_assumptions(&mut self) -> Result<(), Finding> {
-        let before_search = SearchCounts { initial: (0, 0), of_action: &|_| (0, 0) };
+        let actions = self.model.coverage(|_| (0, 0));
+        let before_search = SearchCounts { initial: (0, 0), actions: &actions };
         let during_search =
             std::mem::replace(&mut self.m.effects.description, self.model.describe(Some(&before_search)));
 

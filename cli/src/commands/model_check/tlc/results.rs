@@ -2,7 +2,7 @@
 
 use anyhow::Result;
 use checker::{
-    Confirmation, Label, Limit, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind, to_json,
+    Confirmation, Label, Limit, Location, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind, to_json,
 };
 use lang::source::Span;
 use report::text::render_diagnostics;
@@ -194,8 +194,7 @@ impl Writer<'_> {
         let span =
             known.or(model.task().behavior.as_ref().map(|it| it.next.span)).expect("a step has an action");
 
-        let defined = model.module().defs.iter().find(|def| def.span == span && def.name == action);
-        (action.split('.').next().unwrap_or(action), defined.map_or(span, |def| def.body.span))
+        (action.split('.').next().unwrap_or(action), model.body_of_action(action, span))
     }
 
     fn action(&self, Label { action, args, .. }: &Label) -> String {
@@ -205,18 +204,9 @@ impl Writer<'_> {
         format!("<{name}{values} {}>", self.location(span))
     }
 
-    /// The first and the last line and column of a span, and its module.
-    fn extent(&self, span: Span) -> ([usize; 4], String) {
-        let sources = &self.checked.sources;
-        let ((line, column), (last_line, after)) =
-            (sources.line_col(span), sources.line_col(Span { start: span.end, ..span }));
-        let module = std::path::Path::new(&sources.files[span.file].name).file_stem().unwrap_or_default();
-        ([line, column, last_line, after.saturating_sub(1)], module.to_string_lossy().into_owned())
-    }
-
     /// A location, in either of TLC's wordings.
     fn place(&self, span: Span, first_word: &str, column: &str, before_module: &str) -> String {
-        let ([a, b, c, d], module) = self.extent(span);
+        let Location { begin: (a, b), end: (c, d), module } = Location::new(&self.checked.sources, span);
         format!("{first_word} {a}, {column} {b} to line {c}, {column} {d} {before_module} {module}")
     }
 
@@ -233,13 +223,8 @@ impl Writer<'_> {
         };
         let edge = |from: usize, Label { action, args, .. }: &Label, to: usize| {
             let (name, span) = self.definition(action);
-            let (extent, module) = self.extent(span);
-            let ends =
-                ["beginLine", "beginColumn", "endLine", "endColumn"].into_iter().zip(extent.map(number));
-            let mut action = vec![
-                ("name", Value::Str(name.to_owned())),
-                ("location", Value::record(ends.chain([("module", Value::Str(module))]))),
-            ];
+            let location = Location::new(&self.checked.sources, span).to_value();
+            let mut action = vec![("name", Value::Str(name.to_owned())), ("location", location)];
             if !args.is_empty() {
                 action.push((
                     "context",
