@@ -236,7 +236,11 @@ impl Model {
             actions,
             is_sequential,
             is_view_volatile,
-            sources: settings.sources.as_ref().filter(|it| is_sequential && description::is_named_in(it)).cloned(),
+            sources: settings
+                .sources
+                .as_ref()
+                .filter(|it| is_sequential && description::is_named_in(it))
+                .cloned(),
             heap,
             routines,
             n_registers,

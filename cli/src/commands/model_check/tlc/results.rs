@@ -2,7 +2,8 @@
 
 use anyhow::Result;
 use checker::{
-    Confirmation, Label, Limit, Location, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind, to_json,
+    Confirmation, Label, Limit, Location, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind,
+    to_json,
 };
 use lang::source::Span;
 use report::text::render_diagnostics;
