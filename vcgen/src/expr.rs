@@ -10,7 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{
-    Arithmetic, Binder, BuiltinSet, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time, VariableId,
+    Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Form, LocalId, Module, Quantifier, Time,
+    VariableId,
 };
 
 use crate::program::Program;
@@ -94,11 +95,35 @@ pub fn is_in(element: &Expr, set: &Expr) -> Expr {
     formula(ExprKind::In(element.clone(), set.clone()), element.span)
 }
 
-/// `number + step`, written with a positive literal.
-pub(crate) fn plus(number: &Expr, step: i128) -> Expr {
-    let int = |kind| Expr::new(kind, Sort::Int, number.span);
+/// An integer literal.
+pub(crate) fn number(value: i128, span: Span) -> Expr {
+    Expr::new(ExprKind::Int(value), Sort::Int, span)
+}
+
+/// An operation on two integers.
+pub(crate) fn arithmetic(operation: Arithmetic, left: &Expr, right: &Expr) -> Expr {
+    Expr::new(ExprKind::Arithmetic(operation, left.clone(), right.clone()), Sort::Int, left.span)
+}
+
+/// `start + step`, written with a positive literal.
+pub(crate) fn plus(start: &Expr, step: i128) -> Expr {
     let operation = if step < 0 { Arithmetic::Subtract } else { Arithmetic::Add };
-    int(ExprKind::Arithmetic(operation, number.clone(), int(ExprKind::Int(step.abs()))))
+    arithmetic(operation, start, &number(step.abs(), start.span))
+}
+
+/// `low =< high`.
+pub(crate) fn at_most(low: &Expr, high: &Expr) -> Expr {
+    formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), high.span)
+}
+
+/// `Len(sequence)`.
+pub(crate) fn length(sequence: &Expr) -> Expr {
+    Expr::new(ExprKind::Len(sequence.clone()), Sort::Int, sequence.span)
+}
+
+/// `function[argument]`, which has this sort.
+pub(crate) fn item_at(function: &Expr, argument: &Expr, sort: &Sort) -> Expr {
+    Expr::new(ExprKind::Index(function.clone(), argument.clone()), sort.clone(), function.span)
 }
 
 /// `low..high`.
@@ -222,6 +247,23 @@ pub fn map_children(expr: &Expr, map: &mut dyn FnMut(&Expr) -> Expr) -> Expr {
     if is_changed { Expr::new(kind, expr.sort.clone(), expr.span) } else { expr.clone() }
 }
 
+/// The same node with other ids for the variables that it binds. Their occurrences are left to the caller.
+pub fn with_bound_locals(expr: &Expr, rename: &mut dyn FnMut(LocalId) -> LocalId) -> Expr {
+    let mut kind = expr.kind.clone();
+    let binders = match &mut kind {
+        ExprKind::Quantifier(_, binders, _) | ExprKind::SetMap(_, binders) => binders.as_mut_slice(),
+        ExprKind::Choose(binder, _) | ExprKind::SetFilter(binder, _) | ExprKind::Function(binder, _) => {
+            std::slice::from_mut(binder)
+        }
+        _ => return expr.clone(),
+    };
+
+    for binder in binders {
+        binder.local = rename(binder.local);
+    }
+    Expr::new(kind, expr.sort.clone(), expr.span)
+}
+
 /// Replaces free locals; every binder on the way is renamed to a fresh one.
 pub fn substitute(program: &Program, expr: &Expr, map: &BTreeMap<LocalId, Expr>) -> Expr {
     replace_locals(program, expr, map, Expr::local_mask(map.keys().copied()))
@@ -267,7 +309,7 @@ pub fn substitute_one(program: &Program, expr: &Expr, id: LocalId, value: &Expr)
 }
 
 /// Replaces each occurrence of a term. No binder of `expr` may capture a variable of either term.
-pub(crate) fn replace(expr: &Expr, term: &Expr, replacement: &Expr) -> Expr {
+pub fn replace(expr: &Expr, term: &Expr, replacement: &Expr) -> Expr {
     if expr.sort == term.sort && crate::alpha::is_alpha_equivalent(expr, term) {
         return replacement.clone();
     }

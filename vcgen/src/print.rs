@@ -104,7 +104,7 @@ fn unused_name(program: &Program, local: LocalId, taken: &[String]) -> String {
     name
 }
 
-fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
+pub(crate) fn with_unnamed_expanded(program: &Program, formula: &Expr) -> Expr {
     if let ExprKind::Apply(id, args, time) = &formula.kind {
         let operator = &program.module.operators[*id];
         let is_word = operator.name.chars().all(|it| it.is_alphanumeric() || it == '_');

@@ -46,6 +46,8 @@ pub use import::Importer;
 pub struct Program {
     /// The module, with the operators of [NOTE(lifting)](self).
     pub module: Module,
+    /// The id here of each operator of the original module.
+    ids: BTreeMap<OperatorId, OperatorId>,
     locals: RefCell<IdVec<LocalId, Arc<Symbol>>>,
     support: IdVec<OperatorId, [BTreeSet<VariableId>; 2]>,
     opaque: IdVec<OperatorId, bool>,
@@ -143,6 +145,7 @@ impl Program {
     pub fn with_step_limit(module: &Module, budget: StepLimit) -> Self {
         let mut program = Self {
             module: Module { operators: IdVec::new(), ..module.clone() },
+            ids: BTreeMap::new(),
             locals: RefCell::new(module.locals.iter().cloned().map(Arc::new).collect()),
             support: IdVec::new(),
             opaque: IdVec::new(),
@@ -196,8 +199,25 @@ impl Program {
             }
         }
         program.module.facts = facts;
+        program.ids = ids;
         program.add_masks();
         program
+    }
+
+    /// An expression of the original module, with the operators of this one.
+    pub fn translate(&self, original: &Expr) -> Expr {
+        expand_enabled(self, &renumber(original, &self.ids))
+    }
+
+    /// An expression with the operators of the original module. Those without a name there are unfolded.
+    pub fn as_written(&self, e: &Expr) -> Expr {
+        let originals = self.ids.iter().map(|(original, id)| (*id, *original)).collect();
+        renumber(&crate::print::with_unnamed_expanded(self, e), &originals)
+    }
+
+    /// Gives rewriting its whole budget again.
+    pub fn reset_step_limit(&self) {
+        self.budget.reset();
     }
 
     /// The rewriting budget of the current obligation.
@@ -347,9 +367,14 @@ impl Program {
         self.domains[id.index()][shape]
     }
 
-    /// Whether an operator is a recursive function that selects items, as `SelectSeq` does.
+    /// The description of a recursive operator that selects items, as `SelectSeq` does.
+    pub(crate) fn selection(&self, operator: OperatorId) -> Option<&crate::decompose::Selection> {
+        self.recursion(operator)?.selection.as_ref()
+    }
+
+    /// Whether an operator has such a description.
     pub(crate) fn is_selection(&self, operator: OperatorId) -> bool {
-        self.recursion(operator).is_some_and(|it| it.selection.is_some())
+        self.selection(operator).is_some()
     }
 
     /// Whether the operator is recursive, so that nothing may unfold it.

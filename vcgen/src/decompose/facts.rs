@@ -10,12 +10,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, OnceLock};
 
-use lang::sort::Sort;
 use lang::typed::{Binder, Expr, ExprKind, FactKind, Form, OperatorId, Proof, Quantifier, Time};
 
 use super::Specification;
 use super::goal::{Leaf, conjunct_keys, split_into_leaves};
-use super::recursion::selections::comparison::{SelectionCall, closed_calls};
+use super::recursion::selections::comparison::compared_selections;
 use crate::action::{NextValue, Step};
 use crate::alpha::{Key, key};
 use crate::expr;
@@ -647,52 +646,12 @@ pub(crate) fn definitions<'f>(
         );
     }
 
-    descriptions.extend(compared_selections(program, step, goal, &out));
+    descriptions
+        .extend(compared_selections(program, goal, &out, &|time, part| read_at(program, step, time, part)));
     out.into_values()
         .chain(descriptions)
         .filter(|hypothesis| !expr::is_bool(&hypothesis.formula, true))
         .collect()
-}
-
-/// Returns the laws that relate each selection in a goal to the selections among these definitions.
-fn compared_selections(
-    program: &Program,
-    step: Option<&Step<'_>>,
-    goal: &Expr,
-    definitions: &BTreeMap<(OperatorId, Time), Hypothesis>,
-) -> Vec<Hypothesis> {
-    if !definitions.keys().any(|(operator, _)| program.is_selection(*operator)) {
-        return Vec::new();
-    }
-
-    let call = |operator, time, args: &dyn Fn(usize, &Sort) -> Option<Expr>| {
-        SelectionCall::new(program, operator, args, &|part| read_at(program, step, time, part))
-    };
-    let mut laws = Vec::new();
-    for (own, number) in closed_calls(program, goal).iter().zip(1..) {
-        let ExprKind::Apply(operator, args, time) = &own.kind else { continue };
-        let Some(own) = call(*operator, *time, &|position, _| args.get(position).cloned()) else { continue };
-        let definition = &definitions[&(*operator, *time)];
-
-        // A step changes the sequence, and not the key by which it is selected.
-        let same_key = |position: usize, sort: &Sort| {
-            let is_scalar = matches!(sort, Sort::Int | Sort::Str | Sort::Uninterpreted(_));
-            args.get(position).filter(|arg| is_scalar && arg.sort == *sort).cloned()
-        };
-        for ((operator, time), other) in definitions {
-            let Some(law) = call(*operator, *time, &same_key).and_then(|any| own.compare(&any)) else {
-                continue;
-            };
-            laws.push(Hypothesis {
-                role: Role::Known,
-                label: format!("selection {number} and {}", other.label),
-                formula: rewrite_closed(program, &law),
-                sources: [&definition.sources[..], &other.sources[..]].concat(),
-                tier: definition.tier.max(other.tier),
-            });
-        }
-    }
-    laws
 }
 
 /// A part of a definition, as it reads at a time.

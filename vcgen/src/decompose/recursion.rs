@@ -13,6 +13,7 @@ mod calls;
 pub(super) mod continuity;
 pub(crate) mod descent;
 mod extrema;
+pub(crate) mod folds;
 mod measures;
 pub(crate) mod postconditions;
 pub(crate) mod selections;
@@ -145,11 +146,12 @@ fn prove_termination(
         }
     }
 
+    let fold = folds::recognize_fold(program, operator);
     let mut recursion = Recursion {
         equations,
         is_function: definition.domain.is_some(),
-        adds: sums::recognize_sum(program, operator),
-        selection: definition.domain.as_ref().and_then(|_| selections::describe_selection(program, operator)),
+        adds: fold.as_ref().and_then(sums::SumDefinition::of),
+        selection: fold.and_then(|fold| selections::Selection::of(program, operator, &fold)),
         measured: measure.positions(&definition.arguments),
         measure: measure.number(),
         descent: descent::call_invariant(program, &definition, &measure),

@@ -12,7 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::ids::Id;
 
 use super::EXTRA;
-use super::clauses::{PART, SKOLEM, each_child};
+use super::clauses::{PART, SKOLEM};
+use super::subterms::each_child;
 use super::terms::{DOMAIN, NAME};
 use crate::decompose::tier::ALL;
 use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, SymbolKind, Term, VarId, Vc, VcSort};

@@ -12,8 +12,9 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::EXTRA;
-use super::clauses::{INTEGERS, PART, SKOLEM, defined_symbol, each_child};
+use super::clauses::{INTEGERS, PART, SKOLEM, defined_symbol};
 use super::hypothesis_of;
+use super::subterms::each_child;
 use super::terms::{DOMAIN, NAME};
 use crate::obligation::Obligation;
 use crate::program::Program;

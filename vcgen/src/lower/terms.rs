@@ -31,6 +31,7 @@ use super::clauses::{Labeled, Lowered};
 use super::templates::{Recording, Templates};
 use super::{contains_form, levels};
 use crate::alpha::Key;
+use crate::expr;
 use crate::obligation::Obligation;
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -402,6 +403,16 @@ impl<'p> Lowering<'p> {
             .collect()
     }
 
+    /// The condition of a conditional term. A closed one with a quantifier gets a name, since clausification would
+    /// copy the enclosing atom for each of its occurrences.
+    fn condition(&mut self, condition: &Expr) -> Term {
+        let is_closed = || expr::free_locals(condition).iter().all(|local| !self.env.contains_key(local));
+        if expr::any(condition, &mut |part| matches!(part.kind, ExprKind::Quantifier(..))) && is_closed() {
+            return self.name(condition).swap_remove(0);
+        }
+        self.formula(condition, Polarity::Both)
+    }
+
     /// The components of an expression's value: one term, or several for a flattened tuple or record.
     fn term(&mut self, e: &Expr) -> Vec<Term> {
         if e.sort == Sort::Bool {
@@ -440,7 +451,7 @@ impl<'p> Lowering<'p> {
                 self.apply_operator(&name, args, &e.sort)
             }
             K::If(condition, then, otherwise) => {
-                let condition = self.formula(condition, Polarity::Both);
+                let condition = self.condition(condition);
                 let (then, otherwise) = (self.term(then), self.term(otherwise));
                 Self::ite(&condition, then, otherwise)
             }
@@ -523,7 +534,7 @@ impl<'p> Lowering<'p> {
             K::If(condition, then, otherwise) => {
                 let of =
                     |part: &Expr| Expr::new(K::Index(part.clone(), argument.clone()), e.sort.clone(), e.span);
-                let condition = self.formula(condition, Polarity::Both);
+                let condition = self.condition(condition);
                 let (then, otherwise) = (self.term(&of(then)), self.term(&of(otherwise)));
                 Self::ite(&condition, then, otherwise)
             }

@@ -11,6 +11,7 @@
 //! verification condition.
 
 mod candidates;
+mod shifts;
 mod unmatched;
 mod wide;
 
@@ -18,11 +19,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ids::Id;
 
-use super::clauses::{Clause, PART, SKOLEM, each_child, mentions_variable, replace};
+use super::clauses::{Clause, PART, SKOLEM};
+use super::subterms::{each_child, replace};
 use super::terms::{DOMAIN, NAME};
 use crate::vc::{AUXILIARY, ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 pub(super) use candidates::Candidates;
 use candidates::{Candidate, VarSet, covers};
+pub(super) use shifts::shift_variables;
 pub(super) use unmatched::add_guard_triggers;
 
 /// Maximum number of alternative triggers for a clause.
@@ -31,8 +34,6 @@ const MAX_ALTERNATIVES: usize = 4;
 const MAX_TERMS: usize = 3;
 /// Maximum number of ground integer terms used for instances.
 const MAX_INTEGERS: usize = 16;
-/// Maximum number of shifted copies for one variable of a clause.
-const MAX_SHIFTS: usize = 2;
 /// Limits on the instances of one clause: their number, and their total number of subterms.
 const MAX_INSTANCES: usize = 40;
 const MAX_PARTS: usize = 4_000;
@@ -101,7 +102,8 @@ pub(super) fn choose_triggers(
                     candidates.iter().any(|entry| entry.term == term && (entry.premise || !entry.predicate))
                 };
                 if defined.is_none() && !found.iter().any(|trigger| trigger.iter().all(is_premise)) {
-                    found.extend(integer_index_trigger(vars, &candidates, wanted));
+                    let new = value_triggers(vars, is_of_witness(vc)(body), &candidates, wanted);
+                    found.extend(new.into_iter().filter(|it| !found.contains(it)).collect::<Vec<_>>());
                 }
                 if defined.is_none() && found.iter().all(|trigger| trigger.iter().any(is_of_witness(vc))) {
                     found.extend(of_operators(vc, &candidates, wanted));
@@ -140,28 +142,39 @@ fn of_operators(vc: &Vc, candidates: &[Candidate<'_>], wanted: VarSet) -> Vec<Ve
         .collect()
 }
 
-/// A trigger for integer variables, such as process ids: applications of some function to them, such as `pc[i]` and
-/// `pc[j]`.
+/// Triggers made of values, such as `pc[i]` and `pc[j]`, for a clause whose premises are equations or arithmetic.
 ///
-/// Membership in `1..N` is arithmetic and cannot be a trigger, and the terms in one case of the clause's
-/// conclusion need not occur in the other cases.
-fn integer_index_trigger(
+/// Those cannot be triggers, and the predicates in one case of the clause's conclusion need not occur anywhere.
+///
+/// A value that is indexed by numbers alone, such as process ids, always qualifies. Others would only multiply the
+/// terms if the clause states a predicate of them, or creates a witness.
+fn value_triggers(
     vars: &[(VarId, VcSort)],
+    has_witness: bool,
     candidates: &[Candidate<'_>],
     wanted: VarSet,
-) -> Option<Vec<Term>> {
-    if vars.iter().any(|(_, sort)| *sort != VcSort::Int) {
-        return None;
-    }
+) -> Vec<Vec<Term>> {
+    let has_only_numbers = vars.iter().all(|(_, sort)| *sort == VcSort::Int);
+    let is_in_predicate =
+        |value: &Term| candidates.iter().any(|it| it.predicate && has(it.term, &|part| part == value));
+    let qualifies = |value: &Term| {
+        has_only_numbers && has_only_variable_args(value) || !has_witness && !is_in_predicate(value)
+    };
+
     // Avoid a matching loop: an instance for `pc[i]` that mentions `pc[next[i]]` would trigger the next one.
     let leads_on = |entry: &Candidate<'_>| {
-        candidates.iter().any(|other| matches!((entry.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b && !has_only_variable_args(other.term)))
+        candidates.iter().any(|other| {
+            matches!((entry.term, other.term), (Term::App(a, _), Term::App(b, _)) if a == b)
+                && other.size > entry.size
+        })
     };
+
     let values: Vec<&Candidate<'_>> = candidates
         .iter()
-        .filter(|entry| !entry.predicate && has_only_variable_args(entry.term) && !leads_on(entry))
+        .filter(|entry| !entry.predicate && qualifies(entry.term) && !leads_on(entry))
         .collect();
-    (1..=2).find_map(|size| covers(&values, wanted, size).into_iter().next())
+    let single = covers(&values, wanted, 1);
+    if single.is_empty() { covers(&values, wanted, 2).into_iter().take(1).collect() } else { single }
 }
 
 /// For a typing clause about a single function, `x \in S => f[x] \in T`, the trigger `f[x]`.
@@ -450,68 +463,6 @@ pub(super) fn instantiate(vc: &Vc, clause: Clause, integers: &KnownTerms) -> Ins
     }
     let extra = instances(&clause, &concluded, &integers.constants);
     Instantiated { clauses: vec![clause], extra, depends: true }
-}
-
-/// Shifts integer variables: substituting `i + k` for `i` turns `P(f(i - k))` into `P(f(i))`, for which
-/// `f(i)` is a trigger.
-///
-/// The result is an instance of the clause, and equally strong, since every integer is some `i + k`.
-pub(super) fn shift_variables(clause: &Clause) -> Vec<Clause> {
-    let mut out = Vec::new();
-    for (id, sort) in &clause.vars {
-        if *sort != VcSort::Int {
-            continue;
-        }
-        let mut offsets = Vec::new();
-        argument_offsets(&clause.body, *id, &mut offsets);
-        for (op, offset) in offsets.into_iter().take(MAX_SHIFTS) {
-            let back = if op == ArithOp::Add { ArithOp::Sub } else { ArithOp::Add };
-            let value = Term::Arith(back, Term::Var(*id).into(), offset.into());
-            let body = cancel(&replace(&clause.body, &BTreeMap::from([(*id, value)])));
-            out.push(Clause { vars: clause.vars.clone(), body });
-        }
-    }
-    out
-}
-
-/// Collects each offset `k` such that `i + k` or `i - k` is an argument of an application.
-fn argument_offsets(term: &Term, id: VarId, into: &mut Vec<(ArithOp, Term)>) {
-    let is_variable = |term: &Term| matches!(term, Term::Var(var_id) if *var_id == id);
-    if let Term::App(_, args) = term {
-        for arg in args {
-            let Term::Arith(op @ (ArithOp::Add | ArithOp::Sub), left, right) = arg else { continue };
-            let offset = match (is_variable(left), is_variable(right)) {
-                (true, false) => right,
-                (false, true) if *op == ArithOp::Add => left,
-                _ => continue,
-            };
-            let found = (*op, offset.as_ref().clone());
-            if !mentions_variable(offset, id) && !into.contains(&found) {
-                into.push(found);
-            }
-        }
-    }
-    each_child(term, |child| argument_offsets(child, id, into));
-}
-
-/// Simplifies `(a + k) - k` and `(a - k) + k` to `a`.
-fn cancel(term: &Term) -> Term {
-    let is_sum = |term: &Term| matches!(term, Term::Arith(..));
-    if !has(term, &is_sum) {
-        return term.clone();
-    }
-    let mapped = super::clauses::map_children(term, &mut |child| cancel(child));
-    let Term::Arith(op, left, right) = &mapped else { return mapped };
-    let inverse = |op: ArithOp, of: &Term, offset: &Term| match of {
-        Term::Arith(inner, a, k) if *inner == op && **k == *offset => Some(a.as_ref().clone()),
-        _ => None,
-    };
-    let cancelled = match op {
-        ArithOp::Add => inverse(ArithOp::Sub, left, right).or_else(|| inverse(ArithOp::Sub, right, left)),
-        ArithOp::Sub => inverse(ArithOp::Add, left, right),
-        ArithOp::Mul | ArithOp::Div | ArithOp::Mod => None,
-    };
-    cancelled.unwrap_or(mapped)
 }
 
 /// Whether the term or one of its subterms satisfies `kind`.

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::ids::Id;
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, LocalId, Module, Operator, OperatorId};
+use lang::typed::{Expr, ExprKind, LocalId, Module, Operator, OperatorId};
 
 use super::Program;
 use crate::enabled::expand_enabled;
@@ -100,17 +100,9 @@ impl<'a> Importer<'a> {
         let mapped = expr::map_children(original, &mut |child| self.translate(child));
         let mut kind = mapped.kind.clone();
         match &mut kind {
-            ExprKind::Local(local)
-            | ExprKind::Choose(Binder { local, .. }, _)
-            | ExprKind::SetFilter(Binder { local, .. }, _)
-            | ExprKind::Function(Binder { local, .. }, _) => *local = self.local(*local),
-            ExprKind::Quantifier(_, binders, _) | ExprKind::SetMap(_, binders) => {
-                for binder in binders {
-                    binder.local = self.local(binder.local);
-                }
-            }
+            ExprKind::Local(local) => *local = self.local(*local),
             ExprKind::Apply(operator, ..) => *operator = self.operator(*operator),
-            _ => return mapped,
+            _ => return expr::with_bound_locals(&mapped, &mut |local| self.local(local)),
         }
         Expr::new(kind, mapped.sort.clone(), mapped.span)
     }

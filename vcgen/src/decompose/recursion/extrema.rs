@@ -6,7 +6,7 @@
 use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, OperatorId};
 
-use super::sums::{call_parts, conditional_recursion, unfold_all};
+use super::folds::{call_parts, conditional_recursion, unfold_all};
 use super::traversal::Traversal;
 use crate::alpha::is_alpha_equivalent;
 use crate::expr;

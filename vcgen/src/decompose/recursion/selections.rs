@@ -1,7 +1,7 @@
-//! Recognizes a recursive function that selects the items of a sequence, as `SelectSeq` does:
-//! `F[i \in 0..n] == IF i = 0 THEN <<>> ELSE IF t(i) THEN Append(F[i - 1], e(i)) ELSE F[i - 1]`.
+//! Describes a [fold](super::folds) that selects items, as `SelectSeq` does: its base is `<<>>`, and the piece of the
+//! `j`th of its `n` elements is `<<e(j)>>` if `t(j)` holds, and otherwise `<<>>`.
 //!
-//! By induction on `i`, `F[i]` is the sequence of `e(j)` for the `j \in 1..i` with `t(j)`, in increasing
+//! By induction on `n`, the result is the sequence of `e(j)` for the `j \in 1..n` with `t(j)`, in increasing
 //! order. A solver cannot do that induction, so its result is stated beside the definition.
 
 pub(crate) mod comparison;
@@ -11,149 +11,215 @@ use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, OperatorId, Quantifier, Time,
 };
 
-use super::sums::{Sum, SumDefinition};
-use crate::alpha::is_alpha_equivalent;
-use crate::expr;
+use super::folds::Fold;
+use super::sums::SumDefinition;
+use crate::expr::{self, at_most, item_at, number};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
-/// What is known of such a function, in terms of the operator's parameters.
+/// What is known of such a fold, in terms of the operator's parameters.
 #[derive(Clone, Debug)]
 pub(crate) struct Selection {
-    /// For all `i`: that `F[i]` is a sequence of at most `i` items, and which those are.
+    /// That the result is a sequence of at most `n` items, and which those are.
     pub(crate) size: Expr,
     pub(crate) items: Expr,
-    /// `Len(F[i])`, as a count.
+    /// Its length, as a count.
     pub(crate) length: SumDefinition,
-    /// `i`, `n`, `t(i)` and `e(i)`.
+    /// The call that is compared with others, and its variables.
+    variables: Vec<LocalId>,
+    call: Pieces,
+}
+
+/// A call of a selection, and the pieces of its result.
+#[derive(Clone, Debug)]
+struct Pieces {
+    result: Expr,
+    guard: Expr,
+    /// `n`, `j`, `t(j)` and `e(j)`.
+    count: Expr,
     index: LocalId,
-    last: Expr,
     test: Expr,
     item: Expr,
 }
 
-pub(super) fn describe_selection(program: &Program, operator: OperatorId) -> Option<Selection> {
-    let K::Function(index, body) = &program.module.operators[operator].body.kind else { return None };
-    let K::Range(first, last) = &index.domain.as_ref()?.kind else { return None };
-    let K::If(is_first, empty, step) = &body.kind else { return None };
-    let K::If(test, appended, skipped) = &step.kind else { return None };
-    let Sort::Function(_, item_sort) = &body.sort else { return None };
-    let item = appended_item(appended)?;
+impl Selection {
+    /// The description of an operator's fold, if that selects items.
+    pub(super) fn of(program: &Program, operator: OperatorId, fold: &Fold) -> Option<Self> {
+        let K::Range(low, high) = &fold.set.kind else { return None };
+        let ((_, None), (test, Some(item))) = (test_and_item(&fold.base)?, test_and_item(&fold.piece)?)
+        else {
+            return None;
+        };
 
-    let span = body.span;
-    let int = |kind| Expr::new(kind, Sort::Int, span);
-    let (one, i) = (int(K::Int(1)), program.local_expr(index.local));
-    let at = |function: &Expr, argument: &Expr, sort: &Sort| {
-        Expr::new(K::Index(function.clone(), argument.clone()), sort.clone(), span)
-    };
-    let up_to =
-        |last: &Expr| Expr::new(K::Range(one.clone(), last.clone()), Sort::Set(Sort::Int.into()), span);
-    let number_in = |set: Expr| {
-        let local = program.fresh("k", Sort::Int, span);
-        (Binder { local, domain: Some(set) }, program.local_expr(local))
-    };
-    let function = program.applied(operator, Time::Now);
-    let previous =
-        at(&function, &int(K::Arithmetic(Arithmetic::Subtract, i.clone(), one.clone())), &body.sort);
-    let longer = int(K::Arithmetic(Arithmetic::Add, int(K::Len(previous.clone())), one.clone()));
-    let (binder, k) = number_in(up_to(&longer));
-    let value = K::If(expr::equal(&k, &longer), item.clone(), at(&previous, &k, item_sort));
-    let append = K::Function(binder, Expr::new(value, item.sort.clone(), span));
-    let recurs = |e: &Expr| expr::any(e, &mut |node| matches!(node.kind, K::Apply(id, ..) if id == operator));
-    let is_selection = matches!(first.kind, K::Int(0))
-        && is_alpha_equivalent(is_first, &expr::equal(&i, first))
-        && matches!(&empty.kind, K::Sequence(items) if items.is_empty())
-        && is_alpha_equivalent(skipped, &previous)
-        && item.sort == **item_sort
-        && !recurs(test)
-        && !recurs(item)
-        && appended.binders().iter().all(|it| !expr::mentions_free(item, it.local))
-        && is_alpha_equivalent(
-            &rewrite_closed(program, appended),
-            &rewrite_closed(program, &Expr::new(append, body.sort.clone(), span)),
-        );
-    if !is_selection {
-        return None;
+        let span = item.span;
+        let counted = K::If(test.clone(), number(1, span), number(0, span));
+        let length = SumDefinition::with_summand(fold, Expr::new(counted, Sort::Int, span), number(0, span));
+
+        // The elements are numbered from 1.
+        let offset = rewrite_closed(program, &expr::plus(low, -1));
+        let shifted = |operation, e: &Expr| match offset.kind {
+            K::Int(0) => e.clone(),
+            _ => expr::arithmetic(operation, e, &offset),
+        };
+        let element = shifted(Arithmetic::Add, &program.local_expr(fold.element));
+        let numbered = |part: &Expr| expr::substitute_one(program, part, fold.element, &element);
+
+        let (applied, definition) =
+            (program.applied(operator, Time::Now), &program.module.operators[operator]);
+        let argument =
+            definition.body.binders().first().filter(|_| fold.variables.len() > definition.params.len());
+        let call = Pieces {
+            result: match argument {
+                Some(binder) => item_at(&applied, &program.local_expr(binder.local), &fold.piece.sort),
+                None => applied,
+            },
+            guard: fold.guard.clone(),
+            count: shifted(Arithmetic::Subtract, high),
+            index: fold.element,
+            test: numbered(&test),
+            item: numbered(&item),
+        };
+
+        let for_all_calls =
+            |law: Expr| expr::for_all(argument.cloned().as_slice(), expr::implies(&call.guard, &law));
+        let size = expr::and(call.size().map(for_all_calls), span);
+        let items =
+            for_all_calls(expr::and([call.rejected_items(program), call.selected_items(program)], span));
+
+        // Of a function on a range, only the call that visits the whole range is compared with others.
+        let (variables, call) = match argument.and_then(|it| Some((it.local, &it.domain.as_ref()?.kind))) {
+            Some((param, K::Range(first, last))) => {
+                let start = if expr::mentions_free(high, param) { last } else { first };
+                (
+                    definition.params.clone(),
+                    call.map(|part| expr::substitute_one(program, part, param, start)),
+                )
+            }
+            _ => (fold.variables.clone(), call),
+        };
+        Some(Self { size, items, length, variables, call })
     }
-
-    // `source` maps the positions of the result to the selected numbers, and `target` is its inverse.
-    let mappings = ["source", "target"].map(|name| Binder {
-        local: program.fresh(name, Sort::Function(Sort::Int.into(), Sort::Int.into()), span),
-        domain: None,
-    });
-    let source = |k: &Expr| at(&program.local_expr(mappings[0].local), k, &Sort::Int);
-    let target = |j: &Expr| at(&program.local_expr(mappings[1].local), j, &Sort::Int);
-    let of = |part: &Expr, j: &Expr| expr::substitute_one(program, part, index.local, j);
-    let compare =
-        |comparison, a: &Expr, b: &Expr| expr::formula(K::Compare(comparison, a.clone(), b.clone()), span);
-    let result = at(&function, &i, &body.sort);
-    let length = int(K::Len(result.clone()));
-    let pairs = |k: &Expr, j: &Expr| expr::equal(&at(&result, k, item_sort), &of(item, j));
-
-    let (position, k) = number_in(up_to(&length));
-    let j = source(&k);
-    let selected = [expr::is_in(&j, &up_to(&i)), of(test, &j), pairs(&k, &j), expr::equal(&target(&j), &k)];
-    let only_selected = expr::for_all(std::slice::from_ref(&position), expr::and(selected, span));
-    let (later, l) = number_in(up_to(&length));
-    let increases =
-        expr::implies(&compare(Comparison::Less, &k, &l), &compare(Comparison::Less, &j, &source(&l)));
-    let is_ordered = expr::quantifier(Quantifier::Forall, vec![position, later], increases);
-    let (number, j) = number_in(up_to(&i));
-    let k = target(&j);
-    let kept =
-        expr::and([expr::is_in(&k, &up_to(&length)), pairs(&k, &j), expr::equal(&source(&k), &j)], span);
-    let is_shorter = compare(Comparison::Less, &length, &i);
-    let cases = [expr::implies(&of(test, &j), &kept), expr::or([of(test, &j), is_shorter.clone()], span)];
-    let all_selected = expr::for_all(&[number], expr::and(cases, span));
-    // The result is shorter by the number of rejected items, of which the first two are named.
-    let [(first, j), (second, k)] = [(); 2].map(|()| number_in(up_to(&i)));
-    let lacks_two =
-        compare(Comparison::Less, &int(K::Arithmetic(Arithmetic::Add, length.clone(), one.clone())), &i);
-    let is_second = expr::and([expr::not(&of(test, &k)), compare(Comparison::Less, &j, &k)], span);
-    let rejected = expr::and([expr::not(&of(test, &j)), expr::implies(&lacks_two, &is_second)], span);
-    let rejected = expr::quantifier(Quantifier::Exists, vec![first, second], rejected);
-    let items = expr::and([only_selected, is_ordered, all_selected], span);
-    let is_sequence = expr::formula(K::IsSequence(result.clone()), span);
-    let bounds = [(&int(K::Int(0)), &length), (&length, &i)]
-        .map(|(low, high)| compare(Comparison::LessEqual, low, high));
-    let size =
-        [expr::and(bounds, span), is_sequence].map(|it| expr::for_all(std::slice::from_ref(index), it));
-    let size = expr::and(size, span);
-    let parts = [
-        expr::implies(&is_shorter, &rejected),
-        expr::quantifier(Quantifier::Exists, mappings.to_vec(), items),
-    ];
-    let items = expr::for_all(std::slice::from_ref(index), expr::and(parts, span));
-
-    let (counted, j) = number_in(up_to(&i));
-    let sum = Sum {
-        set: up_to(&i),
-        guard: expr::is_in(&i, index.domain.as_ref()?),
-        superset: None,
-        element: counted.local,
-        summand: int(K::If(of(test, &j), one.clone(), int(K::Int(0)))),
-        base: int(K::Int(0)),
-    };
-    let variables = [&program.module.operators[operator].params[..], &[index.local]].concat();
-    let length = SumDefinition { variables, is_unprimed: true, sum };
-    Some(Selection {
-        size,
-        items,
-        length,
-        index: index.local,
-        last: last.clone(),
-        test: test.clone(),
-        item: item.clone(),
-    })
 }
 
-/// The probable `e` of `Append(s, e)`, as a call or unfolded.
-fn appended_item(appended: &Expr) -> Option<&Expr> {
-    if let K::Apply(_, args, _) = &appended.kind {
-        return args.last();
+/// When a piece has an item, and which; `None` if it may have several.
+fn test_and_item(piece: &Expr) -> Option<(Expr, Option<Expr>)> {
+    let span = piece.span;
+    match &piece.kind {
+        K::Sequence(items) if items.len() <= 1 => {
+            Some((expr::bool(items.len() == 1, span), items.first().cloned()))
+        }
+        K::If(condition, then, otherwise) => {
+            let ((first_test, first), (second_test, second)) =
+                (test_and_item(then)?, test_and_item(otherwise)?);
+            let cases = [[condition.clone(), first_test], [expr::not(condition), second_test]];
+            let item = match (first, second) {
+                (Some(first), Some(second)) => {
+                    let sort = first.sort.clone();
+                    Some(Expr::new(K::If(condition.clone(), first, second), sort, span))
+                }
+                (first, second) => first.or(second),
+            };
+            Some((expr::or(cases.map(|case| expr::and(case, span)), span), item))
+        }
+        _ => None,
+    }
+}
+
+impl Pieces {
+    fn map(&self, change: impl Fn(&Expr) -> Expr) -> Self {
+        let Self { result, guard, count, index, test, item } = self;
+        let [result, guard, count, test, item] = [result, guard, count, test, item].map(change);
+        Self { result, guard, count, index: *index, test, item }
     }
 
-    let K::Function(_, value) = &appended.kind else { return None };
-    let K::If(_, item, _) = &value.kind else { return None };
-    Some(item)
+    /// `t(j)` and `e(j)`.
+    fn piece(&self, program: &Program, j: &Expr) -> (Expr, Expr) {
+        let at = |part| expr::substitute_one(program, part, self.index, j);
+        (at(&self.test), at(&self.item))
+    }
+
+    fn length(&self) -> Expr {
+        expr::length(&self.result)
+    }
+
+    /// The item of the result at a position.
+    fn at(&self, position: &Expr) -> Expr {
+        item_at(&self.result, position, &self.item.sort)
+    }
+
+    fn size(&self) -> [Expr; 2] {
+        let (length, span) = (self.length(), self.item.span);
+        [
+            expr::and([at_most(&number(0, span), &length), at_most(&length, &self.count)], span),
+            expr::formula(K::IsSequence(self.result.clone()), span),
+        ]
+    }
+
+    /// The result is shorter by the number of rejected items, of which the first two are named.
+    fn rejected_items(&self, program: &Program) -> Expr {
+        let span = self.item.span;
+        let [(first, j), (second, k)] = [(); 2].map(|()| any_number_up_to(program, &self.count));
+        let is_rejected = |j: &Expr| expr::not(&self.piece(program, j).0);
+
+        let lacks_two = less(&expr::plus(&self.length(), 1), &self.count);
+        let is_second = expr::and([is_rejected(&k), less(&j, &k)], span);
+        let rejected = expr::and([is_rejected(&j), expr::implies(&lacks_two, &is_second)], span);
+        let rejected = expr::quantifier(Quantifier::Exists, vec![first, second], rejected);
+        expr::implies(&less(&self.length(), &self.count), &rejected)
+    }
+
+    /// An increasing function `source` maps the positions of the result to the selected numbers.
+    /// Its inverse is `target`.
+    fn selected_items(&self, program: &Program) -> Expr {
+        let (length, span) = (self.length(), self.item.span);
+        let mappings = ["source", "target"].map(|name| Binder {
+            local: program.fresh(name, Sort::Function(Sort::Int.into(), Sort::Int.into()), span),
+            domain: None,
+        });
+        let source = |k: &Expr| item_at(&program.local_expr(mappings[0].local), k, &Sort::Int);
+        let target = |j: &Expr| item_at(&program.local_expr(mappings[1].local), j, &Sort::Int);
+        let is_shorter = less(&length, &self.count);
+
+        let (position, k) = any_number_up_to(program, &length);
+        let j = source(&k);
+        let (test, item) = self.piece(program, &j);
+        let selected = [
+            expr::is_in(&j, &up_to(&self.count)),
+            test,
+            expr::equal(&self.at(&k), &item),
+            expr::equal(&target(&j), &k),
+            expr::or([is_shorter.clone(), expr::equal(&j, &k)], span),
+        ];
+        let only_selected = expr::for_all(std::slice::from_ref(&position), expr::and(selected, span));
+
+        let (later, l) = any_number_up_to(program, &length);
+        let is_ordered =
+            expr::for_all(&[position, later], expr::implies(&less(&k, &l), &less(&j, &source(&l))));
+
+        let (number, j) = any_number_up_to(program, &self.count);
+        let (k, (test, item)) = (target(&j), self.piece(program, &j));
+        let kept = [
+            expr::is_in(&k, &up_to(&length)),
+            expr::equal(&self.at(&k), &item),
+            expr::equal(&source(&k), &j),
+        ];
+        let cases = [expr::implies(&test, &expr::and(kept, span)), expr::or([test, is_shorter], span)];
+        let all_selected = expr::for_all(&[number], expr::and(cases, span));
+
+        let laws = expr::and([only_selected, is_ordered, all_selected], span);
+        expr::quantifier(Quantifier::Exists, mappings.to_vec(), laws)
+    }
+}
+
+fn up_to(last: &Expr) -> Expr {
+    expr::range(&number(1, last.span), last)
+}
+
+fn any_number_up_to(program: &Program, last: &Expr) -> (Binder, Expr) {
+    let local = program.fresh("k", Sort::Int, last.span);
+    (Binder { local, domain: Some(up_to(last)) }, program.local_expr(local))
+}
+
+fn less(low: &Expr, high: &Expr) -> Expr {
+    expr::formula(K::Compare(Comparison::Less, low.clone(), high.clone()), high.span)
 }

@@ -8,9 +8,16 @@ use lang::sort::Sort;
 use lang::typed::{Binder, Comparison, Expr, ExprKind as K, LocalId, Quantifier};
 
 use crate::alpha::is_alpha_equivalent;
-use crate::expr::{self, plus, range};
+use crate::expr::{self, at_most, plus, range};
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite, rewrite_closed};
+
+/// The order in which a recursion visits a range.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Direction {
+    Up,
+    Down,
+}
 
 /// How a recursion consumes one of its parameters. All expressions are in terms of the parameters.
 pub(super) struct Traversal {
@@ -18,6 +25,8 @@ pub(super) struct Traversal {
     pub(super) set: Expr,
     /// The condition under which the recursion visits them, besides their finiteness.
     pub(super) guard: Expr,
+    /// The order, if the elements are a range.
+    pub(super) direction: Option<Direction>,
     /// The term of the body that denotes the current item.
     current: Expr,
     /// The value of the parameter at the end, if it is a number.
@@ -69,14 +78,27 @@ impl Traversal {
             .map_or_else(|| term.clone(), |last| expr::substitute_one(program, term, param, last))
     }
 
-    /// The condition that the parameter stays in the domain of a recursive function, and the set that must be
-    /// finite for that function to be defined. It is defined only if the recursion ends for its whole domain.
-    pub(super) fn stays_in(
+    /// The guard of a recursive function with this domain, and the set that must be finite for it to be defined.
+    pub(super) fn guard_in(
         &self,
         program: &Program,
         param: &Expr,
         domain: &Expr,
     ) -> Option<(Expr, Option<Expr>)> {
+        // A counter cannot leave a range that ends where it stops.
+        if let (K::Range(low, high), Some(last)) = (&domain.kind, &self.last)
+            && is_alpha_equivalent(last, if self.direction == Some(Direction::Down) { low } else { high })
+        {
+            return Some((expr::is_in(param, domain), None));
+        }
+
+        let (stays, superset) = self.stays_in(program, param, domain)?;
+        Some((expr::and([self.guard.clone(), stays], param.span), superset))
+    }
+
+    /// The condition that the parameter stays in the domain of a recursive function, which is defined only if the
+    /// recursion ends for its whole domain.
+    fn stays_in(&self, program: &Program, param: &Expr, domain: &Expr) -> Option<(Expr, Option<Expr>)> {
         let subset =
             |part: &Expr, whole: &Expr| expr::formula(K::SubsetEq(part.clone(), whole.clone()), param.span);
         match (&self.last, &domain.kind) {
@@ -112,6 +134,7 @@ impl Traversal {
         is_traversal.then(|| Self {
             set: set.clone(),
             guard: expr::bool(true, set.span),
+            direction: None,
             current: current.clone(),
             last: None,
             sequence: None,
@@ -142,12 +165,19 @@ impl Traversal {
             return None;
         }
 
-        let (set, guard) = if step < 0 {
-            (range(&plus(&last, 1), counter), at_most(&last, counter))
+        let (set, guard, direction) = if step < 0 {
+            (range(&plus(&last, 1), counter), at_most(&last, counter), Direction::Down)
         } else {
-            (range(counter, &plus(&last, -1)), at_most(counter, &last))
+            (range(counter, &plus(&last, -1)), at_most(counter, &last), Direction::Up)
         };
-        Some(Self { set, guard, current: counter.clone(), last: Some(last), sequence: None })
+        Some(Self {
+            set,
+            guard,
+            direction: Some(direction),
+            current: counter.clone(),
+            last: Some(last),
+            sequence: None,
+        })
     }
 
     fn of_sequence(
@@ -183,21 +213,18 @@ impl Traversal {
             Expr::new(K::Function(binder, at(index)), sequence.sort.clone(), span)
         };
         let index = program.local_expr(local);
-        let ends = [(rest(&plus(&index, 1)), &one), (rest(&index), &length)];
-        let (_, end) = ends.into_iter().find(|(rest, _)| is_same(&known, rest, next))?;
+        let ends = [(rest(&plus(&index, 1)), &one, Direction::Up), (rest(&index), &length, Direction::Down)];
+        let (_, end, direction) = ends.into_iter().find(|(rest, ..)| is_same(&known, rest, next))?;
 
         Some(Self {
             set: range(&one, &length),
             guard,
+            direction: Some(direction),
             current: at(end),
             last: None,
             sequence: Some(sequence.clone()),
         })
     }
-}
-
-fn at_most(low: &Expr, high: &Expr) -> Expr {
-    expr::formula(K::Compare(Comparison::LessEqual, low.clone(), high.clone()), high.span)
 }
 
 /// Matches `S = {}` and its rewritten form `\A x \in S : FALSE`.

@@ -6,7 +6,8 @@
 use std::collections::BTreeSet;
 
 use super::{clauses_of, defined_symbol};
-use crate::lower::clauses::{PART, each_child};
+use crate::lower::clauses::PART;
+use crate::lower::subterms::each_child;
 use crate::vc::{SymbolId, Term, Vc};
 
 /// Symbols with the polarities in which they occur; `true` is positive.

@@ -8,7 +8,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::lower::clauses::{replace, variables_of};
+use crate::lower::subterms::{replace, variables_of};
 use crate::vc::{Quant, Symbol, Term, VarId, Vc, VcSort};
 
 /// Replaces every uniqueness clause of a VC.

@@ -114,6 +114,7 @@ impl Lowering<'_> {
         let name_terms = self.name_symbols(NAME, e).terms;
         match (&e.kind, &e.sort) {
             (K::Choose(binder, body), _) => Some(self.choice(&name_terms, binder, body)),
+            (_, Sort::Bool) => Some(equal(name_terms.first().cloned()?, self.formula(e, Polarity::Both))),
             (_, Sort::Set(inner)) => {
                 let vars = self.fresh_vars(inner);
                 let element: Vec<Term> = vars.iter().map(|(id, _)| Term::Var(*id)).collect();

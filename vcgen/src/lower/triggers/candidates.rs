@@ -4,7 +4,7 @@
 //! subterms.
 
 use super::{MAX_ALTERNATIVES, PART, SKOLEM};
-use crate::lower::clauses::each_child;
+use crate::lower::subterms::each_child;
 use crate::lower::terms::NAME;
 use crate::vc::{SymbolId, Term, VarId, Vc, VcSort};
 
@@ -38,7 +38,7 @@ pub(super) struct Candidate<'t> {
     /// Whether it is an operator that is not unfolded, or the fresh symbol for a set, function or `CHOOSE`
     /// expression, applied to variables and constants only.
     pub(super) flat: bool,
-    size: usize,
+    pub(super) size: usize,
 }
 
 /// The candidates of a clause.

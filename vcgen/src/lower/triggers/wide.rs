@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 
 use super::candidates::{Candidate, Candidates, VarSet, covers};
 use super::{MAX_INSTANCES, MAX_TERMS, has};
-use crate::lower::clauses::{Clause, SKOLEM, mentions_variable, replace, variables_of};
+use crate::lower::clauses::{Clause, SKOLEM};
+use crate::lower::subterms::{mentions_variable, replace, variables_of};
 use crate::vc::{SymbolId, Term, VarId, Vc};
 
 /// Maximum number of guards in a trigger.

@@ -9,25 +9,88 @@
 use std::collections::BTreeMap;
 
 use lang::sort::Sort;
-use lang::typed::{Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, OperatorId, Time};
+use lang::typed::{Arithmetic, Binder, Expr, ExprKind as K, LocalId, OperatorId, Time};
 
-use super::Selection;
+use super::{Pieces, any_number_up_to, up_to};
 use crate::alpha::is_alpha_equivalent;
-use crate::expr;
+use crate::decompose::recursion::folds::call_parts;
+use crate::expr::{self, arithmetic, at_most, number};
+use crate::obligation::{Hypothesis, Role};
 use crate::program::Program;
+use crate::rewrite::rewrite_closed;
 
-/// A selection for some values of its parameters.
-pub(crate) struct SelectionCall<'a> {
+/// Gives a part of a definition its meaning at a time.
+type Reader<'a> = &'a dyn Fn(Time, &Expr) -> Expr;
+
+/// The laws that relate each selection in a goal to the selections among these definitions.
+pub(crate) fn compared_selections(
+    program: &Program,
+    goal: &Expr,
+    definitions: &BTreeMap<(OperatorId, Time), Hypothesis>,
+    read: Reader<'_>,
+) -> Vec<Hypothesis> {
+    if !definitions.keys().any(|(operator, _)| program.is_selection(*operator)) {
+        return Vec::new();
+    }
+
+    let mut laws = Vec::new();
+    for ((operator, args, time), number) in closed_calls(program, goal).iter().filter_map(call_parts).zip(1..)
+    {
+        let given = |position: usize, _| args.get(position).cloned();
+        let Some(own) = Call::new(program, (operator, time), &given, read) else { continue };
+        let definition = &definitions[&(operator, time)];
+
+        for (id, other) in definitions {
+            // A step changes the sequence, and not the key by which it is selected.
+            let same_key = |position: usize, variable: LocalId| {
+                let is_key = is_key(program, id.0, variable);
+                args.get(position).filter(|arg| is_key && arg.sort == program.sort_of(variable)).cloned()
+            };
+            let Some(law) = Call::new(program, *id, &same_key, read).and_then(|any| own.compare(&any)) else {
+                continue;
+            };
+            laws.push(Hypothesis {
+                role: Role::Known,
+                label: format!("selection {number} and {}", other.label),
+                formula: rewrite_closed(program, &law),
+                sources: [&definition.sources[..], &other.sources[..]].concat(),
+                tier: definition.tier.max(other.tier),
+            });
+        }
+    }
+    laws
+}
+
+/// Whether a variable of a selection is a scalar on which the number of pieces does not depend.
+fn is_key(program: &Program, operator: OperatorId, variable: LocalId) -> bool {
+    matches!(program.sort_of(variable), Sort::Int | Sort::Str | Sort::Uninterpreted(_))
+        && program.selection(operator).is_some_and(|it| !expr::mentions_free(&it.call.count, variable))
+}
+
+/// The calls of selections in a formula that mention none of its bound variables.
+fn closed_calls(program: &Program, formula: &Expr) -> Vec<Expr> {
+    let free = expr::free_locals(formula);
+    let mut calls: Vec<Expr> = Vec::new();
+
+    expr::any(formula, &mut |node| {
+        if let Some((operator, args, _)) = call_parts(node)
+            && program.selection(operator).is_some_and(|it| it.variables.len() == args.len())
+            && expr::free_locals(node).iter().all(|local| free.contains(local))
+            && !calls.iter().any(|known| is_alpha_equivalent(known, node))
+        {
+            calls.push(node.clone());
+        }
+        false
+    });
+    calls
+}
+
+/// A selection for some values of its variables.
+struct Call<'a> {
     program: &'a Program,
-    /// The parameters that are arbitrary.
+    /// The variables that are arbitrary.
     binders: Vec<Binder>,
-    guard: Expr,
-    /// The function `F`, its last number, and `t` and `e` at the number `index`.
-    function: Expr,
-    last: Expr,
-    test: Expr,
-    item: Expr,
-    index: LocalId,
+    pieces: Pieces,
 }
 
 /// Where the pieces of the shorter selection lie among those of the longer one.
@@ -37,128 +100,91 @@ enum End {
     Back,
 }
 
-impl<'a> SelectionCall<'a> {
-    /// The call with the arguments that `args` gives for a position and a sort; the others are arbitrary. `read`
-    /// gives a part of the definition its meaning at the time of the call. `None` if the operator is no selection.
-    pub(crate) fn new(
+impl<'a> Call<'a> {
+    /// The call with the values that `args` gives for a position and its variable; the others are arbitrary. `None` if
+    /// the operator is no selection.
+    fn new(
         program: &'a Program,
-        operator: OperatorId,
-        args: &dyn Fn(usize, &Sort) -> Option<Expr>,
-        read: &dyn Fn(&Expr) -> Expr,
+        (operator, time): (OperatorId, Time),
+        args: &dyn Fn(usize, LocalId) -> Option<Expr>,
+        read: Reader<'_>,
     ) -> Option<Self> {
-        let recursion = program.recursion(operator)?;
-        let Selection { index, last, test, item, .. } = recursion.selection.as_ref()?;
-
+        let selection = program.selection(operator)?;
         let (mut binders, mut map) = (Vec::new(), BTreeMap::new());
-        for (position, param) in program.module.operators[operator].params.iter().enumerate() {
-            let value = args(position, &program.sort_of(*param)).unwrap_or_else(|| {
-                let local = program.fresh_like(*param);
+        for (position, variable) in selection.variables.iter().enumerate() {
+            let value = args(position, *variable).unwrap_or_else(|| {
+                let local = program.fresh_like(*variable);
                 binders.push(Binder { local, domain: None });
                 program.local_expr(local)
             });
-            map.insert(*param, value);
+            map.insert(*variable, value);
         }
 
         // No argument can mention a fresh index.
-        let own_index = program.fresh_like(*index);
-        map.insert(*index, program.local_expr(own_index));
-        let copy = |part: &Expr| expr::substitute(program, &read(part), &map);
+        let index = program.fresh_like(selection.call.index);
+        map.insert(selection.call.index, program.local_expr(index));
 
-        Some(Self {
-            program,
-            binders,
-            guard: copy(&recursion.equations.first()?.guard),
-            function: copy(&program.applied(operator, Time::Now)),
-            last: copy(last),
-            test: copy(test),
-            item: copy(item),
-            index: own_index,
-        })
+        let pieces = selection.call.map(|part| expr::substitute(program, &read(time, part), &map));
+        Some(Self { program, binders, pieces: Pieces { index, ..pieces } })
     }
 
     /// The laws that relate this call to `any` call; `None` if their items have different sorts.
-    pub(crate) fn compare(&self, any: &Self) -> Option<Expr> {
-        if self.item.sort != any.item.sort {
+    fn compare(&self, any: &Self) -> Option<Expr> {
+        if self.pieces.item.sort != any.pieces.item.sort {
             return None;
         }
 
-        let span = self.item.span;
-        let guards = expr::and([self.guard.clone(), any.guard.clone()], span);
-        let laws =
-            [End::Front, End::Back].into_iter().flat_map(|end| [self.law(any, end), any.law(self, end)]);
+        let span = self.pieces.item.span;
+        let guards = expr::and([self.pieces.guard.clone(), any.pieces.guard.clone()], span);
+        let laws = [End::Front, End::Back]
+            .into_iter()
+            .flat_map(|end| [self.law(&any.pieces, end), any.law(&self.pieces, end)]);
         let laws = laws.map(|law| expr::for_all(&any.binders, expr::implies(&guards, &law)));
         Some(expr::with_fresh_binders(self.program, &expr::and(laws, span)))
     }
 
-    /// What holds if the pieces of `shorter` lie at one end of this selection's.
-    fn law(&self, shorter: &Self, end: End) -> Expr {
-        let span = self.item.span;
-        let (whole, part) = (self.result(), shorter.result());
-        let (whole_length, part_length) = (length(&whole), length(&part));
-        let [zero, one] = [0, 1].map(|value| number(value, &self.last));
-        let one_more = arithmetic(Arithmetic::Add, &shorter.last, &one);
+    /// What holds if the pieces of `part` lie at one end of this selection's.
+    fn law(&self, part: &Pieces, end: End) -> Expr {
+        let (program, whole, span) = (self.program, &self.pieces, part.item.span);
+        let (one, one_more) = (number(1, span), expr::plus(&part.count, 1));
 
-        let (piece, j) = self.any_number_up_to(&shorter.last);
-        let (own_test, own_item) = self.piece(&end.align(&j, &self.last, &shorter.last));
-        let (test, item) = shorter.piece(&j);
+        let (piece, j) = any_number_up_to(program, &part.count);
+        let (own_test, own_item) = whole.piece(program, &end.align(&j, &whole.count, &part.count));
+        let (test, item) = part.piece(program, &j);
         let same_test = expr::formula(K::Iff(own_test, test.clone()), span);
         let same_piece = expr::and([same_test, expr::implies(&test, &expr::equal(&own_item, &item))], span);
 
         // For equally many pieces the law of the front suffices, and with both the solver would go round.
         let (fewest, remaining, place) = match end {
-            End::Front => (&shorter.last, &self.last, &whole_length),
-            End::Back => (&one_more, &one, &one),
+            End::Front => (&part.count, &whole.count, whole.length()),
+            End::Back => (&one_more, &one, one.clone()),
         };
-        let premises =
-            [at_most(&zero, &shorter.last), at_most(fewest, &self.last), expr::for_all(&[piece], same_piece)];
+        let premises = [at_most(fewest, &whole.count), expr::for_all(&[piece], same_piece)];
 
-        let (is_selected, added) = self.piece(remaining);
-        let has_same_length = expr::equal(&whole_length, &part_length);
-        let is_one_longer = expr::equal(&whole_length, &arithmetic(Arithmetic::Add, &part_length, &one));
-        let has_item = expr::and([is_one_longer, expr::equal(&self.at(&whole, place), &added)], span);
+        let (is_selected, added) = whole.piece(program, remaining);
+        let has_same_length = expr::equal(&whole.length(), &part.length());
+        let is_one_longer = expr::equal(&whole.length(), &expr::plus(&part.length(), 1));
+        let has_item = expr::and([is_one_longer, expr::equal(&whole.at(&place), &added)], span);
         let rest = expr::formula(K::If(is_selected, has_item, has_same_length.clone()), span);
 
         let conclusions = [
-            at_most(&part_length, &whole_length),
-            self.has_items(shorter, end),
-            expr::implies(&expr::equal(&self.last, &shorter.last), &has_same_length),
-            expr::implies(&expr::equal(&self.last, &one_more), &rest),
+            at_most(&part.length(), &whole.length()),
+            self.has_items(part, end),
+            expr::implies(&expr::equal(&whole.count, &part.count), &has_same_length),
+            expr::implies(&expr::equal(&whole.count, &one_more), &rest),
         ];
         expr::implies(&expr::and(premises, span), &expr::and(conclusions, span))
     }
 
-    /// That the result of `shorter` lies at one end of this one. The bound position is one in the arbitrary call,
-    /// whose items thus trigger the law.
-    fn has_items(&self, shorter: &Self, end: End) -> Expr {
-        let (whole, part) = (self.result(), shorter.result());
-        let (from, to) = if self.binders.is_empty() { (&part, &whole) } else { (&whole, &part) };
+    /// That the result of `part` lies at one end of this one. The bound position is one in the arbitrary call, whose
+    /// items thus trigger the law.
+    fn has_items(&self, part: &Pieces, end: End) -> Expr {
+        let (from, to) = if self.binders.is_empty() { (part, &self.pieces) } else { (&self.pieces, part) };
 
-        let (position, k) = self.any_number_up_to(&length(from));
-        let other = end.align(&k, &length(to), &length(from));
-        let shared = expr::range(&number(1, to), &length(to));
-        let is_same = expr::equal(&self.at(from, &k), &self.at(to, &other));
-        expr::for_all(&[position], expr::implies(&expr::is_in(&other, &shared), &is_same))
-    }
-
-    /// `F[n]` for the last number `n`.
-    fn result(&self) -> Expr {
-        let sort = Sort::Function(Sort::Int.into(), self.item.sort.clone().into());
-        Expr::new(K::Index(self.function.clone(), self.last.clone()), sort, self.item.span)
-    }
-
-    /// `t(j)` and `e(j)`.
-    fn piece(&self, j: &Expr) -> (Expr, Expr) {
-        let at = |part| expr::substitute_one(self.program, part, self.index, j);
-        (at(&self.test), at(&self.item))
-    }
-
-    fn at(&self, sequence: &Expr, position: &Expr) -> Expr {
-        Expr::new(K::Index(sequence.clone(), position.clone()), self.item.sort.clone(), sequence.span)
-    }
-
-    fn any_number_up_to(&self, last: &Expr) -> (Binder, Expr) {
-        let local = self.program.fresh("k", Sort::Int, last.span);
-        (Binder { local, domain: Some(expr::range(&number(1, last), last)) }, self.program.local_expr(local))
+        let (position, k) = any_number_up_to(self.program, &from.length());
+        let other = end.align(&k, &to.length(), &from.length());
+        let is_same = expr::equal(&from.at(&k), &to.at(&other));
+        expr::for_all(&[position], expr::implies(&expr::is_in(&other, &up_to(&to.length())), &is_same))
     }
 }
 
@@ -172,38 +198,4 @@ impl End {
             }
         }
     }
-}
-
-/// The calls of selections in a formula that mention none of its bound variables.
-pub(crate) fn closed_calls(program: &Program, formula: &Expr) -> Vec<Expr> {
-    let free = expr::free_locals(formula);
-    let mut calls: Vec<Expr> = Vec::new();
-
-    expr::any(formula, &mut |node| {
-        if let K::Apply(operator, ..) = node.kind
-            && program.is_selection(operator)
-            && expr::free_locals(node).iter().all(|local| free.contains(local))
-            && !calls.iter().any(|known| is_alpha_equivalent(known, node))
-        {
-            calls.push(node.clone());
-        }
-        false
-    });
-    calls
-}
-
-fn number(value: i128, near: &Expr) -> Expr {
-    Expr::new(K::Int(value), Sort::Int, near.span)
-}
-
-fn length(sequence: &Expr) -> Expr {
-    Expr::new(K::Len(sequence.clone()), Sort::Int, sequence.span)
-}
-
-fn arithmetic(operation: Arithmetic, left: &Expr, right: &Expr) -> Expr {
-    Expr::new(K::Arithmetic(operation, left.clone(), right.clone()), Sort::Int, left.span)
-}
-
-fn at_most(low: &Expr, high: &Expr) -> Expr {
-    expr::formula(K::Compare(Comparison::LessEqual, low.clone(), high.clone()), low.span)
 }

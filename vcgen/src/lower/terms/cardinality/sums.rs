@@ -144,11 +144,13 @@ impl Lowering<'_> {
         let Some(definition) = definition.cloned() else { return };
 
         self.symbols.cancel_recording();
-        let mut instances = self.closed_instances(value);
-        if is_length {
+        let instances = if is_length {
             // The laws of selections relate a quantified one to the goal's.
-            instances.retain(|it| is_alpha_equivalent(it, value));
-        }
+            let is_closed = !expr::free_locals(value).iter().any(|id| self.is_bound(*id));
+            Vec::from_iter(is_closed.then(|| value.clone()))
+        } else {
+            self.closed_instances(value)
+        };
         for instance in instances {
             let (sums, sum_key) = (&mut self.measured.sums, key(&instance));
             if sums.met.len() >= MAX_SUMS || sums.met.contains_key(&sum_key) {
@@ -219,7 +221,7 @@ impl Lowering<'_> {
     /// A term, with the Skolem constants of the goal's sums in place of its bound variables.
     fn closed_instances(&self, term: &Expr) -> Vec<Expr> {
         let (program, mut instances) = (self.program, vec![term.clone()]);
-        let is_bound = |id: &LocalId| self.env.contains_key(id) || self.bound.contains(id);
+        let is_bound = |id: &LocalId| self.is_bound(*id);
         for bound in expr::free_locals(term).into_iter().filter(is_bound) {
             let names = self.measured.sums.named_in_goal.iter().copied();
             let names = names.filter(|id| !is_bound(id) && program.sort_of(*id) == program.sort_of(bound));
@@ -230,6 +232,10 @@ impl Lowering<'_> {
             instances = names.flat_map(all_at).take(MAX_SUMS).collect();
         }
         instances
+    }
+
+    fn is_bound(&self, local: LocalId) -> bool {
+        self.env.contains_key(&local) || self.bound.contains(&local)
     }
 
     /// Returns the axioms for the sums, if new ones have been recorded.
