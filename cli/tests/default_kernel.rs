@@ -8,7 +8,9 @@ use crate::program::{SOUND, empty_folder, module, run};
 pub(crate) const HALF_CONFIRMED: &str = "---- MODULE Example ----
 EXTENDS Integers, Sequences
 LEMMA Plain == 1 < 2
-LEMMA Hard == Len(SelectSeq(<<1, 2>>, LAMBDA n : n > 1)) = 1
+RECURSIVE Add(_, _)
+Add(s, sum) == IF s = <<>> THEN sum ELSE Add(Tail(s), sum + Head(s))
+LEMMA Hard == \\A s \\in Seq(Nat) : Add(s, 0) >= 0
 ====
 ";
 

@@ -75,7 +75,7 @@ pub enum Rule {
     Recursion,
     /// The first formula, which is about the recursive definition, holds by induction on the second, a measure.
     Postcondition,
-    /// The recursive definitions with this name are sums over finite sets, and have the laws of those.
+    /// The recursive definitions with this name are sums or selections, and have the laws of those.
     Sum,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
     Instantiation,

@@ -236,7 +236,7 @@ impl<'a> Checker<'a> {
         match step.rule {
             Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
             Rule::Postcondition => return self.postcondition(name, &step.formulas),
-            Rule::Sum => return self.sums(name).map(|laws| (Vec::new(), laws)),
+            Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
             _ => {}
         }
 
@@ -313,13 +313,13 @@ impl<'a> Checker<'a> {
     }
 
     /// The laws of a step with [`Rule::Sum`].
-    fn sums(&mut self, name: &str) -> Result<Vec<Statement>, String> {
+    fn folds(&mut self, name: &str) -> Result<Vec<Statement>, String> {
         let mut laws = Vec::new();
         for id in self.recursive_definitions(name) {
             let Definition { call, params, body, is_function } = self.definition(id)?;
-            laws.extend(rules::sum_laws(&call, &params, &body, is_function).into_iter().flatten());
+            laws.extend(rules::fold_laws(&call, &params, &body, is_function));
         }
-        if laws.is_empty() { Err(format!("`{name}` is not a sum")) } else { Ok(laws) }
+        if laws.is_empty() { Err(format!("`{name}` is neither a sum nor a selection")) } else { Ok(laws) }
     }
 
     fn recursive_definitions<'n>(&self, name: &'n str) -> impl Iterator<Item = DefId> + use<'a, 'n> {

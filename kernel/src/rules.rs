@@ -2,8 +2,10 @@
 //! operators, which the SMT solver can prove.
 
 mod branches;
+mod folds;
 mod liveness;
 mod recursion;
+mod selections;
 mod sequent;
 mod statement;
 mod sums;
@@ -17,11 +19,11 @@ use indexmap::{IndexMap, IndexSet};
 use lang::typed::Time;
 
 pub(crate) use self::branches::enabled;
+pub(crate) use self::folds::fold_laws;
 pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::{recursion, well_founded};
 use self::sequent::Sequent;
 pub(crate) use self::statement::{Part, Statement, conjuncts};
-pub(crate) use self::sums::sum_laws;
 pub(crate) use self::type_premises::is_type_premise;
 pub(crate) use self::witness::with_witness;
 use crate::logic::{and, truth};

@@ -236,6 +236,36 @@ Spec(i) == s = <<>> /\ n = 0 /\ [][Get(i) \/ \E k \in Int : Put(k)]_<<s, n>>";
 }
 
 #[test]
+fn laws_of_selections() {
+    let definitions = r"INSTANCE Sequences
+ASSUME A \in Seq(Nat) /\ Len(A) > 1
+Large(q) == SelectSeq(q, LAMBDA n : n > 5)";
+    let cases = [
+        [r"\A i \in 1..Len(Large(A)) : Large(A)[i] > 5", "> 5", "> 6"],
+        [r"A[2] > 5 => Len(Large(A)) > 0", "> 5", "> 4"],
+        [r"Large(Append(A, 6))[Len(Large(A)) + 1] = 6", "6", "5"],
+        [r"A[1] > 5 => Len(Large(A)) = Len(Large(Tail(A))) + 1", "A[1]", "A[2]"],
+    ];
+    assert_twins_are_not_confirmed(definitions, &cases);
+}
+
+#[test]
+fn a_recursion_that_reverses_or_repeats_items_is_no_selection() {
+    let definitions = r"INSTANCE Sequences
+ASSUME A \in Seq(Nat)";
+    let claim = r"LET RECURSIVE Copy(_)
+        Copy(q) == IF q = <<>> THEN <<>> ELSE <<Head(q)>> \o Copy(Tail(q))
+        IN Len(Copy(A)) = Len(A) /\ \A i \in 1..Len(A) : Copy(A)[i] = A[i]";
+    let step = r"<<Head(q)>> \o Copy(Tail(q))";
+    let cases = [
+        [claim, step, r"Copy(Tail(q)) \o <<Head(q)>>"],
+        [claim, "<<Head(q)>>", "<<Head(q), 0>>"],
+        [claim, "THEN <<>>", "THEN <<0>>"],
+    ];
+    assert_twins_are_not_confirmed(definitions, &cases);
+}
+
+#[test]
 fn laws_of_extremes_in_other_spellings() {
     let last = r"A \subseteq Nat /\ IsFiniteSet(A) /\ 2 \in A =>
         (CHOOSE m \in A : m # 5 /\ ~\E x \in A : x # 5 /\ x > m) \in A";

@@ -72,8 +72,8 @@ pub(super) fn law(folds: &[&Fold], are_defined: &Term, formula: Term) -> Term {
 }
 
 impl Fold {
-    /// Matches `call[x \in domain] == value`, which is defined if the recursion ends within the whole domain: the subsets
-    /// of a finite set, or a range at whose lower end it stops.
+    /// Matches `call[x \in domain] == value`, which is defined if the recursion ends within the whole domain:
+    /// the subsets of a finite set, or a range at whose lower end it stops.
     fn of_function(call: &Term, params: &[Term], domain: &Term, value: &Term, join: Join) -> Option<Self> {
         let (x, body) = open_fresh(value);
         let variables = [params, std::slice::from_ref(&x)].concat();

@@ -46,7 +46,7 @@ enum Selection {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Tactic {
     Plain,
-    /// Like `Plain`, without the axioms that compare the sizes of any two sets.
+    /// Like `Plain`, without the axioms that compare the sizes of any two sets, and without the items of selections.
     Counting,
     Members,
     Integers,
@@ -60,8 +60,9 @@ enum Tactic {
 
 impl Tactic {
     fn uses(self, hypothesis: &str) -> bool {
-        self != Self::Counting
-            || !["axiom Pigeonhole", "axiom OneMore", "axiom SubsetSize"].contains(&hypothesis)
+        let relates_members = ["axiom Pigeonhole", "axiom OneMore", "axiom SubsetSize"].contains(&hypothesis)
+            || hypothesis.starts_with("selection ");
+        self != Self::Counting || !relates_members
     }
 }
 
@@ -217,7 +218,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_unlabeled = (name.starts_with('(') && !cited.labels.contains_key(name))
             || name == "hypothesis"
             || name == "model values";
-        let recursive = name.strip_prefix("sum ").unwrap_or(name);
+        let recursive = name.strip_prefix("sum ").or_else(|| name.strip_prefix("selection ")).unwrap_or(name);
         let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,

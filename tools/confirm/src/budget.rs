@@ -12,7 +12,7 @@ const LEAST: u64 = 3_000_000;
 const FACTOR: u64 = 2;
 /// The resource units that take as long as generating one obligation, and as inferring one conjunct.
 const OBLIGATION_COST: u64 = 2_000;
-const CONJUNCT_COST: u64 = 100_000;
+const CONJUNCT_COST: u64 = 400_000;
 /// A resource unit of the prover takes as long as this many of the kernel, whose queries use fewer theories.
 const UNIT_COST: u64 = 2;
 
