@@ -34,6 +34,26 @@ fn inference_precedes_the_larger_solver_budgets() {
 }
 
 #[test]
+fn a_weakest_precondition_gives_a_conjunct() {
+    let offsets = Model {
+        name: "offsets",
+        body: r"CONSTANTS Last, Data
+VARIABLES base, log, written, wrong
+Init == base = 0 /\ log = <<>> /\ written \in [0..Last -> Data] /\ wrong = FALSE
+Write(d) == /\ base + Len(log) <= Last /\ log' = Append(log, d)
+            /\ written' = [written EXCEPT ![base + Len(log)] = d] /\ UNCHANGED <<base, wrong>>
+Trim == log # <<>> /\ log' = Tail(log) /\ base' = base + 1 /\ UNCHANGED <<written, wrong>>
+Read(i) == /\ base <= i /\ i < base + Len(log) /\ wrong' = (log[(i - base) + 1] # written[i])
+           /\ UNCHANGED <<base, log, written>>
+Next == Trim \/ (\E d \in Data : Write(d)) \/ \E i \in 0..Last : Read(i)
+Inv == ~wrong",
+        constants: "Last = 2 Data = {d1, d2}",
+        bug: ("base' = base + 1", "base' = base"),
+    };
+    offsets.assert_proved_with("log[(i - base) + 1] = written[i]");
+}
+
+#[test]
 fn an_inferred_count_makes_its_set_finite() {
     let references = Model {
         name: "references",

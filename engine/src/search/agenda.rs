@@ -135,7 +135,7 @@ impl Search<'_, '_> {
             }
             self.settle()?;
             if self.pool.goals[goal].proof.is_none() {
-                self.pool.wasted += work;
+                self.pool.goals[goal].work += work;
                 self.heed_violation(goal)?;
             }
         }
@@ -198,7 +198,9 @@ impl Search<'_, '_> {
         if !self.selection.is_everything() || self.settings.rlimit.is_some() {
             return Duration::MAX;
         }
-        self.share(MAX_WASTE_PERCENT[level]).saturating_sub(self.pool.wasted)
+
+        let unproved = self.pool.goals.iter().filter(|goal| goal.proof.is_none());
+        self.share(MAX_WASTE_PERCENT[level]).saturating_sub(unproved.map(|goal| goal.work).sum())
     }
 
     /// Whether tasks have been skipped or shortened for lack of budget.

@@ -55,6 +55,8 @@ pub(super) struct Goal {
     pub(super) trace: Option<ViolatingTrace>,
     /// The position of its next task on the agenda.
     pub(super) next_task: usize,
+    /// The work of its tasks, which is in vain as long as it is not proved.
+    pub(super) work: Duration,
     /// Its specifications, once they are needed.
     pub(super) subjects: Option<Vec<Subject>>,
 }
@@ -139,8 +141,6 @@ pub(super) struct Pool {
     names: BTreeMap<Key, String>,
     /// For each inferred conjunct, the text of the formula that it is part of, as inference has written it.
     pub(super) readable: BTreeMap<Key, String>,
-    /// The work of the tasks that have proved no goal.
-    pub(super) wasted: Duration,
 }
 
 impl Pool {
@@ -163,6 +163,7 @@ impl Pool {
             inference: None,
             trace: None,
             next_task: 0,
+            work: Duration::ZERO,
             subjects: None,
         };
         let mut goals: IdVec<GoalId, Goal> = theorems.map(goal).collect();
@@ -192,7 +193,6 @@ impl Pool {
             imports: ImportedModules::new(),
             names: BTreeMap::new(),
             readable: BTreeMap::new(),
-            wasted: Duration::ZERO,
         }
     }
 

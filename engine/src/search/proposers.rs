@@ -7,4 +7,3 @@ pub(super) mod counterexamples;
 mod definedness;
 pub(super) mod invariants;
 pub(super) mod liveness;
-mod preconditions;

@@ -20,6 +20,7 @@ use crate::counterexamples::circuit::{Answer, Circuits};
 use crate::counterexamples::sampling::Sampler;
 use crate::counterexamples::{Claims, Goal, Path, Query, StepId, Store};
 use crate::pool::{CandidateId, Pool};
+use crate::precondition::{Cube, Preconditions, Transition};
 use crate::states::{Explorer, InstanceId};
 
 /// The number of states that sampling visits before a selection counts as inductive. A circuit leaves only
@@ -30,6 +31,8 @@ const SAMPLING_BUDGET_WITH_CIRCUIT: usize = 3_000;
 const SAMPLING_BUDGET_IF_TINY: usize = 600;
 /// The maximum number of shortcuts that are offered to the prover.
 const MAX_SHORTCUTS: usize = 8;
+/// The number of a goal's latest counterexamples whose preconditions are added after a failed proof.
+const MAX_EXPLAINED: usize = 4;
 
 /// The reason why no inductive set was selected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +51,7 @@ pub(crate) struct Chooser<'a> {
     store: Store,
     circuits: Circuits<'a>,
     sampler: Sampler<'a>,
+    preconditions: Preconditions<'a>,
     /// The goals that need a support for their own sake.
     roots: Vec<Goal>,
     /// The helpers, among the roots or not.
@@ -74,6 +78,7 @@ impl<'a> Chooser<'a> {
         pool: Pool<'a>,
         claims: Claims<'a>,
         circuits: Circuits<'a>,
+        preconditions: Preconditions<'a>,
     ) -> Self {
         Self {
             pool,
@@ -82,6 +87,7 @@ impl<'a> Chooser<'a> {
             store: Store::default(),
             circuits,
             sampler: Sampler::new(explorer, claims),
+            preconditions,
             roots: Vec::new(),
             helpers: BTreeSet::new(),
             given_up: Vec::new(),
@@ -418,8 +424,10 @@ impl<'a> Chooser<'a> {
         }
 
         self.open = Some((goal, step));
+        let cube = self.explain(&path);
         loop {
-            let Some(id) = self.pool.learn(path.instance, path.states.last()?, &variations) else {
+            let Some(id) = self.pool.learn(path.instance, path.states.last()?, &variations, cube.as_ref())
+            else {
                 return known.into_iter().find(|id| self.pool.alive().contains(id));
             };
             if known.contains(&id) {
@@ -434,6 +442,49 @@ impl<'a> Chooser<'a> {
             self.pool.presume_reachable(instance, initial, &self.claims());
             self.pool.ban(id);
         }
+    }
+
+    /// Why the last step of a path falsifies its goal.
+    fn explain(&self, path: &Path) -> Option<Cube> {
+        // There are few properties, so their preconditions may be a little larger.
+        let (formula, growth) = match path.falsified {
+            Goal::Claim(claim) => (self.claims.formula(claim), 1),
+            Goal::Candidate(id) => (self.pool.formula(id), 0),
+            Goal::Defined => return None,
+        };
+
+        let instance = self.pool.instance(path.instance);
+        let transition = Transition { instance, before: path.states.last()?, after: path.after.as_ref()? };
+        self.preconditions.explain(formula, transition, growth)
+    }
+
+    /// Adds the preconditions of the known counterexamples to some properties as roots, and returns whether any is new.
+    ///
+    /// If the prover fails where no counterexample is left, the support may have excluded them for an accidental
+    /// reason. A precondition states the real one.
+    pub(crate) fn add_preconditions(&mut self, goals: &[Goal]) -> bool {
+        let (chosen, assumed) = (self.proof_graph().0, self.assumed());
+        let mut found: Vec<CandidateId> = Vec::new();
+        for goal in goals.iter().copied().filter(|goal| matches!(goal, Goal::Claim(_))) {
+            let steps = self.store.falsifying(&mut self.pool, &mut self.sampler, goal, &assumed);
+            for step in steps.into_iter().rev().take(MAX_EXPLAINED) {
+                let path = self.store.path(step, goal);
+                if self.store.is_excluded(&mut self.pool, step, &found) {
+                    continue;
+                }
+
+                let Some((cube, before)) = self.explain(&path).zip(path.states.last()) else { continue };
+                found.extend(self.pool.negate(path.instance, before, &cube));
+            }
+        }
+
+        found.retain(|id| self.pool.is_affordable(*id));
+        found.retain(|id| !chosen.contains(id) && !self.is_proved(Goal::Candidate(*id)));
+        for id in &found {
+            tracing::debug!("precondition {id:?}: {}", self.pool.text(*id));
+        }
+        self.roots.extend(found.iter().copied().map(Goal::Candidate));
+        !found.is_empty()
     }
 
     /// A helper outside the roots that is false before the last step of a path, and in its variations.

@@ -176,6 +176,7 @@ fn run_stages(mut context: StageContext<'_, '_>) -> Result<Outcome> {
             STAGES.len()
         ));
         context.session.chooser.pool.set_language(explorer.options.language(stage));
+        context.unproved.clear();
         match context.run_stage(stage + 1 == STAGES.len())? {
             StageOutcome::Proved(conjuncts) => return Ok(Outcome::Invariant(conjuncts)),
             StageOutcome::Hopeless => return Ok(partial_outcome(explorer, context.best)),

@@ -24,6 +24,7 @@ mod justify;
 mod lemmas;
 mod merge;
 mod pool;
+mod precondition;
 mod pretty;
 mod protocol;
 mod relax;

@@ -20,6 +20,7 @@ use lang::print_typed::expr as print;
 use lang::typed::Expr;
 
 use crate::candidate::Candidate;
+use crate::precondition::Cube;
 use crate::pretty::readable_formula;
 use crate::result::Violation;
 use crate::separate::{Clause, InternedState, Language, Separator};
@@ -217,6 +218,11 @@ impl<'a> Pool<'a> {
         self.set_language(self.separator.language());
     }
 
+    /// Whether the negation of a cube is cheap enough for the current language.
+    pub(crate) fn is_affordable(&self, id: CandidateId) -> bool {
+        self.separator.is_affordable(self.candidate(id))
+    }
+
     pub(crate) fn is_computed_fact(&self, id: CandidateId) -> bool {
         self.computed_facts.contains(&id)
     }
@@ -233,9 +239,8 @@ impl<'a> Pool<'a> {
 
     /// Discards a candidate and prevents it from being generated again.
     pub(crate) fn ban(&mut self, id: CandidateId) {
-        if self.alive.remove(&id) {
-            self.separator.ban(self.candidates.keys()[id.index()].clone());
-        }
+        self.alive.remove(&id);
+        self.separator.ban(self.candidates.keys()[id.index()].clone());
     }
 
     /// The largest word in these candidates that quantifies over numbers and compares them.
@@ -245,16 +250,13 @@ impl<'a> Pool<'a> {
     pub(crate) fn inductive_word(&self, candidates: &[CandidateId]) -> Option<WordId> {
         let words =
             candidates.iter().flat_map(|id| self.separator.words(&self.candidates.keys()[id.index()]));
-        let size = |id: WordId| self.separator.vocabulary().words[id].n_ordered_nodes(self.explorer.module);
+        let size = |id: WordId| self.separator.word(id).n_ordered_nodes(self.explorer.module);
         words.map(|id| (size(id), id)).filter(|(size, _)| *size > 0).max().map(|(_, id)| id)
     }
 
     /// Discards all candidates with a word, and prevents new ones in this language.
     pub(crate) fn ban_word(&mut self, word: WordId) {
-        tracing::debug!(
-            "banned {}",
-            print(self.explorer.module, &self.separator.vocabulary().words[word].body)
-        );
+        tracing::debug!("banned {}", print(self.explorer.module, &self.separator.word(word).body));
         self.alive.retain(|id| !self.separator.words(&self.candidates.keys()[id.index()]).contains(&word));
         self.separator.ban_word(word);
     }
@@ -283,6 +285,7 @@ impl<'a> Pool<'a> {
         instance: InstanceId,
         state: &State,
         variations: &[State],
+        cube: Option<&Cube>,
     ) -> Option<CandidateId> {
         self.n_counterexamples += 1;
         // When many candidates are generated, most are not invariants, and more states are the cheapest way
@@ -290,7 +293,13 @@ impl<'a> Pool<'a> {
         if self.candidates.len() >= self.next_growth {
             self.grow();
         }
-        let (clause, candidate) = self.separator.separate(instance, state, variations)?;
+        let (clause, candidate) = self.separator.separate(instance, state, variations, cube)?;
+        Some(self.add(clause, candidate))
+    }
+
+    /// The candidate that negates a cube of a state, if one holds in the samples.
+    pub(crate) fn negate(&mut self, instance: InstanceId, state: &State, cube: &Cube) -> Option<CandidateId> {
+        let (clause, candidate) = self.separator.negate_cube(instance, state, cube)?;
         Some(self.add(clause, candidate))
     }
 

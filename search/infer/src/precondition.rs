@@ -62,7 +62,8 @@ impl<'a> Preconditions<'a> {
     /// Why a step falsifies a state predicate or an action of the module; `None` if that cannot be expressed.
     ///
     /// Literals with more than `growth` operators beyond the formula's own atoms are left out. They quote the step,
-    /// and their own preconditions would quote two steps, without end.
+    /// and their own preconditions would quote two steps, without end. Without growth, so are those that add a larger
+    /// number than the formula does, since rewriting adds up the increments of the steps.
     pub(crate) fn explain(&self, formula: &Expr, transition: Transition<'_>, growth: u32) -> Option<Cube> {
         let actions = self.actions.get_or_init(|| Actions::new(self.module, self.next, self.constraints));
         actions.explain(formula, transition, growth)
@@ -95,13 +96,16 @@ impl Actions {
         let program = &self.program;
         program.with_temporary_locals(|| {
             let formula = program.translate(formula);
-            let max_operators = growth + largest_atom(&rewrite(program, &self.types, &formula), false);
+            let rewritten = rewrite(program, &self.types, &formula);
+            let max_operators = growth + largest_atom(&rewritten, false);
+            let max_offset = largest_offset(&rewritten).max(1);
             let is_action = expr::mentions_next(program, &formula);
             let failure = expr::not(&if is_action { formula } else { expr::prime(program, &formula) });
 
             let mut taken = self.taken_branches(transition).into_iter();
             let mut cube = taken.find_map(|branch| self.explain_branch(branch, &failure, transition))?;
             cube.literals.retain(|it| n_operators(it) <= max_operators.max(SIMPLE_ATOM));
+            cube.literals.retain(|it| growth > 0 || largest_offset(it) <= max_offset);
             Some(self.exported(cube))
         })
     }
@@ -220,6 +224,22 @@ fn n_operators(e: &Expr) -> u32 {
         false
     });
     n_operators
+}
+
+/// The magnitude of the largest literal that is an operand of arithmetic.
+fn largest_offset(e: &Expr) -> u128 {
+    let mut largest = 0;
+    expr::any(e, &mut |part| {
+        if let K::Arithmetic(_, left, right) = &part.kind {
+            for operand in [left, right] {
+                if let K::Int(number) = operand.kind {
+                    largest = largest.max(number.unsigned_abs());
+                }
+            }
+        }
+        false
+    });
+    largest
 }
 
 /// Unfolds the operators that hide what a step does: those that it changes, and those applied to an updated value.

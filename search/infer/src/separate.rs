@@ -15,6 +15,7 @@ mod evaluate;
 mod generalize;
 mod grammar;
 mod intern;
+mod negation;
 mod shortcuts;
 mod tables;
 mod terms;
@@ -31,8 +32,9 @@ use lang::typed::Module;
 
 use crate::candidate::Candidate;
 use crate::expr::is_scalar;
+use crate::precondition::Cube;
 use crate::states::InstanceId;
-use crate::vocabulary::{Vocabulary, WordId};
+use crate::vocabulary::{Vocabulary, Word, WordId};
 use cover::{CoverLimits, NoCover, cheapest_cover};
 pub(crate) use evaluate::InternedState;
 use evaluate::TermEvaluator;
@@ -57,6 +59,9 @@ enum Generality {
 
 /// The cost of a literal, in addition to that of its atom.
 const LITERAL_COST: u32 = 2;
+/// The cost by which the clause of a precondition may exceed the language. Without a limit, the preconditions of
+/// preconditions would grow forever.
+const PRECONDITION_ALLOWANCE: u32 = 12;
 /// The maximum number of cases of a bad state per scope.
 const MAX_CASES: usize = 200;
 
@@ -67,6 +72,9 @@ pub(crate) struct Language {
     pub(crate) cost: u32,
     pub(crate) n_names: usize,
     pub(crate) n_literals: usize,
+    /// The limits of the options on bound variables and literals. Only these apply to the clause of a precondition.
+    pub(crate) most_names: usize,
+    pub(crate) most_literals: usize,
     /// The maximum number of bound variables whose domain depends on the state.
     pub(crate) n_state_domains: usize,
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
@@ -162,6 +170,10 @@ impl<'m> Separator<'m> {
         self.grammar.terms.vocabulary
     }
 
+    pub(crate) fn word(&self, id: WordId) -> &Word {
+        self.grammar.terms.word(id)
+    }
+
     pub(crate) fn language(&self) -> Language {
         self.language
     }
@@ -233,7 +245,9 @@ impl<'m> Separator<'m> {
 
     /// Prevents this clause, and any that extends it, from being returned.
     pub(crate) fn ban(&mut self, clause: Clause) {
-        self.banned.push(clause);
+        if !self.banned.contains(&clause) {
+            self.banned.push(clause);
+        }
     }
 
     /// The words that occur in a clause.
@@ -317,23 +331,33 @@ impl<'m> Separator<'m> {
     /// is stopped.
     ///
     /// A clause that also excludes the variations of `bad` in `variations` is more likely to capture the
-    /// cause, so it may cost slightly more.
+    /// cause, so it may cost slightly more. The negation of the `cube` that explains the bad state competes with the
+    /// clauses of the grammar.
     pub(crate) fn separate(
         &mut self,
         instance_id: InstanceId,
         bad: &State,
         variations: &[State],
+        cube: Option<&Cube>,
     ) -> Option<(Clause, Candidate)> {
         let bad: Vec<InternedState> = [bad]
             .into_iter()
             .chain(variations)
             .map(|state| self.evaluator.intern_state(instance_id, state))
             .collect();
+
+        let negation =
+            cube.and_then(|cube| self.negate(cube, &bad[0])).filter(|(_, it)| self.is_affordable(it));
+
         let mut cases: Vec<[Option<IndexSet<usize>>; 3]> = vec![Default::default(); self.scopes.len()];
         let levels = [Generality::AllVariations, Generality::NeededElements, Generality::Any];
         let turns = (0..=self.language.cost + PENALTIES[2])
             .flat_map(|cost| levels.map(|level| (level, cost.saturating_sub(PENALTIES[level as usize]))));
         for (level, cost) in turns {
+            if level == Generality::AllVariations && negation.as_ref().is_some_and(|(_, it)| it.cost < cost) {
+                return negation;
+            }
+
             for (scope, cases) in cases.iter_mut().enumerate() {
                 if !(self.least_cost(&self.scopes[scope])..=self.language.cost).contains(&cost) {
                     continue;
@@ -348,11 +372,29 @@ impl<'m> Separator<'m> {
                     }
                 }
                 if self.limit.is_reached() {
-                    return None;
+                    return negation;
                 }
             }
         }
-        None
+        negation
+    }
+
+    /// Whether the negation of a cube is cheap enough for the current language.
+    pub(crate) fn is_affordable(&self, negation: &Candidate) -> bool {
+        negation.cost <= self.language.cost + PRECONDITION_ALLOWANCE
+            && negation.bound_variables.len() <= self.language.most_names
+            && negation.literals.len() <= self.language.most_literals
+    }
+
+    /// The negation of a cube that explains a bad state, whatever its cost.
+    pub(crate) fn negate_cube(
+        &mut self,
+        instance: InstanceId,
+        bad: &State,
+        cube: &Cube,
+    ) -> Option<(Clause, Candidate)> {
+        let bad = self.intern(instance, bad);
+        self.negate(cube, &bad)
     }
 
     /// The cost at which a scope is first searched. A clause needs several literals to relate several bound

@@ -28,7 +28,8 @@ use crate::choose::Chooser;
 use crate::counterexamples::circuit::Circuits;
 use crate::counterexamples::{Claims, Goal};
 use crate::judge::{Formula, Judge};
-use crate::pool::Pool;
+use crate::pool::{CandidateId, Pool};
+use crate::precondition::Preconditions;
 use crate::protocol::Protocol;
 use crate::relax::relax_choices;
 use crate::result::Violation;
@@ -44,6 +45,8 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 13,
         n_names: 3,
         n_literals: 4,
+        most_names: usize::MAX,
+        most_literals: usize::MAX,
         n_state_domains: 2,
         n_scopes: 200,
         n_atoms: 400,
@@ -53,6 +56,8 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 17,
         n_names: 4,
         n_literals: 4,
+        most_names: usize::MAX,
+        most_literals: usize::MAX,
         n_state_domains: 3,
         n_scopes: 700,
         n_atoms: 1_200,
@@ -62,6 +67,8 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 24,
         n_names: 5,
         n_literals: 6,
+        most_names: usize::MAX,
+        most_literals: usize::MAX,
         n_state_domains: 4,
         n_scopes: 1_500,
         n_atoms: 3_000,
@@ -104,6 +111,8 @@ impl Options {
         Language {
             n_names: n_names.min(self.n_names),
             n_literals: n_literals.min(self.n_literals),
+            most_names: self.n_names,
+            most_literals: self.n_literals,
             ..STAGES[stage]
         }
     }
@@ -124,8 +133,6 @@ pub struct Problem {
     pub instance_names: Vec<String>,
     /// More formulas whose parts conjuncts may use.
     pub phrases: Vec<Expr>,
-    /// Formulas with free variables that conjuncts may use as atoms.
-    pub atoms: Vec<Expr>,
     /// A position in the module after which no predicate may be mentioned.
     pub predicates_before: Option<Span>,
 }
@@ -177,16 +184,8 @@ impl<'a> Storage<'a> {
         stop: &Stop,
         is_late: Arc<AtomicBool>,
     ) -> Prepared<'a> {
-        let Problem {
-            mut module,
-            protocol,
-            samples,
-            configured,
-            instance_names,
-            phrases,
-            atoms,
-            predicates_before,
-        } = problem;
+        let Problem { mut module, protocol, samples, configured, instance_names, phrases, predicates_before } =
+            problem;
         let mut phrase_sources = vec![protocol.next.clone()];
         phrase_sources.extend(phrases);
         phrase_sources.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
@@ -196,7 +195,7 @@ impl<'a> Storage<'a> {
         let other_sources: Vec<Expr> =
             assumed.map(|it| &it.statement).chain([&protocol.init]).cloned().collect();
         let names: Vec<&str> = instance_names.iter().map(String::as_str).collect();
-        let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources, &atoms, &names);
+        let vocabulary = extract_vocabulary(&mut module, &phrase_sources, &other_sources, &names);
 
         let bounded = BoundedClaims::new(&mut module, &protocol);
         let (relaxed, flag) = (relax_choices(&module), stop.clone());
@@ -271,6 +270,8 @@ pub struct Session<'a> {
     pub(crate) chooser: Chooser<'a>,
     /// The stage that the search for each theorem has reached.
     stages: BTreeMap<Option<usize>, usize>,
+    /// The candidates that the judge has failed to prove for each theorem in that stage.
+    unproved: BTreeMap<Option<usize>, Vec<CandidateId>>,
     /// The largest allowance with which each claim has not been proved.
     failed_with: BTreeMap<usize, Duration>,
 }
@@ -319,9 +320,10 @@ impl<'a> Session<'a> {
             [Some(main), instances.smallest],
             is_stopped,
         );
-        let chooser = Chooser::new(explorer, pool, claims, circuits);
-        let (stages, failed_with) = Default::default();
-        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, failed_with })
+        let preconditions = Preconditions::new(module, &protocol.next, &typing.constraints);
+        let chooser = Chooser::new(explorer, pool, claims, circuits, preconditions);
+        let (stages, unproved, failed_with) = Default::default();
+        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, unproved, failed_with })
     }
 
     /// A trace that violates a property. The session is of no further use then.
@@ -406,10 +408,12 @@ impl<'a> Session<'a> {
             tracing::debug!(stage, "inference");
             context.session.stages.insert(request.theorem, stage);
             context.session.chooser.pool.set_language(context.session.explorer.options.language(stage));
+            context.unproved = context.session.unproved.remove(&request.theorem).unwrap_or_default();
             match context.run_stage(stage + 1 == STAGES.len())? {
                 StageOutcome::Proved(_) => return Ok(SearchEnd::Proved),
                 StageOutcome::Hopeless => break,
                 StageOutcome::NotFound if context.session.chooser.pool.is_over() => {
+                    context.session.unproved.insert(request.theorem, std::mem::take(&mut context.unproved));
                     end = SearchEnd::Unfinished;
                     break;
                 }

@@ -39,6 +39,8 @@ pub(crate) struct StageContext<'s, 'a> {
     pub(crate) judge: &'s mut dyn Judge,
     /// The best unproved result so far.
     pub(crate) best: PartialResult,
+    /// The candidates that the judge has failed to prove in this stage.
+    pub(crate) unproved: Vec<CandidateId>,
     /// Whether conjuncts get justifications, and failures get counterexamples.
     explains: bool,
     has_tried_shortcuts: bool,
@@ -97,7 +99,15 @@ enum ClaimHandling {
 impl<'s, 'a> StageContext<'s, 'a> {
     pub(crate) fn new(session: &'s mut Session<'a>, judge: &'s mut dyn Judge) -> Self {
         let best = PartialResult::default();
-        Self { session, judge, best, explains: false, has_tried_shortcuts: false, deferred: None }
+        Self {
+            session,
+            judge,
+            best,
+            unproved: Vec::new(),
+            explains: false,
+            has_tried_shortcuts: false,
+            deferred: None,
+        }
     }
 
     /// Also justifies conjuncts, and describes failures.
@@ -108,6 +118,10 @@ impl<'s, 'a> StageContext<'s, 'a> {
 
     /// Searches for an invariant in the current clause language.
     pub(crate) fn run_stage(&mut self, is_last: bool) -> Result<StageOutcome> {
+        for id in &self.unproved {
+            self.session.chooser.pool.ban(*id);
+        }
+
         let mut claims = ClaimHandling::OmitIfImplied;
         self.session.chooser.set_must_imply_claims(false);
         let (mut n_undecided, mut n_refuted) = (0, 0);
@@ -190,6 +204,11 @@ impl<'s, 'a> StageContext<'s, 'a> {
                     Some(still_open) => gaps = still_open,
                 }
                 failed = selection.unproved_candidates(&gaps);
+
+                let open = self.open_goals(&selection, form, &gaps);
+                if self.session.chooser.add_preconditions(&open) {
+                    continue;
+                }
             }
             if may_add_claims {
                 claims = ClaimHandling::Include;
@@ -217,9 +236,24 @@ impl<'s, 'a> StageContext<'s, 'a> {
             }
             for id in failed {
                 self.session.chooser.pool.ban(id);
+                self.unproved.push(id);
             }
         }
         self.prove_deferred()
+    }
+
+    /// The goals that a proof has failed at. If it names none, those are the properties.
+    fn open_goals(&self, selection: &Selection, form: InvariantForm, gaps: &Gaps) -> Vec<Goal> {
+        let stated = self.stated_claims(form);
+        let claims = gaps.claims.iter().map(|position| Goal::Claim(stated[*position]));
+        let open: Vec<Goal> =
+            claims.chain(selection.unproved_candidates(gaps).into_iter().map(Goal::Candidate)).collect();
+
+        if open.is_empty() {
+            self.session.chooser.claims().into_iter().map(Goal::Claim).collect()
+        } else {
+            open
+        }
     }
 
     /// Keeps a selection for the larger budget, unless one with fewer open obligations is waiting.

@@ -54,7 +54,7 @@ pub(crate) struct Word {
 }
 
 impl Word {
-    fn phrase(body: Expr, params: Vec<(LocalId, Role)>, role: Role, cost: u32) -> Self {
+    pub(crate) fn phrase(body: Expr, params: Vec<(LocalId, Role)>, role: Role, cost: u32) -> Self {
         Self { body, params, role, kind: WordKind::Phrase, variables: Vec::new(), cost, guard: None }
     }
 
@@ -133,14 +133,13 @@ pub(crate) struct Vocabulary {
     pub(crate) sums: BTreeMap<Sort, OperatorId>,
 }
 
-/// Extracts the vocabulary. Predicates and terms come from `phrase_sources` and `atoms` only; everything else also
+/// Extracts the vocabulary. Predicates and terms come from `phrase_sources` only; everything else also
 /// comes from `other_sources`. Adds the bound variables that it needs to the module. The definitions of the named
 /// `instances` keep their names, which gives the solver better triggers than their bodies.
 pub(crate) fn extract_vocabulary(
     module: &mut Module,
     phrase_sources: &[Expr],
     other_sources: &[Expr],
-    atoms: &[Expr],
     instances: &[&str],
 ) -> Vocabulary {
     let mut flow = FlowAnalysis::new(module);
@@ -148,9 +147,6 @@ pub(crate) fn extract_vocabulary(
         for formula in formulas {
             flow.analyze(formula, collects_phrases);
         }
-    }
-    for atom in atoms {
-        flow.analyze_atom(atom);
     }
     let notes = flow.facts;
     let mut extracted = words::build_vocabulary(module, notes, instances);

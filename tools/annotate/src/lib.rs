@@ -132,7 +132,6 @@ fn problem_of(front: &Front, options: &Options) -> Result<Problem> {
         configured: front.model.as_ref().and_then(|model| model.similar_instance(&module)),
         instance_names: front.instance_names(),
         samples: options.samples().into(),
-        atoms: Vec::new(),
         phrases,
         protocol,
         module,

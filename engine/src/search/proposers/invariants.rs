@@ -3,7 +3,6 @@
 //! A *session* is the state of inference for one specification under one set of assumptions. All goals about that
 //! specification share its samples, and what it has learned.
 
-use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -53,8 +52,6 @@ struct Slot<'s> {
     has_failed: bool,
     /// The well-definedness conditions that are claims of the session, with the theorems that need each.
     conditions: BTreeMap<Key, (Expr, BTreeSet<usize>)>,
-    /// The atoms of weakest preconditions that the session may use.
-    atoms: BTreeMap<String, Expr>,
     /// The conditions that have been considered for each theorem.
     seen: BTreeSet<(usize, Key)>,
 }
@@ -106,12 +103,7 @@ impl<'s> Search<'_, 's> {
         self.inference_target(goal).is_some_and(|target| self.sessions.get(&target).is_some())
     }
 
-    fn new_session(
-        &mut self,
-        module: Module,
-        mut protocol: Protocol,
-        atoms: Vec<Expr>,
-    ) -> Option<Session<'s>> {
+    fn new_session(&mut self, module: Module, mut protocol: Protocol) -> Option<Session<'s>> {
         (self.settings.on_event)(Event::Phase(Phase::Strengthen));
         let model = self.front.model.as_ref();
         crate::model::assumptions::drop_false_distinctness(&mut protocol, &module, model);
@@ -122,7 +114,6 @@ impl<'s> Search<'_, 's> {
             samples: std::sync::Arc::clone(&self.front.samples),
             instance_names: self.front.instance_names(),
             phrases: Vec::new(),
-            atoms,
             predicates_before: None,
         };
 
@@ -137,13 +128,12 @@ impl<'s> Search<'_, 's> {
     /// A session for the theorems of a target's specification, and for their conditions. One that replaces an
     /// earlier session starts from what is proved.
     fn session_with_conditions(&mut self, target: &Target) -> Option<Session<'s>> {
-        let Slot { left_out, conditions, atoms, .. } = self.sessions.slot(target);
+        let Slot { left_out, conditions, .. } = self.sessions.slot(target);
         let (left_out, conditions) = (left_out.clone(), conditions.clone());
-        let atoms: Vec<Expr> = atoms.values().cloned().collect();
-        if conditions.is_empty() && atoms.is_empty() {
+        if conditions.is_empty() {
             let module = self.assumptions.module(&target.assumptions);
             let protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out)?;
-            return self.new_session(Module::clone(&module), protocol, atoms);
+            return self.new_session(Module::clone(&module), protocol);
         }
 
         let module = self.module_with_locals(&target.assumptions);
@@ -155,7 +145,7 @@ impl<'s> Search<'_, 's> {
         for (condition, theorems) in conditions.into_values() {
             protocol.add_lemma(condition, &(&theorems - &left_out));
         }
-        self.new_session(module, protocol, atoms)
+        self.new_session(module, protocol)
     }
 
     /// The conditions that the last derivation of a target's goal lacks, and that have not been considered.
@@ -188,19 +178,6 @@ impl<'s> Search<'_, 's> {
             }
         }
         Ok(())
-    }
-
-    /// Lets the session of a target use the atoms of the weakest preconditions that its goal has failed to establish.
-    fn add_atoms(&mut self, target: &Target) {
-        for atom in self.precondition_atoms(target) {
-            let text = vcgen::print::formula(&self.pool.decomposition.program, &atom);
-            let slot = self.sessions.slot(target);
-            if let Entry::Vacant(entry) = slot.atoms.entry(text) {
-                tracing::debug!("atom: {}", entry.key());
-                entry.insert(atom);
-                slot.session = None;
-            }
-        }
     }
 
     /// Makes sure that a target has a session without a violation, unless that is impossible.
@@ -293,7 +270,6 @@ impl<'s> Search<'_, 's> {
         let (fact, budget) = (self.pool.goals[goal].fact, Budget::new(allowance));
         loop {
             if !allowance.is_zero() {
-                self.add_atoms(&target);
                 self.add_conditions(&target)?;
             }
             let allowance = budget.left();
@@ -351,8 +327,7 @@ impl<'s> Search<'_, 's> {
         }
         let module = self.module_with_locals(&target.assumptions);
         let protocol = Protocol::of_demand(&module, demand);
-        let Some(mut session) = protocol.and_then(|protocol| self.new_session(module, protocol, Vec::new()))
-        else {
+        let Some(mut session) = protocol.and_then(|protocol| self.new_session(module, protocol)) else {
             return Ok(false);
         };
 

@@ -132,7 +132,7 @@ impl<'m> TermEvaluator<'m> {
             value: Val::NONE,
             depth: depth.try_into().unwrap_or(u8::MAX),
         }));
-        self.word_cache.resize_with(terms.vocabulary.words.len(), IndexMap::default);
+        self.word_cache.resize_with(terms.n_words(), IndexMap::default);
         self.stamps = [self.stamps[N_SLOTS] + 1; N_SLOTS + 1];
         StateView { evaluator: self, terms, state: seen }
     }
@@ -392,7 +392,7 @@ impl StateView<'_, '_> {
     }
 
     fn word_value(&mut self, id: WordId, args: &[Val]) -> Val {
-        let word = &self.terms.vocabulary.words[id];
+        let word = self.terms.word(id);
         let TermEvaluator { evaluators, values, word_cache: words, .. } = self.evaluator;
         let mut case = Fast::default();
         (1, self.state.instance_id, args).hash(&mut case);

@@ -78,7 +78,8 @@ impl Separator<'_> {
         best
     }
 
-    /// Whether a clause is found to hold in this many good states, within the budget. One that falsifies it becomes the first.
+    /// Whether a clause is found to hold in this many good states, within the budget.
+    /// One that falsifies it becomes the first.
     fn holds_in_first(&mut self, clause: &Clause, n_states: usize) -> bool {
         let is_violated = |state: &usize| {
             self.limit.is_reached()

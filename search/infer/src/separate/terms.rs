@@ -19,13 +19,13 @@ use lang::sort::{RecordId, Sort};
 use lang::typed::{
     Arithmetic, Binder, Comparison, Expr, ExprKind as K, Module, Quantifier, Time, VariableId,
 };
-use vcgen::alpha::is_alpha_equivalent;
+use vcgen::alpha::{Key, is_alpha_equivalent, key};
 use vcgen::expr::{and, equal, for_all, formula, is_bool, is_in, not, or};
 
 use crate::candidate::{BoundVariable, Candidate};
 use crate::expr::{is_literal, local_expr, may_be_infinite, project, variable_mask};
 use crate::vocabulary::roles::Role;
-use crate::vocabulary::{N_SLOTS, RecordForm, Vocabulary, WordId};
+use crate::vocabulary::{N_SLOTS, RecordForm, Vocabulary, Word, WordId};
 
 define_id! {
     /// The id of a term.
@@ -116,6 +116,8 @@ pub(crate) struct Clause {
 pub(crate) struct Terms<'m> {
     pub(crate) module: &'m Module,
     pub(crate) vocabulary: &'m Vocabulary,
+    /// The words that come from preconditions, by their bodies. Their ids follow those of the vocabulary.
+    added: IndexMap<(Key, Sort), Word>,
     all: IndexMap<(Op, Box<[Term]>), TermInfo, FastHash>,
 }
 
@@ -137,7 +139,26 @@ pub(crate) fn set_bits(mut bits: u64) -> impl Iterator<Item = usize> {
 
 impl<'m> Terms<'m> {
     pub(crate) fn new(module: &'m Module, vocabulary: &'m Vocabulary) -> Self {
-        Self { module, vocabulary, all: IndexMap::default() }
+        Self { module, vocabulary, added: IndexMap::new(), all: IndexMap::default() }
+    }
+
+    pub(crate) fn n_words(&self) -> usize {
+        self.vocabulary.words.len() + self.added.len()
+    }
+
+    pub(crate) fn word(&self, id: WordId) -> &Word {
+        match id.index().checked_sub(self.vocabulary.words.len()) {
+            Some(position) => &self.added[position],
+            None => &self.vocabulary.words[id],
+        }
+    }
+
+    /// Adds a word that the grammar does not use, unless an equal one has been added.
+    pub(crate) fn add_word(&mut self, word: Word) -> WordId {
+        let entry = self.added.entry((key(&word.body), word.body.sort.clone()));
+        let id = WordId::from_index(self.vocabulary.words.len() + entry.index());
+        entry.or_insert(word);
+        id
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -158,7 +179,7 @@ impl<'m> Terms<'m> {
         } else if let Op::Exists | Op::Count | Op::Total = op {
             slots &= !(1 << (self[args[0]].depth() - 1));
         } else if let Op::Word(word) = op {
-            variables |= variable_mask(self.vocabulary.words[word].variables.iter().copied());
+            variables |= variable_mask(self.word(word).variables.iter().copied());
         } else if let Op::Variable(id) = op {
             variables = variable_mask([id]);
         }
@@ -265,7 +286,7 @@ impl<'m> Terms<'m> {
                 })
             }
             (Op::Part(field), &[record]) => self.shape_guard(record, field, &others),
-            (Op::Word(word), _) => self.vocabulary.words[word].guard.clone(),
+            (Op::Word(word), _) => self.word(word).guard.clone(),
             (Op::Size, &[set]) => self.finiteness_guard(set),
             (Op::Count | Op::Total, &[member, ..]) => self.finiteness_guard(self.node(member).1[0]),
             _ => None,
@@ -368,7 +389,7 @@ impl<'m> Terms<'m> {
                 return Expr::new(K::Variable(id, Time::Now), symbol.sort.clone(), symbol.span);
             }
             Op::Word(id) => {
-                let word = &self.vocabulary.words[id];
+                let word = self.word(id);
                 return substitute(
                     &word.body,
                     &word.params.iter().map(|(param, _)| *param).zip(args).collect(),

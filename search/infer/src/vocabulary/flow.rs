@@ -52,8 +52,6 @@ pub(super) struct FlowFacts {
     pub(super) sequences: Vec<Role>,
     pub(super) partial: Vec<Role>,
     pub(super) measured: Vec<Role>,
-    /// The atoms that the caller has suggested.
-    pub(super) atoms: Vec<Occurrence>,
     /// The role of each function that is built or chosen, with its domain if that is a constant set.
     pub(super) function_domains: Vec<(Role, Option<Expr>)>,
     pub(super) uses_cardinality: bool,
@@ -133,13 +131,6 @@ impl<'m> FlowAnalysis<'m> {
             self.record_occurrence(e, WordKind::Phrase, role, parts);
         }
         role
-    }
-
-    /// Analyzes a formula that is to become a word as a whole.
-    pub(super) fn analyze_atom(&mut self, atom: &Expr) {
-        let role = self.analyze(atom, false);
-        self.record_occurrence(atom, WordKind::Phrase, role, Vec::new());
-        self.facts.atoms.extend(self.facts.occurrences.pop());
     }
 
     /// Records that the operands of an expression must be finite, as far as they are sets.

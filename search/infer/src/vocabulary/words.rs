@@ -37,8 +37,6 @@ const PARTS_PER_COST: u32 = 10;
 const UNFOLDED_PARTS_PER_COST: u32 = 25;
 const MAX_UNFOLDINGS: usize = 3;
 const MAX_PREDICATE_COST: u32 = 5;
-/// The cost of an atom from a weakest precondition, whatever its size. Some invariant must imply that precondition.
-const SUGGESTED_ATOM_COST: u32 = 1;
 
 /// Builds the vocabulary, except for the bound variables of conjuncts.
 pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instances: &[&str]) -> Vocabulary {
@@ -62,11 +60,6 @@ pub(super) fn build_vocabulary(module: &mut Module, mut notes: FlowFacts, instan
         vocabulary: found,
         known,
     };
-    for atom in std::mem::take(&mut words.facts.atoms) {
-        if let Some(word) = words.generalize(&atom.expr, &atom) {
-            words.add(Word { cost: SUGGESTED_ATOM_COST, ..word });
-        }
-    }
     for usage in [WordKind::Literal, WordKind::Domain, WordKind::Phrase] {
         occurrences
             .iter()
