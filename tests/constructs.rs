@@ -9,7 +9,7 @@
 use std::fmt::Write as _;
 
 use engine::verdict::TheoremStatus;
-use tests::expectations::{parse_expectations, problems, run};
+use tests::expectations::{Effort, parse_expectations, problems, run};
 use tests::{assert_up_to_date, examples, files, read_file, root};
 
 const BEGIN: &str = "<!-- constructs: written by `cargo xtask bless` from tests/constructs -->\n";
@@ -89,7 +89,7 @@ fn examples_have_their_expected_verdicts() {
     let report: Vec<String> = constructs()
         .iter()
         .flat_map(|construct| {
-            let found = problems(&construct.example);
+            let found = problems(&construct.example, Effort::Full);
             found.into_iter().map(|problem| format!("{}: {problem}", construct.title)).collect::<Vec<_>>()
         })
         .collect();

@@ -5,7 +5,7 @@
 //! has a true theorem that needs it and a similar false one.
 
 use engine::verdict::{TheoremStatus, TheoremVerdict};
-use tests::expectations::{false_twins, problems};
+use tests::expectations::{Effort, false_twins, problems};
 use tests::{Setup, examples, files, prove, read, read_file, root, twin_models};
 
 /// Checks that `problems` finds none in the examples of a chapter.
@@ -21,15 +21,18 @@ fn check(chapter: &str, problems: fn(&str) -> Vec<String>) {
     assert!(report.is_empty(), "{}:\n{}", path.display(), report.join("\n"));
 }
 
-fn problems_as_models(block: &str) -> Vec<String> {
-    false_twins(block).iter().filter_map(|(name, alone)| twin_models::problem(alone, name)).collect()
+/// Gives each false twin all its time, and runs it as a model too.
+fn problems_in_depth(block: &str) -> Vec<String> {
+    let as_models =
+        false_twins(block).into_iter().filter_map(|(name, alone)| twin_models::problem(&alone, &name));
+    problems(block, Effort::Full).into_iter().chain(as_models).collect()
 }
 
 macro_rules! chapters {
     ($($name:ident),* $(,)?) => {
-        $(#[test] fn $name() { check(stringify!($name), problems); })*
-        mod all_twins_as_models {
-            $(#[test] fn $name() { super::check(stringify!($name), super::problems_as_models); })*
+        $(#[test] fn $name() { check(stringify!($name), |block| problems(block, Effort::Brief)); })*
+        mod all_twins_in_depth {
+            $(#[test] fn $name() { super::check(stringify!($name), super::problems_in_depth); })*
         }
         #[test]
         fn every_chapter_is_read() {

@@ -7,6 +7,7 @@
 //! module that extends `Integers`.
 
 use std::path::Path;
+use std::time::Duration;
 
 use engine::driver::{self, Run, Until};
 use engine::load::{LoadedModule, load_text};
@@ -89,6 +90,19 @@ const MODEL_SAMPLE: usize = 5;
 /// The largest number of false theorems that are also attempted together.
 const MAX_TOGETHER: usize = 3;
 
+/// The time of one solver call about a false twin, with [`Effort::Brief`].
+const BRIEF_CALL: Duration = Duration::from_secs(1);
+
+/// How long the false twins of an example are attempted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Effort {
+    /// With the budget of true theorems, but a slow call is ended. An unsound rule proves a twin about as fast as it
+    /// proves the true theorem, whereas a matching loop or nonlinear arithmetic may take a minute to use up a budget.
+    Brief,
+    /// Like true theorems.
+    Full,
+}
+
 /// The diagnostics that reject a module.
 struct Refusal {
     codes: Vec<String>,
@@ -97,11 +111,15 @@ struct Refusal {
 
 /// Proves an example.
 pub fn run(block: &str) -> Run {
-    let front = driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations);
-    prove(front, &setup(block))
+    run_with(block, None)
 }
 
-/// The options for an example. False theorems get the budget of true ones, but a query that has used it up is not
+fn run_with(block: &str, timeout: Option<Duration>) -> Run {
+    let front = driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations);
+    prove(front, &Setup { timeout, ..setup(block) })
+}
+
+/// The options for an example. If it has a false theorem, a query that has used up its budget is not
 /// asked again with other solver settings.
 pub(crate) fn setup(block: &str) -> Setup<'static> {
     let mut false_theorems = parse_expectations(block).not_proved.into_iter();
@@ -120,11 +138,10 @@ pub fn load(block: &str) -> LoadedModule {
 }
 
 /// Returns the name and status of each theorem.
-fn theorem_statuses(block: &str) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
-    let run = run(block);
+fn theorem_statuses(run: &Run) -> Result<Vec<(String, TheoremStatus)>, Refusal> {
     if run.front.has_errors() {
         let codes = run.front.diagnostics.iter().map(|diagnostic| diagnostic.code.0.to_owned()).collect();
-        return Err(Refusal { codes, rendered: render_run(&run) });
+        return Err(Refusal { codes, rendered: render_run(run) });
     }
     let verdicts = run.proof.iter().flat_map(|proof| proof.verdicts.theorems.iter());
     let plans = run.front.decomposition.iter().flat_map(|decomposition| &decomposition.tree.theorems);
@@ -136,7 +153,7 @@ fn theorem_statuses(block: &str) -> Result<Vec<(String, TheoremStatus)>, Refusal
         .filter(|code| code != "no-next-value" && code != "no-liveness-proof")
         .collect();
     if !refusals.is_empty() {
-        return Err(Refusal { codes: refusals, rendered: render_run(&run) });
+        return Err(Refusal { codes: refusals, rendered: render_run(run) });
     }
     Ok(plans.map(|plan| plan.name.clone()).zip(verdicts.map(|verdict| verdict.status.clone())).collect())
 }
@@ -146,15 +163,19 @@ fn theorem_statuses(block: &str) -> Result<Vec<(String, TheoremStatus)>, Refusal
 /// False theorems are attempted one at a time, so that the others cannot hide an unsound proof. If they are few,
 /// they are also attempted together, to check that proofs from other false theorems do not count.
 /// Some are also attempted [as TLC models](twin_models).
-pub fn problems(block: &str) -> Vec<String> {
+pub fn problems(block: &str, effort: Effort) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
-        let codes = theorem_statuses(block).err().map(|refusal| refusal.codes).unwrap_or_default();
+        let codes = theorem_statuses(&run(block)).err().map(|refusal| refusal.codes).unwrap_or_default();
         let missing = expected.refused.iter().filter(|code| !codes.contains(code));
         return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }
+
+    let of_true_theorems = run(&without_theorems(block, &expected.not_proved));
+    let timeout = (effort == Effort::Brief).then_some(BRIEF_CALL);
+
     let mut problems = Vec::new();
-    let mut compare = |block: &str| match theorem_statuses(block) {
+    let mut compare = |run: &Run| match theorem_statuses(run) {
         Ok(found) => {
             for (name, status) in &found {
                 if expected.not_proved.contains(name) && *status == TheoremStatus::Proved {
@@ -173,15 +194,15 @@ pub fn problems(block: &str) -> Vec<String> {
     let mut attempted: Vec<(String, TheoremStatus)> = Vec::new();
     let mut as_models = Vec::new();
     if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
-        compare(block);
+        compare(&run_with(block, timeout));
     }
     for (name, alone) in false_twins(block) {
-        attempted.extend(compare(&alone));
+        attempted.extend(compare(&run_with(&alone, timeout)));
         if alone.len() % MODEL_SAMPLE == 0 {
             as_models.extend(twin_models::problem(&alone, &name));
         }
     }
-    let only_true = compare(&without_theorems(block, &expected.not_proved));
+    let only_true = compare(&of_true_theorems);
     problems.extend(as_models);
     for name in &expected.proved {
         match only_true.iter().find(|(found, _)| found == name) {

@@ -43,6 +43,8 @@ pub struct Setup<'a> {
     pub only: &'a [&'a str],
     /// `--rlimit`.
     pub rlimit: Option<u32>,
+    /// `--timeout`.
+    pub timeout: Option<Duration>,
     /// `-j`.
     pub n_workers: usize,
     /// Creates the solver backends.
@@ -65,6 +67,7 @@ impl Default for Setup<'_> {
         Self {
             only: &[],
             rlimit: None,
+            timeout: None,
             n_workers: 2,
             make_backend: &|_: usize| z3(),
             is_stopped: false,
@@ -149,6 +152,7 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
     let solving = Solving {
         n_workers: setup.n_workers,
         rlimit: setup.rlimit,
+        limits: Limits { timeout: setup.timeout.unwrap_or(local_limits().timeout), ..local_limits() },
         backends: setup.make_backend,
         search: setup.search,
         may_retry: setup.may_retry,

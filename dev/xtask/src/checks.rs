@@ -59,7 +59,7 @@ const LONG_TESTS: &[&str] = &[
     "kernel::certificates::multipaxos_preemption",
     "kernel::certificates::lamport_paxos",
     "documented_survivors_exist",
-    "all_twins_as_models",
+    "all_twins_in_depth",
 ];
 
 /// The name of directories with specs whose proofs take minutes.
