@@ -173,8 +173,11 @@ fn value_triggers(
         .iter()
         .filter(|entry| !entry.predicate && qualifies(entry.term) && !leads_on(entry))
         .collect();
-    let single = covers(&values, wanted, 1);
-    if single.is_empty() { covers(&values, wanted, 2).into_iter().take(1).collect() } else { single }
+    let mut single = covers(&values, wanted, 1).into_iter();
+    let Some(first) = single.next() else { return covers(&values, wanted, 2).into_iter().take(1).collect() };
+
+    // The fields of one record in a predicate would all select the same instances.
+    [first].into_iter().chain(single.filter(|it| !it.iter().any(is_in_predicate))).collect()
 }
 
 /// For a typing clause about a single function, `x \in S => f[x] \in T`, the trigger `f[x]`.
