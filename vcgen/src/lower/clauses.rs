@@ -844,7 +844,7 @@ mod tests {
         let t = Terms::new();
         let premise = equal(var(1), t.app("f", [var(1)]));
         let formula = t.all([1], implies(premise, t.app("p", [var(1)])));
-        t.check(&[formula], &["0 h: (forall ((?1 S)) {(p ?1)} (or (not (= ?1 (f ?1))) (p ?1)))"]);
+        t.check(&[formula], &["0 h: (forall ((?1 S)) {(p ?1)} {(f ?1)} (or (not (= ?1 (f ?1))) (p ?1)))"]);
     }
 
     #[test]
