@@ -462,10 +462,10 @@ impl<'a> Chooser<'a> {
     ///
     /// If the prover fails where no counterexample is left, the support may have excluded them for an accidental
     /// reason. A precondition states the real one.
-    pub(crate) fn add_preconditions(&mut self, goals: &[Goal]) -> bool {
+    pub(crate) fn add_preconditions(&mut self, claims: &[usize]) -> bool {
         let (chosen, assumed) = (self.proof_graph().0, self.assumed());
         let mut found: Vec<CandidateId> = Vec::new();
-        for goal in goals.iter().copied().filter(|goal| matches!(goal, Goal::Claim(_))) {
+        for goal in claims.iter().copied().map(Goal::Claim) {
             let steps = self.store.falsifying(&mut self.pool, &mut self.sampler, goal, &assumed);
             for step in steps.into_iter().rev().take(MAX_EXPLAINED) {
                 let path = self.store.path(step, goal);
@@ -478,7 +478,6 @@ impl<'a> Chooser<'a> {
             }
         }
 
-        found.retain(|id| self.pool.is_affordable(*id));
         found.retain(|id| !chosen.contains(id) && !self.is_proved(Goal::Candidate(*id)));
         for id in &found {
             tracing::debug!("precondition {id:?}: {}", self.pool.text(*id));

@@ -16,7 +16,7 @@ use lang::typed::Module;
 use crate::judge::{Effort, Judge};
 use crate::result::{Outcome, PartialResult};
 use crate::session::{Options, Prepared, Problem, STAGES, Session, Storage};
-use crate::stage::{StageContext, StageOutcome};
+use crate::stage::{Stage, StageContext, StageOutcome};
 use crate::states::Explorer;
 use crate::violation::ViolationSearch;
 
@@ -169,15 +169,10 @@ fn run_stages(mut context: StageContext<'_, '_>) -> Result<Outcome> {
         context.record_induction_failure(path);
     }
 
-    for stage in 0..STAGES.len() {
-        context.judge.report_progress(&format!(
-            "inferring conjuncts, stage {} of {}",
-            stage + 1,
-            STAGES.len()
-        ));
-        context.session.chooser.pool.set_language(explorer.options.language(stage));
-        context.unproved.clear();
-        match context.run_stage(stage + 1 == STAGES.len())? {
+    for mut stage in std::iter::successors(Some(Stage::default()), Stage::next) {
+        let progress = format!("inferring conjuncts, stage {} of {}", stage.index + 1, STAGES.len());
+        context.judge.report_progress(&progress);
+        match context.run_stage(&mut stage)? {
             StageOutcome::Proved(conjuncts) => return Ok(Outcome::Invariant(conjuncts)),
             StageOutcome::Hopeless => return Ok(partial_outcome(explorer, context.best)),
             StageOutcome::NotFound if context.session.chooser.pool.is_over() => break,

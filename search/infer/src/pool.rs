@@ -218,11 +218,6 @@ impl<'a> Pool<'a> {
         self.set_language(self.separator.language());
     }
 
-    /// Whether the negation of a cube is cheap enough for the current language.
-    pub(crate) fn is_affordable(&self, id: CandidateId) -> bool {
-        self.separator.is_affordable(self.candidate(id))
-    }
-
     pub(crate) fn is_computed_fact(&self, id: CandidateId) -> bool {
         self.computed_facts.contains(&id)
     }

@@ -33,6 +33,7 @@ use lang::typed::Module;
 use crate::candidate::Candidate;
 use crate::expr::is_scalar;
 use crate::precondition::Cube;
+use crate::session::Options;
 use crate::states::InstanceId;
 use crate::vocabulary::{Vocabulary, Word, WordId};
 use cover::{CoverLimits, NoCover, cheapest_cover};
@@ -59,9 +60,6 @@ enum Generality {
 
 /// The cost of a literal, in addition to that of its atom.
 const LITERAL_COST: u32 = 2;
-/// The cost by which the clause of a precondition may exceed the language. Without a limit, the preconditions of
-/// preconditions would grow forever.
-const PRECONDITION_ALLOWANCE: u32 = 12;
 /// The maximum number of cases of a bad state per scope.
 const MAX_CASES: usize = 200;
 
@@ -72,9 +70,6 @@ pub(crate) struct Language {
     pub(crate) cost: u32,
     pub(crate) n_names: usize,
     pub(crate) n_literals: usize,
-    /// The limits of the options on bound variables and literals. Only these apply to the clause of a precondition.
-    pub(crate) most_names: usize,
-    pub(crate) most_literals: usize,
     /// The maximum number of bound variables whose domain depends on the state.
     pub(crate) n_state_domains: usize,
     /// The maximum number of scopes. `n_atoms` limits the atoms of each scope.
@@ -108,6 +103,8 @@ pub(crate) struct Separator<'m> {
     /// The evaluator for states that are looked at only once. It is cleared when it grows large.
     scratch: TermEvaluator<'m>,
     language: Language,
+    /// The user's limits on a clause. Only these apply to that of a precondition.
+    options: Options,
     scopes: Vec<Scope>,
     /// The good states, each with whether it is known to be reachable.
     good: Vec<(InternedState, bool)>,
@@ -144,6 +141,7 @@ impl<'m> Separator<'m> {
     pub(crate) fn new(
         module: &'m Module,
         vocabulary: &'m Vocabulary,
+        options: Options,
         is_late: &'m AtomicBool,
         is_stopped: &'m dyn Fn() -> bool,
     ) -> Self {
@@ -156,6 +154,7 @@ impl<'m> Separator<'m> {
             evaluator,
             scratch,
             language,
+            options,
             scopes,
             good,
             order,
@@ -346,8 +345,7 @@ impl<'m> Separator<'m> {
             .map(|state| self.evaluator.intern_state(instance_id, state))
             .collect();
 
-        let negation =
-            cube.and_then(|cube| self.negate(cube, &bad[0])).filter(|(_, it)| self.is_affordable(it));
+        let negation = cube.and_then(|cube| self.negate(cube, &bad[0]));
 
         let mut cases: Vec<[Option<IndexSet<usize>>; 3]> = vec![Default::default(); self.scopes.len()];
         let levels = [Generality::AllVariations, Generality::NeededElements, Generality::Any];
@@ -379,14 +377,7 @@ impl<'m> Separator<'m> {
         negation
     }
 
-    /// Whether the negation of a cube is cheap enough for the current language.
-    pub(crate) fn is_affordable(&self, negation: &Candidate) -> bool {
-        negation.cost <= self.language.cost + PRECONDITION_ALLOWANCE
-            && negation.bound_variables.len() <= self.language.most_names
-            && negation.literals.len() <= self.language.most_literals
-    }
-
-    /// The negation of a cube that explains a bad state, whatever its cost.
+    /// The negation of a cube that explains a bad state.
     pub(crate) fn negate_cube(
         &mut self,
         instance: InstanceId,

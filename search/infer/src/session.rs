@@ -28,13 +28,13 @@ use crate::choose::Chooser;
 use crate::counterexamples::circuit::Circuits;
 use crate::counterexamples::{Claims, Goal};
 use crate::judge::{Formula, Judge};
-use crate::pool::{CandidateId, Pool};
+use crate::pool::Pool;
 use crate::precondition::Preconditions;
 use crate::protocol::Protocol;
 use crate::relax::relax_choices;
 use crate::result::Violation;
 use crate::separate::{Language, Separator};
-use crate::stage::{StageContext, StageOutcome};
+use crate::stage::{Stage, StageContext, StageOutcome};
 use crate::states::{Explorer, InstanceSet};
 use crate::typing::{TypeInvariant, infer_type_invariant};
 use crate::vocabulary::{Vocabulary, extract_vocabulary};
@@ -45,8 +45,6 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 13,
         n_names: 3,
         n_literals: 4,
-        most_names: usize::MAX,
-        most_literals: usize::MAX,
         n_state_domains: 2,
         n_scopes: 200,
         n_atoms: 400,
@@ -56,8 +54,6 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 17,
         n_names: 4,
         n_literals: 4,
-        most_names: usize::MAX,
-        most_literals: usize::MAX,
         n_state_domains: 3,
         n_scopes: 700,
         n_atoms: 1_200,
@@ -67,8 +63,6 @@ pub(crate) const STAGES: [Language; 3] = [
         cost: 24,
         n_names: 5,
         n_literals: 6,
-        most_names: usize::MAX,
-        most_literals: usize::MAX,
         n_state_domains: 4,
         n_scopes: 1_500,
         n_atoms: 3_000,
@@ -111,8 +105,6 @@ impl Options {
         Language {
             n_names: n_names.min(self.n_names),
             n_literals: n_literals.min(self.n_literals),
-            most_names: self.n_names,
-            most_literals: self.n_literals,
             ..STAGES[stage]
         }
     }
@@ -269,9 +261,7 @@ pub struct Session<'a> {
     pub(crate) claims: Claims<'a>,
     pub(crate) chooser: Chooser<'a>,
     /// The stage that the search for each theorem has reached.
-    stages: BTreeMap<Option<usize>, usize>,
-    /// The candidates that the judge has failed to prove for each theorem in that stage.
-    unproved: BTreeMap<Option<usize>, Vec<CandidateId>>,
+    stages: BTreeMap<Option<usize>, Stage>,
     /// The largest allowance with which each claim has not been proved.
     failed_with: BTreeMap<usize, Duration>,
 }
@@ -299,8 +289,8 @@ impl<'a> Session<'a> {
     ) -> Result<Self> {
         let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
         let Some(main) = instances.instances.ids().next() else { bail!("no instance was picked in time") };
-        let pool =
-            Pool::new(explorer, instances, Separator::new(module, vocabulary, explorer.is_late, is_stopped));
+        let separator = Separator::new(module, vocabulary, explorer.options, explorer.is_late, is_stopped);
+        let pool = Pool::new(explorer, instances, separator);
         let typing = infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
 
         let added = typing.added.iter().map(|it| (it.text.clone(), it.formula.clone()));
@@ -322,8 +312,8 @@ impl<'a> Session<'a> {
         );
         let preconditions = Preconditions::new(module, &protocol.next, &typing.constraints);
         let chooser = Chooser::new(explorer, pool, claims, circuits, preconditions);
-        let (stages, unproved, failed_with) = Default::default();
-        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, unproved, failed_with })
+        let (stages, failed_with) = Default::default();
+        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, failed_with })
     }
 
     /// A trace that violates a property. The session is of no further use then.
@@ -401,29 +391,24 @@ impl<'a> Session<'a> {
             return Ok(SearchEnd::Inductive);
         }
 
-        let first = self.stages.get(&request.theorem).copied().unwrap_or(0);
-        let mut end = SearchEnd::Exhausted;
+        let mut stage = self.stages.remove(&request.theorem).unwrap_or_default();
         let mut context = StageContext::new(self, judge);
-        for stage in first..STAGES.len() {
-            tracing::debug!(stage, "inference");
-            context.session.stages.insert(request.theorem, stage);
-            context.session.chooser.pool.set_language(context.session.explorer.options.language(stage));
-            context.unproved = context.session.unproved.remove(&request.theorem).unwrap_or_default();
-            match context.run_stage(stage + 1 == STAGES.len())? {
-                StageOutcome::Proved(_) => return Ok(SearchEnd::Proved),
-                StageOutcome::Hopeless => break,
+        let end = loop {
+            match context.run_stage(&mut stage)? {
+                StageOutcome::Proved(_) => break SearchEnd::Proved,
+                StageOutcome::Hopeless => break SearchEnd::Exhausted,
                 StageOutcome::NotFound if context.session.chooser.pool.is_over() => {
-                    context.session.unproved.insert(request.theorem, std::mem::take(&mut context.unproved));
-                    end = SearchEnd::Unfinished;
-                    break;
+                    break SearchEnd::Unfinished;
                 }
                 StageOutcome::NotFound => context.session.chooser.pool.grow_once(),
             }
-        }
+            let Some(next) = stage.next() else { break SearchEnd::Exhausted };
+            stage = next;
+        };
 
-        if end == SearchEnd::Exhausted {
-            // Another search makes sense only with new facts, and then the simplest language may suffice.
-            self.stages.remove(&request.theorem);
+        // After the last stage, another search makes sense only with new facts, and then the first may suffice.
+        if end != SearchEnd::Exhausted {
+            self.stages.insert(request.theorem, stage);
         }
         Ok(if self.violation().is_some() { SearchEnd::Violated } else { end })
     }

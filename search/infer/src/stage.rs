@@ -17,7 +17,7 @@ use crate::merge::{Merged, merge_candidates};
 use crate::pool::CandidateId;
 use crate::pretty::readable_formula;
 use crate::result::{Conjunct, Falsified, InductionFailure, PartialResult};
-use crate::session::Session;
+use crate::session::{STAGES, Session};
 use crate::states::Explorer;
 
 /// A stage ends after this many selections that are neither proved nor refuted.
@@ -33,14 +33,28 @@ const MAX_DETOUR: usize = 15;
 /// The number of mutated states to sample after an unsuccessful proof attempt.
 const MUTANTS_AFTER_FAILED_PROOF: usize = 6_000;
 
+/// A stage, which a later search for the same theorem may continue.
+#[derive(Debug, Default)]
+pub(crate) struct Stage {
+    /// The position of its language.
+    pub(crate) index: usize,
+    /// The candidates that the judge has failed to prove.
+    unproved: Vec<CandidateId>,
+}
+
+impl Stage {
+    /// The stage with the next language, if there is one.
+    pub(crate) fn next(&self) -> Option<Self> {
+        (self.index + 1 < STAGES.len()).then(|| Self { index: self.index + 1, unproved: Vec::new() })
+    }
+}
+
 /// The state that the stages of one search share.
 pub(crate) struct StageContext<'s, 'a> {
     pub(crate) session: &'s mut Session<'a>,
     pub(crate) judge: &'s mut dyn Judge,
     /// The best unproved result so far.
     pub(crate) best: PartialResult,
-    /// The candidates that the judge has failed to prove in this stage.
-    pub(crate) unproved: Vec<CandidateId>,
     /// Whether conjuncts get justifications, and failures get counterexamples.
     explains: bool,
     has_tried_shortcuts: bool,
@@ -99,15 +113,7 @@ enum ClaimHandling {
 impl<'s, 'a> StageContext<'s, 'a> {
     pub(crate) fn new(session: &'s mut Session<'a>, judge: &'s mut dyn Judge) -> Self {
         let best = PartialResult::default();
-        Self {
-            session,
-            judge,
-            best,
-            unproved: Vec::new(),
-            explains: false,
-            has_tried_shortcuts: false,
-            deferred: None,
-        }
+        Self { session, judge, best, explains: false, has_tried_shortcuts: false, deferred: None }
     }
 
     /// Also justifies conjuncts, and describes failures.
@@ -116,16 +122,18 @@ impl<'s, 'a> StageContext<'s, 'a> {
         Self { explains: true, best: PartialResult { n_states, ..self.best }, ..self }
     }
 
-    /// Searches for an invariant in the current clause language.
-    pub(crate) fn run_stage(&mut self, is_last: bool) -> Result<StageOutcome> {
-        for id in &self.unproved {
+    /// Searches for an invariant in the clause language of a stage.
+    pub(crate) fn run_stage(&mut self, stage: &mut Stage) -> Result<StageOutcome> {
+        tracing::debug!(stage = stage.index, "inference");
+        self.session.chooser.pool.set_language(self.session.explorer.options.language(stage.index));
+        for id in &stage.unproved {
             self.session.chooser.pool.ban(*id);
         }
 
         let mut claims = ClaimHandling::OmitIfImplied;
         self.session.chooser.set_must_imply_claims(false);
         let (mut n_undecided, mut n_refuted) = (0, 0);
-        while n_undecided < N_ATTEMPTS && (is_last || n_refuted < N_REFUTED) {
+        while n_undecided < N_ATTEMPTS && (stage.next().is_none() || n_refuted < N_REFUTED) {
             let chosen = match self.session.chooser.choose() {
                 Ok(chosen) => chosen,
                 Err(_) if self.deferred.is_some() => match self.prove_deferred()? {
@@ -205,7 +213,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 }
                 failed = selection.unproved_candidates(&gaps);
 
-                let open = self.open_goals(&selection, form, &gaps);
+                let open = self.open_claims(form, &gaps);
                 if self.session.chooser.add_preconditions(&open) {
                     continue;
                 }
@@ -236,24 +244,19 @@ impl<'s, 'a> StageContext<'s, 'a> {
             }
             for id in failed {
                 self.session.chooser.pool.ban(id);
-                self.unproved.push(id);
+                stage.unproved.push(id);
             }
         }
         self.prove_deferred()
     }
 
-    /// The goals that a proof has failed at. If it names none, those are the properties.
-    fn open_goals(&self, selection: &Selection, form: InvariantForm, gaps: &Gaps) -> Vec<Goal> {
-        let stated = self.stated_claims(form);
-        let claims = gaps.claims.iter().map(|position| Goal::Claim(stated[*position]));
-        let open: Vec<Goal> =
-            claims.chain(selection.unproved_candidates(gaps).into_iter().map(Goal::Candidate)).collect();
-
-        if open.is_empty() {
-            self.session.chooser.claims().into_iter().map(Goal::Claim).collect()
-        } else {
-            open
+    /// The properties that a proof has failed at. If it names neither them nor a conjunct, those are all.
+    fn open_claims(&self, form: InvariantForm, gaps: &Gaps) -> Vec<usize> {
+        if gaps.claims.is_empty() && gaps.conjuncts.is_empty() {
+            return self.session.chooser.claims();
         }
+        let stated = self.stated_claims(form);
+        gaps.claims.iter().map(|position| stated[*position]).collect()
     }
 
     /// Keeps a selection for the larger budget, unless one with fewer open obligations is waiting.

@@ -25,6 +25,9 @@ use crate::vocabulary::{N_SLOTS, Word, WordId};
 const N_OUTER_SLOTS: usize = 5;
 /// The number of good states that decide at first whether a literal is needed.
 const N_FIRST_STATES: usize = 1_500;
+/// The cost by which a clause may exceed the language. Without a limit, the preconditions of preconditions would
+/// grow forever.
+const EXTRA_COST: u32 = 12;
 
 /// A word with the positions of the cube's variables that are its arguments.
 #[derive(Clone)]
@@ -40,7 +43,8 @@ struct Negation {
 }
 
 impl Separator<'_> {
-    /// A minimal part of a cube's negation that holds in all good states and excludes the bad one.
+    /// A minimal part of a cube's negation that holds in all good states and excludes the bad one, if that is within
+    /// the limits.
     pub(super) fn negate(&mut self, cube: &Cube, bad: &InternedState) -> Option<(Clause, Candidate)> {
         let negation = self.negation(cube)?;
         let clause = loop {
@@ -51,7 +55,12 @@ impl Separator<'_> {
         };
 
         let has_banned_word = self.words(&clause).iter().any(|word| self.banned_words.contains(word));
-        (!has_banned_word && !self.holds(&clause, bad)).then(|| (clause.clone(), self.in_order(&clause)))
+        let candidate = self.in_order(&clause);
+        let is_within_limits = candidate.cost <= self.language.cost + EXTRA_COST
+            && candidate.bound_variables.len() <= self.options.n_names
+            && candidate.literals.len() <= self.options.n_literals;
+
+        (is_within_limits && !has_banned_word && !self.holds(&clause, bad)).then_some((clause, candidate))
     }
 
     fn minimal_clause(&mut self, negation: &Negation) -> Option<Clause> {
