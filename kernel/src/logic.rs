@@ -187,3 +187,30 @@ pub(crate) fn forall(variables: &[Term], body: Term) -> Term {
 pub(crate) fn triggered(trigger: &Term, formula: Term) -> Term {
     Term::new(Op::Trigger, vec![formula, trigger.clone()])
 }
+
+/// `<<item, ...>>`.
+pub(crate) fn sequence(items: &[Term]) -> Term {
+    make(Op::Record((1..).zip(items).map(|(index, _)| int(index)).collect()), items.to_vec())
+}
+
+pub(crate) fn is_sequence(value: &Term) -> Term {
+    let length = unary(Op::Len, value);
+    and([unary(Op::IsFunction, value), is_natural(&length), equal(&domain(value), &range(&int(1), &length))])
+}
+
+pub(crate) fn range(low: &Term, high: &Term) -> Term {
+    binary(Op::Set(SetOp::Range), low, high)
+}
+
+pub(crate) fn arithmetic(operator: &'static str, left: &Term, right: &Term) -> Term {
+    binary(Op::Arithmetic(operator), left, right)
+}
+
+pub(crate) fn at_most(left: &Term, right: &Term) -> Term {
+    binary(Op::LessEqual, left, right)
+}
+
+/// Equality of integers, in the form that the solver's arithmetic sees.
+pub(crate) fn same_number(left: &Term, right: &Term) -> Term {
+    and([at_most(left, right), at_most(right, left)])
+}

@@ -116,6 +116,11 @@ pub(crate) fn at_most(low: &Expr, high: &Expr) -> Expr {
     formula(ExprKind::Compare(Comparison::LessEqual, low.clone(), high.clone()), high.span)
 }
 
+/// `low < high`.
+pub(crate) fn less(low: &Expr, high: &Expr) -> Expr {
+    formula(ExprKind::Compare(Comparison::Less, low.clone(), high.clone()), high.span)
+}
+
 /// `Len(sequence)`.
 pub(crate) fn length(sequence: &Expr) -> Expr {
     Expr::new(ExprKind::Len(sequence.clone()), Sort::Int, sequence.span)

@@ -13,8 +13,8 @@ use super::sums::sum_laws;
 use super::{Part, Statement};
 use crate::binding::{name_of, open, open_fresh, substitute};
 use crate::logic::{
-    and, apply, binary, binder, domain, enumeration, equal, forall, implies, int, is_integer, is_natural,
-    make, member, not, truth, unary,
+    and, apply, arithmetic, at_most, binary, binder, enumeration, equal, forall, implies, int, is_integer,
+    is_sequence, make, member, not, range, sequence, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -263,20 +263,6 @@ fn concatenation(front: &Term, back: &Term) -> Term {
     })
 }
 
-/// `<<item, ...>>`.
-pub(super) fn sequence(items: &[Term]) -> Term {
-    make(Op::Record((1..).zip(items).map(|(index, _)| int(index)).collect()), items.to_vec())
-}
-
-pub(super) fn is_sequence(value: &Term) -> Term {
-    let length = unary(Op::Len, value);
-    and([unary(Op::IsFunction, value), is_natural(&length), equal(&domain(value), &range(&int(1), &length))])
-}
-
-pub(super) fn range(low: &Term, high: &Term) -> Term {
-    binary(Op::Set(SetOp::Range), low, high)
-}
-
 fn replace(term: &Term, old: &Term, new: &Term) -> Term {
     substitute(term, &IndexMap::from([(old.clone(), new.clone())]))
 }
@@ -288,17 +274,4 @@ fn is_any_member(term: &Term, set: &Term) -> bool {
     }
     let (x, condition) = open_fresh(&term.args[1]);
     and([member(&x, &term.args[0]), condition]) == member(&x, set)
-}
-
-pub(super) fn arithmetic(operator: &'static str, left: &Term, right: &Term) -> Term {
-    binary(Op::Arithmetic(operator), left, right)
-}
-
-pub(super) fn at_most(left: &Term, right: &Term) -> Term {
-    binary(Op::LessEqual, left, right)
-}
-
-/// Equality of integers, in the form that the solver's arithmetic sees.
-pub(super) fn same_number(left: &Term, right: &Term) -> Term {
-    and([at_most(left, right), at_most(right, left)])
 }

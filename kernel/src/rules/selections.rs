@@ -5,11 +5,11 @@
 //! that order. So its length counts those pieces, and an increasing bijection maps its positions to their numbers. If
 //! the pieces of one selection are the first or the last of another, its value is a prefix or a suffix of the other's.
 
-use super::folds::{Fold, arithmetic, at_most, is_sequence, law, range, same_number, sequence};
+use super::folds::{Fold, law};
 use super::sums::sum_laws;
 use crate::logic::{
-    and, apply, binary, binder, cases, equal, forall, iff, implies, int, make, member, not, or, triggered,
-    truth, unary,
+    and, apply, arithmetic, at_most, binary, binder, cases, equal, forall, iff, implies, int, is_sequence,
+    make, member, not, or, range, same_number, sequence, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 

@@ -5,9 +5,10 @@
 
 use std::ops::Deref;
 
-use super::folds::{Fold, arithmetic, at_most, law, same_number};
+use super::folds::{Fold, law};
 use crate::logic::{
-    and, binder, equal, forall, implies, int, is_integer, make, member, not, or, truth, unary,
+    and, arithmetic, at_most, binder, equal, forall, implies, int, is_integer, make, member, not, or,
+    same_number, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 

@@ -114,7 +114,7 @@ impl Measure {
                 let mut same = Vec::new();
                 for number in numbers {
                     let after = at_call(number);
-                    let falls = [at_least_zero(number, span), less(&after, number, span)];
+                    let falls = [at_least_zero(number, span), expr::less(&after, number)];
                     disjuncts.push(expr::and(same.iter().cloned().chain(falls), span));
                     same.push(expr::equal(&after, number));
                 }
@@ -145,16 +145,8 @@ fn pointer_table(value: &Expr, argument: LocalId) -> Option<&Expr> {
     is_pointer.then_some(table)
 }
 
-fn int(value: i128, span: Span) -> Expr {
-    Expr::new(ExprKind::Int(value), Sort::Int, span)
-}
-
-fn less(left: &Expr, right: &Expr, span: Span) -> Expr {
-    expr::formula(ExprKind::Compare(Comparison::Less, left.clone(), right.clone()), span)
-}
-
 fn at_least_zero(number: &Expr, span: Span) -> Expr {
-    expr::formula(ExprKind::Compare(Comparison::LessEqual, int(0, span), number.clone()), span)
+    expr::formula(ExprKind::Compare(Comparison::LessEqual, expr::number(0, span), number.clone()), span)
 }
 
 fn minus(left: &Expr, right: &Expr) -> Expr {
@@ -378,7 +370,7 @@ fn collect_bounds(term: &Expr, condition: &Expr, positive: bool, into: &mut Boun
 /// Collects the bounds on the members of a set of integers.
 fn collect_set_bounds(set: &Expr, into: &mut Bounds) {
     match &set.kind {
-        ExprKind::Builtin(BuiltinSet::Nat) => into.low.push(int(0, set.span)),
+        ExprKind::Builtin(BuiltinSet::Nat) => into.low.push(expr::number(0, set.span)),
         ExprKind::Range(low, high) => {
             into.low.push(low.clone());
             into.high.push(high.clone());
@@ -410,7 +402,7 @@ fn common_bound(
     let every = |has: &dyn Fn(&Expr) -> bool| of_calls.iter().all(|bounds| bounds.iter().any(has));
     if every(&|bound| literal(bound).is_some()) {
         let value = if least { literals.iter().min() } else { literals.iter().max() };
-        return value.map(|value| int(*value, definition.body.span));
+        return value.map(|value| expr::number(*value, definition.body.span));
     }
     let steady = |bound: &Expr| is_unchanged_by_calls(program, definition, bound);
     let first = of_calls.first()?;
@@ -452,7 +444,7 @@ fn decreasing_measure(
     let guarded = known.is_none();
     let base = known
         .or_else(|| common_bound(program, definition, &others, true))
-        .unwrap_or_else(|| int(0, slot.term.span));
+        .unwrap_or_else(|| expr::number(0, slot.term.span));
     integer_measure(minus(&slot.term, &base), guarded)
 }
 

@@ -133,10 +133,9 @@ impl Guesser<'_> {
 
     /// Any index of a sequence, and the item there.
     fn any_item(&self, sequence: &Expr, item: &Sort) -> Option<(Binder, Expr)> {
-        let int = |kind| Expr::new(kind, Sort::Int, sequence.span);
-        let (binder, index) =
-            self.bind("i", &expr::range(&int(K::Int(1)), &int(K::Len(sequence.clone()))))?;
-        Some((binder, Expr::new(K::Index(sequence.clone(), index), item.clone(), sequence.span)))
+        let indices = expr::range(&expr::number(1, sequence.span), &expr::length(sequence));
+        let (binder, index) = self.bind("i", &indices)?;
+        Some((binder, expr::item_at(sequence, &index, item)))
     }
 
     /// That each item of the result is an argument or an item of an input. Without inputs, it is a member of a set.

@@ -7,13 +7,11 @@
 pub(crate) mod comparison;
 
 use lang::sort::Sort;
-use lang::typed::{
-    Arithmetic, Binder, Comparison, Expr, ExprKind as K, LocalId, OperatorId, Quantifier, Time,
-};
+use lang::typed::{Arithmetic, Binder, Expr, ExprKind as K, LocalId, OperatorId, Quantifier, Time};
 
 use super::folds::Fold;
 use super::sums::SumDefinition;
-use crate::expr::{self, at_most, item_at, number};
+use crate::expr::{self, at_most, item_at, less, number};
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
 
@@ -218,8 +216,4 @@ fn up_to(last: &Expr) -> Expr {
 fn any_number_up_to(program: &Program, last: &Expr) -> (Binder, Expr) {
     let local = program.fresh("k", Sort::Int, last.span);
     (Binder { local, domain: Some(up_to(last)) }, program.local_expr(local))
-}
-
-fn less(low: &Expr, high: &Expr) -> Expr {
-    expr::formula(K::Compare(Comparison::Less, low.clone(), high.clone()), high.span)
 }

@@ -47,15 +47,11 @@ pub(crate) fn recognize_primed_sum(
     Some(SumDefinition { is_unprimed: false, ..sum })
 }
 
-fn zero(at: &Expr) -> Expr {
-    Expr::new(ExprKind::Int(0), Sort::Int, at.span)
-}
-
 impl Sum {
     /// The sum of `summand` over a set, with nothing else added.
     pub(crate) fn plain(set: &Expr, element: LocalId, summand: Expr) -> Self {
         let guard = expr::bool(true, set.span);
-        Self { set: set.clone(), guard, superset: None, element, summand, base: zero(set) }
+        Self { set: set.clone(), guard, superset: None, element, summand, base: expr::number(0, set.span) }
     }
 }
 

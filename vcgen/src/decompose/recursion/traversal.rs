@@ -66,7 +66,7 @@ impl Traversal {
 
         let mut item = program.local_expr(element);
         if let Some(sequence) = &self.sequence {
-            item = Expr::new(K::Index(sequence.clone(), item), self.current.sort.clone(), term.span);
+            item = expr::item_at(sequence, &item, &self.current.sort);
         }
         Some((element, expr::substitute_one(program, &term, placeholder, &item)))
     }
@@ -188,9 +188,8 @@ impl Traversal {
         next: &Expr,
     ) -> Option<Self> {
         let span = sequence.span;
-        let int = |kind| Expr::new(kind, Sort::Int, span);
-        let (one, length) = (int(K::Int(1)), int(K::Len(sequence.clone())));
-        let at = |index: &Expr| Expr::new(K::Index(sequence.clone(), index.clone()), item.clone(), span);
+        let (one, length) = (expr::number(1, span), expr::length(sequence));
+        let at = |index: &Expr| expr::item_at(sequence, index, item);
         let guard = expr::formula(K::IsSequence(sequence.clone()), span);
 
         let mut known = Known::default();
@@ -199,7 +198,7 @@ impl Traversal {
             is_alpha_equivalent(&rewrite(program, known, left), &rewrite(program, known, right))
         };
         let empty = Expr::new(K::Sequence(Vec::new()), sequence.sort.clone(), span);
-        let zero = int(K::Int(0));
+        let zero = expr::number(0, span);
         let tests = [expr::equal(sequence, &empty), expr::equal(&length, &zero), at_most(&length, &zero)];
         if !tests.iter().any(|test| is_same(&known, test, is_done)) {
             return None;
