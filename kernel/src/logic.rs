@@ -210,6 +210,10 @@ pub(crate) fn at_most(left: &Term, right: &Term) -> Term {
     binary(Op::LessEqual, left, right)
 }
 
+pub(crate) fn less(left: &Term, right: &Term) -> Term {
+    binary(Op::Less, left, right)
+}
+
 /// Equality of integers, in the form that the solver's arithmetic sees.
 pub(crate) fn same_number(left: &Term, right: &Term) -> Term {
     and([at_most(left, right), at_most(right, left)])

@@ -8,7 +8,7 @@
 use super::folds::{Fold, law};
 use super::sums::sum_laws;
 use crate::logic::{
-    and, apply, arithmetic, at_most, binary, binder, cases, equal, forall, iff, implies, int, is_sequence,
+    and, apply, arithmetic, at_most, binder, cases, equal, forall, iff, implies, int, is_sequence, less,
     make, member, not, or, range, same_number, sequence, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
@@ -178,8 +178,4 @@ fn up_to(last: &Term) -> Term {
 
 fn successor(number: &Term) -> Term {
     arithmetic("+", number, &int(1))
-}
-
-fn less(left: &Term, right: &Term) -> Term {
-    binary(Op::Less, left, right)
 }

@@ -188,8 +188,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 continue;
             }
             // A hard property that only helps is left to its own search, before it takes the larger budget.
-            let stated = self.stated_claims(form);
-            let failed_claims: Vec<usize> = gaps.claims.iter().map(|position| stated[*position]).collect();
+            let failed_claims = self.failed_claims(form, &gaps);
             if self.session.chooser.give_up_helpers(&failed_claims) {
                 continue;
             }
@@ -213,8 +212,8 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 }
                 failed = selection.unproved_candidates(&gaps);
 
-                let open = self.open_claims(form, &gaps);
-                if self.session.chooser.add_preconditions(&open) {
+                let suspects = self.suspect_claims(form, &gaps);
+                if self.session.chooser.add_preconditions(&suspects) {
                     continue;
                 }
             }
@@ -250,13 +249,18 @@ impl<'s, 'a> StageContext<'s, 'a> {
         self.prove_deferred()
     }
 
-    /// The properties that a proof has failed at. If it names neither them nor a conjunct, those are all.
-    fn open_claims(&self, form: InvariantForm, gaps: &Gaps) -> Vec<usize> {
+    /// The properties that a proof has failed at.
+    fn failed_claims(&self, form: InvariantForm, gaps: &Gaps) -> Vec<usize> {
+        let stated = self.stated_claims(form);
+        gaps.claims.iter().map(|position| stated[*position]).collect()
+    }
+
+    /// The failed properties, or all if the proof names neither a property nor a conjunct.
+    fn suspect_claims(&self, form: InvariantForm, gaps: &Gaps) -> Vec<usize> {
         if gaps.claims.is_empty() && gaps.conjuncts.is_empty() {
             return self.session.chooser.claims();
         }
-        let stated = self.stated_claims(form);
-        gaps.claims.iter().map(|position| stated[*position]).collect()
+        self.failed_claims(form, gaps)
     }
 
     /// Keeps a selection for the larger budget, unless one with fewer open obligations is waiting.

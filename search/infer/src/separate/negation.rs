@@ -54,13 +54,16 @@ impl Separator<'_> {
             }
         };
 
-        let has_banned_word = self.words(&clause).iter().any(|word| self.banned_words.contains(word));
+        if self.words(&clause).iter().any(|word| self.banned_words.contains(word)) {
+            return None;
+        }
+
         let candidate = self.in_order(&clause);
         let is_within_limits = candidate.cost <= self.language.cost + EXTRA_COST
             && candidate.bound_variables.len() <= self.options.n_names
             && candidate.literals.len() <= self.options.n_literals;
 
-        (is_within_limits && !has_banned_word && !self.holds(&clause, bad)).then_some((clause, candidate))
+        (is_within_limits && !self.holds(&clause, bad)).then_some((clause, candidate))
     }
 
     fn minimal_clause(&mut self, negation: &Negation) -> Option<Clause> {

@@ -14,7 +14,7 @@ use std::collections::BTreeSet;
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Arithmetic, BuiltinSet, Comparison, Expr, ExprKind, LocalId, Quantifier};
+use lang::typed::{Arithmetic, BuiltinSet, Expr, ExprKind, LocalId, Quantifier};
 
 use super::calls::RecursiveCall;
 use super::{RecursiveDefinition, argument, is_integer};
@@ -91,10 +91,7 @@ impl Measure {
         Some(match &self.order {
             Order::Numbers(numbers) => {
                 let first = numbers.first()?;
-                expr::formula(
-                    ExprKind::Compare(Comparison::LessEqual, first.clone(), at_first(first)),
-                    first.span,
-                )
+                expr::at_most(first, &at_first(first))
             }
             Order::Set(set, _) => expr::formula(ExprKind::SubsetEq(set.clone(), at_first(set)), set.span),
         })
@@ -114,7 +111,7 @@ impl Measure {
                 let mut same = Vec::new();
                 for number in numbers {
                     let after = at_call(number);
-                    let falls = [at_least_zero(number, span), expr::less(&after, number)];
+                    let falls = [at_least_zero(number), expr::less(&after, number)];
                     disjuncts.push(expr::and(same.iter().cloned().chain(falls), span));
                     same.push(expr::equal(&after, number));
                 }
@@ -145,16 +142,15 @@ fn pointer_table(value: &Expr, argument: LocalId) -> Option<&Expr> {
     is_pointer.then_some(table)
 }
 
-fn at_least_zero(number: &Expr, span: Span) -> Expr {
-    expr::formula(ExprKind::Compare(Comparison::LessEqual, expr::number(0, span), number.clone()), span)
+fn at_least_zero(number: &Expr) -> Expr {
+    expr::at_most(&expr::number(0, number.span), number)
 }
 
 fn minus(left: &Expr, right: &Expr) -> Expr {
     if matches!(right.kind, ExprKind::Int(0)) {
         return left.clone();
     }
-    let kind = ExprKind::Arithmetic(Arithmetic::Subtract, left.clone(), right.clone());
-    Expr::new(kind, Sort::Int, left.span)
+    expr::arithmetic(Arithmetic::Subtract, left, right)
 }
 
 /// How an argument changes in one recursive call.
@@ -470,7 +466,7 @@ fn increasing_measure(
 }
 
 fn integer_measure(measure: Expr, guarded: bool) -> Measure {
-    let guards = if guarded { vec![at_least_zero(&measure, measure.span)] } else { Vec::new() };
+    let guards = if guarded { vec![at_least_zero(&measure)] } else { Vec::new() };
     Measure { order: Order::Numbers(vec![measure]), guards }
 }
 
