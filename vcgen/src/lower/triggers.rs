@@ -599,6 +599,16 @@ mod tests {
     }
 
     #[test]
+    fn arithmetic_is_matched_only_if_it_has_no_variables() {
+        let at_next = |vc: &Vc, number: Term| {
+            let next = Term::Arith(ArithOp::Add, Box::new(number), Box::new(Term::Int(1)));
+            not(app(vc, "at", [var(1), next]))
+        };
+        check(&[1], |vc| at_next(vc, app(vc, "k", [])), None, "{(at ?1 (+ k 1))}");
+        check(&[1], |vc| at_next(vc, app(vc, "n", [var(1)])), None, "{(n ?1)}");
+    }
+
+    #[test]
     fn a_typing_clause_is_triggered_by_the_typed_term() {
         let value = |vc: &Vc| app(vc, "f", [var(1)]);
         let body = |vc: &Vc| Term::Or(vec![not(app(vc, "p", [var(1)])), app(vc, "q", [value(vc)])]);

@@ -31,14 +31,18 @@ impl Rewriter<'_> {
         if matches!(known.kind, K::Bool(_)) {
             return known;
         }
+        if matches!(set.kind, K::SetEnum(_) | K::Constant(_)) && self.has_both_branches(set, element, span) {
+            return expr::bool(true, span);
+        }
+
         match &set.kind {
-            K::SetEnum(items) if items.len() > MANY && items.iter().all(is_literal) => match &element.kind {
-                K::If(..) => self.chosen_membership(element, set, expr),
-                _ if is_literal(element) => {
+            K::SetEnum(items) if items.len() > MANY && items.iter().all(is_literal) => {
+                if is_literal(element) {
                     expr::bool(items.iter().any(|item| is_alpha_equivalent(item, element)), span)
+                } else {
+                    expr.clone()
                 }
-                _ => expr.clone(),
-            },
+            }
             K::SetEnum(items) => {
                 let items: Vec<Expr> =
                     items.iter().map(|item| self.rewrite(&expr::equal(element, item))).collect();
@@ -112,7 +116,6 @@ impl Rewriter<'_> {
             K::SequenceSet(of) => self.sequence_membership(element, of, span),
             K::FunctionSet(domain, range) => self.function_membership(element, domain, range, span),
             K::Constant(_) if self.is_included(element, set) => expr::bool(true, span),
-            K::Constant(_) if matches!(element.kind, K::If(..)) => self.chosen_membership(element, set, expr),
             K::If(condition, then, otherwise) => {
                 let then = expr::is_in(element, then);
                 let otherwise = expr::is_in(element, otherwise);
@@ -299,13 +302,12 @@ impl Rewriter<'_> {
         Some(self.rewrite_to_by(Rule::Form, Vec::new(), original, &expr::implies(&condition, &same)))
     }
 
-    /// `(IF c THEN a ELSE b) \in S`, if either value is known to be in `S`.
-    fn chosen_membership(&mut self, element: &Expr, set: &Expr, expr: &Expr) -> Expr {
-        let ExprKind::If(condition, then, otherwise) = &element.kind else { return expr.clone() };
+    /// Whether `element` is `IF c THEN a ELSE b`, and each value is known to be in the set in its case.
+    fn has_both_branches(&mut self, set: &Expr, element: &Expr, span: Span) -> bool {
+        let ExprKind::If(condition, then, otherwise) = &element.kind else { return false };
         let [then, otherwise] = [then, otherwise].map(|part| expr::is_in(part, set));
         let parts = [expr::implies(condition, &then), expr::implies(&expr::not(condition), &otherwise)];
-        let lifted = self.rewrite(&expr::and(parts, expr.span));
-        if expr::is_bool(&lifted, true) { lifted } else { expr.clone() }
+        expr::is_bool(&self.rewrite(&expr::and(parts, span)), true)
     }
 
     /// Whether one of two terms is known to be in a set that the other is known not to be in, which proves

@@ -94,7 +94,7 @@ struct CandidateCollector<'t, 'v> {
 struct TermInfo {
     size: usize,
     vars: VarSet,
-    /// Whether it has uninterpreted symbols and variables only.
+    /// Whether E-matching can find it: it has uninterpreted symbols, variables, and arithmetic without variables.
     pure: bool,
     /// Whether it mentions symbols that clausification introduced.
     is_synthetic: bool,
@@ -107,7 +107,7 @@ impl<'t> CandidateCollector<'t, '_> {
         if is_application {
             self.found.push(None);
         }
-        let pure = matches!(term, Term::Var(_) | Term::Int(_) | Term::App(..));
+        let pure = matches!(term, Term::Var(_) | Term::Int(_) | Term::App(..) | Term::Arith(..));
         let mut info = TermInfo { size: 1, vars: VarSet::default(), pure, is_synthetic: false };
         if let Term::Var(id) = term {
             info.vars = self.bit(*id);
@@ -119,6 +119,8 @@ impl<'t> CandidateCollector<'t, '_> {
             info.pure &= part.pure;
             info.is_synthetic |= part.is_synthetic;
         });
+        info.pure &= !matches!(term, Term::Arith(..)) || info.vars == VarSet::default();
+
         if let (Term::App(symbol, args), true) = (term, is_application) {
             let name = &self.vc.symbols[*symbol].name;
             info.is_synthetic |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
