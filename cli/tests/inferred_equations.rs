@@ -99,6 +99,25 @@ Inv == stock >= 0"#,
 }
 
 #[test]
+fn a_set_of_messages_whose_rounds_are_counted_is_stated_to_be_finite() {
+    Model {
+        name: "rounds",
+        body: r"CONSTANTS R
+VARIABLES net, round, done
+Rounds == {m.round : m \in net}
+Init == net = {} /\ round = 0 /\ done = FALSE
+Send == \E r \in R : net' = net \cup {[from |-> r, round |-> round]} /\ round' = (round + 1) % 3
+  /\ UNCHANGED done
+Finish == Cardinality(Rounds) >= 2 /\ done' = TRUE /\ UNCHANGED <<net, round>>
+Next == Send \/ Finish
+Inv == done => net # {}",
+        constants: "R = {a,b}",
+        bug: (">= 2", ">= 0"),
+    }
+    .assert_proved_with("IsFiniteSet(net)");
+}
+
+#[test]
 fn a_counted_set_of_messages_is_stated_to_be_finite() {
     Model {
         name: "pending",

@@ -118,7 +118,7 @@ pub(crate) struct Vocabulary {
     pub(crate) sequences: BTreeSet<Role>,
     pub(crate) partial: BTreeSet<Role>,
     /// The roles of the members of the sets that must be finite: those that are counted, traversed by a recursion,
-    /// or avoided by a fresh value.
+    /// or avoided by a fresh value, and those of which such a set is an image.
     pub(crate) measured: BTreeSet<Role>,
     /// The names that the module gives to bound variables of each role.
     pub(crate) binder_names: BTreeMap<Role, Vec<String>>,

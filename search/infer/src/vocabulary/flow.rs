@@ -52,9 +52,23 @@ pub(super) struct FlowFacts {
     pub(super) sequences: Vec<Role>,
     pub(super) partial: Vec<Role>,
     pub(super) measured: Vec<Role>,
+    /// For each `{e : x \in S}`, the roles of `e` and of `x`.
+    images: Vec<(Role, Role)>,
     /// The role of each function that is built or chosen, with its domain if that is a constant set.
     pub(super) function_domains: Vec<(Role, Option<Expr>)>,
     pub(super) uses_cardinality: bool,
+}
+
+impl FlowFacts {
+    /// Adds to the measured sets those of which they are images: an image of a finite set is finite.
+    pub(super) fn measure_sources(&mut self) {
+        let mut next = 0;
+        while let Some(member) = self.measured.get(next).map(|role| self.roles.root(*role)) {
+            let of_member = self.images.extract_if(.., |(image, _)| self.roles.root(*image) == member);
+            self.measured.extend(of_member.map(|(_, source)| source));
+            next += 1;
+        }
+    }
 }
 
 /// The state of the flow analysis.
@@ -117,6 +131,10 @@ impl<'m> FlowAnalysis<'m> {
                 self.record_function(member, Some(from));
             }
             K::Constant(_) => self.record_domain(e, role),
+            K::SetMap(_, binders) => {
+                let image = parts[binders.len()];
+                self.facts.images.extend(parts[..binders.len()].iter().map(|source| (image, *source)));
+            }
             K::Cardinality(_) | K::IsFinite(_) => self.record_measured(e, &parts),
             K::Apply(id, ..) if self.module.operators[*id].recursive => self.record_measured(e, &parts),
             K::Choose(..) => {

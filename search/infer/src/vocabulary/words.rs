@@ -516,6 +516,7 @@ impl VocabularyBuilder<'_> {
     }
 
     fn finish(mut self) -> Vocabulary {
+        self.facts.measure_sources();
         let records = std::mem::take(&mut self.facts.records);
         let forms = records.iter().filter_map(|(record, role)| self.record_form(record, *role)).collect();
         let FlowFacts {
