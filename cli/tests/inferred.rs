@@ -367,3 +367,31 @@ Mutex == [](\A p, q \in Proc : pc[p] = "in" /\ pc[q] = "in" => p = q)"#,
     let (_, report, _) = model.prove_with(model.body, &[]);
     assert!(report.contains("Inv: not proved") && report.contains("Mutex: proved"), "{report}");
 }
+
+#[test]
+fn a_step_is_not_proved_again_for_each_dropped_candidate() {
+    // Without samples, the solver drops `A`, `B`, `C` and `D` in one pass each.
+    let chain = Model {
+        name: "chain-of-candidates",
+        body: r"VARIABLES a, b, c, d, x, y
+Init == a = 0 /\ b = 0 /\ c = 0 /\ d = 0 /\ x = 0 /\ y = 0
+Next == a' = 1 /\ b' = a /\ c' = b /\ d' = c /\ x' = (x + 2) % 12 /\ y' = x + d - d
+A == a < 1
+B == b < 1
+C == c < 1
+D == d < 1
+Even == x % 2 = 0
+Inv == y # 7",
+        constants: "",
+        bug: ("x + 2", "x + 1"),
+    };
+    let options = ["--search", "0", "--cache", "off", "--progress", "json"];
+
+    let (code, report, log) = chain.prove_with(chain.body, &options);
+    let is_attempt = |line: &&str| line.contains(r#""event":"done""#) && line.contains(".step.next.Even");
+    assert!(code == 0, "{report}");
+    assert_eq!(log.lines().filter(is_attempt).count(), 2, "{log}");
+
+    let (code, report, _) = chain.prove_with(&chain.body.replace(chain.bug.0, chain.bug.1), &options);
+    assert!(code == 1, "{report}");
+}

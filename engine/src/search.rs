@@ -13,6 +13,7 @@ mod alternatives;
 mod candidate_filter;
 mod conclusion;
 mod dependencies;
+mod earlier_proofs;
 mod inductive;
 pub mod inductive_subset;
 mod judging;
@@ -33,6 +34,7 @@ use solver::discharge::CallCache;
 use vcgen::decompose::{Decomposition, may_follow_steps};
 use vcgen::step_limit::StepLimit;
 
+use self::earlier_proofs::EarlierProofs;
 use self::pool::Pool;
 use self::proposers::{assumptions, candidates, invariants, liveness};
 use self::stored::StoredProof;
@@ -61,6 +63,7 @@ struct Search<'a, 's> {
     is_plain_model: bool,
     pool: Pool,
     assumptions: assumptions::Offer,
+    earlier_proofs: EarlierProofs,
     candidates: candidates::Tried,
     sessions: invariants::Sessions<'s>,
     liveness: liveness::Failures,
@@ -123,6 +126,7 @@ pub(crate) fn prove(problem: Problem<'_>, solving: &Solving<'_>) -> Result<Concl
             sessions: invariants::Sessions::new(&storage, &module),
             assumptions: assumptions::Offer::new(module, &decomposition),
             pool: Pool::new(decomposition),
+            earlier_proofs: EarlierProofs::default(),
             candidates: candidates::Tried::default(),
             liveness: liveness::Failures::default(),
         }

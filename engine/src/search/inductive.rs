@@ -81,6 +81,7 @@ impl Search<'_, '_> {
 
     /// Solves the derivation of a group, and adds the group to the pool if that succeeds. Otherwise returns the
     /// positions of the conjuncts that have failed: all of them if it `is_thorough`, and else the first ones.
+    /// Steps that earlier derivations have proved are attempted only if no other fails.
     pub(super) fn solve_group(
         &mut self,
         target: &Target,
@@ -99,7 +100,13 @@ impl Search<'_, '_> {
 
         self.pool.progress.entry(id).or_default().round = Some(round);
         let unit = |idx| owners.get(&idx).copied().filter(|_| is_thorough).unwrap_or(usize::MAX);
-        self.attempt_until_failure(id, &self.required_obligations(id), round, &unit)?;
+        let (required, all) = (self.required_obligations(id), &self.pool.decomposition.tree.obligations);
+        let mut doubtful = required.clone();
+        doubtful.retain(|idx| !self.earlier_proofs.predicts_proof(&all[*idx]));
+        if self.attempt_until_failure(id, &doubtful, round, &unit)?.is_empty() {
+            self.attempt_until_failure(id, &required, round, &unit)?;
+        }
+
         if self.judge(id, round)? {
             self.pool.add_group(
                 id,

@@ -290,8 +290,10 @@ impl Search<'_, '_> {
             open.sort_by_key(|idx| (idx.index() - first_index).reverse_bits());
         }
         // An obligation that has failed before is the most likely to fail again.
-        open.sort_by_key(|idx| {
-            (!self.pool.attempts.contains_key(idx), all[*idx].closed.is_none(), all[*idx].undefined.is_some())
+        open.sort_by_cached_key(|idx| {
+            let (is_new, obligation) = (!self.pool.attempts.contains_key(idx), &all[*idx]);
+            let is_likely = self.earlier_proofs.predicts_proof(obligation);
+            (is_new, obligation.closed.is_none(), is_likely, obligation.undefined.is_some())
         });
         let n_known = open
             .iter()
@@ -428,6 +430,8 @@ impl Search<'_, '_> {
             } else {
                 self.pool.postponed.remove(&idx);
             }
+
+            self.earlier_proofs.record(&self.pool.decomposition.tree.obligations[idx], &attempt.finding);
             self.pool.attempts.insert(idx, attempt);
         }
     }
