@@ -101,10 +101,26 @@ fn a_bound_that_excludes_a_violation_is_named_but_not_assumed() {
     let (code, text) = prove("sentinel", sentinel, "CONSTANT Top = 3");
     assert!(code == 3 && text.contains("proved if `Top < None`"), "{text}");
 
+    let negative = sentinel.replace("500", "-500").replace("0..Top", "-Top..Top");
+    let (code, text) = prove("negative", &negative, "CONSTANT Top = 3");
+    assert!(code == 3 && text.contains("proved if `Top < -None`"), "{text}");
+
     let single = "CONSTANT Writer\nVARIABLE seen\nInit == seen = {}\n\
                   Next == \\E w \\in Writer : seen' = seen \\cup {w}\nInv == \\A a, b \\in seen : a = b";
     let (code, text) = prove("single", single, "CONSTANT Writer = {w}");
     assert!(code == 3 && text.contains("proved if `\\A e1 \\in Writer"), "{text}");
+}
+
+#[test]
+fn a_bound_that_excludes_a_violation_is_named_without_a_proof() {
+    // The conjunct about `x` is true, but its proof needs an invariant.
+    let body = "CONSTANT Top\nVARIABLES value, valid, x\nNone == 500\n\
+                Init == value = None /\\ valid = FALSE /\\ x = 0\n\
+                Next == value' \\in 0..Top /\\ valid' = TRUE /\\ x' = (x + 2) % 12\n\
+                Inv == (valid => value # None) /\\ x # 7";
+    let (code, text) = prove_with("open-sentinel", body, "CONSTANT Top = 3", &["--no-infer"]);
+    assert!(code == 3 && text.contains("assuming `Top < None` excludes a trace"), "{text}");
+    assert!(!text.contains("proved if"), "{text}");
 }
 
 #[test]

@@ -42,7 +42,7 @@ use crate::exit::ExitStatus;
 use crate::imported::ImportedModules;
 use crate::impossible_strings::impossible_strings;
 use crate::load::{self, LoadedModule};
-use crate::model::assumptions::{self, Strength};
+use crate::model::assumptions::{self, Exclusion, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
 use crate::options::{DEFAULT_SEARCH, ProofRequest};
@@ -172,8 +172,8 @@ pub struct Proof {
     pub imports: ImportedModules,
     /// The derivations of the proved theorems, for a later run.
     pub stored: StoredProof,
-    /// For each theorem that is violated with other constants, by its fact, conditions under which it is proved.
-    pub proved_if: BTreeMap<usize, Vec<String>>,
+    /// For each theorem that is violated with other constants, by its fact, what excludes those.
+    pub exclusions: BTreeMap<usize, Exclusion>,
     /// The limit that has ended the search before every theorem was proved.
     pub limit: Option<RunLimit>,
     /// The codes of the warnings that the user has made errors, and that the run has.
@@ -507,7 +507,7 @@ fn prove_theorems(
         mut decomposition,
         mut results,
         stored,
-        proved_if,
+        exclusions,
         limit,
         answers,
         warnings,
@@ -556,7 +556,7 @@ fn prove_theorems(
         withdrawn,
         imports: others,
         stored,
-        proved_if,
+        exclusions,
         limit,
         denied: Vec::new(),
         answers,

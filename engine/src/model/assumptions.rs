@@ -91,6 +91,15 @@ impl GeneralizedConstant<'_> {
     }
 }
 
+/// The assumptions that exclude traces against a theorem.
+#[derive(Clone, Debug)]
+pub enum Exclusion {
+    /// The theorem has a proof under these.
+    Proved(Vec<String>),
+    /// The search has found no proof under these.
+    NotProved(Vec<String>),
+}
+
 /// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have
 /// yet. Returns whether there are any.
 pub(crate) fn add_model_assumptions(

@@ -17,6 +17,7 @@ use vcgen::obligation::{TheoremPlan, VacuitySubject};
 use vcgen::step_limit::StepLimit;
 
 use super::assertions::find_assertion;
+use super::assumptions::Exclusion;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, facts, theorems};
 use crate::assumptions::implied::{fixes_value, predicate, without_implied};
 use crate::assumptions::is_proved;
@@ -358,9 +359,8 @@ impl ModelOutcome {
             if let TheoremStatus::Refuted(n_obligations) = verdict.status {
                 verdict.status = TheoremStatus::NotProved(n_obligations);
                 let mut warning = self.outside_model(plan, is_configured, &constraints);
-                if let Some(conditions) = proof.proved_if.get(&plan.fact) {
-                    let help = format!("it is proved if {}; add that as an `ASSUME`", listed(conditions));
-                    warning = warning.help(help);
+                if let Some(exclusion) = proof.exclusions.get(&plan.fact) {
+                    warning = warning.help(advice(exclusion));
                 }
                 self.diagnostics.push(warning);
             }
@@ -414,6 +414,19 @@ impl ModelOutcome {
             ])
             .fold(warning.warning(), Diagnostic::note)
             .help("add an `ASSUME` that constrains the constants, or weaken the property")
+    }
+}
+
+/// What to do about a theorem that is violated without some assumptions.
+fn advice(exclusion: &Exclusion) -> String {
+    match exclusion {
+        Exclusion::Proved(assumptions) => {
+            format!("it is proved if {}; add that as an `ASSUME`", listed(assumptions))
+        }
+        Exclusion::NotProved(assumptions) => format!(
+            "assuming {} excludes a trace, but gave no proof; add that as an `ASSUME` to see what else is missing",
+            listed(assumptions)
+        ),
     }
 }
 

@@ -112,17 +112,23 @@ impl Sizing {
     }
 }
 
-/// The numbers that formulas depend on by name, such as `Missing == 9999`, in ascending order with their names.
+/// The absolute values of the numbers that formulas depend on by name, in ascending order, each with a term for it:
+/// `Missing` for `Missing == 9999`, and `-Unset` for `Unset == -9999`.
 pub(crate) fn named_numbers<'m>(
     module: &'m Module,
     formulas: impl IntoIterator<Item = &'m Expr>,
 ) -> Vec<(i128, Expr)> {
     let mut found = BTreeMap::new();
     visit_reachable(module, formulas, |e| {
-        if let ExprKind::Apply(operator, args, _) = &e.kind
-            && let (ExprKind::Int(number), []) = (&module.operators[*operator].body.kind, &args[..])
-        {
-            found.entry((*number, *operator)).or_insert_with(|| e.clone());
+        let ExprKind::Apply(operator, args, _) = &e.kind else { return };
+        let (literal, term) = match &module.operators[*operator].body.kind {
+            ExprKind::Negate(inner) => {
+                (&inner.kind, Expr::new(ExprKind::Negate(e.clone()), Sort::Int, e.span))
+            }
+            other => (other, e.clone()),
+        };
+        if let (ExprKind::Int(number), []) = (literal, &args[..]) {
+            found.entry((*number, *operator)).or_insert(term);
         }
     });
     found.into_iter().map(|((number, _), name)| (number, name)).collect()

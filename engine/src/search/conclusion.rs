@@ -22,7 +22,7 @@ use crate::driver::RunLimit;
 use crate::evidence::Evidence;
 use crate::evidence::search::{SearchEffort, Searches};
 use crate::imported::{self, ImportedModules};
-use crate::model::assumptions::Strength;
+use crate::model::assumptions::{Exclusion, Strength};
 use crate::resources::StageTimes;
 use crate::select::Selection;
 use crate::verdict::{self, AlternativeChoices, Verdicts};
@@ -46,8 +46,8 @@ pub(crate) struct Conclusion {
     pub(crate) results: Results,
     /// The derivations of the proved theorems, for a later run.
     pub(crate) stored: StoredProof,
-    /// For each theorem that is violated with other constants, conditions under which it is proved.
-    pub(crate) proved_if: BTreeMap<usize, Vec<String>>,
+    /// For each theorem that is violated with other constants, what excludes those.
+    pub(crate) exclusions: BTreeMap<usize, Exclusion>,
     /// The limit that has ended the search, if a goal is open.
     pub(crate) limit: Option<RunLimit>,
     /// For a run that only judges conjuncts, the answer for each theorem, by its fact.
@@ -305,9 +305,8 @@ impl Search<'_, '_> {
             .collect();
         let choice = theorems.iter().map(|id| self.pool.progress[id].choice.clone()).collect();
         let module = Module::clone(&self.assumptions.module(assumptions));
-        let conditional = self.pool.goals.iter().filter(|goal| !goal.proved_if.is_empty());
-        let proved_if =
-            conditional.map(|goal| (goal.fact, self.assumptions.statements(&goal.proved_if))).collect();
+        let exclusions =
+            self.pool.goals.iter().filter_map(|goal| Some((goal.fact, self.exclusion(goal)?))).collect();
 
         let super::pool::Pool { mut decomposition, attempts, withdrawn, searches, imports, .. } = self.pool;
         let new_indices = decomposition.retain(reported, check);
@@ -341,7 +340,7 @@ impl Search<'_, '_> {
                 ..Results::default()
             },
             stored: StoredProof::default(),
-            proved_if,
+            exclusions,
             limit: None,
             answers: BTreeMap::new(),
             warnings: Vec::new(),

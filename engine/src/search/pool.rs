@@ -45,6 +45,8 @@ pub(super) struct Goal {
     pub(super) violated: Option<(DerivationId, Assumptions)>,
     /// Whether no assumption excludes its violation.
     pub(super) is_false: bool,
+    /// For each trace that violates it, the weakest of its assumptions that excludes the trace.
+    pub(super) excluding: Assumptions,
     /// The conditions under which it has a proof, although it is violated without them.
     pub(super) proved_if: Assumptions,
     /// Whether inference knows a counterexample to its induction.
@@ -158,6 +160,7 @@ impl Pool {
             approach: Approach::default(),
             violated: None,
             is_false: false,
+            excluding: Assumptions::new(),
             proved_if: Assumptions::new(),
             is_not_inductive: false,
             inference: None,

@@ -18,9 +18,9 @@ use lang::typed::{ConstantId, ExprKind, ImplicitAssumptionKind, Module};
 use solver::discharge::Round;
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
 
-use crate::model::assumptions::{Strength, add_model_assumptions};
+use crate::model::assumptions::{Exclusion, Strength, add_model_assumptions};
 use crate::search::Search;
-use crate::search::pool::{Assumptions, GoalId, Status};
+use crate::search::pool::{Assumptions, Goal, GoalId, Status};
 use crate::search::solve::Effort;
 
 /// The classes of assumptions that may be added, weakest first.
@@ -133,9 +133,14 @@ impl Offer {
 
     /// Whether one of these assumptions is false in an instance.
     pub(in crate::search) fn excludes(&self, assumptions: &Assumptions, instance: &Instance) -> bool {
+        self.weakest_excluding(assumptions, instance).is_some()
+    }
+
+    /// The first of these assumptions that is false in an instance.
+    fn weakest_excluding(&self, assumptions: &Assumptions, instance: &Instance) -> Option<usize> {
         let evaluator = Evaluator::new(&self.module, instance, Bounds::Bounded);
-        let mut statements = assumptions.iter().map(|fact| &self.module.facts[*fact].statement);
-        statements.any(|statement| evaluator.formula(statement, Moment::default()) == Ok(false))
+        let truth = |fact: usize| evaluator.formula(&self.module.facts[fact].statement, Moment::default());
+        assumptions.iter().copied().find(|fact| truth(*fact) == Ok(false))
     }
 
     /// The statements of the assumptions beyond the initial ones.
@@ -314,11 +319,23 @@ impl Search<'_, '_> {
         }
 
         let known = &mut self.pool.goals[goal];
-        known.is_false = !self.assumptions.excludes(&known.assumptions, instance);
+        let excluding = self.assumptions.weakest_excluding(&known.assumptions, instance);
+        known.is_false = excluding.is_none();
+        known.excluding.extend(excluding);
         if let Some(satisfied) = satisfied {
             known.violated = Some((known.violated.as_ref().map_or(id, |(first, _)| *first), satisfied));
         }
         Ok(())
+    }
+
+    /// What the report says about the assumptions that exclude the violations of a goal, if some do.
+    pub(in crate::search) fn exclusion(&self, goal: &Goal) -> Option<Exclusion> {
+        if !goal.proved_if.is_empty() {
+            return Some(Exclusion::Proved(self.assumptions.statements(&goal.proved_if)));
+        }
+
+        let statements = self.assumptions.statements(&(&goal.excluding - &self.assumptions.granted));
+        (!goal.is_false && !statements.is_empty()).then_some(Exclusion::NotProved(statements))
     }
 
     /// The weakest condition that is false in an instance.
@@ -329,11 +346,7 @@ impl Search<'_, '_> {
             add_model_assumptions(&mut module, &model.stopped_by(&self.stop), Strength::Conditions);
             self.assumptions.conditions = self.adopt(module);
         }
-        self.assumptions
-            .conditions
-            .iter()
-            .copied()
-            .find(|it| self.assumptions.excludes(&[*it].into(), instance))
+        self.assumptions.weakest_excluding(&self.assumptions.conditions, instance)
     }
 
     /// Derives a goal with all assumptions that are true of the configured model. They exclude degenerate
