@@ -2,10 +2,10 @@
 //!
 //! Invariant: all expansions of an algorithm share one budget, since nested macros can grow exponentially.
 
-use super::errors::{ASSIGNMENT, Fallible, too_large, wrong_arity};
+use super::errors::{ASSIGNMENT, Fallible, NAME, too_large, wrong_arity};
 use super::expr::{Expr, Layout};
 use super::lexer::is_word_character;
-use super::tree::{Kind, Statement, visit_mut};
+use super::tree::{Kind, Statement, descendants, visit_mut};
 use crate::ast::Name;
 use crate::diag::Diagnostic;
 use crate::source::Span;
@@ -29,6 +29,8 @@ impl Macro {
         if arguments.len() != self.parameters.len() {
             return Err(wrong_arity(&self.name, self.parameters.len(), arguments.len(), call).into());
         }
+        self.check_captures(arguments, call)?;
+
         let argument =
             |name: &str| Some(&arguments[self.parameters.iter().position(|other| other.text == name)?]);
         let mut charge = |cost: usize| {
@@ -60,6 +62,28 @@ impl Macro {
         error.map_or(Ok(body), Err)
     }
 
+    /// Fails if an argument would replace a name that a `with` binds, in this macro or in one that it calls.
+    fn check_captures(&self, arguments: &[Expr], call: Span) -> Fallible<()> {
+        for statement in descendants(&self.body) {
+            if let Kind::With { variable, .. } = &statement.kind
+                && let Some(position) = self.parameters.iter().position(|it| it.text == variable.text)
+                && arguments[position].texts() != [variable.text.as_str()]
+                && statement.bodies.iter().any(|body| mentions(body, &variable.text))
+            {
+                let (name, owner) = (&variable.text, &self.name.text);
+                let message = format!(
+                    "the parameter `{name}` of `{owner}` would replace the `{name}` that a `with` binds"
+                );
+                return Err(Diagnostic::error(NAME, message, self.parameters[position].span, "")
+                    .because(variable.span, "bound here")
+                    .because(call, "expanded here")
+                    .help("rename one of them")
+                    .into());
+            }
+        }
+        Ok(())
+    }
+
     /// How deeply the statements of the body are nested.
     pub(super) fn depth(&self) -> usize {
         fn depth(body: &[Statement]) -> usize {
@@ -67,6 +91,15 @@ impl Macro {
         }
         depth(&self.body)
     }
+}
+
+/// Whether a substitution for this name would change an expression of the statements.
+fn mentions(statements: &[Statement], name: &str) -> bool {
+    let mut is_found = false;
+    for operand in descendants(statements).into_iter().flat_map(|it| &it.operands) {
+        operand.clone().rename(|text| is_found |= text == name);
+    }
+    is_found
 }
 
 /// Substitutes `target` for the assigned parameter `variable`: `p[j] := e` with `a[i]` is `a[i][j] := e`.

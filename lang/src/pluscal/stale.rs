@@ -1,7 +1,6 @@
 //! Finds out whether a written translation still belongs to its algorithm.
 //!
-//! Invariant: nothing here affects any proof, and an algorithm that cannot be parsed is never reported as
-//! changed.
+//! Invariant: nothing here affects any proof.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,7 +12,7 @@ use super::lexer::{span_of, tokenize};
 use super::options::Options;
 use super::source::Source;
 use super::translation::Translation;
-use crate::diag::Diagnostic;
+use crate::diag::{Diagnostic, Severity};
 use crate::source::Span;
 
 const HELP: &str = "run `paxprove translate`: proofs are about the translation";
@@ -38,24 +37,37 @@ pub(super) fn warnings(source: &Source<'_>) -> Vec<Diagnostic> {
         warnings.push(warn(message, span_of(source.file, recorded), label));
     }
 
-    let Some(checksum) = checksum::of_algorithm(source) else { return warnings };
+    let checksum = checksum::of_algorithm(source);
     // TLC ignores the checksum of an algorithm that is outside a comment, before the module.
     let is_before = |span: Span| (span.start as usize) < written.start;
     let is_bare = is_before(name.span) && source.tokens.last().is_some_and(|last| !is_before(last.span));
     let recorded = source.recorded_checksum(checksum::PCAL).filter(|_| !is_bare);
-    let is_mismatch = recorded.as_ref().is_some_and(|recorded| differs(recorded, checksum));
+    let is_mismatch =
+        recorded.as_ref().is_some_and(|recorded| checksum.is_none_or(|it| differs(recorded, it)));
     if recorded.is_some() && !is_mismatch && !source.is_fair {
         return warnings;
     }
 
     // The labels may have been added by an option on the command line.
-    let fresh = Translation::new(source, &Options { label: true, ..Options::default() }).value;
-    let (span, label) = match fresh.map_or(Some(Difference::Other), |fresh| compare_steps(source, fresh)) {
-        Some(Difference::Missing(span)) => (span, "not found in the translation"),
-        _ if is_mismatch => (name.span, "does not match `chksum(pcal)` in the `BEGIN TRANSLATION` line"),
-        Some(Difference::Other) if warnings.is_empty() => (name.span, "has a different translation"),
-        Some(Difference::Other) | None => return warnings,
-    };
+    let fresh = Translation::new(source, &Options { label: true, ..Options::default() });
+    if let Some(error) = fresh.diagnostics.iter().find(|it| it.severity == Severity::Error) {
+        let message = format!(
+            "the PlusCal algorithm `{}` has an error, so its translation may not match it",
+            name.text
+        );
+        warnings.push(
+            warn(message, name.span, "cannot be translated").because(error.primary.span, &error.message),
+        );
+        return warnings;
+    }
+
+    let (span, label) =
+        match fresh.value.map_or(Some(Difference::Other), |fresh| compare_steps(source, fresh)) {
+            Some(Difference::Missing(span)) => (span, "not found in the translation"),
+            _ if is_mismatch => (name.span, "does not match `chksum(pcal)` in the `BEGIN TRANSLATION` line"),
+            Some(Difference::Other) if warnings.is_empty() => (name.span, "has a different translation"),
+            Some(Difference::Other) | None => return warnings,
+        };
     let message = format!("the PlusCal algorithm `{}` was changed after its translation", name.text);
     warnings.push(warn(message, span, label));
     warnings

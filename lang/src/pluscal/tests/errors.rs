@@ -189,3 +189,17 @@ fn limits() {
     }
     translated(&module(&format!("--algorithm A {{ variable x = 0; {} }}", nested(30))));
 }
+
+#[test]
+fn a_parameter_does_not_capture_a_bound_name() {
+    let algorithm = |value: &str, argument: &str| {
+        module(&format!(
+            "--algorithm A {{ variable x = 0; macro Pick() {{ with (g \\in {{1}}) {{ x := {value} }} }} \
+             macro Act(g) {{ Pick() }} {{ a: Act({argument}) }} }}"
+        ))
+    };
+    assert_rejected(&algorithm("g", "2"), "pluscal-name", "g", "of `Act` would replace");
+
+    assert!(translated(&algorithm("g", "g")).contains("x' = g"));
+    assert!(translated(&algorithm("x.g", "2")).contains("x' = x.g"));
+}

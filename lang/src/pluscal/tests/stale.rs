@@ -139,12 +139,13 @@ fn without_a_usable_checksum_the_actions_are_compared() {
 }
 
 #[test]
-fn an_algorithm_that_cannot_be_parsed_is_not_reported() {
-    assert_edit(TICK, "x := x + 1", "x := (x + 2", None);
-    assert_edit(TICK, "await", &"if (x) ".repeat(10_000), None);
+fn an_algorithm_that_cannot_be_translated_is_reported() {
+    assert_edit(TICK, "x - 1;", "x - 1; goto nowhere;", Some("Tick"));
+    assert_edit(TICK, "x := x + 1", "x := (x + 2", Some("Tick"));
+    assert_edit(TICK, "await", &"if (x) ".repeat(10_000), Some("Tick"));
     let doubling = (0..60).map(|n| format!("macro M{}(e) {{ M{n}(e + e); M{n}(e) }}", n + 1));
     let macros = format!("macro M0(e) {{ x := e }} {} process (", doubling.collect::<Vec<_>>().join(" "));
-    assert_edit(TICK, "process (", &macros, None);
+    assert_edit(TICK, "process (", &macros, Some("Tick"));
     for end in 0..TICK.len() {
         assert!(diagnose(&TICK[..end]).is_empty());
     }
