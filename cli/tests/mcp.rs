@@ -1,8 +1,11 @@
-//! Tests `paxprove mcp` with the client of the protocol's Python SDK.
+//! Tests `paxprove mcp` on large messages, and with the client of the protocol's Python SDK.
 
-use std::process::Command;
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::{Command, Stdio};
 
-use crate::program::{project, python_with, root};
+use serde_json::json;
+
+use crate::program::{command, project, python_with, root};
 
 /// A model whose search does not end.
 const ENDLESS: &str = "---- MODULE Endless ----
@@ -27,4 +30,31 @@ fn the_official_client_works_through_the_loop() {
 
     let output = client.current_dir(project("loop", &files)).output().expect("Python runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+#[test]
+fn requests_and_results_are_bounded() {
+    let wide = r"---- MODULE Wide ----
+EXTENDS Naturals
+VARIABLE disk
+Init == disk = [b \in 1..2000 |-> 0]
+Next == disk' = [b \in 1..2000 |-> disk[b] + b]
+Few == disk[1] < 40
+====";
+    let folder = project("bounded", &[("Wide.tla", wide), ("Wide.cfg", "INIT Init NEXT Next INVARIANT Few")]);
+    let mut server =
+        command(&["mcp"]).current_dir(folder).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let mut answers = BufReader::new(server.stdout.take().unwrap()).lines();
+    let mut ask = |method: &str, params: serde_json::Value| {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params }).to_string();
+        writeln!(server.stdin.as_mut().unwrap(), "{request}").unwrap();
+        answers.next().unwrap().unwrap()
+    };
+
+    let refusal = ask("ping", json!({ "padding": "x".repeat(1 << 20) }));
+    let result = ask("tools/call", json!({ "name": "model-check", "arguments": { "file": "Wide.tla" } }));
+    server.wait().unwrap();
+
+    assert!(refusal.contains("at most 256 KB"), "{refusal}");
+    assert!(result.len() < 32_000 && result.contains("left out") && result.contains("VIOLATED"), "{result}");
 }

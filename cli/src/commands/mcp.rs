@@ -4,10 +4,11 @@
 //! limits and results, and canceling it ends only that process.
 
 mod call;
+mod lines;
 mod tools;
 
 use std::collections::BTreeMap;
-use std::io::{self, BufRead as _, Write as _};
+use std::io::{self, Write as _};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
@@ -15,6 +16,7 @@ use engine::exit::ExitStatus;
 use serde_json::{Value, json};
 
 use self::call::Call;
+use self::lines::{MAX_LINE_BYTES, bounded_lines};
 use super::Output;
 
 /// The versions of the protocol, the latest first. They do not differ in what this server uses.
@@ -35,7 +37,12 @@ type Calls = Mutex<BTreeMap<String, Arc<Call>>>;
 pub fn run() -> Output {
     let calls = Calls::default();
     thread::scope(|scope| {
-        for line in io::stdin().lock().split(b'\n').map_while(Result::ok) {
+        for line in bounded_lines(io::stdin().lock()) {
+            if line.len() > MAX_LINE_BYTES {
+                let message = format!("a message may have at most {} KB", MAX_LINE_BYTES >> 10);
+                reply(&Value::Null, Err((INVALID_REQUEST, message)));
+                continue;
+            }
             if line.trim_ascii().is_empty() {
                 continue;
             }

@@ -1,6 +1,6 @@
 //! One call of a tool: a command of this executable in a child process, with its progress and its result.
 
-use std::io::{BufRead as _, BufReader, Read};
+use std::io::{BufReader, Read};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::thread;
@@ -10,10 +10,13 @@ use anyhow::{Context as _, Result};
 use engine::exit::ExitStatus;
 use serde_json::{Value, json};
 
+use super::lines::{Excerpt, bounded_lines};
+
 /// The least time between two progress notifications.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
-/// A longer result loses the lines in its middle. The verdict is at its end.
-const MAX_LINES: usize = 200;
+/// The sizes of the report and of the other messages in a result, which must fit into an agent's context.
+const MAX_REPORT_BYTES: usize = 24_000;
+const MAX_MESSAGE_BYTES: usize = 6_000;
 
 /// A running command.
 pub(super) struct Call(Mutex<Child>);
@@ -44,18 +47,20 @@ impl Call {
             let mut child = self.child();
             (child.stdout.take(), child.stderr.take())
         };
-        let (mut text, mut messages) = (Vec::new(), String::new());
+        let (mut report, mut messages) = (Excerpt::new(MAX_REPORT_BYTES), String::new());
         thread::scope(|scope| {
             scope.spawn(|| messages = errors.map(|it| follow(it, on_progress)).unwrap_or_default());
             // A report that is cut short has no verdict, and an exit status that says so.
-            let _ = out.map(|mut it| it.read_to_end(&mut text));
+            for line in out.into_iter().map(BufReader::new).flat_map(bounded_lines) {
+                report.push(&line);
+            }
         });
 
         let code = self.child().wait().ok().and_then(|status| status.code());
         let has_verdict = |status: ExitStatus| !matches!(status, ExitStatus::Usage | ExitStatus::Internal);
         let is_result =
             ExitStatus::ALL.into_iter().any(|it| has_verdict(it) && code == Some(it.code().into()));
-        result(&abridged(&(messages + &String::from_utf8_lossy(&text))), !is_result)
+        result(&(messages + &report.into_text()), !is_result)
     }
 }
 
@@ -66,10 +71,12 @@ pub(super) fn result(text: &str, is_error: bool) -> Value {
 
 /// Passes on the progress events of a command, and returns its other messages except for statistics of the cache.
 fn follow(errors: impl Read, on_progress: &dyn Fn(usize, &str)) -> String {
-    let (mut messages, mut last) = (String::new(), None);
-    for (position, line) in BufReader::new(errors).lines().map_while(Result::ok).enumerate() {
-        let Some(event) = serde_json::from_str::<Value>(&line).ok().filter(Value::is_object) else {
-            messages.extend((!line.starts_with("cache")).then(|| line + "\n"));
+    let (mut messages, mut last) = (Excerpt::new(MAX_MESSAGE_BYTES), None);
+    for (position, line) in bounded_lines(BufReader::new(errors)).enumerate() {
+        let Some(event) = serde_json::from_slice::<Value>(&line).ok().filter(Value::is_object) else {
+            if !line.starts_with(b"cache") {
+                messages.push(&line);
+            }
             continue;
         };
         let what = event["what"].as_str().or(event["obligation"].as_str());
@@ -80,15 +87,5 @@ fn follow(errors: impl Read, on_progress: &dyn Fn(usize, &str)) -> String {
             on_progress(position + 1, what);
         }
     }
-    messages
-}
-
-fn abridged(text: &str) -> String {
-    let lines: Vec<&str> = text.lines().collect();
-    let Some(n_left_out) = lines.len().checked_sub(MAX_LINES).filter(|n| *n > 0) else {
-        return text.to_owned();
-    };
-
-    let (first, rest) = lines.split_at(MAX_LINES / 2);
-    format!("{}\n({n_left_out} lines are left out)\n{}\n", first.join("\n"), rest[n_left_out..].join("\n"))
+    messages.into_text()
 }
