@@ -26,6 +26,7 @@ mod reports;
 mod scale;
 mod search;
 mod second;
+mod session;
 mod soundness;
 mod specs;
 mod stdlib;

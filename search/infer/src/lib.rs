@@ -45,3 +45,7 @@ pub use protocol::{Demand, Protocol, is_type_constraint};
 pub use session::{Options, Problem, Request, SearchEnd, Session, Storage};
 pub use typing::{type_parts, types_in_text};
 pub use vocabulary::sums::{SUM_NAME, sum_definition};
+
+/// The argument of the engine's `Session::with_learner`, which ignores it.
+#[deprecated(since = "0.2.0", note = "every session infers invariants; remove the call of `with_learner`")]
+pub fn learn() {}
