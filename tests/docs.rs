@@ -14,6 +14,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "implicit-assumption",
     "invalid-configuration",
     "invalid-log",
+    "java-override",
     "liveness-constrained",
     "liveness-unchecked",
     "model-family",

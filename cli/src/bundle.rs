@@ -2,13 +2,13 @@
 //! folder: the internal errors, the source files, the report and the verification conditions.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use engine::attempt;
 use engine::driver::Run;
+use engine::files;
 use engine::identity;
 use vcgen::obligation::ObligationKind;
 
@@ -23,9 +23,7 @@ pub fn write_bundle(parent: &Path, run: &Run, rlimit: Option<u32>, report: &str)
     let folder = parent.join(format!("paxprove-bug-{module}-{:08x}", hasher.finish() & 0xffff_ffff));
     for (name, text) in &files {
         let path = folder.join(name);
-        let above = path.parent().unwrap_or(&folder);
-        fs::create_dir_all(above).with_context(|| format!("cannot create `{}`", above.display()))?;
-        fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
+        files::write(&path, text)?;
     }
     Ok(folder)
 }

@@ -30,7 +30,6 @@ pub mod translate;
 pub mod vacuity;
 pub mod worker;
 
-mod overwrite;
 mod sanitize;
 
 use std::io::{self, IsTerminal, Write};
@@ -42,6 +41,7 @@ use engine::exit::ExitStatus;
 use engine::load;
 use engine::wording::listed;
 use lang::ast::Module;
+use lang::diag::{Code, Diagnostic};
 use lang::source::SourceMap;
 
 use sanitize::sanitize_for_terminal;
@@ -140,6 +140,15 @@ fn note_ignored_modules(file: &Path, sources: &SourceMap, root: &Module) -> io::
     }
     let (file, others, name) = (file.display(), listed(&others), &root.name.text);
     writeln!(io::stderr(), "note: using only module `{name}` of `{file}`, and ignoring {others}")
+}
+
+/// Prints the warnings that a Java override or an edited algorithm is ignored, for output without diagnostics.
+fn warn_of_ignored_code(diagnostics: &[Diagnostic]) -> io::Result<()> {
+    let codes = [load::JAVA_OVERRIDE, Code("stale-translation")];
+    for warning in diagnostics.iter().filter(|it| codes.contains(&it.code)) {
+        writeln!(io::stderr(), "warning[{}]: {}", warning.code.0, sanitize_for_terminal(&warning.message))?;
+    }
+    Ok(())
 }
 
 fn style(global: &Global) -> Style {

@@ -1,15 +1,16 @@
-//! Writes reports to files, in addition to standard output.
+//! Writes reports and edited modules to files, in addition to standard output.
 //!
 //! Invariants: files are written atomically. A write error is reported and gives exit code 2, but does not
 //! suppress the verdict.
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail};
+use engine::driver::Front;
 use engine::exit::ExitStatus;
+use engine::files::{self, SourceEdit, WriteMode};
 
 use crate::args::{Emit, ReportFormat, ReportOptions};
 
@@ -29,7 +30,7 @@ pub fn ensure_distinct_files(emits: &[Emit]) -> Result<()> {
 pub fn emit_all(reporting: &ReportOptions, render: impl Fn(ReportFormat) -> Result<String>) -> ExitStatus {
     let mut status = ExitStatus::Proved;
     for Emit { format, file } in &reporting.emit {
-        status = status.and(report_error(render(*format).and_then(|text| write(file, &text))));
+        status = status.and(report_error(render(*format).and_then(|text| files::write(file, text))));
     }
     let is_for_github = reporting.format == ReportFormat::Github
         || reporting.emit.iter().any(|emit| emit.format == ReportFormat::Github);
@@ -48,92 +49,22 @@ pub fn report_error(result: Result<()>) -> ExitStatus {
     ExitStatus::Usage
 }
 
-/// Writes a file atomically by renaming a temporary file, and creates missing parent directories.
-pub fn write(file: &Path, text: &str) -> Result<()> {
-    write_atomically(file, text.as_bytes()).with_context(|| format!("cannot write `{}`", file.display()))
-}
-
-fn write_atomically(file: &Path, bytes: &[u8]) -> io::Result<()> {
-    // Write through a symbolic link instead of replacing it.
-    let target = fs::canonicalize(file).unwrap_or_else(|_| file.to_owned());
-    match fs::metadata(&target) {
-        Ok(metadata) if metadata.is_dir() => return Err(io::ErrorKind::IsADirectory.into()),
-        // A device or pipe cannot be replaced by renaming.
-        Ok(metadata) if !metadata.is_file() => {
-            return File::options().write(true).open(&target)?.write_all(bytes);
-        }
-        Ok(metadata) if metadata.permissions().readonly() => {
-            return Err(io::ErrorKind::PermissionDenied.into());
-        }
-        Ok(_) | Err(_) => {}
+/// Saves the edit of `--write`, if there is one. Returns the name of the backup, and the status of the write.
+pub fn save_module(front: &Front, new: Option<&str>) -> (Option<String>, ExitStatus) {
+    let old = &front.sources.files[front.ast.span.file].text;
+    match new.map(|new| SourceEdit { path: &front.file, old, new }.save_with_backup()).transpose() {
+        Ok(backup) => (backup.map(|path| path.display().to_string()), ExitStatus::Proved),
+        Err(error) => (None, report_error(Err(error))),
     }
-    let folder = target.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    fs::create_dir_all(folder)?;
-    let mut builder = tempfile::Builder::new();
-    #[cfg(unix)]
-    {
-        use std::os::unix::fs::PermissionsExt;
-        // The usual mode for a new file; the umask still applies.
-        builder.permissions(fs::Permissions::from_mode(0o666));
-    }
-    let mut temporary = builder.tempfile_in(folder)?;
-    temporary.write_all(bytes)?;
-    temporary.as_file().sync_all()?;
-    temporary.persist(&target)?;
-    Ok(())
 }
 
 fn append(file: &Path, text: &str) -> Result<()> {
-    let opened = OpenOptions::new().create(true).append(true).open(file);
-    opened
-        .and_then(|mut opened| opened.write_all(text.as_bytes()))
-        .with_context(|| format!("cannot write `{}`", file.display()))
+    files::write_with(file, WriteMode::Append, text.as_bytes()).with_context(|| files::write_failure(file))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn a_file_is_replaced_atomically() {
-        let folder = tempfile::tempdir().unwrap();
-        let file = folder.path().join("new/report.json");
-        write(&file, "a longer text").unwrap();
-        write(&file, "short").unwrap();
-        assert_eq!(fs::read_to_string(&file).unwrap(), "short");
-        // No temporary file is left behind.
-        assert_eq!(fs::read_dir(file.parent().unwrap()).unwrap().count(), 1);
-    }
-
-    #[cfg(unix)]
-    #[test]
-    fn links_devices_and_permissions_are_preserved() {
-        use std::os::unix::fs::{PermissionsExt, symlink};
-        let folder = tempfile::tempdir().unwrap();
-        let (file, link) = (folder.path().join("file"), folder.path().join("link"));
-        write(&file, "first").unwrap();
-        symlink(&file, &link).unwrap();
-        write(&link, "second").unwrap();
-        assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
-        assert_eq!(fs::read_to_string(&file).unwrap(), "second");
-        let plain = folder.path().join("plain");
-        fs::write(&plain, "").unwrap();
-        let mode = |file: &Path| fs::metadata(file).unwrap().permissions().mode();
-        assert_eq!(mode(&file), mode(&plain));
-        write(Path::new("/dev/null"), "gone").unwrap();
-        assert!(!fs::metadata("/dev/null").unwrap().is_file());
-    }
-
-    #[test]
-    fn a_write_error_names_the_file() {
-        let folder = tempfile::tempdir().unwrap();
-        let message = format!("{:#}", write(folder.path(), "text").unwrap_err());
-        assert!(message.starts_with(&format!("cannot write `{}`: ", folder.path().display())), "{message}");
-        let file = folder.path().join("file");
-        write(&file, "text").unwrap();
-        write(&file.join("below"), "text").unwrap_err();
-        assert_eq!(fs::read_to_string(&file).unwrap(), "text");
-    }
 
     #[test]
     fn reports_need_distinct_files() {

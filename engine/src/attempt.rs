@@ -31,6 +31,7 @@ use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
 use crate::cache::memo::Memo;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
+use crate::files;
 use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
@@ -602,7 +603,7 @@ pub fn dump_queries(folder: &Path, prefix: &str, jobs: &[Job]) -> Result<()> {
         };
         let path = folder.join(file_name(&format!("{prefix}{}", job.id)));
         let text = solver::smtlib::print(&job.vc, stage);
-        fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
+        files::write(&path, text)?;
     }
     Ok(())
 }

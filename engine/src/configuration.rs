@@ -5,7 +5,7 @@
 //!
 //! Invariant: a configuration that cannot be read or parsed is an error among the diagnostics, never skipped.
 
-use std::fs::{self, File};
+use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -15,6 +15,7 @@ use lang::read;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::{FileId, Span};
 
+use crate::files::{self, InputKind};
 use crate::load::{LoadedModule, has_theorem};
 use crate::wording::listed;
 
@@ -119,11 +120,11 @@ fn read_file(loaded: &mut LoadedModule, path: &Path) -> (FileId, Checked<Config>
 
 fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
     if is_module(path) {
-        return fs::read(path);
+        return files::read(path, InputKind::Source);
     }
 
     let (mut bytes, limit) = (Vec::new(), MAX_CONFIGURATION_KB << 10);
-    File::open(path)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
+    files::open(path, InputKind::Source)?.take(limit as u64 + 1).read_to_end(&mut bytes)?;
     if bytes.len() > limit {
         let message = format!("a configuration may have at most {MAX_CONFIGURATION_KB} KB");
         return Err(io::Error::new(io::ErrorKind::FileTooLarge, message));

@@ -26,6 +26,9 @@ use crate::texts::{SearchPath, SourceProvider, Text};
 mod official;
 mod recovery;
 
+/// The warning that TLC would replace definitions of a module by Java code.
+pub const JAVA_OVERRIDE: Code = Code("java-override");
+
 /// A parsed module with all the modules that it extends or instantiates.
 #[derive(Clone, Debug)]
 pub struct LoadedModule {
@@ -269,6 +272,8 @@ impl<'t> ParsedFile<'t> {
             recovery::collect_unparsed_names(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
+        let user_modules = std::iter::once(&root).chain(&library).filter(|module| !module.standard);
+        diagnostics.extend(user_modules.filter_map(|module| java_override_warning(&sources, module)));
         lost.any |= diagnostics.iter().any(pluscal::prevents_translation);
         LoadedModule { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
@@ -383,6 +388,19 @@ pub fn import_core_modules(sources: &mut SourceMap, root: &mut ast::Module, libr
             root.units.pop();
         }
     }
+}
+
+/// A warning if a Java class with the name of a module is beside its file.
+fn java_override_warning(sources: &SourceMap, module: &ast::Module) -> Option<Diagnostic> {
+    let name = &module.name.text;
+    let class = Path::new(&sources.files[module.span.file].name).with_file_name(format!("{name}.class"));
+
+    class.is_file().then(|| {
+        let message = format!("the Java override `{}` is ignored", class.display());
+        Diagnostic::error(JAVA_OVERRIDE, message, module.name.span, "its TLA+ definitions are used instead")
+            .help("define the operators in TLA+, and remove the class file")
+            .warning()
+    })
 }
 
 /// A note that says which of two modules with the same name is used.

@@ -1,11 +1,12 @@
 //! Providers of module sources: directories and in-memory maps.
 
 use std::collections::BTreeMap;
-use std::io::Read as _;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 use anyhow::{Context, Result};
+
+use crate::files::{self, InputKind};
 
 /// A provider of module sources, such as the file system, an editor's buffers or a map.
 pub trait SourceProvider {
@@ -37,11 +38,13 @@ impl Text {
     /// Reads a file; `-` is standard input.
     pub fn from_file(file: &Path) -> Result<Self> {
         if file == Path::new("-") {
+            files::protect(Path::new("/dev/stdin"), InputKind::Source);
             let mut bytes = Vec::new();
             io::stdin().lock().read_to_end(&mut bytes).context("cannot read standard input")?;
             return Ok(Self { name: "standard input".to_owned(), bytes });
         }
-        let bytes = fs::read(file).with_context(|| format!("cannot read `{}`", file.display()))?;
+        let bytes = files::read(file, InputKind::Source)
+            .with_context(|| format!("cannot read `{}`", file.display()))?;
         Ok(Self { name: file.display().to_string(), bytes })
     }
 }

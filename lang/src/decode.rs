@@ -9,7 +9,7 @@
 
 use std::borrow::Cow;
 
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 use crate::diag::{Code, Diagnostic, Severity};
 use crate::source::{FileId, Span, with_line_feeds};
@@ -34,17 +34,79 @@ pub enum GuessedEncoding {
 
 /// Decodes a file; `None` if it is not a text file.
 pub fn decode(bytes: &[u8]) -> Option<Decoded> {
-    let decoded = match bytes {
-        [0xEF, 0xBB, 0xBF, rest @ ..] => utf8(rest),
-        [0xFF, 0xFE, rest @ ..] => utf16(UTF_16LE, rest)?,
-        [0xFE, 0xFF, rest @ ..] => utf16(UTF_16BE, rest)?,
-        // A module begins with ASCII characters, each of which has one zero byte in UTF-16.
-        [0, first, ..] if *first != 0 => utf16(UTF_16BE, bytes)?,
-        [first, 0, ..] if *first != 0 => utf16(UTF_16LE, bytes)?,
-        _ => utf8(bytes),
-    };
+    let (encoding, body) = detect_encoding(bytes);
+    let decoded = if encoding == UTF_8 { utf8(body) } else { utf16(encoding, body)? };
     let text = with_line_feeds(decoded.text);
     (!text.contains('\0')).then_some(Decoded { text, ..decoded })
+}
+
+/// The Unicode encoding of a file, and its bytes after the byte order mark.
+fn detect_encoding(bytes: &[u8]) -> (&'static Encoding, &[u8]) {
+    match bytes {
+        [0xEF, 0xBB, 0xBF, rest @ ..] => (UTF_8, rest),
+        [0xFF, 0xFE, rest @ ..] => (UTF_16LE, rest),
+        [0xFE, 0xFF, rest @ ..] => (UTF_16BE, rest),
+        // A module begins with ASCII characters, each of which has one zero byte in UTF-16.
+        [0, first, ..] if *first != 0 => (UTF_16BE, bytes),
+        [first, 0, ..] if *first != 0 => (UTF_16LE, bytes),
+        _ => (UTF_8, bytes),
+    }
+}
+
+/// The bytes of a file, divided into the lines of its decoded text.
+#[derive(Clone, Debug)]
+pub struct EncodedLines<'b> {
+    /// Empty if the file has none.
+    pub byte_order_mark: &'b [u8],
+    /// Each line with its ending.
+    pub lines: Vec<&'b [u8]>,
+    /// The odd byte after a text in UTF-16.
+    pub padding: &'b [u8],
+    encoding: &'static Encoding,
+}
+
+impl<'b> EncodedLines<'b> {
+    /// Divides a file.
+    pub fn new(bytes: &'b [u8]) -> Self {
+        let (encoding, body) = detect_encoding(bytes);
+        let byte_order_mark = &bytes[..bytes.len() - body.len()];
+        let encoding =
+            if encoding == UTF_8 && str::from_utf8(body).is_err() { WINDOWS_1252 } else { encoding };
+
+        let [line_feed, carriage_return] = ["\n", "\r"].map(|it| encode(encoding, it));
+        let width = line_feed.len();
+        let (body, padding) = body.split_at(body.len() - body.len() % width);
+
+        let (mut lines, mut start) = (Vec::new(), 0);
+        for end in (width..=body.len()).step_by(width) {
+            let (unit, rest) = (&body[end - width..end], &body[end..]);
+            if unit == line_feed
+                || unit == carriage_return && !rest.starts_with(&line_feed)
+                || rest.is_empty()
+            {
+                lines.push(&body[start..end]);
+                start = end;
+            }
+        }
+        Self { byte_order_mark, lines, padding, encoding }
+    }
+
+    /// Encodes new text for this file, with the ending of one of its lines.
+    pub fn encode_like(&self, text: &str, line: &[u8]) -> Vec<u8> {
+        let ending = ["\r\n", "\r"].into_iter().find(|it| line.ends_with(&encode(self.encoding, it)));
+        encode(self.encoding, &text.replace('\n', ending.unwrap_or("\n")))
+    }
+}
+
+/// Encodes a text. One that Windows-1252 cannot express is left in UTF-8, since [`decode`] reads a mix of both.
+fn encode(encoding: &'static Encoding, text: &str) -> Vec<u8> {
+    if encoding == UTF_16LE || encoding == UTF_16BE {
+        let to_bytes = if encoding == UTF_16LE { u16::to_le_bytes } else { u16::to_be_bytes };
+        return text.encode_utf16().flat_map(to_bytes).collect();
+    }
+
+    let (bytes, _, is_lossy) = encoding.encode(text);
+    if is_lossy { text.into() } else { bytes.into_owned() }
 }
 
 /// Decodes UTF-16 in the given byte order; `None` if it is malformed.

@@ -2,12 +2,12 @@
 //! checker.
 
 use std::fmt::Write as _;
-use std::fs;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use confirm::pool::Pool;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
 use engine::exit::ExitStatus;
+use engine::files::{self, InputKind};
 use engine::model::ConfiguredModel;
 use engine::options::Options;
 use engine::stop::Stop;
@@ -26,7 +26,8 @@ use crate::supervisor::Supervisor;
 pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
     let name = args.certificate.display();
-    let bytes = fs::read(&args.certificate).with_context(|| format!("cannot read `{name}`"))?;
+    let bytes =
+        files::read(&args.certificate, InputKind::Source).with_context(|| format!("cannot read `{name}`"))?;
     let text = lang::decode::decode(&bytes).with_context(|| format!("`{name}` is not a text file"))?.text;
     let certificate: Certificate =
         serde_json::from_str(&text).with_context(|| format!("`{name}` is not a certificate"))?;
@@ -44,6 +45,7 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     if let Some(error) = loaded.diagnostics.iter().find(|it| it.severity == Severity::Error) {
         bail!("`{0}` has an error: {1}; `paxprove check {0}` shows where", file.display(), error.message);
     }
+    super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
     let confirm = |model: Option<&ConfiguredModel>| {

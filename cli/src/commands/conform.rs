@@ -7,7 +7,6 @@ pub(crate) mod json;
 mod text;
 
 use std::cell::RefCell;
-use std::fs::File;
 use std::io::{self, BufReader};
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -17,6 +16,7 @@ use checker::{Evaluator, Limit, Program, Task};
 use conform::{Layout, Log, Outcome, Report};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
+use engine::files::{self, InputKind};
 use engine::load::{LoadedModule, load_configured};
 use engine::model_check::{Prepared, prepare};
 use engine::stop::Reason;
@@ -56,6 +56,7 @@ pub fn run(args: &Conform, style: Style, supervisor: &Supervisor) -> Result<Outp
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
     ensure!(args.logs.iter().filter(|log| is_stdin(log)).count() <= 1, "`-` may be given only once");
     let logs = args.logs.iter().map(|log| open(log)).collect::<Result<Vec<_>>>()?;
+    super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
     let mut unevaluated_assumptions = Vec::new();
     let report = match compile(&mut loaded, args, &mut unevaluated_assumptions)? {
@@ -78,7 +79,8 @@ fn open(log: &Path) -> Result<Log<'static>> {
     if is_stdin(log) {
         return Ok(Box::new(io::stdin().lock()));
     }
-    let file = File::open(log).with_context(|| format!("cannot read `{}`", log.display()))?;
+    let file =
+        files::open(log, InputKind::Source).with_context(|| format!("cannot read `{}`", log.display()))?;
     Ok(Box::new(BufReader::new(file)))
 }
 

@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result};
 use engine::configuration::module_path;
 use engine::conjuncts::judge;
 use engine::event::Event;
+use engine::files::{self, InputKind};
 use engine::load::load_configured;
 use engine::options::Options;
 use report::Request;
@@ -13,8 +14,8 @@ use report::conjuncts::{render_json, render_text};
 use report::text::Style;
 
 use super::Output;
-use super::overwrite::overwrite_module;
 use crate::args::{AnswerFormat, Try};
+use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -27,6 +28,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     }
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+    super::warn_of_ignored_code(&loaded.diagnostics)?;
 
     // An action that is never enabled does not bear on the conjuncts; `prove` reports it.
     let options =
@@ -43,8 +45,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     }
 
     let edited = annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write);
-    let backup = edited.map(|text| overwrite_module(&file, &text)).transpose()?;
-    let backup = backup.map(|path| path.display().to_string());
+    let (backup, saved) = emit::save_module(&judgment.run.front, edited.as_deref());
 
     let request =
         Request { include: args.include.clone(), config: args.config.clone(), ..Request::default() };
@@ -52,13 +53,15 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         AnswerFormat::Human => render_text(&judgment, &request, backup.as_deref(), style),
         AnswerFormat::Json => render_json(&judgment, backup.as_deref())?,
     };
-    Ok(Output { text, status: judgment.exit() })
+    Ok(Output { text, status: judgment.exit().and(saved) })
 }
 
 /// The conjuncts of a file. Each starts at the left margin, perhaps after `/\`; lines that are only a comment are
 /// skipped.
 fn read_conjuncts(file: &Path) -> Result<Vec<String>> {
-    let text = std::fs::read_to_string(file).with_context(|| format!("cannot read `{}`", file.display()))?;
+    let text = files::open(file, InputKind::Source)
+        .and_then(std::io::read_to_string)
+        .with_context(|| format!("cannot read `{}`", file.display()))?;
     let lines = text.trim_start_matches('\u{feff}').lines();
 
     let mut conjuncts: Vec<String> = Vec::new();

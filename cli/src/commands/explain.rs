@@ -87,6 +87,7 @@ fn find_and_explain(
             let text = render_diagnostics(&front.sources, &front.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
         };
+        super::warn_of_ignored_code(&front.diagnostics)?;
         match find_obligation(&decomposition.tree, pattern) {
             Ok(obligation_idx) => {
                 found = Some((front, Some(obligation_idx)));

@@ -1,13 +1,13 @@
 //! `paxprove extract`: proves a module and the locality of its actions, and writes it as a Rust crate.
 
 use std::fmt::Write as _;
-use std::fs;
 use std::path::Path;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use engine::driver::{self, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
+use engine::files;
 use engine::select::Selection;
 use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
 use report::text::{Style, render_diagnostics, verdict_line};
@@ -33,6 +33,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         let text = render_diagnostics(&front.sources, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     };
+    super::warn_of_ignored_code(&front.diagnostics)?;
     let mut text = extraction.summary.clone();
     let n_theorems = extraction.n_theorems();
     if n_theorems > 0 || !args.assume_theorems {
@@ -75,9 +76,7 @@ fn write_crate(folder: &Path, extraction: &Extraction) -> Result<()> {
 
     for (name, text) in extraction.files.iter().filter(|(name, _)| name != MAIN_FILE || !has_program) {
         let path = folder.join(name);
-        let parent = path.parent().unwrap_or(folder);
-        fs::create_dir_all(parent).with_context(|| format!("cannot create `{}`", parent.display()))?;
-        fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))?;
+        files::write(&path, text)?;
     }
     Ok(())
 }

@@ -6,7 +6,6 @@
 use std::time::Duration;
 
 use annotate::InferenceOutcome;
-use annotate::edit::ModuleEdit;
 use anyhow::Result;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::Event;
@@ -18,8 +17,8 @@ use report::infer::{InferenceReport, render_json, render_short, render_text, sta
 use report::text::{Style, render_diagnostics};
 
 use super::Output;
-use super::overwrite::overwrite_module;
 use crate::args::{Format, Infer};
+use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::worker_command;
 use crate::supervisor::Supervisor;
@@ -40,6 +39,7 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         let text = render_diagnostics(&front.sources, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
+    super::warn_of_ignored_code(&front.diagnostics)?;
     supervisor.handle_interrupts()?;
     let options = Options { jobs: args.jobs, search: 0, ..Options::default() };
     // The search enforces its own time limit; work that overruns it is abandoned soon after.
@@ -93,17 +93,16 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Violation(_) => None,
     };
     let original = &front.sources.files[front.ast.span.file].text;
-    let write = |change: &ModuleEdit| overwrite_module(&front.file, &change.apply(original));
-    let backup = change.filter(|_| args.write).map(write).transpose()?;
+    let edited = change.filter(|_| args.write).map(|change| change.apply(original));
+    let (backup, saved) = emit::save_module(&front, edited.as_deref());
     let file = front.file.display().to_string();
-    let backup = backup.map(|backup| backup.display().to_string());
     let inference = InferenceReport { file: &file, answer: &answer, written: backup.as_deref() };
     let text = match args.format {
         Format::Human => render_text(inference, style),
         Format::Short => render_short(inference),
         Format::Json => render_json(inference)?,
     };
-    Ok(Output { text, status: status(&answer) })
+    Ok(Output { text, status: status(&answer).and(saved) })
 }
 
 /// Reports a module whose model check failed, or that has no sorts, as `prove` does.

@@ -39,6 +39,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
     let mut subjects: Vec<MutationTarget> = Vec::new();
     for file in &args.input.files {
         let loaded = engine::driver::load_main(file, &args.input.wanted(&[]))?;
+        super::warn_of_ignored_code(&loaded.diagnostics)?;
         super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
         subjects.push(prepare_target(file, loaded, &judging)?);
     }

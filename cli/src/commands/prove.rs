@@ -5,7 +5,6 @@ mod kernel;
 mod stored_report;
 mod stream;
 
-use std::fs;
 use std::io::{self, Write as _};
 use std::path::Path;
 
@@ -15,6 +14,7 @@ use engine::cache::Cache;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::{EarlyCounterexample, Event};
 use engine::exit::ExitStatus;
+use engine::files;
 use engine::options::{Options, ProofRequest};
 use engine::recheck::recheck;
 use engine::resources::peak_memory;
@@ -153,9 +153,8 @@ fn write_counterexamples(folder: &Path, run: &Run) -> Result<()> {
 
 fn write_trace(folder: &Path, name: &str, itf: &serde_json::Value) -> Result<()> {
     let path = folder.join(attempt::file_name(name)).with_extension("itf.json");
-    fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
     let text = serde_json::to_string_pretty(itf)? + "\n";
-    fs::write(&path, text).with_context(|| format!("cannot write `{}`", path.display()))
+    files::write(&path, text)
 }
 
 /// Collects the options that reports include.

@@ -2,10 +2,10 @@
 
 use std::fmt::Write as _;
 
-use anyhow::{Context, Result, bail};
-use engine::cache::folder::write_atomically;
+use anyhow::{Result, bail};
 use engine::driver::exit;
 use engine::exit::ExitStatus;
+use engine::files;
 use report::graph::state::{DrawError, operator};
 use report::text::verdict_line;
 use report::{Request, html};
@@ -28,10 +28,10 @@ pub fn run(args: &Report, supervisor: &Supervisor) -> Result<Output> {
     let request =
         Request { draw: args.draw.clone(), ..report_request(&wanted, &args.solving.options(), true) };
     let page = html::render(&runs, &request)?;
-    write_atomically(&args.html, page.as_bytes())
-        .with_context(|| format!("cannot write `{}`", args.html.display()))?;
+    files::write(&args.html, page)?;
     let mut text = String::new();
     for run in &runs {
+        super::warn_of_ignored_code(&run.front.diagnostics)?;
         let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     }
     let _ = writeln!(text, "the report is in {}", args.html.display());

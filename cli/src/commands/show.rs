@@ -34,6 +34,7 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
             }
         };
         for front in fronts {
+            super::warn_of_ignored_code(&front.diagnostics)?;
             match render_stage(&front, args.stage, &selection) {
                 Some(shown) if shown.is_empty() => status = status.and(ExitStatus::NothingSelected),
                 Some(shown) => text.push_str(&shown),

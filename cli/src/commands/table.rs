@@ -64,6 +64,7 @@ pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output
             text.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
             continue;
         };
+        super::warn_of_ignored_code(&run.front.diagnostics)?;
         let name = stem(&run.front.file);
         columns.push((name.clone(), measured_column(run, proof, decomposition)));
         if let Some((_, by, figures)) = PUBLISHED.iter().find(|(file, _, _)| *file == name) {

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::Path;
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
+use engine::files::SourceEdit;
 use lang::diag::{Code, Diagnostic};
 use lang::pluscal::{self, Options};
 use lang::source::SourceMap;
@@ -38,12 +39,13 @@ pub(super) fn translate_file(
 ) -> Result<Output> {
     let name = file.display().to_string();
     let bytes = fs::read(file).with_context(|| format!("cannot read `{name}`"))?;
-    let old = String::from_utf8(bytes).with_context(|| format!("`{name}` must be saved as UTF-8"))?;
     let mut sources = SourceMap::default();
-    let id = sources.add(name.as_str(), old.as_str());
+    let read = lang::read::read(&mut sources, &name, &bytes);
+    ensure!(!read.has_errors(), "`{name}` is not a text file");
+    let (id, old) = (read.value, &*sources.files[read.value].text);
 
     let (diagnostics, result, status) = if only_checks {
-        let checked = pluscal::is_current(id, &old, options);
+        let checked = pluscal::is_current(id, old, options);
         let is_stale = |it: &Diagnostic| it.code == Code("stale-translation");
         let (result, status) = match (checked.value, checked.diagnostics.iter().any(is_stale)) {
             (true, _) => ("the translation is current", ExitStatus::Proved),
@@ -52,10 +54,13 @@ pub(super) fn translate_file(
         };
         (checked.diagnostics, result, status)
     } else {
-        let translated = pluscal::translate(id, &old, options);
+        let translated = pluscal::translate(id, old, options);
         let (result, status) = match translated.value {
             Some(new) if new == old => ("the translation is current", ExitStatus::Proved),
-            Some(new) => emit::write(file, &new).map(|()| ("translated", ExitStatus::Proved))?,
+            Some(new) => {
+                SourceEdit { path: file, old, new: &new }.save()?;
+                ("translated", ExitStatus::Proved)
+            }
             None => ("not changed", ExitStatus::Usage),
         };
         (translated.diagnostics, result, status)

@@ -122,6 +122,21 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
     ("dev/xtask", &[]),
 ];
 
+/// The modules that may write files: that for the user's files, and those for the cache and for checkpoints.
+const FILE_WRITERS: [&str; 3] =
+    ["engine/src/files.rs", "engine/src/cache/folder.rs", "engine/src/state_folder.rs"];
+/// The calls that change a file.
+const FILE_WRITES: [&str; 8] = [
+    "fs::write",
+    "fs::copy",
+    "fs::rename",
+    "fs::remove_file",
+    "File::create",
+    "File::options",
+    "OpenOptions",
+    ".persist(",
+];
+
 /// The limit on the kernel's size in lines, including comments and axioms.
 const MAX_KERNEL_LINES: usize = 5_500;
 /// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
@@ -145,13 +160,14 @@ const KERNEL_MAY_USE: [&str; 14] = [
 
 /// Checks all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
-    let rules: [fn(&Path) -> Vec<Problem>; 11] = [
+    let rules: [fn(&Path) -> Vec<Problem>; 12] = [
         headers,
         error_pages,
         dependencies,
         small_kernel,
         spec_names,
         forbidden,
+        file_writes,
         markdown,
         readme_commands,
         named_files,
@@ -285,6 +301,20 @@ fn forbidden(root: &Path) -> Vec<Problem> {
         }
         if path.ends_with(&format!("/{}", words[3])) {
             problems.push(format!("{path}: use `NAME.rs` next to the directory `NAME/` instead"));
+        }
+    }
+    problems
+}
+
+/// Within the product, only [`FILE_WRITERS`] write files.
+fn file_writes(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (path, text) in rust_files(root) {
+        let is_product =
+            GENERIC_CRATES.iter().chain(&["cli"]).any(|name| path.starts_with(&format!("{name}/src/")));
+        if is_product && !FILE_WRITERS.contains(&path.as_str()) {
+            let calls = FILE_WRITES.iter().filter(|call| without_tests(&text).contains(**call));
+            problems.extend(calls.map(|call| format!("{path}: use `engine::files` instead of `{call}`")));
         }
     }
     problems

@@ -4,13 +4,14 @@
 //! Invariant: a damaged entry is not imported, and a truncated archive is detected.
 
 use std::fs::File;
-use std::io::{BufRead, BufReader, Write as _};
+use std::io::{BufRead, BufReader};
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 
 use super::entry::Entry;
-use super::folder::{CacheFolder, create_atomically};
+use super::folder::CacheFolder;
+use crate::files;
 
 /// The magic word of an archive; the digit is the format version.
 const ARCHIVE: &str = "paxprove-answers-1";
@@ -41,11 +42,7 @@ pub fn export(folder: &CacheFolder, path: &Path) -> Result<ArchiveSummary> {
         }
     }
     let head = format!("{ARCHIVE} {}\n", summary.n_entries);
-    create_atomically(path, |file| {
-        file.write_all(head.as_bytes())?;
-        file.write_all(&text)
-    })
-    .with_context(|| format!("cannot write `{}`", path.display()))?;
+    files::write(path, [head.as_bytes(), &text].concat())?;
     Ok(summary)
 }
 

@@ -249,20 +249,14 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
     }
 }
 
-/// Writes a file atomically.
-pub fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
-    create_atomically(path, |file| file.write_all(text))
-}
-
-/// Creates a file atomically, with the content that `write` produces.
-pub fn create_atomically(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
+/// Writes a file of the cache atomically.
+fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
-    let folder = if folder.as_os_str().is_empty() { Path::new(".") } else { folder };
     let mut new = temporary_file(folder).or_else(|_| {
         fs::create_dir_all(folder)?;
         temporary_file(folder)
     })?;
-    write(new.as_file_mut())?;
+    new.write_all(text)?;
     new.persist(path).map_err(|error| error.error)?;
     Ok(())
 }

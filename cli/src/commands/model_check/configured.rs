@@ -99,7 +99,8 @@ pub(super) fn compile(
         };
     (settings.seed, settings.compares_parts) = (args.seed, true);
     settings.sources = Some(loaded.sources.clone());
-    settings.files = Some(Arc::new(ModuleFiles::new(&module_path(&args.file), args.allow_writes)));
+    let files = ModuleFiles::new(&module_path(&args.file), args.allow_writes).with_memory(args.memory);
+    settings.files = Some(Arc::new(files));
     let mut task = match Task::configured(&mut module, config, &settings) {
         Ok(task) => task,
         Err(errors) => return Ok(Err(errors)),

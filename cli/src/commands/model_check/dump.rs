@@ -1,17 +1,17 @@
 //! Writes the states of a search to a file as they are found, in TLC's formats: a list, or a graph for Graphviz.
 
-use std::fs::File;
 use std::io::{self, BufWriter, Write as _};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
 use checker::{Arrival, Limit, Model, Options, Report, Value};
+use engine::files::{OutputFile, WriteMode, write_failure};
 
 use super::SearchRequest;
 
 /// An open file. After an error, nothing more is written.
 struct Dump {
-    file: BufWriter<File>,
+    file: BufWriter<OutputFile<'static>>,
     n_states: u64,
     result: io::Result<()>,
 }
@@ -21,8 +21,8 @@ pub(super) fn check(model: &Model, SearchRequest { args, options, .. }: SearchRe
     let Some(path) = args.dump.as_ref().or(args.dot.as_ref()) else {
         return Ok(checker::check(model, &options));
     };
-    let (failure, is_graph) = (|| format!("cannot write `{}`", path.display()), args.dot.is_some());
-    let mut file = BufWriter::new(File::create(path).with_context(failure)?);
+    let (failure, is_graph) = (|| write_failure(path), args.dot.is_some());
+    let mut file = BufWriter::new(OutputFile::open(path, WriteMode::Stream).with_context(failure)?);
     let result =
         if is_graph { writeln!(file, "digraph States {{\nnode [shape=box,style=rounded]") } else { Ok(()) };
 
@@ -40,7 +40,10 @@ pub(super) fn check(model: &Model, SearchRequest { args, options, .. }: SearchRe
 
     let Dump { mut file, result, .. } = dump.into_inner().unwrap_or_else(PoisonError::into_inner);
     let end = if is_graph { "}\n" } else { "" };
-    result.and_then(|()| file.write_all(end.as_bytes())).and_then(|()| file.flush()).with_context(failure)?;
+    result
+        .and_then(|()| file.write_all(end.as_bytes()))
+        .and_then(|()| file.into_inner()?.finish())
+        .with_context(failure)?;
     Ok(report)
 }
 

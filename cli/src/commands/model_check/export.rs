@@ -6,12 +6,12 @@ use std::path::Path;
 
 use anyhow::{Context as _, Result};
 use checker::{Label, Trace};
+use engine::files;
 use engine::wording::{counted, listed};
 use serde_json::Value as Json;
 
 use super::ModelCheckResult;
 use crate::args::ModelCheck;
-use crate::emit;
 
 /// The name of a test case is its number between these.
 const TEST_PREFIX: &str = "test-";
@@ -26,7 +26,7 @@ impl ModelCheckResult {
         if let Some(file) = &args.itf {
             let (is_reported, walk) = (self.reported_trace().is_some(), self.best_walk());
             if is_reported || walk.is_some() {
-                emit::write(file, &self.itf_text()?)?;
+                files::write(file, self.itf_text()?)?;
             }
 
             let note = match walk {
@@ -60,14 +60,14 @@ impl ModelCheckResult {
         for entry in fs::read_dir(folder)? {
             let entry = entry?;
             if entry.file_name().to_str().is_some_and(is_test_name) {
-                fs::remove_file(entry.path())?;
+                files::remove(&entry.path())?;
             }
         }
 
         for (number, walk) in (1..).zip(&self.report.walks) {
-            emit::write(
+            files::write(
                 &folder.join(format!("{TEST_PREFIX}{number:03}{TEST_SUFFIX}")),
-                &pretty(&self.test_case(walk))?,
+                pretty(&self.test_case(walk))?,
             )?;
         }
         Ok(())

@@ -6,7 +6,6 @@ mod messages;
 mod results;
 
 use std::ffi::OsString;
-use std::fs::File;
 use std::io::Write as _;
 use std::path::Path;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -16,6 +15,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context as _, Result};
 use checker::Progress;
 use engine::exit::ExitStatus;
+use engine::files::{OutputFile, WriteMode, write_failure};
 use engine::load::{LoadedModule, load_configured};
 use engine::wording::counted;
 use lang::diag::Severity;
@@ -105,8 +105,8 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     }
 
     let user_file = invocation.user_file.as_ref();
-    let user_file = user_file
-        .map(|path| File::create(path).with_context(|| format!("cannot write `{}`", path.display())));
+    let user_file =
+        user_file.map(|path| OutputFile::open(path, WriteMode::Stream).with_context(|| write_failure(path)));
     let user_file = Mutex::new(user_file.transpose()?);
     let print = |line: &str| {
         let mut file = user_file.lock().unwrap_or_else(PoisonError::into_inner);
@@ -133,6 +133,11 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
         search(loaded, args, supervisor, Listeners { print: &print, progress: &progress, saved: &saved });
     // The folder of this run is only removed if it is empty.
     let _ = args.state_dir.as_ref().map(std::fs::remove_dir);
+
+    let user_file = user_file.into_inner().unwrap_or_else(PoisonError::into_inner);
+    if let Some((file, path)) = user_file.zip(invocation.user_file.as_ref()) {
+        file.finish().with_context(|| write_failure(path))?;
+    }
 
     match checked? {
         Ok(checked) => results::report(&checked, invocation),

@@ -1,13 +1,13 @@
 //! Model checking of a typed module: explicit-state search on a finite instance, bounded model checking
 //! (`--unroll`), and pictures of traces (`--picture`).
 
-use std::fs;
 use std::time::Instant;
 
 use anyhow::{Context as _, Result, anyhow, bail};
 use checker::{Confirmation, Named, Outcome};
 use engine::configuration::module_path;
 use engine::driver::{self, Front, Until};
+use engine::files;
 use engine::load::LoadedModule;
 use engine::resources::StageTimes;
 use eval::compiled::{self, Converter};
@@ -243,5 +243,5 @@ pub(super) fn draw(
         })?);
         before = Some(state);
     }
-    fs::write(file, svg(&drawings)).with_context(|| format!("cannot write `{}`", file.display()))
+    files::write(file, svg(&drawings))
 }

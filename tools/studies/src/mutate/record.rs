@@ -4,12 +4,12 @@
 //! Invariant: a line is reused only for the same sources, change, options and versions, all of which are
 //! hashed into its key. An unreadable line is reported, and its mutant is run again.
 
-use std::fs::{File, OpenOptions};
 use std::io::{ErrorKind, Read, Write};
 use std::path::Path;
 
 use anyhow::{Context, Result};
 use engine::attempt::Solving;
+use engine::files::{self, InputKind, OutputFile, WriteMode};
 use engine::identity;
 use indexmap::IndexMap;
 use lang::source::SourceMap;
@@ -49,7 +49,7 @@ impl RecordedOutcomes {
     /// Reads a log. A missing file is an empty log.
     pub fn read(path: &Path) -> Result<Self> {
         let mut bytes = Vec::new();
-        match File::open(path) {
+        match files::open(path, InputKind::Data) {
             Ok(mut file) => file.read_to_end(&mut bytes),
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(0),
             Err(error) => Err(error),
@@ -85,13 +85,13 @@ impl RecordedOutcomes {
 /// A log that is open for appending.
 #[derive(Debug)]
 pub struct MutationLog {
-    file: File,
+    file: OutputFile<'static>,
 }
 
 impl MutationLog {
     /// Creates a new log; fails if the file exists.
     pub fn create(path: &Path) -> Result<Self> {
-        let file = OpenOptions::new().write(true).create_new(true).open(path);
+        let file = OutputFile::open(path, WriteMode::Create);
         let file = file.with_context(|| {
             format!("cannot create `{}`; to continue an existing log, use `--resume`", path.display())
         })?;
@@ -100,7 +100,7 @@ impl MutationLog {
 
     /// Opens the log that `known` was read from, creating it if necessary.
     pub fn append(path: &Path, known: &RecordedOutcomes) -> Result<Self> {
-        let file = OpenOptions::new().append(true).create(true).open(path);
+        let file = OutputFile::open(path, WriteMode::Append);
         let mut file = file.with_context(|| format!("cannot write `{}`", path.display()))?;
         if known.ends_in_line {
             // Terminate a truncated last line, so that it does not corrupt the next one.

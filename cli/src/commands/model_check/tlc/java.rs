@@ -60,7 +60,8 @@ fn translate(words: &[String]) -> Result<u8> {
 
     // The extension runs the translator on every module, and expects this message for one without an algorithm.
     let file = file.context("Missing input TLA+ module.")?;
-    let text = std::fs::read_to_string(&file).with_context(|| format!("cannot read `{}`", file.display()))?;
+    let bytes = std::fs::read(&file).with_context(|| format!("cannot read `{}`", file.display()))?;
+    let text = lang::decode::decode(&bytes).map(|it| it.text).unwrap_or_default();
     if !lang::pluscal::has_algorithm(lang::source::SourceMap::default().add("", ""), &text) {
         Console::default()
             .line("Unrecoverable error:\n -- Beginning of algorithm string --algorithm not found..");

@@ -5,6 +5,8 @@ use checker::{
     Confirmation, Label, Limit, Location, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind,
     to_json,
 };
+use engine::files;
+use engine::load::JAVA_OVERRIDE;
 use lang::source::Span;
 use report::text::render_diagnostics;
 
@@ -13,7 +15,6 @@ use super::messages::{Console, code, now};
 use super::{PLAIN, exit};
 use crate::commands::model_check::ModelCheckResult;
 use crate::commands::model_check::dump::conjunction;
-use crate::emit;
 
 struct Writer<'a> {
     checked: &'a ModelCheckResult,
@@ -69,7 +70,7 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
 
     let trace = report.trace().or(report.passed.first().map(|it| &it.trace));
     if let Some((file, trace)) = invocation.trace_file.as_ref().zip(trace) {
-        emit::write(file, &to_json(&writer.trace_as_value(trace)))?;
+        files::write(file, to_json(&writer.trace_as_value(trace)))?;
         console.line(&format!("\"CounterExample written: {}\"", file.display()));
     }
     if invocation.has_coverage {
@@ -88,6 +89,12 @@ impl Writer<'_> {
         }
         if report.n_states == 0 && model.task().behavior.is_some() {
             self.console.warning(code::GENERAL, "There is no initial state.");
+        }
+
+        if let Some(ignored) = self.checked.warnings.iter().find(|it| it.code == JAVA_OVERRIDE) {
+            self.console
+                .error(code::GENERAL, &format!("TLC would check another model: {}.", ignored.message));
+            return exit::OTHER;
         }
 
         if self.invocation.args.walks.is_none() {

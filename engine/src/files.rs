@@ -1,0 +1,299 @@
+//! Reads and writes the user's files. Every output goes through [`OutputFile::open`] (`tidy`).
+//!
+//! Invariant: an output never replaces a file that this process has read as an input, under any of its names.
+//! The inputs are recorded for the whole process, so that no caller can forget to pass one on.
+
+mod edit;
+
+use std::collections::BTreeSet;
+use std::fs::{self, File, Metadata, Permissions};
+use std::io::{self, ErrorKind, Read as _, Write};
+use std::os::fd::AsFd as _;
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+use anyhow::{Context as _, Result};
+use tempfile::TempPath;
+
+pub use self::edit::SourceEdit;
+
+/// The mode of a new file, before the umask.
+const DEFAULT_PERMISSIONS: u32 = 0o666;
+/// Why an edit is refused.
+const CHANGED: &str = "it was changed while the command ran";
+
+/// The canonical paths of the inputs.
+static INPUTS: Mutex<BTreeSet<(PathBuf, InputKind)>> = Mutex::new(BTreeSet::new());
+
+/// Determines which writes an input permits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum InputKind {
+    /// A module, a configuration, a log or the like. It permits only [`WriteMode::Edit`].
+    Source,
+    /// A file that its reader may maintain, such as a baseline or the data of a module. It also permits
+    /// [`WriteMode::Update`] and [`WriteMode::Append`].
+    Data,
+}
+
+/// How a write treats an existing file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WriteMode<'a> {
+    /// Replaces it atomically.
+    Replace,
+    /// Like `Replace`, but a new file can be read while it grows.
+    Stream,
+    /// Like `Replace`, also for [`InputKind::Data`].
+    Update,
+    /// Like `Replace`, also for any input, but only while the file has these bytes.
+    Edit(&'a [u8]),
+    /// Adds to its end.
+    Append,
+    /// Fails with [`ErrorKind::AlreadyExists`].
+    Create,
+}
+
+/// Opens an input, and protects it from outputs.
+pub fn open(path: &Path, kind: InputKind) -> io::Result<File> {
+    protect(path, kind);
+    File::open(path)
+}
+
+/// Reads an input, and protects it from outputs.
+pub fn read(path: &Path, kind: InputKind) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    open(path, kind)?.read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Protects a file from outputs, if it exists.
+pub fn protect(path: &Path, kind: InputKind) {
+    if let Ok(path) = fs::canonicalize(path) {
+        INPUTS.lock().unwrap_or_else(PoisonError::into_inner).insert((path, kind));
+    }
+}
+
+/// Writes a whole output with [`WriteMode::Replace`].
+pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> Result<()> {
+    write_with(path, WriteMode::Replace, contents.as_ref()).with_context(|| write_failure(path))
+}
+
+/// Writes a whole output.
+pub fn write_with(path: &Path, mode: WriteMode<'_>, contents: &[u8]) -> io::Result<()> {
+    let mut file = OutputFile::open(path, mode)?;
+    file.write_all(contents)?;
+    file.finish()
+}
+
+/// Deletes an output of an earlier run.
+pub fn remove(path: &Path) -> Result<()> {
+    let removed = check_permitted(path, WriteMode::Replace).and_then(|()| fs::remove_file(path));
+    removed.with_context(|| format!("cannot remove `{}`", path.display()))
+}
+
+/// The context for an error of a write.
+pub fn write_failure(path: &Path) -> String {
+    format!("cannot write `{}`", path.display())
+}
+
+/// An open output. A file that it replaces is intact until [`Self::finish`].
+#[derive(Debug)]
+pub struct OutputFile<'a> {
+    file: File,
+    mode: WriteMode<'a>,
+    /// The temporary name and the final one, unless the file is written in place.
+    renaming: Option<(TempPath, PathBuf)>,
+}
+
+impl<'a> OutputFile<'a> {
+    /// Opens an output, and creates missing folders. Symbolic links and permissions are preserved.
+    pub fn open(path: &Path, mode: WriteMode<'a>) -> io::Result<Self> {
+        let in_place = |file| Self { file, mode, renaming: None };
+        if mode == WriteMode::Create {
+            return File::create_new(path).map(in_place);
+        }
+
+        check_permitted(path, mode)?;
+        let old = match fs::metadata(path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            result => Some(result?),
+        };
+        if let Some(old) = &old {
+            if let Some(stream) = standard_stream(old) {
+                return Ok(in_place(stream));
+            }
+            // A device or a pipe cannot be replaced by renaming.
+            if !old.is_file() {
+                return File::options().write(true).open(path).map(in_place);
+            }
+            if old.permissions().readonly() {
+                return Err(ErrorKind::PermissionDenied.into());
+            }
+        }
+
+        let target = follow_links(path)?;
+        let folder = target.parent().ok_or(ErrorKind::InvalidInput)?;
+        fs::create_dir_all(folder)?;
+        if mode == WriteMode::Append || mode == WriteMode::Stream && old.is_none() {
+            return File::options().create(true).append(true).open(target).map(in_place);
+        }
+
+        let permissions =
+            old.as_ref().map_or(Permissions::from_mode(DEFAULT_PERMISSIONS), Metadata::permissions);
+        let (file, temporary) =
+            tempfile::Builder::new().permissions(permissions).tempfile_in(folder)?.into_parts();
+        if let Some(old) = &old {
+            copy_access(old, &file)?;
+        }
+        Ok(Self { file, mode, renaming: Some((temporary, target)) })
+    }
+
+    /// Gives the output its name.
+    pub fn finish(self) -> io::Result<()> {
+        let Some((temporary, target)) = self.renaming else { return Ok(()) };
+        // Other outputs can be computed again after a crash.
+        if matches!(self.mode, WriteMode::Edit(_)) {
+            self.file.sync_all()?;
+        }
+
+        // The file may have been read or edited since the output was opened.
+        check_permitted(&target, self.mode)?;
+        Ok(temporary.persist(target)?)
+    }
+}
+
+impl Write for OutputFile<'_> {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.file.write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.file.flush()
+    }
+}
+
+/// Fails if a write would destroy an input or an edit.
+fn check_permitted(path: &Path, mode: WriteMode<'_>) -> io::Result<()> {
+    let permitted = match mode {
+        WriteMode::Edit(expected) if fs::read(path)? == expected => return Ok(()),
+        WriteMode::Edit(_) => return Err(io::Error::other(CHANGED)),
+        WriteMode::Update | WriteMode::Append => Some(InputKind::Data),
+        WriteMode::Replace | WriteMode::Stream | WriteMode::Create => None,
+    };
+    let Some(old) = fs::metadata(path).ok().filter(Metadata::is_file) else { return Ok(()) };
+
+    let inputs = INPUTS.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut protected = inputs.iter().filter(|(_, kind)| Some(*kind) != permitted);
+    if protected.any(|(input, _)| fs::metadata(input).is_ok_and(|it| is_same_file(&it, &old))) {
+        return Err(io::Error::other("it is an input of this command"));
+    }
+    Ok(())
+}
+
+fn is_same_file(one: &Metadata, other: &Metadata) -> bool {
+    (one.dev(), one.ino()) == (other.dev(), other.ino())
+}
+
+/// Standard output or standard error, if it goes to this file. Both writers must share one position.
+fn standard_stream(file: &Metadata) -> Option<File> {
+    let streams = [io::stdout().as_fd().try_clone_to_owned(), io::stderr().as_fd().try_clone_to_owned()];
+    let mut streams = streams.into_iter().flatten().map(File::from);
+    streams.find(|stream| stream.metadata().is_ok_and(|it| is_same_file(&it, file)))
+}
+
+/// The absolute path at the end of an acyclic chain of symbolic links. It need not exist.
+fn follow_links(path: &Path) -> io::Result<PathBuf> {
+    let mut path = std::path::absolute(path)?;
+    while let Ok(target) = fs::read_link(&path) {
+        path.pop();
+        path.push(target);
+    }
+    Ok(path)
+}
+
+/// Gives a file the permissions of another, and as far as this user may, its group and owner.
+fn copy_access(from: &Metadata, to: &File) -> io::Result<()> {
+    let _ = (fchown(to, None, Some(from.gid())), fchown(to, Some(from.uid()), None));
+    to.set_permissions(from.permissions())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::fs::symlink;
+
+    use super::*;
+
+    #[test]
+    fn a_file_is_intact_until_its_replacement_is_finished() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("new/report.json");
+        write(&file, "a longer text").unwrap();
+
+        OutputFile::open(&file, WriteMode::Stream).unwrap().write_all(b"abandoned").unwrap();
+        assert_eq!(fs::read(&file).unwrap(), b"a longer text");
+
+        write(&file, "short").unwrap();
+        assert_eq!(fs::read(&file).unwrap(), b"short");
+        assert_eq!(fs::read_dir(file.parent().unwrap()).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn links_and_permissions_are_preserved() {
+        let folder = tempfile::tempdir().unwrap();
+        let [file, link, plain] = ["file", "link", "plain"].map(|name| folder.path().join(name));
+        let mode = |path: &Path| fs::metadata(path).unwrap().mode() & 0o777;
+
+        symlink("file", &link).unwrap();
+        write(&link, "first").unwrap();
+        fs::write(&plain, "").unwrap();
+        assert_eq!(mode(&file), mode(&plain));
+
+        fs::set_permissions(&file, Permissions::from_mode(0o660)).unwrap();
+        write(&link, "second").unwrap();
+        assert!(link.is_symlink());
+        assert_eq!((fs::read(&file).unwrap(), mode(&file)), (b"second".to_vec(), 0o660));
+    }
+
+    #[test]
+    fn a_pipe_is_written_in_place() {
+        let folder = tempfile::tempdir().unwrap();
+        let pipe = folder.path().join("pipe");
+        nix::unistd::mkfifo(&pipe, nix::sys::stat::Mode::S_IRWXU).unwrap();
+        let mut reader = File::options().read(true).write(true).open(&pipe).unwrap();
+
+        write(&pipe, "text").unwrap();
+        assert!(!pipe.is_file());
+
+        let mut received = [0; 4];
+        reader.read_exact(&mut received).unwrap();
+        assert_eq!(&received, b"text");
+    }
+
+    #[test]
+    fn only_data_can_be_updated() {
+        let folder = tempfile::tempdir().unwrap();
+        for (kind, expected) in [(InputKind::Source, "old"), (InputKind::Data, "newnew")] {
+            let file = folder.path().join(expected);
+            write(&file, "old").unwrap();
+            read(&file, kind).unwrap();
+
+            for mode in [WriteMode::Update, WriteMode::Append, WriteMode::Replace] {
+                let _ = write_with(&file, mode, b"new");
+            }
+            assert!(format!("{:#}", remove(&file).unwrap_err()).ends_with("an input of this command"));
+            assert_eq!(fs::read_to_string(&file).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn an_edit_yields_to_one_that_is_saved_while_it_is_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("file");
+        write(&file, "old").unwrap();
+
+        let output = OutputFile::open(&file, WriteMode::Edit(b"old")).unwrap();
+        fs::write(&file, "saved").unwrap();
+        assert_eq!(output.finish().unwrap_err().to_string(), CHANGED);
+        assert_eq!(fs::read(&file).unwrap(), b"saved");
+    }
+}

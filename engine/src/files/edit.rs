@@ -1,0 +1,137 @@
+//! Changes the text of a module's file. Unchanged lines keep their bytes; new ones get the encoding of the file and
+//! the line ending of the line before them.
+
+use std::fs;
+use std::io::{ErrorKind, Write as _};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context as _, Result, anyhow, bail, ensure};
+use lang::decode::EncodedLines;
+use lang::source::SourceMap;
+use similar::{ChangeTag, TextDiff};
+
+use super::{CHANGED, OutputFile, WriteMode, copy_access, write_failure, write_with};
+
+/// A change to a source file. If it cannot be saved, the error shows it as a diff.
+#[derive(Clone, Copy, Debug)]
+pub struct SourceEdit<'a> {
+    /// The file.
+    pub path: &'a Path,
+    /// Its text when it was loaded. The edit is refused if it has another by now.
+    pub old: &'a str,
+    /// The text that it should have.
+    pub new: &'a str,
+}
+
+impl SourceEdit<'_> {
+    /// Changes the file.
+    pub fn save(self) -> Result<()> {
+        self.save_after(|_| Ok(()))
+    }
+
+    /// Changes the file after making a backup, and returns the path of that.
+    pub fn save_with_backup(self) -> Result<PathBuf> {
+        self.save_after(|bytes| write_backup(self.path, bytes))
+    }
+
+    /// Passes the old bytes to `prepare`, and then replaces them.
+    fn save_after<T>(self, prepare: impl FnOnce(&[u8]) -> Result<T>) -> Result<T> {
+        let save = || -> Result<T> {
+            ensure!(self.path != Path::new("-"), "`--write` needs a file, not standard input");
+            ensure!(fs::metadata(self.path)?.is_file(), "it is no regular file");
+            let old = fs::read(self.path)?;
+            ensure!(is_read_as(&old, self.old), CHANGED);
+
+            let new = apply(self, &old).filter(|bytes| is_read_as(bytes, self.new));
+            let new =
+                new.context("the new lines would be misread; save it as UTF-8, without a copied margin")?;
+
+            let prepared = prepare(&old)?;
+            write_with(self.path, WriteMode::Edit(&old), &new)?;
+            Ok(prepared)
+        };
+
+        save().map_err(|error| {
+            let diff = TextDiff::from_lines(self.old, self.new);
+            let (failure, diff) = (write_failure(self.path), diff.unified_diff().to_string());
+            anyhow!("{failure}: {error:#}\nthis change was not written:\n{}", diff.trim_end())
+        })
+    }
+}
+
+fn is_read_as(bytes: &[u8], text: &str) -> bool {
+    let mut sources = SourceMap::default();
+    let file = lang::read::read(&mut sources, "", bytes).value;
+    *sources.files[file].text == *text
+}
+
+/// Applies an edit to the bytes of its old text.
+fn apply(edit: SourceEdit<'_>, bytes: &[u8]) -> Option<Vec<u8>> {
+    let diff = TextDiff::from_lines(edit.old, edit.new);
+    let old = EncodedLines::new(bytes);
+    let mut new = old.byte_order_mark.to_vec();
+    let mut line_idx = 0;
+
+    for change in diff.iter_all_changes() {
+        line_idx = change.old_index().unwrap_or(line_idx);
+        let line = old.lines.get(line_idx)?;
+        match change.tag() {
+            ChangeTag::Equal => new.extend_from_slice(line),
+            ChangeTag::Insert => new.extend(old.encode_like(change.value(), line)),
+            ChangeTag::Delete => {}
+        }
+    }
+
+    new.extend_from_slice(old.padding);
+    Some(new)
+}
+
+/// Writes a backup under the first unused name of `FILE.orig`, `FILE.orig2`, and so on.
+fn write_backup(file: &Path, bytes: &[u8]) -> Result<PathBuf> {
+    for number in std::iter::once(String::new()).chain((2..u32::MAX).map(|it| it.to_string())) {
+        let path = PathBuf::from(format!("{}.orig{number}", file.display()));
+        let written = OutputFile::open(&path, WriteMode::Create).and_then(|mut backup| {
+            copy_access(&fs::metadata(file)?, &backup.file)?;
+            backup.write_all(bytes)?;
+            backup.finish()
+        });
+
+        if !written.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
+            return written.with_context(|| write_failure(&path)).map(|()| path);
+        }
+    }
+    bail!("there is no unused name for a backup")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const OLD: &str = "---- MODULE M ----\n\\* 100 °C\nA == 1\n====\n";
+    const NEW: &str = "---- MODULE M ----\n\\* 100 °C\nB == \"é\"\nA == 1\n====\n";
+
+    #[test]
+    fn an_edit_keeps_the_form_of_its_file() {
+        let forms: [fn(&str) -> Vec<u8>; 7] = [
+            |text| format!("\u{feff}{text}").into(),
+            |text| text.replace('\n', "\r").into(),
+            |text| text.replace('\n', "\r\n").replace("1\r\n", "1\n").into(),
+            |text| text.replace("A ==", "A\u{2003}==").into(),
+            |text| text.chars().map(|it| u8::try_from(it).unwrap()).collect(),
+            |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
+            |text| {
+                text.replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).chain(*b"\n").collect()
+            },
+        ];
+        let folder = tempfile::tempdir().unwrap();
+        let path = &folder.path().join("M.tla");
+
+        for encode in forms {
+            fs::write(path, encode(OLD)).unwrap();
+            let backup = SourceEdit { path, old: OLD, new: NEW }.save_with_backup().unwrap();
+
+            assert_eq!(fs::read(path).unwrap(), encode(NEW));
+            assert_eq!(fs::read(backup).unwrap(), encode(OLD));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+//! The environment variables that a module can read through `IOEnv`, as a part of a cache key.
+//!
+//! Invariant: a mention of `IOEnv` that does not plainly name one variable counts as a read of all.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::stdlib;
+
+const OPERATOR: &str = "IOEnv";
+/// After one of these, a string is the whole left operand of `\in`.
+const FORMULA_STARTS: [&str; 7] = ["IF", "CASE", "(", "==", "/\\", "\\/", "~"];
+
+/// Hashes the variables that these source texts can read; empty if they read none.
+pub fn hash_environment<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
+    let texts = texts.into_iter().filter(|text| stdlib::module("IOUtils") != Some(*text));
+    let names: Option<BTreeSet<&str>> = texts.flat_map(variables_read).collect();
+    if names.as_ref().is_some_and(BTreeSet::is_empty) {
+        return String::new();
+    }
+
+    let mut variables: BTreeMap<_, _> = std::env::vars_os().collect();
+    if let Some(names) = names {
+        variables.retain(|name, _| name.to_str().is_some_and(|name| names.contains(name)));
+    }
+    blake3::hash(format!("{variables:?}").as_bytes()).to_string()
+}
+
+/// For each mention of `IOEnv`, the variable that it reads, if that is known.
+fn variables_read(text: &str) -> impl Iterator<Item = Option<&str>> {
+    text.match_indices(OPERATOR).map(|(start, _)| {
+        let (before, after) = (&text[..start], &text[start + OPERATOR.len()..]);
+        let name = selected_name(after).or_else(|| tested_name(before));
+        name.filter(|name| !name.is_empty() && name.chars().all(is_name_character))
+    })
+}
+
+/// The name in `IOEnv.NAME` or `IOEnv["NAME"]`.
+fn selected_name(after: &str) -> Option<&str> {
+    match after.strip_prefix('.') {
+        Some(field) => field.split(|it| !is_name_character(it)).next(),
+        None => Some(after.strip_prefix("[\"")?.split_once("\"]")?.0),
+    }
+}
+
+/// The name in `"NAME" \in DOMAIN IOEnv`.
+fn tested_name(before: &str) -> Option<&str> {
+    let line = before.rsplit('\n').next()?;
+    let (start, name) = line.strip_suffix("\" \\in DOMAIN ")?.rsplit_once('"')?;
+    FORMULA_STARTS.iter().any(|it| start.trim_end().ends_with(it)).then_some(name)
+}
+
+fn is_name_character(character: char) -> bool {
+    character.is_alphanumeric() || character == '_'
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_computed_name_may_be_any_variable() {
+        for (text, expected) in [
+            ("atoi(IOEnv.MAX_N)", Some("MAX_N")),
+            (r#"IOEnv["N"]"#, Some("N")),
+            (r#"IF "N" \in DOMAIN IOEnv THEN"#, Some("N")),
+            (r#"IF "A" \o "N" \in DOMAIN IOEnv THEN"#, None),
+            (r#"IOEnv["A" \o "N"]"#, None),
+            ("IOEnv[name]", None),
+            ("Settings == IOEnv", None),
+        ] {
+            assert_eq!(variables_read(text).collect::<Vec<_>>(), [expected], "{text}");
+        }
+    }
+}
