@@ -186,8 +186,7 @@ impl SavedRun {
     /// Writes the run into a file.
     pub fn write(&self, path: &Path) -> Result<()> {
         let text = entry::add_checksum(MAGIC, &serde_json::to_vec(self)?);
-        crate::cache::folder::write_atomically(path, &text)
-            .with_context(|| format!("cannot write `{}`", path.display()))
+        crate::files::write(path, text)
     }
 
     /// Reads a run from a file.

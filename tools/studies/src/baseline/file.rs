@@ -11,7 +11,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
-use engine::cache::folder;
+use engine::files::{self, WriteMode};
 use engine::search::stored::StoredProof;
 use serde::de::DeserializeOwned;
 use thiserror::Error;
@@ -71,7 +71,7 @@ pub fn read(path: &Path) -> Result<Baseline> {
 
 /// Writes a baseline atomically.
 pub fn write(path: &Path, baseline: &Baseline) -> Result<()> {
-    folder::write_atomically(path, print(baseline).as_bytes())
+    files::write_with(path, WriteMode::Update, print(baseline).as_bytes())
         .with_context(|| format!("cannot write `{}`", path.display()))
 }
 
