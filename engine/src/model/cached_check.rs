@@ -1,4 +1,6 @@
-//! Keeps the result of a model check that has passed in the cache, so that unchanged sources are checked once.
+//! Keeps the result of a model check that has passed in the cache, so that unchanged inputs are checked once.
+
+use std::path::Path;
 
 use lang::diag::{Code, Diagnostic, Label, Severity};
 use lang::source::Span;
@@ -7,10 +9,10 @@ use serde::{Deserialize, Serialize};
 use super::{CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
 use crate::cache::memo::STAGES;
+use crate::module_environment::hash_environment;
+use crate::module_files::{FileReads, ReadRecording};
 use crate::saved::hash_sources;
 
-/// The modules whose operators read files or the environment.
-const READING_MODULES: [&str; 3] = ["IOUtils", "Json", "CSV"];
 /// The only warning that a stored check may have.
 const DEADLOCK: Code = Code("deadlock");
 
@@ -36,17 +38,21 @@ pub(super) fn check_once(
     solving: &Solving<'_>,
     run: impl FnOnce() -> ModelCheck,
 ) -> ModelCheck {
-    let reads_more = spec.library.iter().any(|module| READING_MODULES.contains(&&*module.name.text));
-    let Some(cache) = solving.cache.filter(|_| !reads_more) else { return run() };
-    let name = format!("model check {} {STAGES}", hash_sources(&spec.sources));
-    if let Some(passed) = cache.report(&name).and_then(|text| serde_json::from_str::<PassedCheck>(&text).ok())
-    {
+    let Some(cache) = solving.cache else { return run() };
+    let environment = hash_environment(spec.sources.files.iter().map(|file| &*file.text));
+    let name = format!("model check {}{environment} {STAGES}", hash_sources(&spec.sources));
+    let module = Path::new(&spec.sources.files[spec.root.span.file].name);
+
+    let stored =
+        cache.report(&name).and_then(|text| serde_json::from_str::<(FileReads, PassedCheck)>(&text).ok());
+    if let Some((_, passed)) = stored.filter(|(reads, _)| reads.first_changed(module).is_none()) {
         return passed.into_check();
     }
 
+    let recording = ReadRecording::start();
     let check = run();
     let passed = PassedCheck::of(&check).filter(|_| !solving.stop.is_set());
-    if let Some(text) = passed.and_then(|it| serde_json::to_string(&it).ok()) {
+    if let Some(text) = passed.and_then(|it| serde_json::to_string(&(recording.reads(), it)).ok()) {
         cache.store_report(&name, &text);
     }
     check

@@ -9,9 +9,12 @@ use engine::cache::entry::is_deterministic;
 use engine::driver::{self, Run};
 use engine::exit::ExitStatus;
 use engine::load;
+use engine::module_environment::hash_environment;
+use engine::module_files::{FileReads, ReadRecording};
 use engine::saved::hash_sources;
 use engine::verdict::ObligationVerdict;
 use report::text::Style;
+use serde::{Deserialize, Serialize};
 
 use crate::args::{Prove, ReportFormat};
 use crate::commands::Output;
@@ -24,6 +27,14 @@ pub(super) struct StoredReport<'a> {
     args: &'a Prove,
     style: Style,
     name: String,
+    recording: ReadRecording,
+}
+
+#[derive(Serialize, Deserialize)]
+struct StoredOutput {
+    exit_code: u8,
+    text: String,
+    reads: FileReads,
 }
 
 impl<'a> StoredReport<'a> {
@@ -37,19 +48,24 @@ impl<'a> StoredReport<'a> {
             && files.iter().all(|file| file.is_none())
             // A pipe can be read only once.
             && input.files.iter().chain(&input.config).all(|file| file.is_file());
-        Some(Self { args, style, name: is_plain.then(|| entry_name(args, style))?? })
+        let name = is_plain.then(|| entry_name(args, style))??;
+        Some(Self { args, style, name, recording: ReadRecording::start() })
     }
 
     /// The stored output, if there is one.
     pub(super) fn load(&self, cache: &Cache) -> Option<Output> {
-        let stored = cache.report(&self.name)?;
-        let (code, text) = stored.split_once('\n')?;
-        let status = FAILURES.into_iter().find(|status| code.parse() == Ok(status.code()))?;
+        let StoredOutput { exit_code, text, reads } =
+            serde_json::from_str(&cache.report(&self.name)?).ok()?;
+        let status = FAILURES.into_iter().find(|status| status.code() == exit_code)?;
+        if self.args.input.files.iter().any(|module| reads.first_changed(module).is_some()) {
+            return None;
+        }
+
         let _ = writeln!(
             io::stderr(),
             "note: nothing has changed, so this report is cached; `--cache off` runs again"
         );
-        Some(Output { text: text.to_owned(), status })
+        Some(Output { text, status })
     }
 
     /// Stores the output if the run failed, and would fail in the same way again.
@@ -63,12 +79,17 @@ impl<'a> StoredReport<'a> {
             // A source may have been edited during the run.
             && entry_name(self.args, self.style).as_ref() == Some(&self.name)
         {
-            cache.store_report(&self.name, &format!("{}\n{}", output.status.code(), output.text));
+            let (exit_code, text) = (output.status.code(), output.text.clone());
+            if let Ok(stored) =
+                serde_json::to_string(&StoredOutput { exit_code, text, reads: self.recording.reads() })
+            {
+                cache.store_report(&self.name, &stored);
+            }
         }
     }
 }
 
-/// Identifies everything that a report depends on: the executable, the arguments and the sources.
+/// Identifies the inputs that are known before a run: the executable, the arguments, the sources and the environment.
 fn entry_name(args: &Prove, style: Style) -> Option<String> {
     let program = std::env::current_exe().and_then(std::fs::metadata).ok()?;
     let mut name = format!("report {} {:?} {args:?} {style:?}", program.len(), program.modified().ok()?);
@@ -77,6 +98,9 @@ fn entry_name(args: &Prove, style: Style) -> Option<String> {
         let modules = load::load_all(file, &wanted.include).ok()?;
         for loaded in modules.iter().chain([&driver::load_main(file, &wanted).ok()?]) {
             name.push_str(&hash_sources(&loaded.sources));
+            name.push_str(&hash_environment(loaded.sources.files.iter().map(|file| &*file.text)));
+            // Some diagnostics are about the files beside a module.
+            name.extend(loaded.diagnostics.iter().map(|it| it.message.as_str()));
         }
     }
     Some(name)
