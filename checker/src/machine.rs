@@ -93,6 +93,8 @@ pub(crate) struct Effects {
     pub(crate) counters: Counters,
     /// The registers of `TLCSet`.
     pub(crate) registers: IndexMap<Value, Value>,
+    /// The registers that the last expansion has set, with their values before it.
+    pub(crate) overwritten: IndexMap<Value, Option<Value>>,
     /// The value of `TLCGet("spec")`.
     pub(crate) description: Option<Value>,
     /// Whether a trace is being rebuilt, so that nothing is printed or written again.

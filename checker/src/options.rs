@@ -80,6 +80,9 @@ pub trait Storage: Sync {
     /// A new, empty file that vanishes when it is closed.
     fn scratch_file(&self) -> io::Result<File>;
 
+    /// Whether a search that reaches a limit saves a checkpoint.
+    fn saves_at_limit(&self) -> bool;
+
     /// Polled every few hundred states.
     fn is_checkpoint_due(&self) -> bool;
 

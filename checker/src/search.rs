@@ -151,16 +151,29 @@ impl Search<'_> {
             });
             (self.ledger, stored) = exchange.finish(&mut self.workers);
 
-            if let Some(storage) = disk.storage.filter(|_| !self.ledger.is_over()) {
-                let mut write =
-                    |out: &mut dyn io::Write| checkpoint::save(&self.ledger, &stored, &self.workers, out);
-                disk.checked(storage.save_checkpoint(&mut write));
+            if !self.ledger.is_over() {
+                self.save_checkpoint(&stored);
             }
+            self.ledger.commit_withheld();
         }
 
+        let can_save = self.ledger.can_save_at_limit() && disk.failure().is_none();
         let failure = disk.failure().map(|_| Event::stateless(Finding::Limit(Limit::Disk)));
         let event = failure.or_else(|| self.ledger.finish());
+        // All states are expanded, but the last check for lassos has reached a limit.
+        if can_save && matches!(event, Some(Event { finding: Finding::Limit(_), .. })) {
+            self.save_checkpoint(&stored);
+        }
         self.conclude(event)
+    }
+
+    fn save_checkpoint(&self, queue: &StoredQueue) {
+        let disk = self.ledger.disk;
+        if let Some(storage) = disk.storage {
+            let mut write =
+                |out: &mut dyn io::Write| checkpoint::save(&self.ledger, queue, &self.workers, out);
+            disk.checked(storage.save_checkpoint(&mut write));
+        }
     }
 
     /// Queues the initial states, or restores a checkpoint. Returns the part of the queue that is on disk.

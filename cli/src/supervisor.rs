@@ -55,6 +55,8 @@ struct CurrentWork {
     stop: Option<Stop>,
     /// Whether the work on an earlier file was stopped.
     has_stopped_file: bool,
+    /// Whether the work saves its state when it is stopped, which may take long.
+    saves_on_stop: bool,
     progress: Option<Arc<ProgressState>>,
     limits: Option<Limits>,
 }
@@ -102,6 +104,11 @@ impl Supervisor {
     pub fn set_limits(&self, options: &Options) {
         let time = Duration::from_secs(options.timeout.into());
         self.at().limits = Some(Limits { time, memory_kb: u64::from(options.memory) * 1024 });
+    }
+
+    /// Lets stopped work take the time to save its state, until a second interrupt.
+    pub fn wait_for_saving(&self) {
+        self.at().saves_on_stop = true;
     }
 
     /// Returns the stop flag for the next file. An interrupt or an exceeded limit sets it; a limit affects
@@ -170,7 +177,8 @@ impl Supervisor {
             let is_urgent =
                 self.at().is_far_beyond_memory() || self.interrupted_twice.load(Ordering::Relaxed);
             let patience = if reason == Reason::Asked { ABANDON_AFTER } else { ABANDON_IDLE_AFTER };
-            if is_urgent || waited > patience || stopwatch.has_reached(ABANDON_AFTER) {
+            let is_late = waited > patience || stopwatch.has_reached(ABANDON_AFTER);
+            if is_urgent || is_late && !self.at().saves_on_stop {
                 let _ = io::stderr().write_all(self.at().final_message(reason).as_bytes());
                 return ExitStatus::Undecided;
             }

@@ -42,3 +42,4 @@ mod slips;
 mod stop;
 mod tlc;
 mod translate;
+mod user_files;

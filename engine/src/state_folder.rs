@@ -1,17 +1,26 @@
 //! The folder in which a model check keeps the states that exceed its memory, and its checkpoint.
 //!
-//! A checkpoint is one file: a line that names the format, a digest of the model, the checker's bytes, and a CRC-32
-//! of all that. It is written under another name, synced and renamed, so a crash leaves the last one intact.
+//! A checkpoint is one file: a line that names the format, a digest of the model, a line of JSON with the files that
+//! the module has read, the checker's bytes, and a CRC-32 of all that. It is written under another name, synced and
+//! renamed, so a crash leaves the last one intact. Format 1 lacks the line of JSON.
+//!
+//! A search with checkpoints locks the folder. Other searches can share one, because their files have no names.
 
 use std::fs::{self, File};
-use std::io::{self, BufReader, BufWriter, Read, Seek as _, Write};
+use std::io::{self, BufRead, BufReader, BufWriter, Read, Seek as _, Write};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use checker::Storage;
+use nix::errno::Errno;
+use nix::fcntl::{Flock, FlockArg};
 
-const FIRST_LINE: &[u8] = b"paxprove checkpoint\n";
+use crate::files::{self, InputKind};
+use crate::module_files::{FileReads, ReadRecording};
+
+const FIRST_LINE: &[u8] = b"paxprove checkpoint 2\n";
+const FORMAT_1_LINE: &[u8] = b"paxprove checkpoint\n";
 const HEADER_BYTES: usize = FIRST_LINE.len() + blake3::OUT_LEN;
 const CHECKSUM_BYTES: usize = 4;
 const BUFFER_BYTES: usize = 1 << 20;
@@ -21,18 +30,48 @@ pub struct StateFolder<'a> {
     path: PathBuf,
     checkpoints: Option<Checkpoints<'a>>,
     last_checkpoint: Mutex<Instant>,
+    /// The system releases it when the process ends.
+    lock: OnceLock<Flock<File>>,
+    recording: ReadRecording,
 }
 
 /// How a search uses checkpoints.
 pub struct Checkpoints<'a> {
     /// Everything that determines the search, with the version of the program.
     pub identity: String,
-    /// The time between two checkpoints, if any are written.
+    /// The identities under which a checkpoint of format 1 is accepted.
+    pub format_1_identities: Vec<String>,
+    /// The path of the module, beside which it finds its files.
+    pub module: PathBuf,
+    /// The time between two checkpoints, if any are written before a limit is reached.
     pub interval: Option<Duration>,
     /// Whether the search starts from the folder's checkpoint.
     pub resumes: bool,
     /// Called after each checkpoint.
     pub on_saved: &'a (dyn Fn() + Sync),
+}
+
+impl Checkpoints<'_> {
+    /// Reads up to the checker's bytes, and fails unless they belong to this search.
+    fn read_header(&self, input: &mut impl BufRead) -> io::Result<FileReads> {
+        let (mut format, mut digest) = (Vec::new(), [0; blake3::OUT_LEN]);
+        input.read_until(b'\n', &mut format)?;
+        input.read_exact(&mut digest)?;
+        let is_recorded = |identity: &String| blake3::hash(identity.as_bytes()) == digest;
+
+        match &format[..] {
+            FIRST_LINE if is_recorded(&self.identity) => {
+                let mut reads = String::new();
+                input.read_line(&mut reads)?;
+                Ok(serde_json::from_str(&reads)?)
+            }
+            FORMAT_1_LINE if self.format_1_identities.iter().any(is_recorded) => Ok(FileReads::default()),
+            _ => Err(io::Error::other(
+                "its checkpoint is of another model, other options, other environment variables or another \
+                 version of paxprove",
+            )),
+        }
+    }
 }
 
 /// Passes bytes on, and sums them.
@@ -54,13 +93,37 @@ impl<W: Write> Write for Summing<W> {
 }
 
 impl<'a> StateFolder<'a> {
-    /// Fails if the search would overwrite a checkpoint from which it does not resume.
+    /// Fails if the folder is in use, or if the search would overwrite a checkpoint from which it does not resume.
     pub fn new(path: &Path, checkpoints: Option<Checkpoints<'a>>) -> io::Result<Self> {
-        let folder = Self { path: path.to_owned(), checkpoints, last_checkpoint: Mutex::new(Instant::now()) };
-        if folder.checkpoints.as_ref().is_some_and(|it| !it.resumes) && folder.checkpoint().exists() {
-            return Err(io::Error::other("it has a checkpoint already; resume from that, or delete it"));
+        let folder = Self {
+            path: path.to_owned(),
+            checkpoints,
+            last_checkpoint: Mutex::new(Instant::now()),
+            lock: OnceLock::new(),
+            recording: ReadRecording::start(),
+        };
+        if path.is_dir() {
+            folder.claim()?;
         }
         Ok(folder)
+    }
+
+    /// Locks the existing folder for the checkpoints of this search.
+    fn claim(&self) -> io::Result<()> {
+        let Some(checkpoints) = self.checkpoints.as_ref().filter(|_| self.lock.get().is_none()) else {
+            return Ok(());
+        };
+        let lock = match Flock::lock(File::open(&self.path)?, FlockArg::LockExclusiveNonblock) {
+            Ok(lock) => lock,
+            Err((_, Errno::EWOULDBLOCK)) => return Err(io::Error::other("another search is using it")),
+            Err((_, error)) => return Err(error.into()),
+        };
+        if !checkpoints.resumes && self.checkpoint().exists() {
+            return Err(io::Error::other("it has a checkpoint already; resume from that, or delete it"));
+        }
+
+        self.lock.get_or_init(|| lock);
+        Ok(())
     }
 
     fn checkpoint(&self) -> PathBuf {
@@ -73,22 +136,19 @@ impl<'a> StateFolder<'a> {
 
     /// Deletes the checkpoint of a search that has its answer.
     pub fn discard_checkpoint(&self) {
-        if self.checkpoints.is_some() {
+        if self.lock.get().is_some() {
             // A file that stays only takes space.
             let _ = (fs::remove_file(self.checkpoint()), fs::remove_file(self.partial_checkpoint()));
         }
     }
 
-    fn header(&self) -> Vec<u8> {
-        let identity = self.checkpoints.as_ref().map_or("", |it| &it.identity);
-        [FIRST_LINE, blake3::hash(identity.as_bytes()).as_bytes()].concat()
-    }
-
     fn write_partial(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
-        fs::create_dir_all(&self.path)?;
+        let identity = self.checkpoints.as_ref().map_or("", |it| &it.identity);
         let file = BufWriter::with_capacity(BUFFER_BYTES, File::create(self.partial_checkpoint())?);
         let mut summing = Summing { out: file, sum: crc32fast::Hasher::new() };
-        summing.write_all(&self.header())?;
+        summing.write_all(FIRST_LINE)?;
+        summing.write_all(blake3::hash(identity.as_bytes()).as_bytes())?;
+        writeln!(summing, "{}", serde_json::to_string(&self.recording.reads())?)?;
         write(&mut summing)?;
 
         let Summing { mut out, sum } = summing;
@@ -103,12 +163,19 @@ impl Storage for StateFolder<'_> {
         tempfile::tempfile_in(&self.path)
     }
 
+    fn saves_at_limit(&self) -> bool {
+        self.checkpoints.is_some()
+    }
+
     fn is_checkpoint_due(&self) -> bool {
         let elapsed = || self.last_checkpoint.lock().unwrap_or_else(PoisonError::into_inner).elapsed();
         self.checkpoints.as_ref().and_then(|it| it.interval).is_some_and(|interval| elapsed() >= interval)
     }
 
     fn save_checkpoint(&self, write: &mut dyn FnMut(&mut dyn Write) -> io::Result<()>) -> io::Result<()> {
+        fs::create_dir_all(&self.path)?;
+        self.claim()?;
+
         self.write_partial(write).inspect_err(|_| drop(fs::remove_file(self.partial_checkpoint())))?;
         fs::rename(self.partial_checkpoint(), self.checkpoint())?;
         File::open(&self.path)?.sync_all()?;
@@ -119,24 +186,20 @@ impl Storage for StateFolder<'_> {
     }
 
     fn checkpoint_to_resume(&self) -> io::Result<Option<Box<dyn Read>>> {
-        if !self.checkpoints.as_ref().is_some_and(|it| it.resumes) {
-            return Ok(None);
-        }
+        let Some(checkpoints) = self.checkpoints.as_ref().filter(|it| it.resumes) else { return Ok(None) };
         if !self.checkpoint().exists() {
             return Err(io::Error::other("it has no checkpoint"));
         }
 
-        let mut file = BufReader::with_capacity(BUFFER_BYTES, File::open(self.checkpoint())?);
+        let mut file =
+            BufReader::with_capacity(BUFFER_BYTES, files::open(&self.checkpoint(), InputKind::Data)?);
         if !is_intact(&mut file)? {
             return Err(io::Error::other("its checkpoint is damaged"));
         }
 
-        let mut header = [0; HEADER_BYTES];
         file.rewind()?;
-        file.read_exact(&mut header)?;
-        if header[..] != self.header() {
-            let message = "its checkpoint is of another model, other options or another version of paxprove";
-            return Err(io::Error::other(message));
+        if let Some(path) = checkpoints.read_header(&mut file)?.first_changed(&checkpoints.module) {
+            return Err(io::Error::other(format!("`{path}` has changed since its checkpoint was written")));
         }
         Ok(Some(Box::new(file)))
     }

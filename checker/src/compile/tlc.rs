@@ -66,7 +66,11 @@ pub(super) fn set(m: &mut Machine<'_>, [key, value]: [Id; 2]) -> Eval<Id> {
     match m.heap.text(key).as_deref() {
         Some("exit") => m.effects.wants_exit |= m.bool(value)?,
         Some("pause") => {}
-        _ => drop(m.effects.registers.insert(m.heap.export(key), m.heap.export(value))),
+        _ => {
+            let key = m.heap.export(key);
+            let old = m.effects.registers.insert(key.clone(), m.heap.export(value));
+            m.effects.overwritten.entry(key).or_insert(old);
+        }
     }
     Ok(Id::TRUE)
 }

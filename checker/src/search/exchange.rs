@@ -13,7 +13,8 @@
 //! disk, in parcels, for any worker that has no earlier chunk.
 //!
 //! For a checkpoint the search *pauses*: no chunk is begun beyond the last one begun so far, and the workers
-//! return when all chunks up to there are committed.
+//! return when all chunks up to there are committed. At a limit they return at once, and the chunks that are not
+//! committed go back into the queue.
 
 use std::collections::BTreeMap;
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
@@ -98,6 +99,7 @@ impl<'a> Exchange<'a> {
         for (index, worker) in workers.iter_mut().enumerate().filter(|_| !ledger.is_over()) {
             let mail = std::mem::take(&mut self.lock().mailboxes[index].mail);
             read(mail, worker);
+            worker.undo_expansions();
             self.store_queue(worker, true);
         }
         (ledger, std::mem::take(&mut self.lock().stored))
@@ -210,6 +212,11 @@ impl<'a> Exchange<'a> {
         while !shared.is_over
             && let Some((author, expansion)) = shared.uncommitted.remove(&ledger.totals.n_expanded)
         {
+            if ledger.can_save_at_limit() && ledger.reaches_limit(&expansion) {
+                (ledger.withheld, shared.is_over) = (Some(expansion), true);
+                break;
+            }
+
             drop(shared);
             let (receipt, snapshot) = (ledger.commit(expansion), ledger.snapshot());
             let is_checkpoint_due = ledger.is_checkpoint_due();

@@ -134,6 +134,8 @@ pub(super) struct Ledger<'a> {
     pub(super) graph: Option<StateGraph>,
     /// Once the limit on states is reached: the number and the level at which the search ends.
     overflow: Option<(usize, usize)>,
+    /// The expansion that reached a limit, while a checkpoint of the search before it is saved.
+    pub(super) withheld: Option<Expansion>,
     event: Option<Event>,
 }
 
@@ -157,6 +159,7 @@ impl<'a> Ledger<'a> {
             totals,
             graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
             overflow: None,
+            withheld: None,
             event: None,
         }
     }
@@ -164,6 +167,39 @@ impl<'a> Ledger<'a> {
     /// Past the limit on states, some fingerprints have no number, so the search could not be resumed.
     pub(super) fn is_checkpoint_due(&self) -> bool {
         self.overflow.is_none() && self.disk.storage.is_some_and(Storage::is_checkpoint_due)
+    }
+
+    /// Whether a checkpoint is wanted at a limit, and could be resumed if it were saved now.
+    pub(super) fn can_save_at_limit(&self) -> bool {
+        self.event.is_none()
+            && self.overflow.is_none()
+            && self.disk.storage.is_some_and(Storage::saves_at_limit)
+    }
+
+    /// Whether the next expansion ends the search without an answer.
+    pub(super) fn reaches_limit(&self, Expansion { discovered, event, .. }: &Expansion) -> bool {
+        if let Some(event) = event {
+            return matches!(event.finding, Finding::Limit(limit) if limit != Limit::Exit);
+        }
+
+        let room = self.max_states().saturating_sub(self.origins.len());
+        if discovered.len() <= room {
+            return false;
+        }
+        let seen = self.seen.view();
+        discovered.iter().filter(|it| !seen.contains(it.fingerprint)).count() > room
+    }
+
+    /// Ends the search with the withheld expansion, if there is one.
+    pub(super) fn commit_withheld(&mut self) {
+        if let Some(expansion) = self.withheld.take() {
+            self.commit(expansion);
+            self.event.get_or_insert(Event::stateless(Finding::Limit(Limit::States)));
+        }
+    }
+
+    fn max_states(&self) -> usize {
+        self.options.limits.states.min(MAX_STATES)
     }
 
     pub(super) fn is_over(&self) -> bool {
@@ -210,7 +246,7 @@ impl<'a> Ledger<'a> {
             return receipt;
         }
         let depth = self.totals.depth;
-        let max_states = self.options.limits.states.min(MAX_STATES);
+        let max_states = self.max_states();
         for Discovery { fingerprint, parent, action } in discovered {
             if self.seen.is_full() {
                 self.seen.spill(self.disk);

@@ -15,7 +15,7 @@ use super::worker::{Event, Finding, Worker};
 use crate::heap::{Id, MAX_WORDS, Symmetry};
 use crate::machine::Counters;
 use crate::memo::Memo;
-use crate::options::Limit;
+use crate::options::{Limit, Storage};
 
 /// A search with fewer states keeps its garbage small, since that would outweigh its states.
 const LARGE_SEARCH_STATES: usize = 1 << 18;
@@ -46,6 +46,15 @@ pub(super) struct Unnumbered {
     parents: Range<usize>,
     n_states: usize,
     values: Vec<Id>,
+    /// Present if a checkpoint is saved at a limit.
+    undo: Option<Undo>,
+}
+
+/// The data with which an expansion is undone.
+struct Undo {
+    chunk: Chunk,
+    /// Its share of [`Worker::witnessed`].
+    witnessed: Vec<u64>,
 }
 
 impl Worker<'_> {
@@ -120,7 +129,7 @@ impl Worker<'_> {
         };
 
         self.found.n_initial = self.n_generated;
-        self.end_expansion(0..0, 0, event)
+        self.end_expansion(0..0, 0, event, None)
     }
 
     /// Expands the first chunk of the queue.
@@ -131,6 +140,9 @@ impl Worker<'_> {
     ) -> Expansion {
         let Chunk { states, level, values } = self.queue.pop_front().expect("the queue has a chunk");
         self.parents = values;
+        self.m.effects.overwritten.clear();
+        let witnessed_before = self.witnessed.clone();
+
         let event = self.begin_expansion(&states, level, snapshot).and_then(|()| {
             let n = self.m.n_variables;
             for (position, number) in states.clone().enumerate() {
@@ -141,7 +153,34 @@ impl Worker<'_> {
             }
             Ok(())
         });
-        self.end_expansion(states, level, event.err())
+
+        let undo = self.options.storage.is_some_and(Storage::saves_at_limit).then(|| Undo {
+            chunk: Chunk { states: states.clone(), level, values: std::mem::take(&mut self.parents) },
+            witnessed: self
+                .witnessed
+                .iter()
+                .zip(witnessed_before)
+                .map(|(now, before)| now - before)
+                .collect(),
+        });
+        self.end_expansion(states, level, event.err(), undo)
+    }
+
+    /// Returns the chunks that have no receipt to the queue, and undoes the effects of their expansions.
+    pub(super) fn undo_expansions(&mut self) {
+        for Undo { chunk, witnessed } in self.unnumbered.drain(..).filter_map(|it| it.undo) {
+            let at = self.queue.partition_point(|it| it.states.start < chunk.states.start);
+            self.queue.insert(at, chunk);
+            self.witnessed.iter_mut().zip(witnessed).for_each(|(total, n)| *total -= n);
+
+            // A model with registers has one worker, so only its last expansion can lack a receipt.
+            for (key, old) in std::mem::take(&mut self.m.effects.overwritten) {
+                match old {
+                    Some(value) => self.m.effects.registers.insert(key, value),
+                    None => self.m.effects.registers.shift_remove(&key),
+                };
+            }
+        }
     }
 
     fn begin_expansion(
@@ -170,11 +209,17 @@ impl Worker<'_> {
         self.m.reserve(0).map_err(|_| Event::stateless(self.limit()))
     }
 
-    fn end_expansion(&mut self, states: Range<usize>, level: usize, event: Option<Event>) -> Expansion {
+    fn end_expansion(
+        &mut self,
+        states: Range<usize>,
+        level: usize,
+        event: Option<Event>,
+        undo: Option<Undo>,
+    ) -> Expansion {
         let fresh = Expansion { transitions: vec![0; self.model.actions.len()], ..Expansion::default() };
         let found = std::mem::replace(&mut self.found, fresh);
         let (n_states, values) = (found.discovered.len(), self.discovered_values.clone());
-        self.unnumbered.push_back(Unnumbered { parents: states.clone(), n_states, values });
+        self.unnumbered.push_back(Unnumbered { parents: states.clone(), n_states, values, undo });
         self.discovered_values.clear();
         self.discovered_values.shrink_to(1 << 16);
         Expansion { states, level, event, ..found }
@@ -237,7 +282,10 @@ impl Worker<'_> {
         let mut roots: Vec<&mut [Id]> =
             vec![&mut self.parents, &mut self.discovered_values, &mut self.current];
         roots.extend(self.queue.iter_mut().map(|chunk| &mut chunk.values[..]));
-        roots.extend(self.unnumbered.iter_mut().map(|it| &mut it.values[..]));
+        for Unnumbered { values, undo, .. } in &mut self.unnumbered {
+            roots.push(values);
+            roots.extend(undo.as_mut().map(|it| &mut it.chunk.values[..]));
+        }
         for memo in &mut self.m.memos {
             roots.extend(memo.clear_unless_constant().map(std::slice::from_mut));
         }

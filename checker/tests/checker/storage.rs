@@ -28,6 +28,7 @@ const LITTLE_MEMORY: usize = 5 << 20;
 struct TestStorage {
     /// A checkpoint is due at every this many polls.
     period: Option<usize>,
+    saves_at_limit: bool,
     resumed: Option<Vec<u8>>,
     /// After this many scratch files, the new ones cannot be written.
     max_files: Option<usize>,
@@ -43,6 +44,10 @@ impl Storage for TestStorage {
             return File::open(tempfile::NamedTempFile::new()?.path());
         }
         tempfile::tempfile()
+    }
+
+    fn saves_at_limit(&self) -> bool {
+        self.saves_at_limit
     }
 
     fn is_checkpoint_due(&self) -> bool {
@@ -101,6 +106,39 @@ fn a_resumed_search_ends_as_an_uninterrupted_one() {
         let last = storage.checkpoints.into_inner().unwrap().pop().unwrap();
         let storage = TestStorage { resumed: Some(last), ..TestStorage::default() };
         assert_eq!(format!("{:?}", run(&model, Some(&storage), after, 2)), expected, "{config}");
+    }
+}
+
+#[test]
+fn a_search_resumes_from_each_limit() {
+    let none = Limits::default();
+    let rows = [
+        (Limit::States, Limits { states: 3000, ..none }),
+        (Limit::Depth, Limits { depth: 15, ..none }),
+        (Limit::Time, none),
+    ];
+    for (config, threads) in
+        [("CONSTRAINT Small INVARIANT Inside", 3), ("CONSTRAINT Small PROPERTY Returns", 1)]
+    {
+        let model = grid(config);
+        let expected = format!("{:?}", run(&model, None, 1 << 30, 1));
+
+        for (limit, limits) in rows {
+            let storage = TestStorage { saves_at_limit: true, ..TestStorage::default() };
+            let stop = || (limit == Limit::Time && storage.n_polls.load(Relaxed) > 10).then_some(limit);
+            let progress = |_: checker::Progress| _ = storage.n_polls.fetch_add(1, Relaxed);
+            let options = Options { limits, threads, stop: &stop, progress: &progress, ..Options::default() };
+            check(&model, &Options { storage: Some(&storage), ..options });
+
+            let resumed = storage.checkpoints.into_inner().unwrap().pop();
+            assert!(resumed.is_some(), "{config}: {limit:?}");
+            let storage = TestStorage { resumed, ..TestStorage::default() };
+            assert_eq!(
+                format!("{:?}", run(&model, Some(&storage), 1 << 30, 2)),
+                expected,
+                "{config}: {limit:?}"
+            );
+        }
     }
 }
 

@@ -112,6 +112,9 @@ pub fn run(args: &ModelCheck, style: Style, supervisor: &Supervisor) -> Result<O
     let started = Instant::now();
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
+    if args.format != TraceFormat::Human || style.detail == 0 {
+        super::warn_of_ignored_code(&loaded.diagnostics)?;
+    }
 
     if let Some(folder) = args.state_dir.as_ref().filter(|_| !args.resume) {
         fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
@@ -174,6 +177,10 @@ fn search(
     }
 
     supervisor.handle_interrupts()?;
+    if args.checkpoint.is_some() || args.resume {
+        supervisor.wait_for_saving();
+    }
+
     let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
     let stop = || {
         supervisor

@@ -5,10 +5,16 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Options, Outcome};
 use engine::load::LoadedModule;
+use engine::module_environment::hash_environment;
 use engine::state_folder::{Checkpoints, StateFolder};
 
 use super::{ModelCheckResult, SetupErrors};
 use crate::args::{ModelCheck, version};
+
+/// The builds that wrote checkpoints of format 1, from a Git checkout and without one.
+const FORMAT_1_VERSIONS: [&str; 2] = ["0.2.0 0f3b3811a (Z3 4.16.0.0)", "0.2.0 (Z3 4.16.0.0)"];
+/// The modules whose operators read files.
+const READING_MODULES: [&str; 3] = ["IOUtils", "Json", "CSV"];
 
 /// Runs a search with a disk. A failure of the disk is an error.
 pub(super) fn with_storage(
@@ -21,7 +27,9 @@ pub(super) fn with_storage(
     let path = args.state_dir.clone().unwrap_or_else(std::env::temp_dir);
     let failure = || format!("cannot use the state folder `{}`", path.display());
     let checkpoints = (args.checkpoint.is_some() || args.resume).then(|| Checkpoints {
-        identity: identity(&loaded, args),
+        identity: identity(version(), &loaded, args),
+        format_1_identities: format_1_identities(&loaded, args),
+        module: args.file.clone(),
         interval: args.checkpoint.map(Duration::from_secs),
         resumes: args.resume,
         on_saved,
@@ -41,8 +49,19 @@ pub(super) fn with_storage(
 }
 
 /// What determines the states and the checks of a search. Its limits, its threads and the paths may change.
-fn identity(loaded: &LoadedModule, args: &ModelCheck) -> String {
+fn identity(version: &str, loaded: &LoadedModule, args: &ModelCheck) -> String {
     let texts: Vec<&str> = loaded.sources.files.iter().map(|file| &*file.text).collect();
     let ModelCheck { instance, check, seed, no_symmetry, deadlock, continues, .. } = args;
-    format!("{:?}", (version(), texts, instance, check, seed, no_symmetry, deadlock, continues))
+    let constants = instance.constant.iter().map(|(_, text)| text.as_str());
+    let environment = hash_environment(texts.iter().copied().chain(constants));
+
+    format!("{:?}{environment}", (version, texts, instance, check, seed, no_symmetry, deadlock, continues))
+}
+
+/// Format 1 does not record the files that a module has read, so it is accepted only if there can be none.
+fn format_1_identities(loaded: &LoadedModule, args: &ModelCheck) -> Vec<String> {
+    if loaded.library.iter().any(|module| READING_MODULES.contains(&&*module.name.text)) {
+        return Vec::new();
+    }
+    FORMAT_1_VERSIONS.iter().map(|version| identity(version, loaded, args)).collect()
 }
