@@ -6,10 +6,10 @@ use std::path::PathBuf;
 
 use serde_json::Value;
 
-use crate::program::{command, empty_folder, root};
+use crate::program::{command, empty_folder, root, run_in};
 
 /// The commits of the releases, oldest first.
-const RELEASES: [&str; 3] = ["18959fb", "b3afc58", "4514686"];
+const RELEASES: [&str; 4] = ["18959fb", "b3afc58", "4514686", "0f3b3811"];
 
 fn stored(release: &str) -> PathBuf {
     root().join("tests/releases").join(release)
@@ -80,7 +80,7 @@ fn baselines_are_compared() {
 
 #[test]
 fn cache_archives_are_imported_whole() {
-    for (release, n_results) in RELEASES.into_iter().zip([36, 37, 52]) {
+    for (release, n_results) in RELEASES.into_iter().zip([36, 37, 52, 69]) {
         let cache = empty_folder(release).display().to_string();
         let report = succeed(release, &["cache", "import", "cache.archive", "--cache-dir", &cache]);
         assert_eq!(report, format!("imported {n_results} results: cache.archive\n"), "{release}");
@@ -89,8 +89,45 @@ fn cache_archives_are_imported_whole() {
 
 #[test]
 fn a_certificate_is_confirmed() {
-    let report = succeed("4514686", &["confirm", "specs/voting.pax", "--certificate", "voting.certificate"]);
-    assert!(report.ends_with("kernel: confirmed 9 of 9 theorems\nCONFIRMED\n"), "{report}");
+    for release in &RELEASES[2..] {
+        let report =
+            succeed(release, &["confirm", "specs/voting.pax", "--certificate", "voting.certificate"]);
+        assert!(report.ends_with("kernel: confirmed 9 of 9 theorems\nCONFIRMED\n"), "{release}: {report}");
+    }
+}
+
+#[test]
+fn a_baseline_with_a_stored_proof_is_compared() {
+    let report = succeed("0f3b3811", &["baseline", "check", "specs/Vote.tla"]);
+    assert!(report.contains("AS RECORDED: "), "{report}");
+}
+
+#[test]
+fn a_checkpoint_is_resumed() {
+    let folder = empty_folder("checkpoint");
+    fs::copy(stored("0f3b3811").join("slow.states/checkpoint"), folder.join("checkpoint")).expect("a copy");
+
+    let folder = folder.display().to_string();
+    let args = ["model-check", "specs/Slow.tla", "--state-dir", &folder, "--resume", "--timeout", "600"];
+    let report = succeed("0f3b3811", &args);
+    assert!(report.contains("3600 distinct states"), "{report}");
+}
+
+#[test]
+fn the_report_of_try_keeps_its_fields() {
+    let (code, new) =
+        run_in(&stored("0f3b3811"), &["try", "specs/Vote.tla", "decided = {}", "--format", "json"]);
+    let [old, new]: [Value; 2] =
+        [read("0f3b3811", "try.json"), new].map(|it| serde_json::from_str(&it).expect("JSON"));
+    assert_eq!((code, lost_fields("", &old, &new)), (1, Vec::new()));
+}
+
+#[test]
+fn tlc_keeps_its_options() {
+    let (old, new) = (read("0f3b3811", "tlc-help.txt"), succeed("0f3b3811", &["tlc", "--help"]));
+    for option in old.split_whitespace().filter(|word| word.starts_with('-')) {
+        assert!(new.split_whitespace().any(|word| word == option), "`tlc` has lost `{option}`");
+    }
 }
 
 #[test]
@@ -143,5 +180,7 @@ fn commands_keep_their_options() {
 #[test]
 fn the_embedding_example_is_that_of_the_releases() {
     let example = fs::read_to_string(root().join("engine/examples/embedding.rs")).expect("the example");
-    assert_eq!(example, read("4514686", "embedding.rs"));
+    for release in &RELEASES[2..] {
+        assert_eq!(example, read(release, "embedding.rs"));
+    }
 }

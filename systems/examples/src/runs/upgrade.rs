@@ -8,31 +8,38 @@ use anyhow::{Context, Result, ensure};
 use super::client::StoreClient;
 use crate::cluster::{Cluster, Description, free_addresses, scratch_folder};
 
-/// The folder with the archives of stopped stores, relative to this crate.
-const ARCHIVES: &str = "../../tests/releases/4514686";
-/// Their systems; all but the first need the feature `full`.
-const SYSTEMS: [&str; 4] = ["multipaxos", "chain", "raft", "genjolteon"];
+/// The folder with the files of the releases, relative to this crate.
+const RELEASES: &str = "../../tests/releases";
+/// The release and the system of each stopped store; all but Multi-Paxos need the feature `full`.
+const STORES: [(&str, &str); 5] = [
+    ("4514686", "multipaxos"),
+    ("4514686", "chain"),
+    ("4514686", "raft"),
+    ("4514686", "genjolteon"),
+    ("0f3b3811", "multipaxos"),
+];
 /// The keys of each store, with their values.
 const STORED: [(&str, &str); 2] = [("color", "green"), ("size", "7")];
 
 pub async fn run() -> Result<()> {
-    for system in &SYSTEMS[..if cfg!(feature = "full") { SYSTEMS.len() } else { 1 }] {
-        upgrade(system).await.with_context(|| format!("cannot upgrade {system}"))?;
-        println!("{system}: the stored keys were all read back");
+    for (release, system) in STORES.into_iter().filter(|it| cfg!(feature = "full") || it.1 == "multipaxos") {
+        upgrade(release, system).await.with_context(|| format!("cannot upgrade {system} of {release}"))?;
+        println!("{system} of {release}: the stored keys were all read back");
     }
     Ok(())
 }
 
-async fn upgrade(system: &str) -> Result<()> {
+async fn upgrade(release: &str, system: &str) -> Result<()> {
     let folder = scratch_folder("upgrade")?;
-    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("{ARCHIVES}/{system}-store.tar.gz"));
+    let archive =
+        Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("{RELEASES}/{release}/{system}-store.tar.gz"));
     let status = Command::new("tar").arg("-xzf").arg(&archive).current_dir(&folder).status();
     ensure!(status.context("cannot run `tar`")?.success(), "cannot unpack `{}`", archive.display());
 
     let mut description = Description::read(&folder.join("store"))?;
     description.addresses = free_addresses(description.addresses.len())?;
 
-    // The first start adds a header to each log, and the second reads it.
+    // The first start converts a log in an older format, and the second reads it.
     for _ in 0..2 {
         read_back(description.clone()).await?;
     }
