@@ -5,7 +5,6 @@
 //! solved locally.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -191,7 +190,8 @@ impl SavedRun {
 
     /// Reads a run from a file.
     pub fn read(path: &Path) -> Result<Self> {
-        let text = fs::read(path).with_context(|| format!("cannot read `{}`", path.display()))?;
+        let text = crate::files::read(path, crate::files::InputKind::Source)
+            .with_context(|| format!("cannot read `{}`", path.display()))?;
         let read = || -> Result<Self, String> {
             serde_json::from_slice(entry::verify_checksum(MAGIC, &text)?)
                 .map_err(|error| format!("its contents are malformed: {error}"))

@@ -21,7 +21,7 @@ pub(crate) fn warnings_suffix(run: &Run) -> String {
     };
 
     let mut out = String::new();
-    for code in ["deadlock", "stale-translation", "initial-claim", "impossible-string"] {
+    for code in ["deadlock", "stale-translation", "java-override", "initial-claim", "impossible-string"] {
         if let [first, others @ ..] = &with_code(code)[..] {
             let more =
                 if others.is_empty() { String::new() } else { format!(" (and {} more)", others.len()) };

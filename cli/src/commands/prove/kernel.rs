@@ -1,7 +1,6 @@
 //! Runs the kernel on the result of a proof: without limits for `--kernel`, and otherwise within a budget and with
 //! the cache.
 
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -205,5 +204,5 @@ pub(super) fn write_certificate(path: &Path, certificates: &[Certificate]) -> Re
         );
     };
     let text = serde_json::to_string_pretty(certificate)? + "\n";
-    fs::write(path, text).with_context(|| format!("cannot write `{}`", path.display()))
+    engine::files::write(path, text)
 }

@@ -6,7 +6,6 @@
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -52,7 +51,7 @@ pub fn default_path(module: &Path) -> PathBuf {
 
 /// Reads a baseline.
 pub fn read(path: &Path) -> Result<Baseline> {
-    let bytes = match fs::read(path) {
+    let bytes = match files::read(path, files::InputKind::Data) {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             return Err(anyhow!(
