@@ -9,7 +9,8 @@
 use std::fmt::Write as _;
 
 use engine::verdict::TheoremStatus;
-use tests::expectations::{Effort, parse_expectations, problems, run};
+use tests::expectations::{parse_expectations, problems, run_true_theorems};
+use tests::twin_budget::Effort;
 use tests::{assert_up_to_date, examples, files, read_file, root};
 
 const BEGIN: &str = "<!-- constructs: written by `cargo xtask bless` from tests/constructs -->\n";
@@ -58,7 +59,7 @@ fn support_status(construct: &Construct) -> String {
         let codes: Vec<String> = refused.iter().map(|code| format!("`{code}`")).collect();
         return codes.join(", ");
     }
-    let run = run(&construct.example);
+    let run = run_true_theorems(&construct.example);
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
     if theorems.into_iter().any(|verdict| verdict.status == TheoremStatus::Proved) {
         return "supported".to_owned();
@@ -86,10 +87,19 @@ fn render_tables(constructs: &[Construct]) -> String {
 
 #[test]
 fn examples_have_their_expected_verdicts() {
+    check_examples(Effort::Brief);
+}
+
+#[test]
+fn all_twins_in_depth() {
+    check_examples(Effort::Full);
+}
+
+fn check_examples(effort: Effort) {
     let report: Vec<String> = constructs()
         .iter()
         .flat_map(|construct| {
-            let found = problems(&construct.example, Effort::Full);
+            let found = problems(&construct.example, effort);
             found.into_iter().map(|problem| format!("{}: {problem}", construct.title)).collect::<Vec<_>>()
         })
         .collect();

@@ -6,6 +6,7 @@ use tests::{diagnose_example, examples, files, read_file, root};
 
 /// Diagnostic codes that no small module can demonstrate.
 const WITHOUT_EXAMPLE: &[&str] = &[
+    "assumed-goal",
     "deadlock",
     "false-assumption",
     "false-fact",
@@ -13,6 +14,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "file-too-large",
     "implicit-assumption",
     "invalid-configuration",
+    "invalid-conjunct",
     "invalid-log",
     "java-override",
     "liveness-constrained",

@@ -1,7 +1,7 @@
 //! The kernel, the independent proof checker: its rules on true theorems and false variants, its axioms, and
 //! certificates of real proofs, both intact and tampered with.
 //!
-//! `PAXPROVE_KERNEL=N` tries N random modules and every example of `tests/soundness`, in place of a sample.
+//! `PAXPROVE_KERNEL=N` tries N random modules in place of a sample.
 
 mod axioms;
 mod certificates;
@@ -99,14 +99,24 @@ fn each_rule_confirms_a_true_theorem_and_not_its_false_twin() {
 }
 
 #[test]
-fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
+fn some_false_theorems_of_the_soundness_suite_are_not_confirmed() {
+    check_soundness_examples(16);
+}
+
+#[test]
+fn no_false_theorem_of_the_soundness_suite_is_confirmed() {
+    check_soundness_examples(1);
+}
+
+/// Gives the kernel one in `stride` examples of `tests/soundness`.
+fn check_soundness_examples(stride: usize) {
     let blocks = files(&root().join("tests/soundness"), "md")
         .into_iter()
         .flat_map(|(_, path)| examples(&read_file(&path)));
     let (mut n_true, mut n_confirmed, mut problems) = (0, 0, Vec::new());
     // An omitted theorem may be false, and vacuous theorems are true.
     let is_usable = |block: &String| !block.contains("OMITTED") && !block.contains("\\* vacuous");
-    for block in blocks.filter(is_usable).step_by(if long_run().is_some() { 1 } else { 16 }) {
+    for block in blocks.filter(is_usable).step_by(stride) {
         let found = confirmed(&example(&block), &block);
         let proved = expectations::parse_expectations(&block).proved;
         n_true += proved.len();
@@ -119,7 +129,6 @@ fn false_theorems_of_the_soundness_suite_are_not_confirmed() {
             false_ones.filter(|name| found.contains(*name)).map(|name| format!("{name} in\n{block}")),
         );
     }
-    println!("confirmed {n_confirmed} of {n_true} true theorems without hints");
     assert!(problems.is_empty(), "{}", problems.join("\n"));
     assert!(3 * n_confirmed > n_true, "only {n_confirmed} of {n_true} true theorems are confirmed");
 }
@@ -137,6 +146,5 @@ fn random_theorems_that_are_confirmed_have_no_counterexample() {
             assert_eq!(look.refutation, None, "{}", claim.text);
         }
     }
-    println!("confirmed {n_confirmed} of {n_modules}");
     assert!(n_confirmed > n_modules / 12, "only {n_confirmed} of {n_modules} are confirmed");
 }

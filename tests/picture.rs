@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::path::PathBuf;
 use std::time::Duration;
 
 use engine::driver::Run;
@@ -457,12 +456,4 @@ fn wide_module(n: usize) -> String {
         all(&|it| format!("Step{it}"), " \\/ "),
         all(&|it| format!("  /\\ x{it} \\in Nat"), "\n"),
     )
-}
-
-/// Writes the wide module to a file for manual inspection. `PAXPROVE_WIDE` sets its size.
-#[test]
-fn the_wide_module_can_be_written() {
-    let path = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("Wide.pax");
-    let n = std::env::var("PAXPROVE_WIDE").ok().and_then(|n| n.parse().ok()).unwrap_or(10);
-    std::fs::write(path, wide_module(n)).unwrap();
 }

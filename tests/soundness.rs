@@ -5,34 +5,30 @@
 //! has a true theorem that needs it and a similar false one.
 
 use engine::verdict::{TheoremStatus, TheoremVerdict};
-use tests::expectations::{Effort, false_twins, problems};
-use tests::{Setup, examples, files, prove, read, read_file, root, twin_models};
+use tests::expectations::problems;
+use tests::twin_budget::Effort;
+use tests::{Setup, examples, files, prove, read, read_file, root};
 
-/// Checks that `problems` finds none in the examples of a chapter.
-fn check(chapter: &str, problems: fn(&str) -> Vec<String>) {
+/// Checks the examples of a chapter.
+fn check(chapter: &str, effort: Effort) {
     let path = root().join("tests/soundness").join(format!("{chapter}.md"));
     let page = read_file(&path);
     let blocks = examples(&page);
     assert!(!blocks.is_empty(), "{} has no examples", path.display());
     let report: Vec<String> = blocks
         .iter()
-        .flat_map(|block| problems(block).into_iter().map(move |problem| format!("{problem}\nin\n{block}")))
+        .flat_map(|block| {
+            problems(block, effort).into_iter().map(move |problem| format!("{problem}\nin\n{block}"))
+        })
         .collect();
     assert!(report.is_empty(), "{}:\n{}", path.display(), report.join("\n"));
 }
 
-/// Gives each false twin all its time, and runs it as a model too.
-fn problems_in_depth(block: &str) -> Vec<String> {
-    let as_models =
-        false_twins(block).into_iter().filter_map(|(name, alone)| twin_models::problem(&alone, &name));
-    problems(block, Effort::Full).into_iter().chain(as_models).collect()
-}
-
 macro_rules! chapters {
     ($($name:ident),* $(,)?) => {
-        $(#[test] fn $name() { check(stringify!($name), |block| problems(block, Effort::Brief)); })*
+        $(#[test] fn $name() { check(stringify!($name), Effort::Brief); })*
         mod all_twins_in_depth {
-            $(#[test] fn $name() { super::check(stringify!($name), super::problems_in_depth); })*
+            $(#[test] fn $name() { super::check(stringify!($name), super::Effort::Full); })*
         }
         #[test]
         fn every_chapter_is_read() {

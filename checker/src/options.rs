@@ -81,7 +81,9 @@ pub trait Storage: Sync {
     fn scratch_file(&self) -> io::Result<File>;
 
     /// Whether a search that reaches a limit saves a checkpoint.
-    fn saves_at_limit(&self) -> bool;
+    fn saves_at_limit(&self) -> bool {
+        false
+    }
 
     /// Polled every few hundred states.
     fn is_checkpoint_due(&self) -> bool;

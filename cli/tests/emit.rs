@@ -72,9 +72,10 @@ fn the_github_step_summary_is_appended() {
     let cells = rows[0].split(" | ").count();
     assert_eq!(cells, 7, "{text}");
     // Other formats ignore the summary file. With `github`, an unwritable one is an error.
+    let unwritable = format!("{file}/summary");
     let mut command = program::command(&[&file]);
-    command.env("GITHUB_STEP_SUMMARY", "/no/such/file").output().expect("the program runs");
+    command.env("GITHUB_STEP_SUMMARY", &unwritable).output().expect("the program runs");
     let mut command = program::command(&[&file, "--format", "github", "--no-kernel"]);
-    let output = command.env("GITHUB_STEP_SUMMARY", "/no/such/file").output().expect("the program runs");
+    let output = command.env("GITHUB_STEP_SUMMARY", &unwritable).output().expect("the program runs");
     assert_eq!(output.status.code(), Some(2));
 }

@@ -66,7 +66,10 @@ fn only_a_fact_that_cannot_be_evaluated_is_named() {
     let large = r"ASSUME Large == Top \in Nat /\ Top > 300";
     let file = counter("untested", &format!("{ENDLESS}\n{large}"), 301);
     let (code, text) = run(&[&file, "--search", "0"]);
-    assert!(code == 0 && text.contains("note: `Endless` could not be tested on the model\n"), "{text}");
+    assert!(
+        code == 0 && text.contains("was not run: `Endless` could not be tested on the model\n"),
+        "{text}"
+    );
     assert_eq!(report(&file).1["model"]["untested"], json!(["Endless"]));
 
     let (code, module) = report(&counter("untested", large, 301));

@@ -71,3 +71,34 @@ fn a_folder_without_models_is_no_success() {
     assert_eq!(run_in(&folder, &["."]).0, 4);
     assert_eq!(run_in(&folder, &[".", "--only", "Low"]).0, 2);
 }
+
+#[test]
+fn an_expected_violation_hides_no_theorem() {
+    let expected = format!("{BAD}\\* paxprove: violates Low");
+    let with = |name: &str, lemma: &str| {
+        let module = GATE.replace("====", &format!("LEMMA {lemma}\n===="));
+        table(name, &[("Gate.tla", &module), ("Gate.cfg", &expected)])
+    };
+
+    let (code, rows) = with("true", "1 < 2");
+    assert_eq!(rows, ["Gate.cfg: violated as expected", "Gate.tla: proved"]);
+    assert_eq!((code, with("false", "2 < 1").0), (0, 1));
+}
+
+#[test]
+fn a_module_that_cannot_be_parsed_is_an_error() {
+    let broken = LEMMA.replace("LEMMA", "(* LEMMA");
+    let (code, rows) = table("unread", &[("Gate.tla", GATE), ("Gate.cfg", GOOD), ("Lemma.tla", &broken)]);
+    assert_eq!(rows, ["Gate.cfg: proved", "Lemma.tla: error"]);
+    assert_eq!(code, 2);
+}
+
+#[test]
+fn the_warnings_of_a_proved_model_are_shown() {
+    let folder = project("warned", &[("Gate.tla", GATE), ("Gate.cfg", GOOD), ("Gate.class", "")]);
+    let (code, text) = run_in(&folder, &["."]);
+    assert!(
+        code == 0 && text.contains("warning[java-override]") && text.ends_with("with warnings: 1\n"),
+        "{text}"
+    );
+}

@@ -29,7 +29,8 @@ fn write_lock_module(name: &str, text: &str) -> String {
     for old in fs::read_dir(&folder).expect("a folder").flatten() {
         fs::remove_file(old.path()).expect("a removable file");
     }
-    fs::write(folder.join("Lock.cfg"), "SPECIFICATION Spec\nINVARIANT Mutex\n").expect("a file");
+    fs::write(folder.join("Lock.cfg"), "SPECIFICATION Spec\nINVARIANT Mutex\nCONSTANT Proc = {p1, p2}\n")
+        .expect("a file");
     let file = folder.join("Lock.tla");
     fs::write(&file, text).expect("a file");
     file.to_string_lossy().into_owned()
@@ -71,7 +72,8 @@ fn a_configured_property_is_proved_too() {
 Alone == Inside = {} /\ [][Inside = {} \/ Inside' = {}]_Inside
 ===="#;
     let file = write_lock_module("infer-property", &LOCK.replace("====", alone));
-    fs::write(file.replace(".tla", ".cfg"), "SPECIFICATION Spec\nPROPERTY Alone\n").expect("a file");
+    fs::write(file.replace(".tla", ".cfg"), "SPECIFICATION Spec\nPROPERTY Alone\nCONSTANT Proc = {p1, p2}\n")
+        .expect("a file");
     let (code, output) = run(&["infer", &file, "--write"]);
     assert_eq!(code, 0, "{output}");
     assert!(fs::read_to_string(&file).expect("the module").contains("THEOREM Refines == Spec => Alone\n"));

@@ -220,7 +220,7 @@ Inv == sent \in 0..1000 /\ got <= sent",
 
 #[test]
 fn an_initial_state_may_need_a_bound_on_a_constant() {
-    let body = CREDITS.body.replace("Inv ==", r"Inv == Window > 1 /\");
+    let body = CREDITS.body.replace("Inv ==", r"Inv == Len(buffer) + Len(wire) + credit > 1 /\");
     let model = Model { name: "initial", body: &body, constants: "Window = 40 Data = {d1}", ..CREDITS };
     model.assert_proved_with("`Window >= 2`");
 }

@@ -224,7 +224,7 @@ fn saving_proves_the_document_and_marks_results() {
     };
     let markers = editor.wait_for(MARKERS, is_proved);
     assert_eq!(markers[0], URI);
-    editor.wait_for("$/progress", |found| found["value"]["message"] == "1 of 1 theorem proved");
+    editor.wait_for("$/progress", |found| found["value"]["message"] == "PROVED: 1 theorem for this model");
     editor.end();
 }
 
@@ -372,7 +372,10 @@ fn keystrokes_get_diagnostics_and_saving_proves_again() {
     let caching = ["--cache-dir", cache.to_str().unwrap()];
     let mut editor = Editor::open_at(&format!("file://{}", path.display()), &text, &caching);
     let first = editor.wait_for("$/progress", is_end);
-    assert_eq!(first["value"]["message"], "5 of 5 theorems proved");
+    assert!(
+        first["value"]["message"].as_str().unwrap().starts_with("PROVED: 5 theorems for all sizes"),
+        "{first}"
+    );
 
     editor.progress.clear();
     for n in 0..11 {

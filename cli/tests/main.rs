@@ -38,6 +38,7 @@ mod releases;
 mod schema;
 mod scope;
 mod settled;
+mod side_checks;
 mod slips;
 mod stop;
 mod tlc;

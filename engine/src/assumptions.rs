@@ -17,6 +17,7 @@ use vcgen::decompose::Decomposition;
 use vcgen::expr::conjuncts;
 
 use crate::driver::{Front, Run};
+use crate::verdict::checks::{CheckKind, Failure, SideCheck};
 use crate::verdict::{TheoremStatus, Verdicts};
 
 /// An implicit assumption that some theorems need, and that was not added.
@@ -89,7 +90,7 @@ fn dependents(
     loop {
         let n_names = names.len();
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&verdicts.theorems) {
-            let counts = is_proved(&verdict.status) || verdict.status == TheoremStatus::Vacuous;
+            let counts = verdict.status.has_proof() || verdict.status == TheoremStatus::Vacuous;
             if counts && verdict.uses.iter().any(|used| names.contains(used.as_str())) {
                 theorems.insert(plan.fact);
                 names.insert(&plan.name);
@@ -99,10 +100,6 @@ fn dependents(
             return theorems;
         }
     }
-}
-
-pub(crate) fn is_proved(status: &TheoremStatus) -> bool {
-    matches!(status, TheoremStatus::Proved | TheoremStatus::Partial)
 }
 
 /// The source texts of the root module's assumptions and of their conjuncts, without white space.
@@ -163,21 +160,14 @@ pub(crate) fn withhold_all(run: &mut Run) {
 /// other theorems.
 fn withhold(run: &mut Run, withheld: Vec<WithheldAssumption>) {
     let (Some(decomposition), Some(proof)) = (&mut run.front.decomposition, &mut run.proof) else { return };
-    let mut blocked: BTreeSet<&String> = BTreeSet::new();
-    loop {
-        let n_blocked = blocked.len();
-        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
-            let direct = withheld.iter().filter(|it| it.assumption.theorems.contains(&plan.fact));
-            let indirect = verdict.uses.iter().filter(|used| blocked.contains(used)).cloned();
-            let on: Vec<String> = direct.map(WithheldAssumption::name).chain(indirect).collect();
-            if !on.is_empty() && blocked.insert(&plan.name) && is_proved(&verdict.status) {
-                verdict.status = TheoremStatus::Blocked { on };
-            }
-        }
-        if blocked.len() == n_blocked {
-            break;
-        }
+    let proved = proof.verdicts.proved_facts(&decomposition.tree);
+    for entry in &withheld {
+        let theorems = entry.assumption.theorems.iter().copied().filter(|fact| proved.contains(fact));
+        let check =
+            SideCheck::new(CheckKind::ImplicitAssumptions, theorems, Failure::DependsOn(entry.name()));
+        proof.verdicts.record(&decomposition.tree, [check]);
     }
+
     let is_selected = |fact_idx: &usize| {
         let mut theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
         theorems.any(|(plan, verdict)| plan.fact == *fact_idx && verdict.status != TheoremStatus::NotSelected)
@@ -213,6 +203,5 @@ fn proved_facts(run: &Run) -> BTreeSet<usize> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &run.proof) else {
         return BTreeSet::new();
     };
-    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    theorems.filter(|(_, verdict)| is_proved(&verdict.status)).map(|(plan, _)| plan.fact).collect()
+    proof.verdicts.proved_facts(&decomposition.tree)
 }

@@ -29,7 +29,6 @@ use vcgen::vc::Vc;
 
 use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
-use crate::cache::memo::Memo;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
 use crate::files;
 use crate::resources::{StageTimes, timed};
@@ -68,7 +67,7 @@ impl Attempt {
     }
 
     /// The attempt for a vacuity check whose hypotheses are satisfied by a state of a finite instance.
-    fn satisfied() -> Self {
+    pub(crate) fn satisfied() -> Self {
         let model = "a state of a finite instance in which the action is enabled".to_owned();
         let finding = Finding::PossibleCounterexample { model };
         Self { finding, rlimit: 0, time: Duration::ZERO, n_stages: 0, tier: None }
@@ -190,8 +189,6 @@ pub type Triage<'a> = dyn Fn(Option<Round>, &[&str]) -> Vec<usize> + 'a;
 pub struct AttemptContext<'a> {
     /// The solver settings.
     pub solving: &'a Solving<'a>,
-    /// The cached results of the whole module, by obligation name.
-    pub memo: Option<&'a Memo>,
     /// Decides which open queries get no larger budget.
     pub triage: Option<&'a Triage<'a>>,
     /// The module's samples, which may settle vacuity checks.
@@ -199,9 +196,9 @@ pub struct AttemptContext<'a> {
 }
 
 impl<'a> AttemptContext<'a> {
-    /// A context without a memo, triage or samples.
+    /// A context without triage or samples.
     pub fn plain(solving: &'a Solving<'a>) -> Self {
-        Self { solving, memo: None, triage: None, samples: None }
+        Self { solving, triage: None, samples: None }
     }
 }
 
@@ -296,7 +293,7 @@ pub fn attempt(
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<()> {
-    let AttemptContext { solving, memo, .. } = context;
+    let solving = context.solving;
     let mut open: Vec<ObligationIdx> = Vec::new();
     for obligation_idx in wanted {
         if attempts.contains_key(obligation_idx) {
@@ -312,23 +309,6 @@ pub fn attempt(
         }
     }
     let tree = &decomposition.tree;
-    let offered = |idx: &ObligationIdx| without_withdrawn(tree, *idx, withdrawn);
-    if let (Some(memo), None) = (memo, solving.dump_smt) {
-        let n_open = open.len();
-        open.retain(|idx| match memo.look_up(&tree.obligations[*idx], &offered(idx)) {
-            Some((known, used)) => {
-                solving.report_known(&tree.obligations[*idx].id, QueryDone::cached(&known));
-                let mut found = attempt_from_result(&Vc::default(), Some(known));
-                if let Finding::Proved { used: unresolved, .. } = &mut found.finding {
-                    *unresolved = used;
-                }
-                attempts.insert(*idx, or_waiting(tree, *idx, withdrawn, found));
-                false
-            }
-            None => true,
-        });
-        solving.cache.inspect(|cache| cache.count_hits(n_open - open.len()));
-    }
     if solving.dump_smt.is_none() {
         let met = witness::witnessed_checks(
             decomposition,
@@ -397,7 +377,7 @@ fn attempt_batch(
     attempts: &mut BTreeMap<ObligationIdx, Attempt>,
     times: &mut StageTimes,
 ) -> Result<Vec<ObligationIdx>> {
-    let AttemptContext { solving, memo, triage, .. } = context;
+    let AttemptContext { solving, triage, .. } = context;
     let tree = &decomposition.tree;
     let offered = |idx: &ObligationIdx| without_withdrawn(tree, *idx, withdrawn);
     (solving.on_event)(Event::Phase(Phase::Lower));
@@ -433,9 +413,6 @@ fn attempt_batch(
         if is_shortened && result.discharged.as_ref().is_some_and(|done| !is_proved(done)) {
             left.push(obligation_idx);
             continue;
-        }
-        if let (Some(memo), Some(cacheable)) = (memo, &result.cacheable) {
-            memo.insert(&tree.obligations[obligation_idx], &offered(&obligation_idx), &job.vc, cacheable);
         }
         let found = attempt_from_result(&job.vc, result.discharged);
         attempts.insert(obligation_idx, or_waiting(tree, obligation_idx, withdrawn, found));

@@ -13,7 +13,6 @@ pub mod archive;
 pub mod entry;
 pub mod folder;
 pub mod lookup;
-pub mod memo;
 pub mod spot_check;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,7 +29,6 @@ use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use crate::wording::counted;
 use entry::Entry;
 use folder::CacheFolder;
-use memo::{Memo, MemoKey};
 use spot_check::{Origin, SpotChecker};
 
 /// How the cache is used.
@@ -284,35 +282,6 @@ impl Cache {
         }
     }
 
-    /// Loads the memo of a whole module: its results by obligation name. Returns `None` if results must be
-    /// looked up individually.
-    pub fn memo(&self, identity: &MemoKey<'_>) -> Option<Memo> {
-        let is_used = match self.mode {
-            Mode::Off | Mode::Verify => false,
-            Mode::Read | Mode::Rw | Mode::Enforce => self.record.is_none() && self.runs.is_empty(),
-        };
-        let name = identity.name();
-        is_used.then(|| {
-            let known = self.folder.memo(&name).and_then(|text| match text {
-                Some(text) => Memo::parse_results(&text, &name),
-                None => Ok(BTreeMap::new()),
-            });
-            let known = known.unwrap_or_else(|problem| {
-                locked(&self.problems).damaged.push(problem);
-                BTreeMap::new()
-            });
-            Memo::new(name, known)
-        })
-    }
-
-    /// Writes a module's memo, if it has new results.
-    pub fn store_memo(&self, memo: &Memo) {
-        if let (true, Some(text)) = (self.writes() && !self.is_shared_distrusted(), memo.to_bytes()) {
-            let serialized = text.map_err(std::io::Error::other);
-            self.record_write(serialized.and_then(|text| self.folder.store_memo(memo.name(), &text)));
-        }
-    }
-
     /// The text stored under `name` by [`Self::store_report`], if the mode allows skipping the solver.
     pub fn report(&self, name: &str) -> Option<String> {
         let is_used = matches!(self.mode, Mode::Read | Mode::Rw) && self.shared.is_none();
@@ -336,11 +305,6 @@ impl Cache {
     /// Whether results may have been obtained with a previous unsat core as a hint.
     pub fn has_hints(&self) -> bool {
         self.has_hints
-    }
-
-    /// Adds to the count of cache hits.
-    pub fn count_hits(&self, n_answers: usize) {
-        self.n_hits.fetch_add(n_answers, Ordering::Relaxed);
     }
 
     fn reads(&self) -> bool {

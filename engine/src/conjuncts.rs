@@ -14,7 +14,7 @@ use anyhow::Result;
 use eval::replay::Counterexample;
 use infer::{SUM_NAME, sum_definition, used_names};
 use lang::ast::{self, Statement, UnitKind};
-use lang::diag::Diagnostic;
+use lang::diag::{Code, Diagnostic};
 use lang::parse;
 use lang::source::Span;
 
@@ -26,6 +26,7 @@ use crate::exit::ExitStatus;
 use crate::load::{LoadedModule, add_standard};
 use crate::model;
 use crate::resources::StageTimes;
+use crate::scope::witnesses;
 use crate::select::Selection;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
@@ -163,7 +164,9 @@ impl Judgment {
             Answer::NotInductive(_) | Answer::NotProved(_) => ExitStatus::Undecided,
             Answer::Proved(_) => ExitStatus::Proved,
         };
-        self.judged.iter().map(status).fold(ExitStatus::Proved, ExitStatus::and)
+        let of_verdicts =
+            self.run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
+        self.judged.iter().map(status).fold(of_verdicts, ExitStatus::and)
     }
 }
 
@@ -210,6 +213,10 @@ pub fn judge(
     let checked = driver::check_model(front, solving);
     let mut run = driver::prove_checked(checked, &Selection::default(), solving, Duration::MAX)?;
     withhold_conflicting(&mut run);
+    // Only a success is reported with its scope.
+    if run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified()) && violated.is_empty() {
+        witnesses::check(&mut run, solving.stop);
+    }
 
     let origin = |name: &str| {
         candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
@@ -300,8 +307,12 @@ fn with_candidates(
     let new = candidates.iter().filter_map(|(name, origin)| {
         if let Origin::New(text) = origin { Some((name.as_str(), text.as_str())) } else { None }
     });
-    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new, prelude));
+    let text = format!("---- MODULE Conjuncts ----\n{}====\n", definitions_text(new.clone(), prelude));
     let parsed = parse::parse(loaded.sources.add(SOURCE, text.as_str()), &text);
+    if !parsed.has_errors() {
+        let names: Vec<&str> = new.map(|(name, _)| name).collect();
+        loaded.diagnostics.extend(extra_unit(&parsed.value, &names, &text));
+    }
     loaded.diagnostics.extend(parsed.diagnostics);
     loaded.root.units.extend(parsed.value.units);
     for name in &prelude.imports {
@@ -324,6 +335,23 @@ fn with_candidates(
     loaded
 }
 
+/// An error if the text of a conjunct goes on after its formula: with an `ASSUME`, a definition or the end of the
+/// module, for example. `module` is the parse of `text`, which defines the conjuncts with these names last.
+fn extra_unit(module: &ast::Module, names: &[&str], text: &str) -> Option<Diagnostic> {
+    let defines =
+        |unit: &ast::Unit, name: &str| matches!(&unit.kind, UnitKind::Operator(it) if it.name.text == name);
+    let first = names.first()?;
+    let units: Vec<&ast::Unit> = module.units.iter().skip_while(|unit| !defines(unit, first)).collect();
+
+    let n_expected = units.iter().zip(names).take_while(|(unit, name)| defines(unit, name)).count();
+    let ends_early = n_expected < names.len() || (module.span.end as usize) < text.trim_end().len();
+    let unit = units.get(n_expected).or(units.last().filter(|_| ends_early))?;
+
+    let error =
+        Diagnostic::error(Code("invalid-conjunct"), "a conjunct must be a single formula", unit.span, "");
+    Some(error.help("write assumptions and definitions into the module, or use `LET`"))
+}
+
 /// The `Spec` of the last theorem `Spec => P`.
 fn specification_of_theorems(root: &ast::Module) -> Option<ast::Name> {
     root.units.iter().rev().find_map(|unit| {
@@ -339,7 +367,7 @@ fn specification_of_theorems(root: &ast::Module) -> Option<ast::Name> {
     })
 }
 
-fn theorem_name(unit: &ast::Unit) -> Option<&str> {
+pub(crate) fn theorem_name(unit: &ast::Unit) -> Option<&str> {
     let UnitKind::Theorem(theorem) = &unit.kind else { return None };
     theorem.name.as_ref().map(|name| name.text.as_str())
 }

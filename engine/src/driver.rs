@@ -48,11 +48,13 @@ use crate::model::{self, ConfiguredModel};
 use crate::options::{DEFAULT_SEARCH, ProofRequest};
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
+use crate::scope::witnesses;
 use crate::search::stored::StoredProof;
 use crate::search::{self, Conclusion, Problem, Results};
 use crate::select::Selection;
 use crate::stop::Reason;
 use crate::vacuity::contradiction::{self, Contradiction};
+use crate::vacuity::switched_off;
 use crate::verdict::{self, Verdicts};
 use strict::prove_strictly;
 
@@ -205,6 +207,11 @@ pub fn exit(run: &Run) -> ExitStatus {
     exit_of_proof(run).and(kernel.map_or(ExitStatus::Proved, Confirmation::status))
 }
 
+/// Whether the run succeeds, and has proved every theorem of the module.
+pub fn is_verified(run: &Run) -> bool {
+    exit(run) == ExitStatus::Proved && run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified())
+}
+
 /// The exit status without the kernel's result. Unsupported theorems are usage errors, unless the module's model
 /// could be checked: then the module is valid TLA+, and they only block the proof.
 pub fn exit_of_proof(run: &Run) -> ExitStatus {
@@ -280,6 +287,13 @@ pub fn read_all(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<
     }
     load::drop_main_without_theorems(&mut loaded);
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, std::mem::take(&mut times), until)).collect())
+}
+
+/// Like [`read_all`], but with only the theorems that the modules state, and no configuration.
+pub fn read_unconfigured(file: &Path, wanted: &ProofRequest, until: Until) -> Result<Vec<Front>> {
+    let mut loaded = load::load_all(file, &wanted.include)?;
+    load::drop_main_without_theorems(&mut loaded);
+    Ok(loaded.into_iter().map(|loaded| front(file, loaded, StageTimes::default(), until)).collect())
 }
 
 /// Like [`read_all`], but drops the modules without a selected obligation, unless that would drop all.
@@ -365,6 +379,13 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that
 /// a verification condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+    let mut run = prove_without_witnesses(front, selection, solving)?;
+    witnesses::check(&mut run, solving.stop);
+    Ok(run)
+}
+
+/// [`prove`] for callers that do not ask for the scope. No larger size is checked, so no scope is "all sizes".
+pub fn prove_without_witnesses(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
     if solving.is_strict {
         return prove_strictly(front, selection, solving);
     }
@@ -516,19 +537,23 @@ fn prove_theorems(
     cached_proof::store(&front, selection, solving, &stored);
     front.add_diagnostics(warnings);
 
+    if let Some(model) = &front.model {
+        switched_off::excuse(&decomposition, model.family(), &mut results.attempts, solving);
+    }
     let contradictions =
         contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
     let Results { attempts, withdrawn, imports: others, evidence, mut verdicts, .. } = results;
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
-    let mut warnings = Vec::new();
     timed(&mut times.search, || {
-        model::lassos::refute_on_small_instances(&front, &mut decomposition, &mut verdicts, solving);
+        let violations = model::lassos::refute_on_small_instances(&front, &decomposition, &verdicts, solving);
+        verdicts.record(&decomposition.tree, violations);
         if front.model.as_ref().is_none_or(ConfiguredModel::is_original) {
-            warnings = model::fairness::mark_vacuous(&front, &mut decomposition, &mut verdicts, solving.stop);
+            let (checks, warnings) = model::fairness::check(&front, &decomposition, &verdicts, solving.stop);
+            verdicts.record(&decomposition.tree, checks);
+            front.diagnostics.extend(warnings);
         }
     });
-    front.diagnostics.extend(warnings);
     front.times = times;
     front.typed = Some(module);
     if solving.allows_dead_actions {

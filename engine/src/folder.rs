@@ -1,6 +1,7 @@
 //! Finds the models under a folder, and compares the result of each with what its configuration expects.
 //!
-//! Invariant: a configuration whose module cannot be determined is an error, never skipped.
+//! Invariant: a configuration whose module cannot be determined is an error, never skipped, and so is a module that
+//! cannot be parsed. Every theorem of a module is attempted.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,12 +9,13 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result, bail};
 use lang::ast::UnitKind;
 use lang::config::{self, Config};
-use lang::diag::{Code, Diagnostic};
+use lang::diag::{Code, Diagnostic, Severity};
 use lang::read;
 use lang::source::SourceMap;
 use walkdir::{DirEntry, WalkDir};
 
 use crate::configuration::{has_extension, is_module, module_path};
+use crate::conjuncts::theorem_name;
 use crate::driver::{Run, exit};
 use crate::exit::ExitStatus;
 use crate::load::{self, LoadedModule, has_theorem};
@@ -41,9 +43,12 @@ pub struct Model {
     pub config: Option<PathBuf>,
     /// The property that must be violated.
     pub violates: Option<String>,
+    /// Whether the module is proved without the configuration that it may have.
+    pub is_unconfigured: bool,
 }
 
-/// The models under a folder, by path: each `.cfg`, and each other module with theorems or a configuration inside.
+/// The models under a folder, by path: each `.cfg`, and each other module with theorems, a configuration inside
+/// or a syntax error.
 pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
     let is_hidden = |entry: &DirEntry| entry.file_name().as_encoded_bytes().starts_with(b".");
     let walk = WalkDir::new(folder).sort_by_file_name().into_iter();
@@ -61,22 +66,50 @@ pub fn entries(folder: &Path, include: &[PathBuf]) -> Result<Vec<Entry>> {
         })
         .collect();
 
-    for module in modules {
-        let is_used = entries.iter().flat_map(|it| &it.model).any(|it| it.module == *module);
-        // The Toolbox copies each module into the folder of each model.
-        let is_copy = module.ancestors().any(|it| has_extension(it, "toolbox"));
-        if !is_used && !is_copy && load::load(module, include).is_ok_and(|loaded| stands_alone(&loaded)) {
-            let model = Model { module: module.clone(), ..Model::default() };
-            entries.push(Entry { path: module.clone(), model: Ok(model) });
+    // The Toolbox copies each module into the folder of each model.
+    for module in modules.into_iter().filter(|path| !path.ancestors().any(|it| has_extension(it, "toolbox")))
+    {
+        let users: Vec<&Model> =
+            entries.iter().flat_map(|it| &it.model).filter(|it| it.module == *module).collect();
+        if let Some(model) = on_its_own(module, &users, include).transpose() {
+            entries.push(Entry { path: module.clone(), model });
         }
     }
     entries.sort_by(|a, b| a.path.cmp(&b.path));
     Ok(entries)
 }
 
-fn stands_alone(LoadedModule { sources, root, .. }: &LoadedModule) -> bool {
-    let text = &sources.files[root.span.file].text;
-    has_theorem(root) || config::embedded(root.span.file, text, &root.name.text).is_some()
+/// The model for what the `users` of a module, its configurations, leave unchecked, if anything.
+fn on_its_own(module: &Path, users: &[&Model], include: &[PathBuf]) -> Result<Option<Model>> {
+    if users.iter().any(|it| it.violates.is_none()) {
+        return Ok(None);
+    }
+
+    let all = load::load_all(module, include)?;
+    let is_due = if users.is_empty() {
+        all.iter().any(|it| has_theorem(&it.root) || has_configuration(it) || has_syntax_error(it))
+    } else {
+        // The violation of a configured property ends a run before any proof, unlike that of a theorem.
+        let mut violated = users.iter().flat_map(|it| &it.violates);
+        all.first()
+            .is_some_and(|main| has_theorem(&main.root) && !violated.any(|it| states_theorem(main, it)))
+    };
+    let is_unconfigured = !users.is_empty();
+    Ok(is_due.then(|| Model { module: module.to_owned(), is_unconfigured, ..Model::default() }))
+}
+
+fn has_configuration(LoadedModule { sources, root, .. }: &LoadedModule) -> bool {
+    config::embedded(root.span.file, &sources.files[root.span.file].text, &root.name.text).is_some()
+}
+
+/// Whether the file itself has an error.
+fn has_syntax_error(LoadedModule { root, diagnostics, .. }: &LoadedModule) -> bool {
+    let mut errors = diagnostics.iter().filter(|it| it.severity == Severity::Error);
+    errors.any(|it| it.primary.span.file == root.span.file)
+}
+
+fn states_theorem(loaded: &LoadedModule, name: &str) -> bool {
+    loaded.root.units.iter().any(|unit| theorem_name(unit) == Some(name))
 }
 
 /// The model of a `.cfg` file; `None` if the file is one of another program.
@@ -86,7 +119,7 @@ fn configured(path: &Path, modules: &[&PathBuf], include: &[PathBuf]) -> Result<
     let file = read::read(&mut sources, &path.display().to_string(), &bytes).value;
     let text = &sources.files[file].text;
 
-    let mut model = Model { module: module_path(path), config: Some(path.to_owned()), violates: None };
+    let mut model = Model { module: module_path(path), config: Some(path.to_owned()), ..Model::default() };
     let comments = text.lines().filter_map(|line| line.split_once("\\*"));
     for directive in comments.filter_map(|(_, comment)| comment.trim_start().strip_prefix(DIRECTIVE)) {
         match directive.split_whitespace().collect::<Vec<_>>()[..] {

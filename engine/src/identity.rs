@@ -7,3 +7,6 @@ pub fn z3_version() -> String {
 
 /// The version of the program.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+/// A hash of the source code of the stages whose results are cached.
+pub const STAGES: &str = env!("PAXPROVE_STAGES");

@@ -134,7 +134,7 @@ fn prove_imported_module(
     }
     let solving =
         Solving { search: None, dump_smt: None, stops_at_failure: false, on_proof: &|_| {}, ..*solving };
-    let run = driver::prove(imported_front, &Selection::default(), &solving)?;
+    let run = driver::prove_without_witnesses(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
         (&run.proof, &run.front.typed, &run.front.decomposition)
     else {

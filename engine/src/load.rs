@@ -272,8 +272,8 @@ impl<'t> ParsedFile<'t> {
             recovery::collect_unparsed_names(&sources, &Checked { value, diagnostics }, &mut lost);
         }
         diagnostics.splice(0..0, of_file);
-        let user_modules = std::iter::once(&root).chain(&library).filter(|module| !module.standard);
-        diagnostics.extend(user_modules.filter_map(|module| java_override_warning(&sources, module)));
+        let nonstandard = std::iter::once(&root).chain(&library).filter(|module| !module.standard);
+        diagnostics.extend(nonstandard.filter_map(|module| java_override_warning(&sources, module)));
         lost.any |= diagnostics.iter().any(pluscal::prevents_translation);
         LoadedModule { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }

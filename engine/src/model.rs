@@ -14,17 +14,21 @@ pub mod assumptions;
 mod backend;
 mod cached_check;
 mod coincidences;
+mod constant_goals;
 mod each_invariant;
 mod exhaustion;
 pub mod facts;
 pub(crate) mod fairness;
 pub mod family;
+mod initial_state;
 mod instances;
+pub(crate) mod larger_models;
 pub(crate) mod lassos;
+mod neighbors;
 pub mod outcome;
 mod theorems;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use eval::instance::Instance;
@@ -34,6 +38,7 @@ use lang::config::{self, Binding, Config};
 use lang::diag::{Diagnostic, Severity};
 use lang::source::{SourceMap, Span};
 use lang::{resolved, typed};
+use serde::{Deserialize, Serialize};
 
 use self::assumptions::Strength;
 use self::backend::Value;
@@ -91,6 +96,8 @@ pub struct ModelCheck {
     pub end: CheckEnd,
     /// The number of distinct states that it found.
     pub n_states: u64,
+    /// Which actions it has taken.
+    pub actions: ActionCoverage,
     /// The violation or the evaluation error with its trace, and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The names of the configured properties that have a liveness part.
@@ -103,12 +110,21 @@ pub struct ModelCheck {
     pub(crate) unassigned: Vec<Diagnostic>,
 }
 
+/// The names of the actions of a model, by whether a search has taken a step of them.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct ActionCoverage {
+    /// Those with a step.
+    pub taken: BTreeSet<String>,
+    /// The others, in the order of the next-state action.
+    pub never_taken: Vec<String>,
+}
+
 /// How a model check ended.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum CheckEnd {
     /// All states were explored without a violation.
     Complete,
-    /// A limit was reached without a violation.
+    /// A limit was reached after some states, without a violation.
     Stopped,
     /// The model violates a property, an assumption or an assertion; the message says which.
     Violated(String),
@@ -127,6 +143,7 @@ impl ModelCheck {
         Self {
             end: CheckEnd::NotChecked(reason),
             n_states: 0,
+            actions: ActionCoverage::default(),
             diagnostics: Vec::new(),
             liveness: Vec::new(),
             violated: None,
@@ -244,7 +261,7 @@ impl ConfiguredModel {
     }
 
     /// Whether the configuration names an invariant or a property.
-    fn is_configured(&self, name: &str) -> bool {
+    pub(crate) fn is_configured(&self, name: &str) -> bool {
         let config = &self.configuration().config;
         config.invariants.iter().chain(&config.properties).any(|it| it.text == name)
     }

@@ -12,6 +12,7 @@ use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved::{self, ExprKind, Level};
 use lang::source::SourceMap;
 
+use crate::module_environment::readable_variables;
 use crate::module_files::ModuleFiles;
 
 /// The evaluation steps for one expression of [`evaluate`].
@@ -78,13 +79,12 @@ pub(crate) fn prepare_for(
     files.dedup();
     let string_order =
         files.into_iter().flat_map(|file| config::words(file, &sources.files[file].text)).collect();
-    let environment =
-        std::env::vars_os().filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
+    let environment = readable_variables(sources.files.iter().map(|file| &*file.text));
     let files = ModuleFiles::new(Path::new(&sources.files[root.span.file].name), false);
     let settings = Settings {
         standard_files,
         string_order,
-        environment: environment.collect(),
+        environment: environment.into_iter().flatten().collect(),
         files: Some(Arc::new(files)),
         ..Settings::default()
     };

@@ -12,17 +12,25 @@ const FORMULA_STARTS: [&str; 7] = ["IF", "CASE", "(", "==", "/\\", "\\/", "~"];
 
 /// Hashes the variables that these source texts can read; empty if they read none.
 pub fn hash_environment<'t>(texts: impl IntoIterator<Item = &'t str>) -> String {
+    readable_variables(texts)
+        .map(|it| blake3::hash(format!("{it:?}").as_bytes()).to_string())
+        .unwrap_or_default()
+}
+
+/// The variables that are set and that these source texts can read; `None` if they read none. The model checker gets
+/// no others, so no result depends on a variable that is not in its key.
+pub(crate) fn readable_variables<'t>(
+    texts: impl IntoIterator<Item = &'t str>,
+) -> Option<BTreeMap<String, String>> {
     let texts = texts.into_iter().filter(|text| stdlib::module("IOUtils") != Some(*text));
     let names: Option<BTreeSet<&str>> = texts.flat_map(variables_read).collect();
     if names.as_ref().is_some_and(BTreeSet::is_empty) {
-        return String::new();
+        return None;
     }
 
-    let mut variables: BTreeMap<_, _> = std::env::vars_os().collect();
-    if let Some(names) = names {
-        variables.retain(|name, _| name.to_str().is_some_and(|name| names.contains(name)));
-    }
-    blake3::hash(format!("{variables:?}").as_bytes()).to_string()
+    let all =
+        std::env::vars_os().filter_map(|(name, value)| name.into_string().ok().zip(value.into_string().ok()));
+    Some(all.filter(|(name, _)| names.as_ref().is_none_or(|names| names.contains(name.as_str()))).collect())
 }
 
 /// For each mention of `IOEnv`, the variable that it reads, if that is known.

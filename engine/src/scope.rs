@@ -2,15 +2,21 @@
 //!
 //! A *parameter* is a constant that the theorem mentions, other than a single model value, or a name that the
 //! configuration binds. A *size* is a parameter that is a set or a function, or a number on which a domain depends.
+//!
+//! Invariant: a size counts as unbounded only if the syntactic analysis finds no bound, and a side check has found
+//! [witnesses] for it.
 
 mod growth;
 mod inequalities;
+mod larger_instances;
 pub mod sizes;
+pub(crate) mod witnesses;
 
 use std::collections::BTreeSet;
 
 use lang::sort::Sort;
 use lang::typed::{ConstantId, Expr, ExprKind, Fact, FactKind, OperatorId};
+use serde::{Deserialize, Serialize};
 use vcgen::decompose::Decomposition;
 
 use self::growth::Growth;
@@ -20,15 +26,16 @@ use crate::driver::Run;
 use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
+use crate::verdict::checks::{CheckKind, CheckResult, SideCheck};
 use crate::wording::listed;
 use vcgen::expr::visit_reachable;
 
-/// The three kinds of scope.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The three kinds of scope, the widest first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ScopeKind {
-    /// No assumption or binding bounds a size.
+    /// Nothing bounds a size.
     AllSizes,
-    /// Some size is bounded, or may be.
+    /// Some size is bounded, or may be, or the specification has no size as a parameter.
     Bounded,
     /// No parameter is left.
     Model,
@@ -46,51 +53,86 @@ impl ScopeKind {
 }
 
 /// The parameters of some theorems, by the values that their proofs cover.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
 pub struct Scope {
     /// The sizes that may be arbitrarily large.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unbounded: Vec<String>,
+    /// The sizes for which neither a bound nor a larger instance is known.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unchecked: Vec<String>,
     /// The sizes that are bounded, or may be, but have more than one value.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub bounded: Vec<String>,
     /// The sizes that have one value.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub fixed: Vec<String>,
+    /// The numbers that are no sizes and are bounded, or may be, but have more than one value.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub bounded_numbers: Vec<String>,
     /// The other parameters that have more than one value.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub free: Vec<String>,
+    /// Whether the theorems are about no specification, and so need no size to be general.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_lemma: bool,
 }
 
 impl Scope {
     /// Its kind.
     pub fn kind(&self) -> ScopeKind {
-        if self.unbounded.is_empty() && self.bounded.is_empty() && self.free.is_empty() {
+        let is_general = !self.unbounded.is_empty() || (self.is_lemma && self.bounded_numbers.is_empty());
+        if self.general().next().is_none() && self.limited().count() == self.fixed.len() {
             ScopeKind::Model
-        } else if self.bounded.is_empty() && self.fixed.is_empty() {
+        } else if is_general && self.limited().count() == self.bounded_numbers.len() {
             ScopeKind::AllSizes
         } else {
             ScopeKind::Bounded
         }
     }
 
+    /// The parameters without a bound.
+    fn general(&self) -> impl Iterator<Item = &String> {
+        self.unbounded.iter().chain(&self.free)
+    }
+
+    /// The other parameters.
+    fn limited(&self) -> impl Iterator<Item = &String> {
+        [&self.unchecked, &self.bounded, &self.fixed, &self.bounded_numbers].into_iter().flatten()
+    }
+
+    /// Whether it covers less than an earlier scope in some respect. Renaming a parameter does not count.
+    pub fn is_narrower_than(&self, earlier: &Self) -> bool {
+        let is_limited = |name| self.limited().any(|it| it == name);
+        self.kind() > earlier.kind()
+            || self.general().count() < earlier.general().count()
+            || self.fixed.len() > earlier.fixed.len()
+            || earlier.general().any(is_limited)
+            || earlier.unchecked.iter().any(|name| self.bounded.contains(name))
+    }
+
     /// The scope as the end of a sentence: ``for all sizes of `Node` ``.
     pub fn text(&self) -> String {
-        let phrase =
-            |words: &str, names: &[String]| (!names.is_empty()).then(|| format!("{words} {}", listed(names)));
-        let joined =
-            |phrases: [Option<String>; 2]| phrases.into_iter().flatten().collect::<Vec<_>>().join(" and ");
-        match self.kind() {
-            ScopeKind::Model => "for this model".to_owned(),
-            ScopeKind::AllSizes => {
-                format!(
-                    "for {}",
-                    joined([phrase("all sizes of", &self.unbounded), phrase("any", &self.free)])
-                )
-            }
+        let phrase = |parts: &[(&str, &[String])]| {
+            let parts = parts.iter().filter(|(_, names)| !names.is_empty());
+            parts.map(|(words, names)| format!("{words} {}", listed(names))).collect::<Vec<_>>().join(" and ")
+        };
+        let general = match self.kind() {
+            ScopeKind::Model => return "for this model".to_owned(),
+            ScopeKind::AllSizes => phrase(&[("all sizes of", &self.unbounded), ("any", &self.free)]),
             ScopeKind::Bounded => {
-                let limited = joined([phrase("fixed", &self.fixed), phrase("bounded", &self.bounded)]);
-                match phrase("for any", &[&self.unbounded[..], &self.free].concat()) {
-                    Some(free) => format!("{free}, but only for {limited}"),
-                    None => format!("only for {limited}"),
-                }
+                let any: Vec<String> = self.general().cloned().collect();
+                phrase(&[("any", &any), ("the sizes that the module allows for", &self.unchecked)])
             }
+        };
+        let bounded = [&self.bounded[..], &self.bounded_numbers].concat();
+        let limited = phrase(&[("fixed", &self.fixed), ("bounded", &bounded)]);
+
+        match (general.is_empty(), limited.is_empty()) {
+            (true, _) => format!("only for {limited}"),
+            (false, true) => format!("for {general}"),
+            (false, false) => format!("for {general}, but only for {limited}"),
         }
     }
 }
@@ -107,6 +149,7 @@ pub struct Scopes<'r> {
     containers: BTreeSet<ConstantId>,
     /// The facts of the theorems that are proved.
     proved: Vec<usize>,
+    checks: &'r [SideCheck],
 }
 
 impl<'r> Scopes<'r> {
@@ -132,6 +175,7 @@ impl<'r> Scopes<'r> {
             sizing: Sizing::with_capacities(module),
             containers: containers_of_sizes(module),
             proved: proved.map(|(plan, _)| plan.fact).collect(),
+            checks: &proof.verdicts.checks,
         })
     }
 
@@ -144,13 +188,33 @@ impl<'r> Scopes<'r> {
     /// parameters, as lemmas of arithmetic do not.
     pub fn of_module(&self) -> Option<Scope> {
         let scope = self.of_facts(&self.proved);
-        let is_about_model = self.family.is_some()
-            || scope != Scope::default()
-            || self.proved.iter().any(|fact| self.decomposition.is_temporal(*fact));
+        let is_about_model = self.family.is_some() || scope != Scope { is_lemma: true, ..Scope::default() };
         (is_about_model && !self.proved.is_empty()).then_some(scope)
     }
 
+    /// The syntactic scope, without the claims that have no witness.
     fn of_facts(&self, theorems: &[usize]) -> Scope {
+        let results = |name: &String| -> Vec<&CheckResult> {
+            let checks = self.checks.iter().filter(|it| it.kind == CheckKind::LargerSizes);
+            let checks = checks.filter(|it| theorems.iter().any(|fact| it.theorems.contains(fact)));
+            checks.filter(|it| it.constants.contains(name)).map(|it| &it.result).collect()
+        };
+        let has_failed =
+            |name: &mut String| results(name).iter().any(|it| matches!(it, CheckResult::Failed(_)));
+        let lacks_witness = |name: &mut String| {
+            let results = results(name);
+            results.is_empty() || results.iter().any(|it| **it != CheckResult::Passed)
+        };
+
+        let mut scope = self.syntactic(theorems);
+        scope.bounded.extend(scope.unbounded.extract_if(.., has_failed));
+        scope.bounded_numbers.extend(scope.free.extract_if(.., has_failed));
+        scope.unchecked.extend(scope.unbounded.extract_if(.., lacks_witness));
+        scope
+    }
+
+    /// The scope as far as the form of the assumptions and the bindings limits it.
+    fn syntactic(&self, theorems: &[usize]) -> Scope {
         let program = &self.decomposition.program;
         let module = &program.module;
         let (mut constants, mut applied, mut operators) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
@@ -176,7 +240,8 @@ impl<'r> Scopes<'r> {
         let of_narrow_windows: BTreeSet<ConstantId> =
             narrow.flat_map(|it| constants_of(module, it)).collect();
 
-        let mut scope = Scope::default();
+        let is_lemma = !theorems.iter().any(|fact| self.decomposition.is_temporal(*fact));
+        let mut scope = Scope { is_lemma, ..Scope::default() };
         for id in constants.union(&applied).copied().filter(|id| !self.is_atom(*id)) {
             let constant = &module.constants[id];
             let is_value = !applied.contains(&id);
@@ -191,6 +256,9 @@ impl<'r> Scopes<'r> {
                 (false, true) if !has_sizes => continue,
                 (_, true) => &mut scope.fixed,
                 _ if is_limited => &mut scope.bounded,
+                (false, false) if is_value && constant.sort == Sort::Int && !growth.is_unbounded(id) => {
+                    &mut scope.bounded_numbers
+                }
                 (false, false) => &mut scope.free,
                 (true, false) if growth.is_unbounded(id) => &mut scope.unbounded,
                 (true, false) => &mut scope.bounded,

@@ -3,6 +3,7 @@
 pub mod contradiction;
 pub mod instantiation;
 pub mod solve;
+pub(crate) mod switched_off;
 pub(crate) mod witness;
 
 /// A conjunct's name in messages. An unnamed conjunct is identified by its theorem and position.

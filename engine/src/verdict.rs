@@ -3,7 +3,8 @@
 //! Invariants: a theorem counts as proved only if every obligation that one of its alternatives needs is
 //! proved, and everything that those proofs use is proved or an assumption, transitively. There is no other
 //! path to [`TheoremStatus::Proved`]. Dependencies are traced through hypothesis labels, and an unknown label
-//! ends the run as an internal error.
+//! ends the run as an internal error. Other modules can read a status, and can change it only by recording a
+//! [side check](checks).
 //!
 //! An *alternative* is one way to prove a theorem, such as induction. In a refinement, an alternative has a
 //! *part* for each branch (case) of the action, and each *candidate* proof of a part names an abstract step
@@ -11,6 +12,9 @@
 //! others as a hypothesis, such as a *continuity lemma*: that a predicate, once true, stays true across an
 //! action. A *fact* is an assumption, axiom or theorem of the module. A `claim` is a node of the dependency
 //! graph: a fact, an imported theorem or an obligation.
+
+pub mod checks;
+mod read_only;
 
 use std::cell::LazyCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,6 +29,8 @@ use vcgen::obligation::{
     TheoremPlan, VacuityCheck, VacuitySubject,
 };
 
+use self::checks::SideCheck;
+pub use self::read_only::ReadOnly;
 use crate::attempt::{Attempt, Finding};
 use crate::evidence::{CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart};
 use crate::exit::ExitStatus;
@@ -37,9 +43,11 @@ pub struct Verdicts {
     /// The verdict on each attempted obligation.
     pub obligations: BTreeMap<ObligationIdx, ObligationVerdict>,
     /// The verdict on each theorem, in the order of the proof tree.
-    pub theorems: Vec<TheoremVerdict>,
+    pub theorems: ReadOnly<TheoremVerdict>,
     /// The verdict on each vacuity check, in the order of the proof tree.
-    pub vacuity: Vec<VacuityVerdict>,
+    pub vacuity: ReadOnly<VacuityVerdict>,
+    /// The side checks, in the order in which they were applied.
+    pub checks: ReadOnly<SideCheck>,
     /// The indices of the vacuity checks whose contradiction is only a warning (`--allow dead-action`).
     pub allowed_checks: BTreeSet<usize>,
     /// Internal errors.
@@ -659,8 +667,9 @@ impl VerdictBuilder<'_> {
             n_selected: n_selected_theorems + n_selected_vacuity,
             has_theorem: tree.theorems.iter().any(|plan| plan.root),
             obligations,
-            theorems,
-            vacuity,
+            theorems: ReadOnly(theorems),
+            vacuity: ReadOnly(vacuity),
+            checks: ReadOnly::default(),
             allowed_checks: BTreeSet::new(),
             unfinished: Unfinished::from_attempts(tree, self.attempts),
             internal: self.internal.into_iter().collect(),
@@ -751,6 +760,11 @@ impl TheoremVerdict {
 }
 
 impl TheoremStatus {
+    /// Whether all selected obligations of the theorem are proved, and nothing speaks against their proofs.
+    pub(crate) fn has_proof(&self) -> bool {
+        matches!(self, Self::Proved | Self::Partial)
+    }
+
     /// The contribution of a theorem with this status to the exit code.
     pub fn exit(&self) -> ExitStatus {
         match self {

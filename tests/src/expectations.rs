@@ -7,14 +7,14 @@
 //! module that extends `Integers`.
 
 use std::path::Path;
-use std::time::Duration;
 
 use engine::driver::{self, Run, Until};
 use engine::load::{LoadedModule, load_text};
 use engine::resources::StageTimes;
 use engine::verdict::TheoremStatus;
 
-use crate::{Setup, prove, render_run, root, shared_cache, twin_models};
+use crate::twin_budget::{Effort, TwinBudget};
+use crate::{Setup, prove_without_witnesses, render_run, root, shared_cache, twin_models};
 
 /// The file name of an example.
 pub const FILE: &str = "Example.pax";
@@ -75,7 +75,7 @@ fn without_theorems(block: &str, names: &[String]) -> String {
 }
 
 /// Each theorem that must not be proved, with the block without the other such theorems.
-pub fn false_twins(block: &str) -> Vec<(String, String)> {
+fn false_twins(block: &str) -> Vec<(String, String)> {
     let names = parse_expectations(block).not_proved;
     let alone = |name: &String| {
         let others: Vec<String> = names.iter().filter(|other| *other != name).cloned().collect();
@@ -84,24 +84,11 @@ pub fn false_twins(block: &str) -> Vec<(String, String)> {
     names.iter().map(alone).collect()
 }
 
-/// [`problems`] runs one in this many false twins as a TLC model.
+/// With [`Effort::Brief`], [`problems`] runs one in this many false twins as a TLC model.
 const MODEL_SAMPLE: usize = 5;
 
 /// The largest number of false theorems that are also attempted together.
 const MAX_TOGETHER: usize = 3;
-
-/// The time of one solver call about a false twin, with [`Effort::Brief`].
-const BRIEF_CALL: Duration = Duration::from_secs(1);
-
-/// How long the false twins of an example are attempted.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Effort {
-    /// With the budget of true theorems, but a slow call is ended. An unsound rule proves a twin about as fast as it
-    /// proves the true theorem, whereas a matching loop or nonlinear arithmetic may take a minute to use up a budget.
-    Brief,
-    /// Like true theorems.
-    Full,
-}
 
 /// The diagnostics that reject a module.
 struct Refusal {
@@ -109,23 +96,21 @@ struct Refusal {
     rendered: String,
 }
 
+/// Proves an example without its false theorems.
+pub fn run_true_theorems(block: &str) -> Run {
+    run(&without_theorems(block, &parse_expectations(block).not_proved))
+}
+
 /// Proves an example.
-pub fn run(block: &str) -> Run {
-    run_with(block, None)
+fn run(block: &str) -> Run {
+    run_with(block, &Setup { cache: Some(shared_cache()), ..Setup::default() })
 }
 
-fn run_with(block: &str, timeout: Option<Duration>) -> Run {
-    let front = driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations);
-    prove(front, &Setup { timeout, ..setup(block) })
-}
-
-/// The options for an example. If it has a false theorem, a query that has used up its budget is not
-/// asked again with other solver settings.
-pub(crate) fn setup(block: &str) -> Setup<'static> {
-    let mut false_theorems = parse_expectations(block).not_proved.into_iter();
-    let has_false =
-        false_theorems.any(|name| without_theorems(block, &[name]) != without_theorems(block, &[]));
-    Setup { may_retry: !has_false, cache: Some(shared_cache()), ..Setup::default() }
+fn run_with(block: &str, setup: &Setup<'_>) -> Run {
+    prove_without_witnesses(
+        driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations),
+        setup,
+    )
 }
 
 /// Parses an example.
@@ -171,8 +156,9 @@ pub fn problems(block: &str, effort: Effort) -> Vec<String> {
         return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }
 
-    let of_true_theorems = run(&without_theorems(block, &expected.not_proved));
-    let timeout = (effort == Effort::Brief).then_some(BRIEF_CALL);
+    let of_true_theorems = run_true_theorems(block);
+    let budget = TwinBudget::new(effort, &of_true_theorems);
+    let setup = budget.setup();
 
     let mut problems = Vec::new();
     let mut compare = |run: &Run| match theorem_statuses(run) {
@@ -194,12 +180,12 @@ pub fn problems(block: &str, effort: Effort) -> Vec<String> {
     let mut attempted: Vec<(String, TheoremStatus)> = Vec::new();
     let mut as_models = Vec::new();
     if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
-        compare(&run_with(block, timeout));
+        compare(&run_with(block, &setup));
     }
     for (name, alone) in false_twins(block) {
-        attempted.extend(compare(&run_with(&alone, timeout)));
-        if alone.len() % MODEL_SAMPLE == 0 {
-            as_models.extend(twin_models::problem(&alone, &name));
+        attempted.extend(compare(&run_with(&alone, &setup)));
+        if effort == Effort::Full || alone.len() % MODEL_SAMPLE == 0 {
+            as_models.extend(twin_models::problem(&alone, &name, &setup));
         }
     }
     let only_true = compare(&of_true_theorems);

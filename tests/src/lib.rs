@@ -11,6 +11,7 @@ pub mod expectations;
 pub mod random_specs;
 pub mod scale;
 pub mod stripped;
+pub mod twin_budget;
 pub mod twin_models;
 pub mod untyped;
 
@@ -35,6 +36,7 @@ use report::text::Style;
 use report::vacuity::VacuityRun;
 use solver::backend::{Backend, Limits};
 use solver::depth::DepthBoundedZ3;
+use solver::discharge::CallCache;
 use studies::vacuity;
 
 /// Prover options for a test.
@@ -58,6 +60,10 @@ pub struct Setup<'a> {
     /// Whether strategies that decompose the module again are tried: Houdini (invariant inference) and
     /// written proofs.
     pub may_redecompose: bool,
+    /// The time for invariant inference beyond its default; `None` turns it off.
+    pub learning: Option<Duration>,
+    /// The solver calls that several runs share, if any.
+    pub calls: Option<&'a CallCache>,
     /// The cache of solver results, if any.
     pub cache: Option<&'a Cache>,
 }
@@ -74,6 +80,8 @@ impl Default for Setup<'_> {
             search: None,
             may_retry: true,
             may_redecompose: true,
+            learning: None,
+            calls: None,
             cache: None,
         }
     }
@@ -82,12 +90,14 @@ impl Default for Setup<'_> {
 /// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
 /// `cargo xtask ci` names the cache that its baseline check has filled.
 pub fn shared_cache() -> &'static Cache {
-    static ANSWERS: LazyLock<Cache> = LazyLock::new(|| {
-        let own = std::env::current_exe().expect("a program").with_file_name("answers");
-        let folder = std::env::var_os("PAXPROVE_TEST_CACHE").map_or(own, PathBuf::from);
-        Cache::new(Mode::Rw, &folder).without_hints()
-    });
+    static ANSWERS: LazyLock<Cache> =
+        LazyLock::new(|| Cache::new(Mode::Rw, &shared_cache_folder()).without_hints());
     &ANSWERS
+}
+
+fn shared_cache_folder() -> PathBuf {
+    let own = std::env::current_exe().expect("a program").with_file_name("answers");
+    std::env::var_os("PAXPROVE_TEST_CACHE").map_or(own, PathBuf::from)
 }
 
 /// Z3 in this process.
@@ -130,6 +140,13 @@ pub fn prove(front: Front, setup: &Setup<'_>) -> Run {
     solving(setup, |selection, solving| driver::prove(front, selection, solving).expect("no I/O errors"))
 }
 
+/// Like [`prove`], for tests that do not look at the scope.
+pub fn prove_without_witnesses(front: Front, setup: &Setup<'_>) -> Run {
+    solving(setup, |selection, solving| {
+        driver::prove_without_witnesses(front, selection, solving).expect("no I/O errors")
+    })
+}
+
 /// Proves a module and runs the vacuity checks.
 ///
 /// # Panics
@@ -157,6 +174,8 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
         search: setup.search,
         may_retry: setup.may_retry,
         may_redecompose: setup.may_redecompose,
+        learning: setup.learning,
+        calls: setup.calls,
         cache: setup.cache,
         ..local_solving(&stop)
     };

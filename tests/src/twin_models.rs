@@ -16,11 +16,11 @@ use engine::verdict::TheoremStatus;
 use lang::sort::Sort;
 use lang::source::Span;
 
-use crate::expectations::{FILE, load, setup};
-use crate::{local_solving, prove};
+use crate::expectations::{FILE, load};
+use crate::{Setup, local_solving, prove_without_witnesses};
 
 /// Reports it if the prover alone proves the false theorem `name` of an example with a configuration.
-pub fn problem(block: &str, name: &str) -> Option<String> {
+pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     let mut loaded = load(block);
     let module = front(loaded.clone(), Until::Typed).typed?;
     let mut bindings = String::new();
@@ -38,7 +38,7 @@ pub fn problem(block: &str, name: &str) -> Option<String> {
     let model = loaded.model.clone()?;
     loaded.model = Some(model.for_mutant());
 
-    let run = prove(front(loaded, Until::Obligations), &setup(block));
+    let run = prove_without_witnesses(front(loaded, Until::Obligations), setup);
     let decomposition = run.front.decomposition.as_ref()?;
     let mut theorems = decomposition.tree.theorems.iter().zip(&run.proof.as_ref()?.verdicts.theorems);
     let (plan, _) = theorems.find(|(plan, it)| plan.name == name && it.status == TheoremStatus::Proved)?;

@@ -50,12 +50,16 @@ impl Branch {
 
     /// The branch as one formula about a step: `\E params : guards /\ x' = e /\ ...`.
     pub fn formula(&self, program: &Program) -> Expr {
-        let assigned = self.next.iter().map(|(id, value)| {
+        self.taken_with(program, self.assignments(program))
+    }
+
+    /// The equations `x' = e` for its next values.
+    pub fn assignments(&self, program: &Program) -> impl Iterator<Item = Expr> {
+        self.next.iter().map(|(id, value)| {
             let symbol = &program.module.variables[*id];
             let primed = Expr::new(ExprKind::Variable(*id, Time::Next), symbol.sort.clone(), value.span);
             expr::equal(&primed, value)
-        });
-        self.taken_with(program, assigned)
+        })
     }
 
     /// The formula `\E params : guards /\ more`.

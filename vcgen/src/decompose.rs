@@ -70,7 +70,7 @@ pub use structured_proof::{BY_STEPS, may_follow_steps};
 pub use subject::{SpecPosition, Subject};
 
 pub(crate) use unfolding::match_recursive_equation;
-pub use vacuity::branch_source_hypotheses;
+pub use vacuity::{add_definitions, branch_source_hypotheses};
 pub(crate) use well_definedness::is_error_branch;
 
 /// The obligations of a module. The tree lists theorems once [`decompose`] or [`Self::retain`] has chosen a

@@ -15,7 +15,7 @@ use engine::search::stored::StoredProof;
 use engine::select::Selection;
 use report::Request;
 use report::baseline::{
-    BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_write_result,
+    BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_summary, render_write_result,
 };
 use report::text::Style;
 use studies::baseline::compare::{Comparison, Thresholds, compare, ids_needing_medians};
@@ -128,7 +128,7 @@ fn check_baselines(
         TableFormat::Text => {
             let request = request(options, style);
             let texts = modules.iter().map(|module| render_comparison(module, is_whole, &request, style));
-            texts.collect::<Vec<_>>().join("\n")
+            texts.collect::<Vec<_>>().join("\n") + &render_summary(&modules)
         }
         TableFormat::Json => render_json(&modules, status)?,
     };

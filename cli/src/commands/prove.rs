@@ -59,6 +59,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     let settings = ProveSettings {
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
+        is_unconfigured: false,
         proofs: &[],
         stream: is_streamed.then_some(&stream),
     };
@@ -178,6 +179,8 @@ pub struct ProveSettings<'a> {
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
+    /// Whether the configuration beside a module is left out.
+    pub is_unconfigured: bool,
     /// The proofs to start from.
     pub proofs: &'a [SavedProof],
     /// Prints results as they are found, if they are wanted before the report.
@@ -211,7 +214,7 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, proofs, stream } = settings;
+    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -234,7 +237,8 @@ pub fn prove_files(
             ..session.solving(&stop, &on_event)
         };
         let mut file_runs = Vec::new();
-        for front in driver::read_all(file, wanted, Until::Typed)? {
+        let read = if *is_unconfigured { driver::read_unconfigured } else { driver::read_all };
+        for front in read(file, wanted, Until::Typed)? {
             // The proof may be slow, so the result of the model check is printed first.
             let Run { mut front, model, .. } = driver::check_model(front, &solving);
             if let Some((stream, outcome)) = stream.zip(model) {

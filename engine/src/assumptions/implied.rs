@@ -1,12 +1,10 @@
 //! Shortens the list of implicit assumptions in a report, by leaving out those that the others imply.
 
-use lang::typed::{Fact, FactKind, ImplicitAssumption};
+use lang::typed::{Expr, Fact, FactKind, ImplicitAssumption, Module};
 use vcgen::decompose::Decomposition;
-use vcgen::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
-use vcgen::rewrite::rewrite_closed;
 
 use crate::attempt::Solving;
-use crate::vacuity::solve::is_provable_cached;
+use crate::vacuity::solve::implies;
 
 /// The budget of one query, in resource units.
 const BUDGET: u32 = 20_000;
@@ -31,38 +29,24 @@ pub(crate) fn without_implied<'a>(
 
 /// Whether the solver derives an assumption from the others. Those about sorts are not facts, and are skipped.
 fn follows(
-    Decomposition { program, tree, .. }: &Decomposition,
+    decomposition: &Decomposition,
     assumption: &ImplicitAssumption,
     others: &[&ImplicitAssumption],
     solving: &Solving<'_>,
 ) -> bool {
-    let fact = |assumption: &ImplicitAssumption| {
-        let is_it = |fact: &&Fact| fact.kind == FactKind::Assumption && fact.name == assumption.statement;
-        program.module.facts.iter().find(is_it)
-    };
-    let assume = |fact: &Fact| Hypothesis::local(&fact.name, rewrite_closed(program, &fact.statement));
-    let hypotheses: Vec<Hypothesis> = others.iter().filter_map(|it| fact(it)).map(assume).collect();
-    let (Some(goal), Some(plan), false) = (fact(assumption), tree.theorems.first(), hypotheses.is_empty())
-    else {
-        return false;
-    };
+    let module = &decomposition.program.module;
+    let premises: Vec<Expr> = others.iter().filter_map(|it| formula_of(module, it)).cloned().collect();
+    let solving = Solving { rlimit: Some(BUDGET), ..*solving };
 
-    let obligation = Obligation {
-        id: format!("implied.{}", assumption.statement),
-        node: plan.node,
-        kind: ObligationKind::Implication,
-        hypotheses,
-        goal: rewrite_closed(program, &goal.statement),
-        dependencies: Vec::new(),
-        closed: None,
-        effort: Effort::Guess,
-        span: goal.span,
-        action: None,
-        original: None,
-        conjecture: None,
-        undefined: None,
-    };
-    is_provable_cached(program, &obligation, &Solving { rlimit: Some(BUDGET), ..*solving })
+    !premises.is_empty()
+        && formula_of(module, assumption)
+            .is_some_and(|goal| implies(decomposition, &premises, goal, &solving))
+}
+
+/// The formula of an implicit assumption, unless it is about a sort.
+pub(crate) fn formula_of<'m>(module: &'m Module, assumption: &ImplicitAssumption) -> Option<&'m Expr> {
+    let is_it = |fact: &&Fact| fact.kind == FactKind::Assumption && fact.name == assumption.statement;
+    module.facts.iter().find(is_it).map(|fact| &fact.statement)
 }
 
 /// An assumption without the name of the constant that it begins with.

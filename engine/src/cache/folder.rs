@@ -1,5 +1,5 @@
 //! The on-disk cache: one small file for each solver result, each hint (a previous unsat core) and each
-//! module memo (the results of one module, by obligation name).
+//! module memo (a text about one module, such as its stored proof).
 //!
 //! Invariants: files are written atomically, under a temporary name first, so concurrent or killed runs never
 //! leave a partial file under its final name. Any failure here costs at most a cache hit.

@@ -3,8 +3,7 @@
 //! Invariant: results are returned in job order. If a cache hit is solved again as a check, the cached result
 //! is the one returned.
 //!
-//! A *job* is a verification condition with its solver settings. A *memo* holds the results of one module by
-//! obligation name.
+//! A *job* is a verification condition with its solver settings.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -26,9 +25,6 @@ pub struct JobResult {
     pub discharged: Option<Discharged>,
     /// Whether it came from the cache.
     pub is_cached: bool,
-    /// The result in the form that the module's memo may store, if it may. Results from a shared cache are
-    /// excluded, because they must be looked up individually.
-    pub cacheable: Option<Discharged>,
 }
 
 /// Resolves the jobs of the named module, in order, from the cache or the solver. `is_failure_final` decides,
@@ -71,13 +67,12 @@ pub fn resolve_jobs(
         }
         all.push(match known {
             Some(CacheHit { discharged, origin }) => {
-                let cacheable = (origin == Origin::Local).then(|| discharged.clone());
-                (JobResult { discharged: Some(discharged), is_cached: true, cacheable }, origin)
+                (JobResult { discharged: Some(discharged), is_cached: true }, origin)
             }
             None => (uncached_result(solver_result), Origin::Local),
         });
     }
-    record_results(cache, module, jobs, &keys, &mut all, is_failure_final);
+    record_results(cache, module, jobs, &keys, &all, is_failure_final);
     all.into_iter().map(|(answered, _)| answered).collect()
 }
 
@@ -87,11 +82,11 @@ fn record_results(
     module: &str,
     jobs: &[Job],
     keys: &[Key],
-    all: &mut [(JobResult, Origin)],
+    all: &[(JobResult, Origin)],
     is_failure_final: &(dyn Fn(usize) -> bool + Sync),
 ) {
     let mut new = Vec::new();
-    for (position, (answered, origin)) in all.iter_mut().enumerate() {
+    for (position, (answered, origin)) in all.iter().enumerate() {
         let count = if answered.is_cached { &cache.n_hits } else { &cache.n_solved };
         count.fetch_add(1, Ordering::Relaxed);
         let Some(discharged) = &answered.discharged else { continue };
@@ -106,7 +101,6 @@ fn record_results(
             continue;
         }
         if let Some(entry) = entry.into_cacheable(is_failure_final(position)) {
-            answered.cacheable = entry.clone().into_discharged(&job.vc).ok();
             let name = hint_name(module, &job.id);
             let hint = match &discharged.outcome {
                 Outcome::Proved { core } => Some((name.as_str(), core.as_slice())),
@@ -136,7 +130,7 @@ fn add_hints(cache: &Cache, module: &str, jobs: &mut [Job], known: &[(Key, Optio
 }
 
 fn uncached_result(discharged: Option<Discharged>) -> JobResult {
-    JobResult { discharged, is_cached: false, cacheable: None }
+    JobResult { discharged, is_cached: false }
 }
 
 /// Computes the jobs' keys and looks them up locally, with one thread per solver worker.
@@ -175,8 +169,7 @@ fn resolve_from_cache_only(
         if let Some(cache) = solving.cache {
             cache.n_hits.fetch_add(usize::from(is_cached), Ordering::Relaxed);
         }
-        let cacheable = is_cached.then(|| discharged.clone());
-        JobResult { discharged: Some(discharged), is_cached, cacheable }
+        JobResult { discharged: Some(discharged), is_cached }
     };
     jobs.iter().zip(known).map(answer).collect()
 }

@@ -4,7 +4,7 @@ use anyhow::Result;
 use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::with_finiteness;
 
-use super::{Front, Run, check_and_prove, prove};
+use super::{Front, Run, check_and_prove, prove_without_witnesses};
 use crate::assumptions;
 use crate::attempt::Solving;
 use crate::model::assumptions::without_model_assumptions;
@@ -37,7 +37,7 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
             ..*solving
         };
         let front = with_module(&run.front, typed);
-        let second = prove(front, selection, &lenient)?;
+        let second = prove_without_witnesses(front, selection, &lenient)?;
         run.front.times = second.front.times;
         assumptions::suggest_assumptions(&mut run, &second);
     }

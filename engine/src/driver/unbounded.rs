@@ -5,6 +5,7 @@
 //!
 //! Sound: the theorems of the module without these overrides are proved like any others. They say nothing about the
 //! configured model, so the proof is tried only if the model check has explored all states of that model.
+//! Nor does that model show that the assumptions can be met without the overrides, so they are evaluated again.
 
 use std::time::Duration;
 
@@ -27,6 +28,12 @@ pub(super) fn is_better(unbounded: &Run, bounded: &Run) -> bool {
     are_open && n_proved(unbounded) >= n_proved(bounded).max(1)
 }
 
+/// Whether the configured constants satisfy, without the overrides, each assumption that they satisfy with them.
+fn is_consistent(unbounded: &ConfiguredModel, bounded: &ConfiguredModel) -> bool {
+    let tests = unbounded.test_assumptions();
+    tests.false_facts.is_empty() && tests.untested.is_subset(&bounded.test_assumptions().untested)
+}
+
 /// Returns the run without bounding overrides, if there are any.
 pub(super) fn prove(
     Run { front, model: outcome, .. }: &Run,
@@ -40,7 +47,7 @@ pub(super) fn prove(
         front.model.as_ref().filter(|_| is_complete && solving.may_redecompose && !selection.is_sharded());
     let model = model.filter(|_| front.stored.as_ref().is_none_or(|it| it.is_empty() || it.is_unbounded));
     let unbounded = model
-        .and_then(ConfiguredModel::without_bounds)
+        .and_then(|model| model.without_bounds().filter(|unbounded| is_consistent(unbounded, model)))
         .and_then(|model| front_for(front, model, &front.diagnostics));
     let Some(unbounded) = unbounded else { return Ok(None) };
 

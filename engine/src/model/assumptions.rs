@@ -15,14 +15,13 @@ mod witnesses;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use eval::specification::invariance_claim;
 use lang::print_typed;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::steps::Steps;
 use lang::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind, ImplicitAssumption,
-    ImplicitAssumptionKind, Module, Proof, Quantifier, Symbol, mentions_variables,
+    ImplicitAssumptionKind, Module, Proof, Quantifier, Symbol,
 };
 use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{self, equal, is_in, not};
@@ -31,8 +30,8 @@ use super::ConfiguredModel;
 use super::backend::Value;
 use super::coincidences::{self, Coincidence};
 use super::family::{has_model_value, strings_of};
-use crate::assumptions::consistency::collect_conjuncts;
 use crate::scope::sizes::{Sizing, statements};
+use crate::wording::listed;
 use vcgen::expr::visit_reachable;
 
 /// With more model values of one sort than this, a single assumption states that all are distinct.
@@ -50,7 +49,7 @@ pub enum Strength {
     Bounds,
     /// The configured values of numbers that determine no domain.
     Values,
-    /// Upper bounds on sizes, and other conditions under which a report only says "proved if".
+    /// Parts of a goal, upper bounds on sizes, and other conditions under which a report only says "proved if".
     Conditions,
 }
 
@@ -100,6 +99,21 @@ pub enum Exclusion {
     NotProved(Vec<String>),
 }
 
+impl Exclusion {
+    /// What to do about a theorem that is violated without some assumptions.
+    pub(super) fn advice(&self) -> String {
+        match self {
+            Self::Proved(assumptions) => {
+                format!("it is proved if {}; add that as an `ASSUME`", listed(assumptions))
+            }
+            Self::NotProved(assumptions) => format!(
+                "assuming {} excludes a trace, but gave no proof; add that as an `ASSUME` to see what else is missing",
+                listed(assumptions)
+            ),
+        }
+    }
+}
+
 /// Adds to a module the assumptions up to `strength` that are true of the model and that it does not have
 /// yet. Returns whether there are any.
 pub(crate) fn add_model_assumptions(
@@ -112,7 +126,6 @@ pub(crate) fn add_model_assumptions(
     let mut generator = CandidateGenerator { module, span: model.span(), strength, candidates: Vec::new() };
     generator.generate(&constants);
     generator.witnesses(&constants);
-    generator.constant_conjuncts(&constants);
     generator.conditions(&constants);
     for constant in &constants {
         generator.outside_variants(constant, &constants, model);
@@ -390,23 +403,6 @@ impl CandidateGenerator<'_> {
             let differ = not(&equal(&first.1, &second.1));
             let formula = expr::quantifier(Quantifier::Exists, vec![first.0, second.0], differ);
             self.propose(Strength::Bounds, constant, formula);
-        }
-    }
-
-    /// Proposes the conjuncts of the invariants that mention no variable, as `Limit \in 1..N` in a type invariant.
-    fn constant_conjuncts(&mut self, constants: &[GeneralizedConstant<'_>]) {
-        let (module, mut conjuncts) = (&*self.module, Vec::new());
-        for claim in module.facts.iter().filter_map(|fact| invariance_claim(module, fact)) {
-            for invariant in &claim.invariants {
-                collect_conjuncts(module, invariant, &mut BTreeSet::new(), &mut conjuncts);
-            }
-        }
-        conjuncts.retain(|it| !mentions_variables(module, it) && expr::free_locals(it).is_empty());
-
-        for conjunct in conjuncts {
-            if let Some(about) = self.first_constant(&conjunct, constants) {
-                self.propose(Strength::Bounds, about, without_names(self.module, &conjunct));
-            }
         }
     }
 

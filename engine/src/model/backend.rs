@@ -13,14 +13,14 @@ use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Options, Outcome, Report, Task, Violation, ViolationKind,
     Walks,
 };
-use lang::ast;
-use lang::config::{self, Config};
+use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::parse;
 use lang::source::{SourceMap, Span};
 
 use super::coincidences::NeighborCheck;
-use super::{CheckEnd, ModelCheck, ParsedSpec, TRACE};
+use super::neighbors::definitions;
+use super::{ActionCoverage, CheckEnd, ModelCheck, ParsedSpec, TRACE};
 use crate::attempt::Solving;
 use crate::load::{LoadedModule, add_standard};
 use crate::model_check::{self, Prepared};
@@ -38,6 +38,8 @@ const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 
 const TIME_LIMIT: Duration = Duration::from_secs(5);
 /// Divides these budgets, where a run checks many models.
 pub(super) const SHORT_DIVISOR: u8 = 10;
+
+const NO_STATE_IN_TIME: &str = "the search stopped before its first state";
 
 /// Adds an error for each line of the configuration that only the model checker reads and that it rejects.
 /// Returns why there is no model to check, if there is none.
@@ -98,12 +100,22 @@ pub(super) fn result_of(model: &Model, report: &Report) -> ModelCheck {
     ModelCheck {
         end,
         n_states: report.n_states as u64,
+        actions: coverage(report),
         diagnostics,
         liveness: model.task().liveness_names(),
         violated,
         itf,
         unassigned: Vec::new(),
     }
+}
+
+fn coverage(report: &Report) -> ActionCoverage {
+    let with_steps = report.coverage.iter().filter(|it| it.n_transitions > 0);
+    let taken: BTreeSet<String> = with_steps.map(|it| it.action.clone()).collect();
+
+    let mut seen = taken.clone();
+    let all = report.coverage.iter().map(|it| it.action.clone());
+    ActionCoverage { taken, never_taken: all.filter(|name| seen.insert(name.clone())).collect() }
 }
 
 fn check_end(model: &Model, report: &Report) -> CheckEnd {
@@ -125,6 +137,7 @@ fn check_end(model: &Model, report: &Report) -> CheckEnd {
         Outcome::Stopped(_) if model.task().behavior.is_none() => {
             CheckEnd::NotChecked("the assumptions take too long to evaluate".to_owned())
         }
+        Outcome::Stopped(_) if report.n_states == 0 => CheckEnd::NotChecked(NO_STATE_IN_TIME.to_owned()),
         Outcome::Complete => CheckEnd::Complete,
         Outcome::Stopped(_) => CheckEnd::Stopped,
     }
@@ -179,16 +192,53 @@ fn search(
     Ok((model, report))
 }
 
-/// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
-pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
-    let (stopwatch, allowed) = (Stopwatch::start(), TIME_LIMIT / u32::from(divisor));
-    let limit = || {
+/// Whether the specification has an initial state, whatever the assumptions and constraints say. The error is the
+/// reason why a short search cannot tell.
+pub(super) fn has_initial_state(spec: &ParsedSpec, config: &Config, stop: &Stop) -> Result<bool, String> {
+    let (Prepared { module, settings }, Task { behavior, .. }) = configured_task(spec, config)?;
+    let model = Model::new(module, Task { behavior, ..Task::default() }, &settings);
+
+    let limits = Limits { states: 1, depth: 0, steps: BRIEF.steps / u64::from(SHORT_DIVISOR), ..BRIEF };
+    let limit = time_limit(TIME_LIMIT, stop);
+    let report = checker::check(&model, &Options { limits, stop: &limit, ..Options::default() });
+    match report.outcome {
+        _ if report.n_states > 0 => Ok(true),
+        Outcome::Complete => Ok(false),
+        Outcome::Stopped(_) => Err(NO_STATE_IN_TIME.to_owned()),
+        Outcome::Violation(violation) => Err(violation.headline()),
+        Outcome::EvaluationError(error, _) => Err(error.message),
+    }
+}
+
+/// The module, resolved with the bindings of a configuration, or the first error in it.
+pub(super) fn prepare(spec: &ParsedSpec, config: &Config) -> Result<Prepared, String> {
+    model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config)
+        .map_err(|errors| first_message(&errors))
+}
+
+/// The resolved module with the formulas that its configuration names, or the first error in them.
+pub(super) fn configured_task(spec: &ParsedSpec, config: &Config) -> Result<(Prepared, Task), String> {
+    let mut prepared = prepare(spec, config)?;
+    let task = Task::configured(&mut prepared.module, config, &prepared.settings)
+        .map_err(|errors| first_message(&errors))?;
+    Ok((prepared, task))
+}
+
+/// Tells a search to end once the run is canceled, or after this much processor time.
+fn time_limit(allowed: Duration, stop: &Stop) -> impl Fn() -> Option<Limit> + Sync {
+    let stopwatch = Stopwatch::start();
+    move || {
         stop.reason().or(stopwatch.has_reached(allowed).then_some(Reason::Time)).map(|reason| match reason {
             Reason::Asked => Limit::Interrupted,
             Reason::Time | Reason::Deadline => Limit::Time,
             Reason::Memory => Limit::Memory,
         })
-    };
+    }
+}
+
+/// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
+pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
+    let limit = time_limit(TIME_LIMIT / u32::from(divisor), stop);
     let divided = |limits: Limits| Limits {
         states: limits.states / usize::from(divisor),
         steps: limits.steps / u64::from(divisor),
@@ -196,7 +246,7 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
     };
 
     let options = Options { limits: divided(BRIEF), stop: &limit, ..Options::default() };
-    let report = checker::check(model, &options);
+    let mut report = checker::check(model, &options);
     if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory)) {
         return report;
     }
@@ -209,6 +259,8 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
     ) {
         return Report { n_states: report.n_states, ..deep };
     }
+
+    report.coverage.extend(deep.coverage);
     report
 }
 
@@ -244,60 +296,15 @@ pub(super) fn evaluate_formulas(values: &BTreeMap<String, Value>, formulas: &[St
     if formulas.iter().any(|formula| formula.contains("Seq(")) {
         text.push_str(", Sequences");
     }
-    let mut model_values = Vec::new();
-    let mut definitions = String::new();
-    for (name, value) in values {
-        let _ = writeln!(definitions, "{name} == {}", to_tla(value, &mut model_values));
-    }
-    let names: Vec<String> = (0..model_values.len()).map(model_value_name).collect();
-    if !names.is_empty() {
-        let _ = write!(text, "\nCONSTANTS {}", names.join(", "));
-    }
-    let _ = write!(text, "\n{definitions}====\n");
+    let (units, model_values) = definitions(values);
+    let _ = write!(text, "\n{units}====\n");
     let mut sources = SourceMap::default();
     let mut library = Vec::new();
     for name in STANDARD {
         add_standard(name, &mut sources, &mut library);
     }
     let root = parse::parse(sources.add("constants", text.as_str()), &text).value;
-    let to_model_value = |name: String| config::Binding {
-        name: ast::Name { text: name.clone(), span: root.name.span },
-        module: None,
-        args: Vec::new(),
-        to: config::Replacement::Value(config::Value::Model(name)),
-    };
-    let config = Config { bindings: names.into_iter().map(to_model_value).collect(), ..Config::default() };
+    let config = Config { bindings: model_values.bindings(root.name.span), ..Config::default() };
     let truth = |value| if let Ok(Value::Bool(truth)) = value { Some(truth) } else { None };
     model_check::evaluate(&mut sources, &root, &library, &config, formulas).into_iter().map(truth).collect()
-}
-
-/// The name of the `idx`-th model value in the generated module.
-fn model_value_name(idx: usize) -> String {
-    format!("ModelValueNumber{idx}")
-}
-
-/// A value as TLA+, each model value being named by its position in `model_values`.
-fn to_tla(value: &Value, model_values: &mut Vec<String>) -> String {
-    match value {
-        Value::Model(name) => {
-            let known = model_values.iter().position(|known| known == name);
-            model_value_name(known.unwrap_or_else(|| {
-                model_values.push(name.clone());
-                model_values.len() - 1
-            }))
-        }
-        Value::Set(items) => {
-            let items: Vec<String> = items.iter().map(|item| to_tla(item, model_values)).collect();
-            format!("{{{}}}", items.join(", "))
-        }
-        Value::Function(pairs) if !pairs.is_empty() => {
-            let pair = |(from, to): &(Value, Value)| {
-                format!("({}) :> ({})", to_tla(from, model_values), to_tla(to, model_values))
-            };
-            format!("({})", pairs.iter().map(pair).collect::<Vec<_>>().join(" @@ "))
-        }
-        Value::Bool(_) | Value::Int(_) | Value::Str(_) | Value::Function(_) | Value::Symbolic(_) => {
-            value.to_string()
-        }
-    }
 }

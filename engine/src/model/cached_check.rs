@@ -6,9 +6,9 @@ use lang::diag::{Code, Diagnostic, Label, Severity};
 use lang::source::Span;
 use serde::{Deserialize, Serialize};
 
-use super::{CheckEnd, ModelCheck, ParsedSpec};
+use super::{ActionCoverage, CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
-use crate::cache::memo::STAGES;
+use crate::identity::STAGES;
 use crate::module_environment::hash_environment;
 use crate::module_files::{FileReads, ReadRecording};
 use crate::saved::hash_sources;
@@ -20,6 +20,7 @@ const DEADLOCK: Code = Code("deadlock");
 struct PassedCheck {
     is_complete: bool,
     n_states: u64,
+    actions: ActionCoverage,
     liveness: Vec<String>,
     deadlock: Option<Deadlock>,
 }
@@ -83,6 +84,7 @@ impl PassedCheck {
         check.has_passed().then(|| Self {
             is_complete,
             n_states: check.n_states,
+            actions: check.actions.clone(),
             liveness: check.liveness.clone(),
             deadlock,
         })
@@ -101,6 +103,7 @@ impl PassedCheck {
         ModelCheck {
             end: if self.is_complete { CheckEnd::Complete } else { CheckEnd::Stopped },
             n_states: self.n_states,
+            actions: self.actions,
             diagnostics: self.deadlock.into_iter().map(warning).collect(),
             liveness: self.liveness,
             itf: None,

@@ -9,14 +9,17 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
 
-use lang::config::{self, Replacement};
 use lang::source::Span;
 
 use super::backend::{self, Value};
+use super::neighbors::resize::{nearby_sizes, resized, size};
+use super::neighbors::with_values;
 use super::{CheckEnd, ConfiguredModel};
 
 /// The number of neighbors that are checked, nearest first.
 const MAX_NEIGHBORS: usize = 24;
+/// The number of members that a set may gain.
+const MAX_NEW_MEMBERS: i64 = 2;
 
 /// A relation between two constants that is true of the configured model.
 pub(super) struct Coincidence {
@@ -85,9 +88,10 @@ fn neighbors(model: &ConfiguredModel, coincidences: &[Coincidence], assumed: &[S
     for Coincidence { constants: [left, right], .. } in coincidences {
         for (name, other) in [(left, right), (right, left)] {
             let own = size(&values[name]);
-            for wanted in nearby_sizes(own, size(&values[other])) {
-                changes
-                    .extend(resized(&values[name], name, wanted).map(|it| (own.abs_diff(wanted), name, it)));
+            let is_near =
+                |wanted: &i64| matches!(values[name], Value::Int(_)) || *wanted <= own + MAX_NEW_MEMBERS;
+            for wanted in nearby_sizes(own, size(&values[other])).filter(is_near) {
+                changes.extend(resized(&values[name], wanted).map(|it| (own.abs_diff(wanted), name, it)));
             }
         }
     }
@@ -105,65 +109,13 @@ fn neighbors(model: &ConfiguredModel, coincidences: &[Coincidence], assumed: &[S
     changes.into_iter().filter_map(neighbor).take(MAX_NEIGHBORS).collect()
 }
 
-/// A number, or the cardinality of a set.
-fn size(value: &Value) -> i64 {
-    match value {
-        Value::Int(number) => *number,
-        Value::Set(items) => i64::try_from(items.len()).unwrap_or(i64::MAX),
-        Value::Bool(_) | Value::Str(_) | Value::Model(_) | Value::Function(_) | Value::Symbolic(_) => 0,
-    }
-}
-
-/// The sizes next to `own`, and those at which a comparison with `other` changes its value.
-fn nearby_sizes(own: i64, other: i64) -> impl Iterator<Item = i64> {
-    let boundaries = [own.saturating_sub(1), own.saturating_add(1), other, other / 2, other / 3];
-    let boundaries = boundaries.into_iter().chain([other.saturating_mul(2), other.saturating_mul(3)]);
-    let around = boundaries.flat_map(|size| [size.saturating_sub(1), size, size.saturating_add(1)]);
-    around.filter(move |size| *size >= 0 && *size != own)
-}
-
-/// The value with another size. A set of numbers or of model values gains at most two members.
-fn resized(value: &Value, name: &str, wanted: i64) -> Option<Value> {
-    let Value::Set(items) = value else { return Some(Value::Int(wanted)) };
-    let wanted = usize::try_from(wanted).ok().filter(|wanted| *wanted <= items.len() + 2)?;
-
-    let mut items = items.clone();
-    while items.len() < wanted {
-        items.push(match items.iter().max()? {
-            Value::Int(greatest) => Value::Int(greatest.checked_add(1)?),
-            Value::Model(_) => Value::Model(format!("{name}_{}", items.len() + 1)),
-            Value::Bool(_) | Value::Str(_) | Value::Set(_) | Value::Function(_) | Value::Symbolic(_) => {
-                return None;
-            }
-        });
-    }
-    items.truncate(wanted);
-    Some(Value::Set(items))
-}
-
 /// Checks the configured model with at most one changed constant, once.
 fn check(model: &ConfiguredModel, change: Option<(String, Value)>) -> NeighborCheck {
     let mut checks = model.shared.neighbors.lock().unwrap_or_else(PoisonError::into_inner);
     let result = checks.entry(change).or_insert_with_key(|change| {
-        let mut config = model.configuration().config.clone();
-        for binding in config.bindings.iter_mut().filter(|it| it.module.is_none()) {
-            let changed = change.as_ref().filter(|(name, _)| *name == binding.name.text);
-            if let Some(value) = changed.and_then(|(_, value)| config_value(value)) {
-                binding.to = Replacement::Value(value);
-            }
-        }
-        backend::check_neighbor(&model.shared.spec, &config, &model.stop)
+        let changed = change.iter().cloned().collect();
+        let (spec, config) = with_values(&model.shared.spec, &model.configuration().config, &changed);
+        backend::check_neighbor(&spec, &config, &model.stop)
     });
     result.clone()
-}
-
-fn config_value(value: &Value) -> Option<config::Value> {
-    Some(match value {
-        Value::Bool(truth) => config::Value::Bool(*truth),
-        Value::Int(number) => config::Value::Int((*number).into()),
-        Value::Str(text) => config::Value::Str(text.clone()),
-        Value::Model(name) => config::Value::Model(name.clone()),
-        Value::Set(items) => config::Value::Set(items.iter().map(config_value).collect::<Option<_>>()?),
-        Value::Function(_) | Value::Symbolic(_) => return None,
-    })
 }

@@ -14,18 +14,20 @@ use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{self, ExprKind, Level};
+use lang::source::Span;
 use lang::typed::{FactKind, Time};
 use vcgen::alpha::Key;
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::{DerivedInvariant, Source, TheoremPlan};
 use vcgen::print::source_formula;
 
-use super::{ConfiguredModel, ModelCheck, ParsedSpec, theorems};
+use super::{ConfiguredModel, ModelCheck, ParsedSpec, backend, theorems};
 use crate::load::import_core_modules;
 use crate::model_check::{self, EVALUATION_STEPS, Prepared};
 use crate::stop::Stop;
+use crate::verdict::checks::CheckKind;
 use crate::verdict::{TheoremStatus, TheoremVerdict, Verdicts};
-use crate::wording::counted;
+use crate::wording::{counted, listed};
 
 /// The lengths of the random walks, which are taken in turn. The long ones go beyond those of the model check.
 const WALK_LENGTHS: [usize; 6] = [8, 16, 32, 64, 256, 1_024];
@@ -41,6 +43,18 @@ pub struct FactTests {
     pub false_facts: Vec<FalseFact>,
     /// The names of the facts of which some conjunct could not be evaluated.
     pub untested: BTreeSet<String>,
+    /// The error that has kept all facts from being evaluated.
+    error: Option<String>,
+}
+
+impl FactTests {
+    /// Why some facts have not been tested.
+    pub(super) fn omission(&self) -> Option<String> {
+        let names = Vec::from_iter(self.untested.clone());
+        let untested =
+            (!names.is_empty()).then(|| format!("{} could not be tested on the model", listed(&names)));
+        self.error.clone().or(untested)
+    }
 }
 
 /// A fact that is false of the configured model.
@@ -75,14 +89,16 @@ impl ConfiguredModel {
     }
 }
 
-/// Tests the facts that the proved theorems use, and those theorems themselves.
+/// Tests the facts that the proved theorems use, and those theorems themselves: first those about constants, and
+/// if none is false, the invariants. These may use definitions that inference has added to the module `as_proved`.
 pub(super) fn test_facts(
     model: &ConfiguredModel,
+    as_proved: &ParsedSpec,
     check: &ModelCheck,
     decomposition: &Decomposition,
     verdicts: &Verdicts,
     stop: &Stop,
-) -> FactTests {
+) -> Vec<(CheckKind, FactTests)> {
     let theorems = decomposition.tree.theorems.iter().zip(&verdicts.theorems);
     let proved: Vec<(&TheoremPlan, &TheoremVerdict)> =
         theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved).collect();
@@ -97,23 +113,24 @@ pub(super) fn test_facts(
     };
     test_constant_facts(&model.shared.spec, &config, &is_due, &mut tests);
     if !tests.false_facts.is_empty() {
-        return tests;
+        return vec![(CheckKind::Assumptions, tests)];
     }
 
+    let mut all = vec![(CheckKind::Assumptions, tests)];
     for (key, invariants) in used_invariants(decomposition, &proved) {
-        let is_about_it =
-            |plan: &&TheoremPlan| decomposition.specification_of(plan.fact).as_ref() == Some(key);
-        let mut plans = proved.iter().map(|(plan, _)| *plan).filter(is_about_it);
+        let mut tests = FactTests::default();
         let facts = &decomposition.program.module.facts;
-        let sampler = plans
-            .find_map(|plan| theorems::model_of(&model.shared.spec, &config, &facts[plan.fact]))
+        let sampler = (0..facts.len())
+            .filter(|fact| decomposition.specification_of(*fact).as_ref() == Some(key))
+            .find_map(|fact| theorems::model_of(as_proved, &config, &facts[fact]))
             .and_then(|(spec, config)| Sampler::new(spec, &config, decomposition, &invariants));
         match sampler {
             Some(sampler) => sampler.test(&invariants, stop, &mut tests),
             None => tests.untested.extend(invariants.iter().map(|it| it.name.clone())),
         }
+        all.push((CheckKind::SampledStates, tests));
     }
-    tests
+    all
 }
 
 /// The derived invariants whose sources are all proved theorems or used by one, by specification.
@@ -148,48 +165,100 @@ fn test_constant_facts(
     is_due: &dyn Fn(&resolved::Fact) -> bool,
     tests: &mut FactTests,
 ) {
-    let prepared = model_check::prepare(&mut spec.sources.clone(), &spec.root, &spec.library, config);
-    let Ok(Prepared { module, settings }) = prepared else { return };
-
-    let (mut owners, mut constants) = (Vec::new(), Vec::new());
-    for fact in
-        module.facts.iter().filter(|it| is_due(it) && !settings.standard_files.contains(&it.span.file))
-    {
-        if fact.statement.level > Level::Constant {
-            tests.untested.extend((fact.kind != FactKind::Theorem).then(|| fact.name.clone()));
-            continue;
+    let conjuncts = match evaluate_conjuncts(spec, config, is_due) {
+        Ok(conjuncts) => conjuncts,
+        Err(reason) => {
+            tests.error = Some(reason);
+            return;
         }
-        for formula in conjuncts(&module, &fact.statement) {
-            owners.push((fact.kind, fact.span));
-            constants.push(Named { name: fact.name.clone(), formula });
-        }
-    }
+    };
 
-    let model = Model::new(module, Task { constants, ..Task::default() }, &settings);
-    let values = model.evaluate_constants(EVALUATION_STEPS);
-    for ((Named { name, formula }, (kind, span)), value) in
-        model.task().constants.iter().zip(owners).zip(values)
-    {
-        match value {
-            Ok(Value::Bool(true)) => {}
-            Ok(Value::Bool(false)) if tests.false_facts.iter().any(|known| known.name == *name) => {}
-            Ok(Value::Bool(false)) => {
+    for Conjunct { fact: name, kind, span, truth, .. } in conjuncts {
+        match truth {
+            Some(true) => {}
+            Some(false) if tests.false_facts.iter().any(|known| known.name == name) => {}
+            Some(false) => {
                 let help = if kind == FactKind::Theorem {
                     PROVER_FAULT
                 } else {
                     "change it or the configuration: a proof that assumes it does not cover this model"
                 };
-                let at = if formula.span.file == span.file { formula.span } else { span };
                 let message = format!("`{name}` is false of the configured model");
-                let diagnostic = Diagnostic::error(Code("false-fact"), message, at, "false").help(help);
-                tests.false_facts.push(FalseFact { name: name.clone(), specification: None, diagnostic });
+                let diagnostic = Diagnostic::error(Code("false-fact"), message, span, "false").help(help);
+                tests.false_facts.push(FalseFact { name, specification: None, diagnostic });
             }
-            Ok(_) | Err(_) => tests.untested.extend((kind != FactKind::Theorem).then(|| name.clone())),
+            None => tests.untested.extend((kind != FactKind::Theorem).then_some(name)),
         }
     }
 }
 
-const PROVER_FAULT: &str = "an assumption that could not be evaluated is false of the model, or this is a bug \
+/// A conjunct of a fact, evaluated on the constants of a model.
+pub(super) struct Conjunct {
+    /// The name of the fact.
+    pub(super) fact: String,
+    kind: FactKind,
+    span: Span,
+    /// Its value, if it has one.
+    pub(super) truth: Option<bool>,
+    /// The constants and definitions that it depends on.
+    pub(super) names: BTreeSet<String>,
+}
+
+/// Evaluates each conjunct of the selected facts. The error is one of name resolution.
+pub(super) fn evaluate_conjuncts(
+    spec: &ParsedSpec,
+    config: &Config,
+    is_due: &dyn Fn(&resolved::Fact) -> bool,
+) -> Result<Vec<Conjunct>, String> {
+    let Prepared { module, settings } = backend::prepare(spec, config)?;
+
+    let (mut evaluated, mut about_states, mut constants) = (Vec::new(), Vec::new(), Vec::new());
+    for fact in
+        module.facts.iter().filter(|it| is_due(it) && !settings.standard_files.contains(&it.span.file))
+    {
+        let conjunct = |formula: &resolved::Expr| Conjunct {
+            fact: fact.name.clone(),
+            kind: fact.kind,
+            span: if formula.span.file == fact.span.file { formula.span } else { fact.span },
+            truth: None,
+            names: names_in(&module, formula),
+        };
+        if fact.statement.level > Level::Constant {
+            about_states.push(conjunct(&fact.statement));
+            continue;
+        }
+        for formula in conjuncts(&module, &fact.statement) {
+            evaluated.push(conjunct(&formula));
+            constants.push(Named { name: fact.name.clone(), formula });
+        }
+    }
+
+    let model = Model::new(module, Task { constants, ..Task::default() }, &settings);
+    for (conjunct, value) in evaluated.iter_mut().zip(model.evaluate_constants(EVALUATION_STEPS)) {
+        conjunct.truth = if let Ok(Value::Bool(truth)) = value { Some(truth) } else { None };
+    }
+    evaluated.extend(about_states);
+    Ok(evaluated)
+}
+
+/// The names of the constants and definitions that a formula depends on.
+fn names_in(module: &resolved::Module, formula: &resolved::Expr) -> BTreeSet<String> {
+    let (mut names, mut pending, mut seen) = (BTreeSet::new(), vec![formula], BTreeSet::new());
+    while let Some(next) = pending.pop() {
+        if let ExprKind::Constant(id, _) = next.kind {
+            names.insert(module.constants[id].name.text.clone());
+        } else if let ExprKind::Apply(id, ..) = next.kind
+            && seen.insert(id)
+        {
+            names.insert(module.defs[id].name.clone());
+            pending.push(&module.defs[id].body);
+        }
+        next.kind.for_each_child(|child| pending.push(child));
+    }
+    names
+}
+
+pub(crate) const PROVER_FAULT: &str = "an assumption that could not be evaluated is false of the model, or this is a bug \
                             in paxprove; please report it";
 
 /// The conjuncts of a formula, through definitions without parameters.

@@ -13,25 +13,25 @@ use lang::source::Span;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
 use vcgen::obligation::TheoremPlan;
 
-use super::backend::{SHORT_DIVISOR, explore};
-use super::{ParsedSpec, instances, theorems};
+use super::backend::{SHORT_DIVISOR, configured_task, explore};
+use super::{ConfiguredModel, ParsedSpec, instances, theorems};
 use crate::driver::Front;
-use crate::model_check::{self, Prepared};
+use crate::model_check::Prepared;
 use crate::stop::Stop;
+use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::verdict::{TheoremStatus, Verdicts};
 
 /// The number of small instances that are tried for a module without a configuration.
 const MAX_INSTANCES: usize = 2;
 
-/// Marks the proved liveness theorems without a fair behavior as vacuous, with the cause in their diagnostic
-/// (`rejection`). Returns warnings for the missing actions that leave some behaviors.
-pub(crate) fn mark_vacuous(
+/// Checks each proved liveness theorem. Also returns warnings for the faults that leave some behaviors.
+pub(crate) fn check(
     front: &Front,
-    decomposition: &mut Decomposition,
-    verdicts: &mut Verdicts,
+    decomposition: &Decomposition,
+    verdicts: &Verdicts,
     stop: &Stop,
-) -> Vec<Diagnostic> {
-    let mut warnings = Vec::new();
+) -> (Vec<SideCheck>, Vec<Diagnostic>) {
+    let (mut checks, mut warnings) = (Vec::new(), Vec::new());
     // The configured properties share their specification.
     let mut of_configuration = None;
     let Decomposition { program, tree, .. } = decomposition;
@@ -40,7 +40,7 @@ pub(crate) fn mark_vacuous(
     let is_checked = |plan: &TheoremPlan| plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK);
     let divisor = if tree.theorems.iter().any(is_checked) { 1 } else { SHORT_DIVISOR };
 
-    for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems) {
+    for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems) {
         // A proof by the model check has no liveness goal, but it relies on fairness too.
         let goal = tree.liveness.iter().find(|goal| goal.id.0 == plan.fact);
         let is_checked_property = is_checked(plan)
@@ -52,38 +52,64 @@ pub(crate) fn mark_vacuous(
         }
 
         let fact = &program.module.facts[plan.fact];
-        let find = |spec: &ParsedSpec, base: &Config| {
-            let (spec, config) = theorems::model_of(spec, base, fact)?;
-            FairModel::new(spec, &config, divisor, stop)?.find_fault()
+        let find = |spec: &ParsedSpec, base: &Config| -> Finding {
+            let (spec, config) = theorems::model_of(spec, base, fact).ok_or_else(|| {
+                format!("`{}` is not stated as `Spec => Property` in this module", plan.name)
+            })?;
+            FairModel::new(&spec, &config, divisor, stop)?.find_fault()
         };
-        let fault = match &front.model {
-            Some(model) if model.is_configured(&plan.name) => of_configuration
-                .get_or_insert_with(|| find(&model.shared.spec, &model.family_config()))
-                .clone(),
-            Some(model) => find(&model.shared.spec, &model.family_config()),
-            None => goal.and_then(|goal| {
-                let instances = liveness::small_instances(program, goal, &front.samples, &|| stop.is_set());
+        // A model without its bounding overrides may not be finite.
+        let in_model = |model: &ConfiguredModel| match find(&model.shared.spec, &model.family_config()) {
+            Err(_) if !model.family().dropped.is_empty() => {
+                find(&model.shared.spec, &model.configuration().config)
+            }
+            finding => finding,
+        };
+        let finding = match &front.model {
+            Some(model) if model.is_configured(&plan.name) => {
+                of_configuration.get_or_insert_with(|| in_model(model)).clone()
+            }
+            Some(model) => in_model(model),
+            None => {
+                let small =
+                    |goal| liveness::small_instances(program, goal, &front.samples, &|| stop.is_set());
+                let instances = goal.map(small).unwrap_or_default();
                 let models =
                     instances.iter().filter_map(|it| instances::as_model(front, &program.module, it));
-                models.take(MAX_INSTANCES).find_map(|model| find(&model.spec, &model.config))
-            }),
+                most_informative(models.take(MAX_INSTANCES).map(|model| find(&model.spec, &model.config)))
+            }
         };
-        let Some(fault) = fault else { continue };
 
-        // Another instance may satisfy a condition that a small one does not.
-        let is_vacuous = match fault {
-            Fault::MissingAction { has_behaviors, .. } => !has_behaviors,
-            Fault::NoBehavior(_) => front.model.is_some(),
+        let result = match finding {
+            Ok(None) => CheckResult::Passed,
+            Err(reason) => CheckResult::NotRun(reason),
+            Ok(Some(fault)) if fault.is_vacuous(front) => {
+                Failure::Vacuous(Box::new(fault.diagnostic(front, &plan.name))).into()
+            }
+            Ok(Some(fault)) => {
+                let warning = fault.diagnostic(front, &plan.name).warning();
+                warnings.push(warning.clone());
+                Failure::Limited(warning.message).into()
+            }
         };
-        let error = fault.diagnostic(front, &plan.name, is_vacuous);
-        if is_vacuous {
-            plan.rejection = Some(error);
-            verdict.status = TheoremStatus::Vacuous;
-        } else {
-            warnings.push(error.warning());
-        }
+        checks.push(SideCheck::new(CheckKind::Fairness, [plan.fact], result));
     }
-    warnings
+    (checks, warnings)
+}
+
+/// The fault of a model if it has one, or the reason why the searches cannot tell.
+type Finding = Result<Option<Fault>, String>;
+
+/// The first fault, or else that some model has none.
+fn most_informative(findings: impl Iterator<Item = Finding>) -> Finding {
+    let mut best = Err("no small instance can be model checked".to_owned());
+    for finding in findings {
+        if matches!(finding, Ok(Some(_))) {
+            return finding;
+        }
+        best = best.or(finding);
+    }
+    best
 }
 
 /// A reason to doubt that a liveness theorem says anything.
@@ -96,8 +122,16 @@ enum Fault {
 }
 
 impl Fault {
-    fn diagnostic(self, front: &Front, theorem: &str, is_vacuous: bool) -> Diagnostic {
-        let finding = if is_vacuous { "is vacuous" } else { "may hold only vacuously" };
+    /// Whether no behavior is left. Another instance may satisfy a condition that a small one does not.
+    fn is_vacuous(&self, front: &Front) -> bool {
+        match self {
+            Self::MissingAction { has_behaviors, .. } => !has_behaviors,
+            Self::NoBehavior(_) => front.model.is_some(),
+        }
+    }
+
+    fn diagnostic(self, front: &Front, theorem: &str) -> Diagnostic {
+        let finding = if self.is_vacuous(front) { "is vacuous" } else { "may hold only vacuously" };
         match self {
             Self::MissingAction { span, trace, .. } => {
                 let action = front.sources.text(span).split_whitespace().collect::<Vec<_>>().join(" ");
@@ -136,15 +170,13 @@ fn unnamed(formula: &Expr) -> Named {
 }
 
 impl<'s> FairModel<'s> {
-    fn new(mut spec: ParsedSpec, config: &Config, divisor: u8, stop: &'s Stop) -> Option<Self> {
-        let Prepared { mut module, settings } =
-            model_check::prepare(&mut spec.sources, &spec.root, &spec.library, config).ok()?;
-        let configured = Task::configured(&mut module, config, &settings).ok()?;
+    fn new(spec: &ParsedSpec, config: &Config, divisor: u8, stop: &'s Stop) -> Result<Self, String> {
+        let (Prepared { mut module, settings }, configured) = configured_task(spec, config)?;
         let actions = configured.fair_actions(&mut module);
 
         let Task { behavior, fairness, .. } = configured;
         let base = Task { behavior, fairness, deadlock: Deadlock::Allow, ..Task::default() };
-        Some(Self { module, settings, base, actions, divisor, stop })
+        Ok(Self { module, settings, base, actions, divisor, stop })
     }
 
     fn check(&self, task: Task) -> (Model, Outcome) {
@@ -160,23 +192,30 @@ impl<'s> FairModel<'s> {
         self.check(Task { liveness: vec![unnamed(&formula)], ..self.base.clone() }).1
     }
 
-    fn find_fault(&self) -> Option<Fault> {
-        self.find_missing_action().or_else(|| {
-            let conjuncts: Vec<Span> = self.base.fairness.iter().map(|it| it.span).collect();
-            let has_none = matches!(self.search_for_behavior(*conjuncts.first()?), Outcome::Complete);
-            has_none.then_some(Fault::NoBehavior(conjuncts))
-        })
+    fn find_fault(&self) -> Finding {
+        let missing = self.find_missing_action();
+        let conjuncts: Vec<Span> = self.base.fairness.iter().map(|it| it.span).collect();
+        let (Ok(None) | Err(_), Some(first)) = (&missing, conjuncts.first()) else { return missing };
+
+        match self.search_for_behavior(*first) {
+            Outcome::Complete => Ok(Some(Fault::NoBehavior(conjuncts))),
+            Outcome::Violation(Violation { kind: ViolationKind::Liveness, .. }) => missing,
+            Outcome::Violation(violation) => Err(violation.headline()),
+            Outcome::Stopped(_) => Err("a short search has found no fair behavior".to_owned()),
+            Outcome::EvaluationError(error, _) => Err(error.message),
+        }
     }
 
-    fn find_missing_action(&self) -> Option<Fault> {
+    fn find_missing_action(&self) -> Finding {
         let mut suspects: Vec<&FairAction> = self.actions.iter().collect();
         while !suspects.is_empty() {
             let invariants = suspects.iter().map(|action| unnamed(&action.is_subaction)).collect();
             let (model, outcome) = self.check(Task { invariants, ..self.base.clone() });
-            let Outcome::Violation(Violation { kind: ViolationKind::Invariant, position, trace, .. }) =
-                outcome
-            else {
-                return None;
+            let Violation { position, trace, .. } = match outcome {
+                Outcome::Violation(violation) if violation.kind == ViolationKind::Invariant => violation,
+                Outcome::Complete | Outcome::Stopped(_) => return Ok(None),
+                Outcome::Violation(violation) => return Err(violation.headline()),
+                Outcome::EvaluationError(error, _) => return Err(error.message),
             };
 
             let action = suspects.remove(position);
@@ -189,13 +228,13 @@ impl<'s> FairModel<'s> {
             if !self.stop.is_set()
                 && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided())
             {
-                return Some(Fault::MissingAction {
+                return Ok(Some(Fault::MissingAction {
                     has_behaviors: matches!(self.search_for_behavior(action.span), Outcome::Violation(_)),
                     span: action.span,
                     trace: trace.render(&model).trim_end().to_owned(),
-                });
+                }));
             }
         }
-        None
+        Ok(None)
     }
 }

@@ -12,19 +12,20 @@ use super::instances::{self, InstanceModel};
 use super::{backend, theorems};
 use crate::attempt::Solving;
 use crate::driver::Front;
+use crate::verdict::checks::{CheckKind, Failure, SideCheck};
 use crate::verdict::{TheoremStatus, Verdicts};
 
-/// Marks the liveness theorems that a small instance violates as refuted, with the behavior in their
-/// diagnostic (`rejection`).
+/// A failed check for each liveness theorem that a small instance violates, with the behavior.
 pub(crate) fn refute_on_small_instances(
     front: &Front,
-    decomposition: &mut Decomposition,
-    verdicts: &mut Verdicts,
+    decomposition: &Decomposition,
+    verdicts: &Verdicts,
     solving: &Solving<'_>,
-) {
+) -> Vec<SideCheck> {
+    let mut checks = Vec::new();
     let Decomposition { program, tree, .. } = decomposition;
     let is_wanted = front.model.is_none() && solving.search.is_some();
-    for (plan, verdict) in tree.theorems.iter_mut().zip(&mut verdicts.theorems).filter(|_| is_wanted) {
+    for (plan, verdict) in tree.theorems.iter().zip(&verdicts.theorems).filter(|_| is_wanted) {
         // A run that was stopped must get to its report.
         let is_open = !solving.stop.is_set()
             && matches!(verdict.status, TheoremStatus::NoProof | TheoremStatus::NotProved(_));
@@ -36,10 +37,11 @@ pub(crate) fn refute_on_small_instances(
         if let Some(violation) =
             instances.iter().find_map(|it| find_violation(front, module, fact, it, solving))
         {
-            plan.rejection = Some(violation);
-            verdict.status = TheoremStatus::Refuted(1);
+            let failure = Failure::Violated(Box::new(violation));
+            checks.push(SideCheck::new(CheckKind::Counterexample, [plan.fact], failure));
         }
     }
+    checks
 }
 
 fn find_violation(

@@ -7,9 +7,7 @@
 //! The *family* is the set of models that the proof covers: the configured one, with its *generalized*
 //! constants left free. An *implicit assumption* is one that the prover adds to the module.
 
-use std::collections::BTreeSet;
-
-use lang::diag::{Code, Diagnostic, Severity};
+use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
@@ -17,15 +15,16 @@ use vcgen::obligation::{TheoremPlan, VacuitySubject};
 use vcgen::step_limit::StepLimit;
 
 use super::assertions::find_assertion;
-use super::assumptions::Exclusion;
-use super::{CheckEnd, ConfiguredModel, ModelCheck, facts, theorems};
+use super::{
+    CheckEnd, ConfiguredModel, ModelCheck, ParsedSpec, constant_goals, facts, initial_state, theorems,
+};
 use crate::assumptions::implied::{fixes_value, predicate, without_implied};
-use crate::assumptions::is_proved;
 use crate::attempt::Solving;
 use crate::driver::{Front, Proof};
 use crate::exit::ExitStatus;
 use crate::scope::sizes::statements;
-use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
+use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
+use crate::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict, Verdicts};
 use crate::wording::listed;
 use vcgen::expr::visit_reachable;
 
@@ -234,22 +233,31 @@ impl ModelOutcome {
         truths.filter(|(_, truth)| *truth != Some(true)).map(|(it, _)| it.clone()).collect()
     }
 
-    /// Corrects the verdicts of a proof of the family for the configured model, and lists the assumptions
+    /// Runs the side checks that relate a proof of the family to the configured model, and lists the assumptions
     /// that it uses.
     pub(crate) fn conclude(&mut self, front: &mut Front, proof: &mut Proof, solving: &Solving<'_>) {
-        let (Some(model), Some(decomposition)) = (&front.model, &mut front.decomposition) else { return };
-        let rejected = self.rejected_assumptions(&decomposition.program.module, model);
-        for assumed in &rejected {
-            self.fail(false_assumption(&decomposition.program.module, model, assumed));
-        }
-        let causes: Vec<(&str, &[usize])> =
-            rejected.iter().map(|it| (&*it.statement, &*it.theorems)).collect();
-        block_dependents(decomposition, proof, &causes);
+        let (Some(model), Some(typed), Some(decomposition)) =
+            (&front.model, &front.typed, &mut front.decomposition)
+        else {
+            return;
+        };
+        let rejected = self.test_implicit_assumptions(model, decomposition, &mut proof.verdicts);
+
+        let proved = proof.verdicts.proved_facts(&decomposition.tree);
+        let of_goals = constant_goals::check(model, typed, decomposition, &proved, solving);
+        proof.verdicts.record(&decomposition.tree, of_goals);
+
         if proof.verdicts.exit() != ExitStatus::Proved {
             self.check.unassigned.clone().into_iter().for_each(|error| self.fail(error));
         }
         if model.is_original {
-            self.test_facts(model, decomposition, proof, solving);
+            self.test_initial_state(model, decomposition, &mut proof.verdicts, solving);
+            let as_proved = ParsedSpec {
+                sources: front.sources.clone(),
+                root: front.ast.clone(),
+                library: front.library.clone(),
+            };
+            self.test_facts(model, &as_proved, decomposition, proof, solving);
         }
         if !rejected.is_empty() || (self.check.has_passed() && self.check.n_states > 0) {
             discard_contradiction(decomposition, proof);
@@ -268,9 +276,7 @@ impl ModelOutcome {
         };
         self.are_properties_proved =
             configured.peek().is_some() && configured.all(|name| has_proof(&name.text));
-        let proved = verdicts
-            .filter(|(_, verdict)| matches!(verdict.status, TheoremStatus::Proved | TheoremStatus::Partial));
-        let proved: BTreeSet<usize> = proved.map(|(plan, _)| plan.fact).collect();
+        let proved = proof.verdicts.proved_facts(&decomposition.tree);
         let mut listed = module.implicit_assumptions.clone();
         listed.retain(|it| !is_needless(module, it) && !rejected.contains(it));
         let used = listed.iter().filter(|it| {
@@ -283,32 +289,76 @@ impl ModelOutcome {
         decomposition.program.module.implicit_assumptions = listed;
     }
 
+    /// Blocks the theorems that depend on an implicit assumption that is not true of the model. Returns those
+    /// assumptions.
+    fn test_implicit_assumptions(
+        &mut self,
+        model: &ConfiguredModel,
+        Decomposition { program, tree, .. }: &Decomposition,
+        verdicts: &mut Verdicts,
+    ) -> Vec<ImplicitAssumption> {
+        let kind = CheckKind::ImplicitAssumptions;
+        let rejected = self.rejected_assumptions(&program.module, model);
+        for assumed in &rejected {
+            self.fail(false_assumption(&program.module, model, assumed));
+            let failure = Failure::DependsOn(assumed.statement.clone());
+            verdicts.record(tree, [SideCheck::new(kind, assumed.theorems.clone(), failure)]);
+        }
+
+        let result = model.shared.unavailable.clone().map_or(CheckResult::Passed, CheckResult::NotRun);
+        let dependent =
+            program.module.implicit_assumptions.iter().flat_map(|it| it.theorems.clone()).collect();
+        verdicts.record(tree, [SideCheck::new(kind, &verdicts.proved_facts(tree) & &dependent, result)]);
+        rejected
+    }
+
+    /// Makes the proved properties of the configuration vacuous if its model has no state.
+    fn test_initial_state(
+        &self,
+        model: &ConfiguredModel,
+        Decomposition { program, tree, .. }: &Decomposition,
+        verdicts: &mut Verdicts,
+        solving: &Solving<'_>,
+    ) {
+        let mut proved = verdicts.proved_facts(tree);
+        proved.retain(|fact| model.is_configured(&program.module.facts[*fact].name));
+        if !proved.is_empty() {
+            let result = initial_state::check(model, &self.check, solving.stop);
+            verdicts.record(tree, [SideCheck::new(CheckKind::InitialState, proved, result)]);
+        }
+    }
+
     /// Withholds the verdicts that a false fact calls into question. A false assumption concerns all theorems,
     /// since sort inference uses it too; a false invariant, all theorems about its specification.
     fn test_facts(
         &mut self,
         model: &ConfiguredModel,
+        as_proved: &ParsedSpec,
         decomposition: &Decomposition,
         proof: &mut Proof,
         solving: &Solving<'_>,
     ) {
-        let tests = facts::test_facts(model, &self.check, decomposition, &proof.verdicts, solving.stop);
-        self.untested = tests.untested.into_iter().collect();
+        let (tree, verdicts) = (&decomposition.tree, &mut proof.verdicts);
+        for (kind, tests) in
+            facts::test_facts(model, as_proved, &self.check, decomposition, verdicts, solving.stop)
+        {
+            let rest = tests.omission().map_or(CheckResult::Passed, CheckResult::NotRun);
+            self.untested.extend(tests.untested);
 
-        for fact in tests.false_facts {
-            let is_concerned = |idx: &usize| {
-                fact.specification.is_none()
-                    || decomposition.specification_of(*idx) == fact.specification
-                    || decomposition.program.module.facts[*idx].name == fact.name
-            };
-            let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-            let proved =
-                theorems.filter(|(_, verdict)| is_proved(&verdict.status)).map(|(plan, _)| plan.fact);
-            let concerned: Vec<usize> = proved.filter(is_concerned).collect();
-            // An assumption that could not be tested is the likely cause of a false invariant.
-            let cause = self.untested.first().filter(|_| fact.specification.is_some()).unwrap_or(&fact.name);
-            block_dependents(decomposition, proof, &[(cause, &concerned)]);
-            self.fail(fact.diagnostic);
+            for fact in tests.false_facts {
+                let is_concerned = |idx: &usize| {
+                    fact.specification.is_none()
+                        || decomposition.specification_of(*idx) == fact.specification
+                        || decomposition.program.module.facts[*idx].name == fact.name
+                };
+                let concerned = verdicts.proved_facts(tree).into_iter().filter(is_concerned);
+                // An assumption that could not be tested is the likely cause of a false invariant.
+                let cause =
+                    self.untested.first().filter(|_| fact.specification.is_some()).unwrap_or(&fact.name);
+                verdicts.record(tree, [SideCheck::new(kind, concerned, Failure::DependsOn(cause.clone()))]);
+                self.fail(fact.diagnostic);
+            }
+            verdicts.record(tree, [SideCheck::new(kind, verdicts.proved_facts(tree), rest)]);
         }
     }
 
@@ -324,8 +374,9 @@ impl ModelOutcome {
         let config = &model.configuration().config;
         let constraints: Vec<String> =
             config.constraints.iter().chain(&config.action_constraints).map(|it| it.text.clone()).collect();
-        let mut n_checks = 0;
-        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
+        let (mut n_checks, mut checks) = (0, Vec::new());
+        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
+            let failed = |failure: Failure| SideCheck::new(CheckKind::Counterexample, [plan.fact], failure);
             let is_configured = model.is_configured(&plan.name);
             let is_refuted = matches!(verdict.status, TheoremStatus::Refuted(_));
             let is_checked = is_configured && self.check.end == CheckEnd::Complete;
@@ -349,28 +400,26 @@ impl ModelOutcome {
                 n_checks += 1;
                 let fact = &decomposition.program.module.facts[plan.fact];
                 if let Some(violation) = theorems::find_violation(model, fact, solving) {
-                    self.diagnostics
-                        .extend(violation.into_iter().filter(|it| it.severity == Severity::Error));
                     self.status = self.status.and(ExitStatus::Refuted);
-                    verdict.status = TheoremStatus::Refuted(1);
+                    checks.push(failed(Failure::Violated(Box::new(violation))));
                     continue;
                 }
             }
-            if let TheoremStatus::Refuted(n_obligations) = verdict.status {
-                verdict.status = TheoremStatus::NotProved(n_obligations);
+            if is_refuted {
                 let mut warning = self.outside_model(plan, is_configured, &constraints);
                 if let Some(exclusion) = proof.exclusions.get(&plan.fact) {
-                    warning = warning.help(advice(exclusion));
+                    warning = warning.help(exclusion.advice());
                 }
                 self.diagnostics.push(warning);
             }
-            for idx in &verdict.needed {
-                if let Some(ObligationVerdict::Refuted(refutation)) = proof.verdicts.obligations.get_mut(idx)
-                {
-                    refutation.refutes_theorem = false;
-                }
+
+            let mut obligations = verdict.needed.iter().filter_map(|idx| proof.verdicts.obligations.get(idx));
+            if obligations.any(|it| matches!(it, ObligationVerdict::Refuted(found) if found.refutes_theorem))
+            {
+                checks.push(failed(Failure::OutsideModel));
             }
         }
+        proof.verdicts.record(&decomposition.tree, checks);
     }
 
     /// Reports a liveness property that the complete model check has confirmed, and for which no proof was found.
@@ -417,19 +466,6 @@ impl ModelOutcome {
     }
 }
 
-/// What to do about a theorem that is violated without some assumptions.
-fn advice(exclusion: &Exclusion) -> String {
-    match exclusion {
-        Exclusion::Proved(assumptions) => {
-            format!("it is proved if {}; add that as an `ASSUME`", listed(assumptions))
-        }
-        Exclusion::NotProved(assumptions) => format!(
-            "assuming {} excludes a trace, but gave no proof; add that as an `ASSUME` to see what else is missing",
-            listed(assumptions)
-        ),
-    }
-}
-
 /// Whether an assumption says only that a constant is a string, in a module that has no union sort (for
 /// values of mixed kinds) and never mentions `STRING`.
 ///
@@ -470,43 +506,20 @@ fn false_assumption(module: &Module, model: &ConfiguredModel, assumed: &Implicit
         .help("give it a value of the same sort as the values that it is compared with")
 }
 
-/// Marks as blocked the theorems that depend on a rejected fact, directly or through other theorems. Each cause is
-/// the name of such a fact, with the theorems that depend on it directly.
-fn block_dependents(decomposition: &Decomposition, proof: &mut Proof, causes: &[(&str, &[usize])]) {
-    let mut blocked: BTreeSet<&String> = BTreeSet::new();
-    loop {
-        let n_blocked = blocked.len();
-        for (plan, verdict) in decomposition.tree.theorems.iter().zip(&mut proof.verdicts.theorems) {
-            let direct =
-                causes.iter().filter(|(_, theorems)| theorems.contains(&plan.fact)).map(|it| it.0.to_owned());
-            let on: Vec<String> =
-                direct.chain(verdict.uses.iter().filter(|used| blocked.contains(used)).cloned()).collect();
-            if !on.is_empty() && verdict.status != TheoremStatus::NotSelected && blocked.insert(&plan.name) {
-                verdict.status = TheoremStatus::Blocked { on };
-            }
-        }
-        if blocked.len() == n_blocked {
-            return;
-        }
-    }
-}
-
 /// The model satisfies the module's assumptions, so a contradiction among them comes from the sorts that the
 /// prover gave the constants. Then theorems are neither proved nor vacuous.
 fn discard_contradiction(decomposition: &Decomposition, proof: &mut Proof) {
-    for (check, verdict) in decomposition.tree.vacuity.iter().zip(&mut proof.verdicts.vacuity) {
-        if matches!(
-            (&check.subject, &*verdict),
-            (VacuitySubject::Assumptions, VacuityVerdict::Contradictory { .. })
-        ) {
-            *verdict = VacuityVerdict::NotChecked(
-                "the sorts of the constants do not fit the configured model".to_owned(),
-            );
-            proof.contradictions.remove(&check.obligation);
-            for theorem in proof.verdicts.theorems.iter_mut().filter(|it| it.status == TheoremStatus::Vacuous)
-            {
-                theorem.status = TheoremStatus::Blocked { on: vec!["assumptions".to_owned()] };
-            }
-        }
+    let tree = &decomposition.tree;
+    let contradictory = tree.vacuity.iter().zip(&proof.verdicts.vacuity).find(|(check, verdict)| {
+        check.subject == VacuitySubject::Assumptions
+            && matches!(verdict, VacuityVerdict::Contradictory { .. })
+    });
+
+    if let Some((check, _)) = contradictory {
+        proof.contradictions.remove(&check.obligation);
+        let all = tree.theorems.iter().map(|plan| plan.fact);
+        proof
+            .verdicts
+            .record(tree, [SideCheck::new(CheckKind::ImplicitAssumptions, all, Failure::SortMismatch)]);
     }
 }

@@ -10,16 +10,21 @@ use lang::typed::Fact;
 use super::{ConfiguredModel, ParsedSpec, backend};
 use crate::attempt::Solving;
 
+/// The end of the name of the property that checks the conclusion of a theorem.
+const CONCLUSION: &str = " (conclusion)";
+
 /// The violation of a theorem in the configured model, with its trace, if a brief model check finds one.
 pub(super) fn find_violation(
     model: &ConfiguredModel,
     fact: &Fact,
     solving: &Solving<'_>,
-) -> Option<Vec<Diagnostic>> {
+) -> Option<Diagnostic> {
     let (spec, config) = as_model(model.shared.spec.clone(), &model.configuration().config, fact)?;
-    let mut diagnostics = backend::refute(&spec, &config, solving)?;
-    diagnostics.first_mut()?.message = format!("theorem `{}` is violated in the configured model", fact.name);
-    Some(diagnostics)
+    let found = backend::refute(&spec, &config, solving)?.into_iter().next()?;
+    Some(Diagnostic {
+        message: format!("theorem `{}` is violated in the configured model", fact.name),
+        ..found
+    })
 }
 
 /// A module and a configuration whose specification is the premise of a theorem, which may be a configured
@@ -33,8 +38,9 @@ pub(super) fn model_of(spec: &ParsedSpec, base: &Config, fact: &Fact) -> Option<
 
 /// A module and a configuration that check only one theorem, with the constants and constraints of `base`.
 pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Option<(ParsedSpec, Config)> {
-    let statement = statement(&spec.root, fact)?;
-    let is_temporal = is_temporal(&spec, fact);
+    let (owner, statement) =
+        extended_modules(&spec).into_iter().find_map(|module| Some((module, statement(module, fact)?)))?;
+    let implication = implication(owner, &statement).filter(|_| is_temporal(&spec, fact));
     let mut config = Config {
         bindings: base.bindings.clone(),
         check_deadlock: Some((false, fact.span)),
@@ -46,12 +52,9 @@ pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Opti
         spec.root.units.push(Unit { kind: UnitKind::Operator(def), local: false, span: body.span });
         name
     };
-    if let ExprKind::Infix { operator, left, right } = &*statement.kind
-        && operator.text == "=>"
-        && is_temporal
-    {
-        config.specification = Some(define(format!("{} (premise)", fact.name), left));
-        config.properties.push(define(format!("{} (conclusion)", fact.name), right));
+    if let Some((premise, conclusion)) = implication {
+        config.specification = Some(define(format!("{} (premise)", fact.name), &premise));
+        config.properties.push(define(format!("{}{CONCLUSION}", fact.name), &conclusion));
         config.constraints.clone_from(&base.constraints);
         config.action_constraints.clone_from(&base.action_constraints);
     } else {
@@ -59,6 +62,38 @@ pub(super) fn as_model(mut spec: ParsedSpec, base: &Config, fact: &Fact) -> Opti
         spec.root.units.push(Unit { kind: UnitKind::Assume(assume), local: false, span: statement.span });
     }
     Some((spec, config))
+}
+
+/// Whether an invariant or a property of a configuration from [`model_of`] checks this theorem.
+pub(super) fn is_property_of(name: &str, fact: &Fact) -> bool {
+    name.strip_suffix(CONCLUSION).unwrap_or(name) == fact.name
+}
+
+/// The premise and the conclusion of a formula `A => B`, through definitions and parentheses. `\A x : A => B` is read
+/// as `A => \A x : B`, which has an unknown name unless the two are equivalent.
+#[expect(clippy::wildcard_enum_match_arm, reason = "other formulas are not implications")]
+fn implication(root: &ast::Module, formula: &ast::Expr) -> Option<(ast::Expr, ast::Expr)> {
+    match &*formula.kind {
+        ExprKind::Paren(inner) => implication(root, inner),
+        ExprKind::Name(name) => implication(root, definition_before(root, name)?),
+        ExprKind::Infix { operator, left, right } if operator.text == "=>" => {
+            Some((left.clone(), right.clone()))
+        }
+        ExprKind::Quantifier { universal: true, bounds, body } => {
+            let (premise, body) = implication(root, body)?;
+            let kind = ExprKind::Quantifier { universal: true, bounds: bounds.clone(), body };
+            Some((premise, ast::Expr { kind: kind.into(), span: formula.span }))
+        }
+        _ => None,
+    }
+}
+
+/// The body of the definition of a name, if it precedes this use.
+fn definition_before<'m>(root: &'m ast::Module, name: &Name) -> Option<&'m ast::Expr> {
+    root.units.iter().find_map(|unit| {
+        let UnitKind::Operator(def) = &unit.kind else { return None };
+        (def.name.text == name.text && unit.span.end <= name.span.start).then_some(&def.body)
+    })
 }
 
 /// Whether a theorem is about states rather than constants alone.
@@ -71,11 +106,26 @@ fn is_temporal(spec: &ParsedSpec, fact: &Fact) -> bool {
         .any(|it| it.name == fact.name && it.statement.level == lang::resolved::Level::Temporal)
 }
 
-/// The statement of a theorem that the root module states as a formula.
+/// The root module and the modules that it extends, directly or not. It can name what their theorems name.
+fn extended_modules(spec: &ParsedSpec) -> Vec<&ast::Module> {
+    let mut modules = vec![&spec.root];
+    let mut names: Vec<&Name> = spec.root.extends.iter().collect();
+    while let Some(name) = names.pop() {
+        let is_named = |module: &&ast::Module| module.name.text == name.text;
+        if !modules.iter().any(is_named)
+            && let Some(module) = spec.library.iter().find(is_named)
+        {
+            modules.push(module);
+            names.extend(&module.extends);
+        }
+    }
+    modules
+}
+
+/// The statement of a theorem of a module, as a formula.
 fn statement(root: &ast::Module, fact: &Fact) -> Option<ast::Expr> {
     root.units.iter().find_map(|unit| {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
-        let Statement::Formula(formula) = &theorem.statement else { return None };
         let is_it = match &theorem.name {
             Some(name) => name.text == fact.name,
             None => {
@@ -83,6 +133,24 @@ fn statement(root: &ast::Module, fact: &Fact) -> Option<ast::Expr> {
                     && (unit.span.start..unit.span.end).contains(&fact.span.start)
             }
         };
-        is_it.then(|| formula.clone())
+        is_it.then(|| as_formula(&theorem.statement))?
+    })
+}
+
+/// A statement as a formula. `ASSUME NEW x \in S PROVE P` is `\A x \in S : P`; other assumptions have no such form.
+fn as_formula(statement: &Statement) -> Option<ast::Expr> {
+    let sequent = match statement {
+        Statement::Formula(formula) => return Some(formula.clone()),
+        Statement::AssumeProve(sequent) => sequent,
+    };
+
+    sequent.assumptions.iter().try_rfold(sequent.goal.clone(), |body, assumption| {
+        let ast::Assumption::New { name, domain: domain @ Some(_), .. } = assumption else { return None };
+        let bounds =
+            vec![ast::Bound { pattern: ast::Pattern::Names(vec![name.clone()]), domain: domain.clone() }];
+        Some(ast::Expr {
+            kind: ExprKind::Quantifier { universal: true, bounds, body }.into(),
+            span: sequent.span,
+        })
     })
 }

@@ -109,13 +109,12 @@ impl Search<'_, '_> {
             let written = self.derive_written(goal);
             batch.extend(written.filter(|_| !stored.replaces(self.pool.name(goal))));
         }
-        let is_reduced = self.reduce_budgets(&batch, followed);
+        self.reduce_budgets(&batch, followed);
         self.assign_shards();
         tracing::info!(n_obligations = self.pool.decomposition.tree.obligations.len(), "task: first pass");
 
         let effort = Effort { round: Round::Full, stops_at_failure: self.settings.stops_at_failure };
-        // The memo records neither budgets nor proof steps.
-        self.solve_with_memo(&batch, effort, !is_reduced && followed.is_empty())?;
+        self.solve(&batch, effort)?;
         self.settle()
     }
 

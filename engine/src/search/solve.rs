@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use anyhow::Result;
 use lang::ids::Id;
-use lang::typed::ImplicitAssumptionKind;
 use solver::backend::{Limits, UnknownReason};
 use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, Premises};
@@ -22,13 +21,12 @@ use super::alternatives::Alternatives;
 use super::pool::{GoalId, Progress, Status};
 use super::proposers::counterexamples::Triage;
 use crate::attempt::{Attempt, AttemptContext, Finding, Solving, Withdrawn, attempt};
-use crate::cache::memo::{Memo, MemoKey};
 use crate::event::{Event, Phase};
 use crate::evidence::search::SearchEffort;
 use crate::imported;
 use crate::resources::timed;
-use crate::saved::hash_sources;
 use crate::select::Selection;
+use crate::vacuity::witness::taken_in_model;
 use crate::verdict;
 
 /// The number of obligations in the first batch, if a derivation is given up at its first failure.
@@ -101,6 +99,15 @@ impl Search<'_, '_> {
         let id =
             timed(&mut self.times.decompose, || decomposition.derive_theorem(fact, premises, &approach))?;
 
+        if let Some(model) = &self.front.model
+            && model.is_configured(self.pool.name(goal))
+        {
+            let checks =
+                &self.pool.decomposition.tree.vacuity[self.pool.derivation(id).extent.vacuity.clone()];
+            let enabled = taken_in_model(checks, &model.check(&self.settings).actions.taken);
+            self.pool.attempts.extend(enabled.into_iter().map(|idx| (idx, Attempt::satisfied())));
+        }
+
         self.pool.goals[goal].derivations.push(id);
         self.pool.progress.insert(id, Progress { is_independent, approach, ..Progress::default() });
         Some(id)
@@ -155,18 +162,6 @@ impl Search<'_, '_> {
 
     /// Solves derivations of theorems, as one batch.
     pub(super) fn solve(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
-        self.solve_with_memo(ids, effort, false)
-    }
-
-    /// Like [`Self::solve`]. If the derivations are those that the sources alone determine, their results may be
-    /// looked up by name.
-    pub(super) fn solve_with_memo(
-        &mut self,
-        ids: &[DerivationId],
-        effort: Effort,
-        may_use_memo: bool,
-    ) -> Result<()> {
-        let memo = may_use_memo.then(|| self.memo()).flatten();
         let mut active = Vec::new();
         for id in ids.iter().copied() {
             let choice = self.alternatives(id).first();
@@ -179,7 +174,7 @@ impl Search<'_, '_> {
 
         self.pool.searches.forget_fruitless();
         while !active.is_empty() {
-            self.attempt_choices(&active, effort, memo.as_ref())?;
+            self.attempt_choices(&active, effort)?;
             let mut advanced = Vec::new();
             for id in active {
                 if !self.judge(id, effort.round)? && self.advance(id) {
@@ -188,32 +183,11 @@ impl Search<'_, '_> {
             }
             active = advanced;
         }
-
-        if let Some((cache, memo)) = self.settings.cache.zip(memo) {
-            cache.store_memo(&memo);
-        }
         Ok(())
     }
 
-    /// The cached results of the module as written, by obligation name.
-    fn memo(&self) -> Option<Memo> {
-        let (cache, module) = (self.settings.cache?, &self.pool.decomposition.program.module);
-        // The same sources have other obligations under other assumptions or overrides.
-        let assumed =
-            module.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Value);
-        let dropped = self.front.model.iter().flat_map(|model| &model.family().dropped);
-        let conditions = assumed.map(|it| &it.statement).chain(dropped);
-        cache.memo(&MemoKey {
-            texts: &conditions.fold(hash_sources(&self.front.sources), |all, it| all + "\n" + it),
-            module: &module.name,
-            rlimit: self.settings.rlimit,
-            seed: self.settings.limits.seed,
-            has_hints: cache.has_hints(),
-        })
-    }
-
     /// Attempts the chosen alternatives of some derivations.
-    fn attempt_choices(&mut self, ids: &[DerivationId], effort: Effort, memo: Option<&Memo>) -> Result<()> {
+    fn attempt_choices(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
         if effort.stops_at_failure {
             for id in ids.iter().copied() {
                 let required = self.required_obligations(id);
@@ -229,10 +203,10 @@ impl Search<'_, '_> {
         }
         // These go first, so that a canceled run proves something.
         wanted.extend(self.pool.terminations(&wanted));
-        self.attempt_with_triage(ids, &wanted, effort.round, memo)?;
+        self.attempt_with_triage(ids, &wanted, effort.round)?;
 
         let selection = self.selection_for(ids[0]).clone();
-        self.attempt_dependencies(&wanted, effort.round, &selection, memo)
+        self.attempt_dependencies(&wanted, effort.round, &selection)
     }
 
     /// Attempts what the proofs of some obligations use, and repeats the proofs that use a failed helper lemma.
@@ -241,14 +215,13 @@ impl Search<'_, '_> {
         roots: &BTreeSet<ObligationIdx>,
         round: Round,
         selection: &Selection,
-        memo: Option<&Memo>,
     ) -> Result<()> {
         while !self.stop.is_set() {
             let used = self.pool.dependencies(roots.iter().copied()).obligations;
             let is_due = |idx: &ObligationIdx| self.is_due(*idx, round) && self.is_selected(*idx, selection);
             let due: BTreeSet<ObligationIdx> = used.iter().copied().filter(is_due).collect();
             if !due.is_empty() {
-                self.attempt(&due, round, AttemptOptions { memo, ..AttemptOptions::default() })?;
+                self.attempt(&due, round, AttemptOptions::default())?;
             } else if !self.pool.withdraw_failed(&used) {
                 break;
             }
@@ -320,7 +293,7 @@ impl Search<'_, '_> {
 
         if failed.is_empty() {
             let selection = self.selection_for(id).clone();
-            self.attempt_dependencies(required, last_round, &selection, None)?;
+            self.attempt_dependencies(required, last_round, &selection)?;
             failed.extend(required.iter().filter(|idx| !self.pool.is_proved(**idx)).map(|idx| unit(*idx)));
         }
         Ok(failed)
@@ -355,7 +328,6 @@ impl Search<'_, '_> {
         ids: &[DerivationId],
         wanted: &BTreeSet<ObligationIdx>,
         round: Round,
-        memo: Option<&Memo>,
     ) -> Result<()> {
         let module = self.assumptions.module(&self.pool.derivation(ids[0]).premises.assumptions);
         let (stop, due) = (self.stop.clone(), self.take_due(wanted, round));
@@ -367,7 +339,6 @@ impl Search<'_, '_> {
         let drop_jobs = |round: Option<Round>, open: &[&str]| triage.jobs_to_drop(round, open);
         let context = AttemptContext {
             solving: &solving,
-            memo,
             triage: Some(&drop_jobs),
             samples: Some(&self.front.samples),
         };
@@ -387,7 +358,7 @@ impl Search<'_, '_> {
         &mut self,
         wanted: &BTreeSet<ObligationIdx>,
         round: Round,
-        options: AttemptOptions<'_>,
+        options: AttemptOptions,
     ) -> Result<()> {
         let (stop, due) = (self.stop.clone(), self.take_due(wanted, round));
         let mut solving = Solving { last_round: round, ..self.solving(&stop) };
@@ -397,12 +368,7 @@ impl Search<'_, '_> {
         }
 
         let mut attempts = BTreeMap::new();
-        let context = AttemptContext {
-            solving: &solving,
-            memo: options.memo,
-            triage: None,
-            samples: Some(&self.front.samples),
-        };
+        let context = AttemptContext { solving: &solving, triage: None, samples: Some(&self.front.samples) };
         let result = attempt(
             &self.pool.decomposition,
             &due,
@@ -439,7 +405,7 @@ impl Search<'_, '_> {
     /// Attempts vacuity checks. A contradiction that needs a recursion counts only if that terminates.
     pub(super) fn attempt_checks(&mut self, checks: &BTreeSet<ObligationIdx>) -> Result<()> {
         self.attempt(checks, Round::Full, AttemptOptions::default())?;
-        self.attempt_dependencies(checks, Round::Full, &self.selection.clone(), None)
+        self.attempt_dependencies(checks, Round::Full, &self.selection.clone())
     }
 
     /// The selected vacuity checks of a derivation.
@@ -605,12 +571,11 @@ impl Search<'_, '_> {
 
 /// Optional settings of [`Search::attempt`].
 #[derive(Clone, Copy, Default)]
-pub(super) struct AttemptOptions<'m> {
-    memo: Option<&'m Memo>,
+pub(super) struct AttemptOptions {
     /// Whether a slow solver call is ended early, if the run has a time limit.
     is_hurried: bool,
 }
 
-impl AttemptOptions<'_> {
-    pub(super) const HURRIED: Self = Self { memo: None, is_hurried: true };
+impl AttemptOptions {
+    pub(super) const HURRIED: Self = Self { is_hurried: true };
 }

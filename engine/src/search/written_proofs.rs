@@ -21,9 +21,8 @@ use crate::resources::timed;
 
 impl Search<'_, '_> {
     /// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew
-    /// that they are hard, and failing with the full budget takes longer than proving the steps. Returns whether
-    /// there are any.
-    pub(super) fn reduce_budgets(&mut self, batch: &[DerivationId], followed: &BTreeSet<String>) -> bool {
+    /// that they are hard, and failing with the full budget takes longer than proving the steps.
+    pub(super) fn reduce_budgets(&mut self, batch: &[DerivationId], followed: &BTreeSet<String>) {
         let facts = &self.pool.decomposition.program.module.facts;
         let is_due = |plan: &&TheoremPlan| {
             let is_structured = matches!(facts[plan.fact].proof, Proof::Structured(_));
@@ -37,7 +36,6 @@ impl Search<'_, '_> {
             let worth = &mut self.pool.decomposition.tree.obligations[*idx].effort;
             *worth = (*worth).min(Effort::Tentative);
         }
-        !reduced.is_empty()
     }
 
     /// The module with the steps of the written proofs of unproved theorems, and the names of these. Blocked

@@ -3,9 +3,12 @@
 
 use std::collections::BTreeSet;
 
+use lang::typed::Expr;
 use solver::discharge::{Job, Outcome};
-use vcgen::obligation::{Hypothesis, Obligation};
+use vcgen::decompose::{Decomposition, add_definitions};
+use vcgen::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
 use vcgen::program::Program;
+use vcgen::rewrite::rewrite_closed;
 
 use crate::attempt::{Solving, verification_condition};
 use crate::cache::lookup::resolve_jobs;
@@ -87,6 +90,39 @@ pub(crate) fn is_provable_cached(program: &Program, obligation: &Obligation, sol
     let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
     let results = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();
     results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
+}
+
+/// Whether the solver derives a formula from some others within a small budget. No proof depends on the answer.
+pub(crate) fn implies(
+    Decomposition { program, tree, .. }: &Decomposition,
+    premises: &[Expr],
+    goal: &Expr,
+    solving: &Solving<'_>,
+) -> bool {
+    let Some(plan) = tree.theorems.first() else { return false };
+    let assume = |(position, formula)| {
+        Hypothesis::local(format!("premise.{position}"), rewrite_closed(program, formula))
+    };
+    let negated = vcgen::expr::not(goal);
+    let mut hypotheses: Vec<Hypothesis> = premises.iter().chain([&negated]).enumerate().map(assume).collect();
+    add_definitions(program, &mut hypotheses, goal.span);
+
+    let obligation = Obligation {
+        id: "implied".to_owned(),
+        node: plan.node,
+        kind: ObligationKind::Implication,
+        hypotheses: hypotheses.into_iter().map(|it| Hypothesis { tier: 0, ..it }).collect(),
+        goal: vcgen::expr::bool(false, goal.span),
+        dependencies: Vec::new(),
+        closed: None,
+        effort: Effort::Guess,
+        span: goal.span,
+        action: None,
+        original: None,
+        conjecture: None,
+        undefined: None,
+    };
+    is_provable_cached(program, &obligation, solving)
 }
 
 /// The labels of an unsat core, if the solver proves the obligation.

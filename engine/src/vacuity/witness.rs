@@ -24,6 +24,20 @@ const MIN_CHECKS: usize = 32;
 /// The work for each check, which is about that of a solver query.
 const WORK_PER_CHECK: Duration = Duration::from_millis(20);
 
+/// The checks of the branches that are whole actions, of which the model check has taken a step.
+pub(crate) fn taken_in_model(checks: &[VacuityCheck], taken: &BTreeSet<String>) -> Vec<ObligationIdx> {
+    let mut by_action: BTreeMap<&str, Vec<ObligationIdx>> = BTreeMap::new();
+    for check in checks {
+        let VacuitySubject::Action { branch, .. } = &check.subject else { continue };
+        let last = branch.rsplit('.').next().and_then(|segment| segment.split('#').next());
+        by_action.entry(last.unwrap_or_default()).or_default().push(check.obligation);
+    }
+
+    // The model check does not tell the uses of one definition apart.
+    by_action.retain(|action, uses| taken.contains(*action) && uses.len() == 1);
+    by_action.into_values().flatten().collect()
+}
+
 /// Returns the open checks for which a witness state is found.
 pub(crate) fn witnessed_checks(
     decomposition: &Decomposition,

@@ -102,7 +102,11 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
                 );
                 let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Typed);
                 let quiet = Solving { search: None, dump_smt: None, on_proof: &|_| {}, ..*solving };
-                collect(&driver::prove(other, &Selection::default(), &quiet)?, solving, all)?;
+                collect(
+                    &driver::prove_without_witnesses(other, &Selection::default(), &quiet)?,
+                    solving,
+                    all,
+                )?;
             }
         }
         root_outline = Reader { proof, decomposition, module: &decomposition.program.module_with_locals() }

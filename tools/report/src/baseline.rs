@@ -8,7 +8,7 @@ use anyhow::Result;
 use engine::driver::Run;
 use engine::driver::exit;
 use engine::exit::ExitStatus;
-use engine::wording::counted;
+use engine::wording::{counted, listed};
 use serde::Serialize;
 use studies::baseline::Baseline;
 use studies::baseline::compare::{Change, Comparison, Finding, Kind, Level};
@@ -141,16 +141,27 @@ pub fn render_comparison(module: &BaselineCheck, show_all: bool, request: &Reque
                     write_cost_table(&mut out, &comparison.changes);
                 }
             }
-            let _ = writeln!(out, "{}", comparison_verdict(comparison));
-            if comparison.exit() == ExitStatus::Regressed && !show_all && style.detail > 0 {
+            let is_proved = module.run.as_ref().is_some_and(|run| exit(run) == ExitStatus::Proved);
+            if is_proved && comparison.exit() == ExitStatus::Regressed && !show_all && style.detail > 0 {
                 out.push_str(
                     "if this is intended, accept it with `paxprove baseline write` and have the diff \
                      reviewed\n",
                 );
             }
+            let _ = writeln!(out, "{}", comparison_verdict(comparison, is_proved));
         }
     }
     out
+}
+
+/// The last line for several modules, so that it is not the verdict on the last one alone.
+pub fn render_summary(modules: &[BaselineCheck]) -> String {
+    let failed = modules.iter().filter(|module| module.status() != ExitStatus::Proved);
+    let failed: Vec<String> = failed.map(|module| module.file.display().to_string()).collect();
+    if modules.len() < 2 || failed.is_empty() {
+        return String::new();
+    }
+    format!("\nFAILED: {} of {} modules: {}\n", failed.len(), modules.len(), listed(&failed))
 }
 
 /// Writes the findings (differences from the baseline), with at most `n_notes` notes of each kind.
@@ -189,6 +200,7 @@ fn write_findings(out: &mut String, findings: &[Finding], n_notes: usize) {
 fn kind_text(kind: Kind) -> &'static str {
     match kind {
         Kind::Inconsistent => "cost of",
+        Kind::Scope => "scope of",
         Kind::Gone => "missing:",
         Kind::Costlier | Kind::Total => "costlier:",
         Kind::NoMedian => "unknown cost of",
@@ -214,10 +226,12 @@ fn write_cost_table(out: &mut String, changes: &[Change]) {
 }
 
 /// The verdict line.
-fn comparison_verdict(comparison: &Comparison) -> String {
+fn comparison_verdict(comparison: &Comparison, is_proved: bool) -> String {
     let Comparison { n_same, n_changed, total, changes, findings: _ } = comparison;
     let status = comparison.exit();
-    let word = if status == ExitStatus::Proved {
+    let word = if !is_proved {
+        "NOT PROVED"
+    } else if status == ExitStatus::Proved {
         "AS RECORDED"
     } else if status == ExitStatus::Regressed {
         "REGRESSED"

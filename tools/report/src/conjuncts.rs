@@ -171,7 +171,14 @@ pub fn render_json(judgment: &Judgment, backup: Option<&str>) -> Result<String> 
 
 /// The findings that withhold a verdict: contradictions, and facts that are false of the model.
 fn errors_of_proof(run: &Run) -> Vec<Diagnostic> {
-    let codes = ["contradiction", "no-initial-state", "dead-action", "false-fact", "false-assumption"];
+    let codes = [
+        "contradiction",
+        "no-initial-state",
+        "dead-action",
+        "false-fact",
+        "false-assumption",
+        "assumed-goal",
+    ];
     let mut found = crate::findings::proof_diagnostics(run, &Request::default());
     found.retain(|it| it.severity == Severity::Error && codes.contains(&it.code.0));
     found
@@ -223,7 +230,8 @@ fn summary(judgment: &Judgment) -> String {
         if n_properties == 1 { "1 property".to_owned() } else { format!("{n_properties} properties") };
     let all = format!("{properties} and {}", counted(judged.len() - n_properties, "conjunct"));
     if status == ExitStatus::Proved {
-        return format!("PROVED: {all} {}", family_text(run)).trim_end().to_owned();
+        return format!("PROVED: {all} {}", family_text(run)).trim_end().to_owned()
+            + &crate::caveats::suffix(run, status);
     }
 
     let mut counts: IndexMap<&str, usize> =
@@ -234,5 +242,5 @@ fn summary(judgment: &Judgment) -> String {
     let counts: Vec<String> =
         counts.iter().filter(|(_, n)| **n > 0).map(|(label, n)| format!("{n} {label}")).collect();
     let verdict = if status == ExitStatus::Refuted { "FALSE" } else { "NOT PROVED" };
-    format!("{verdict}: of {all}, {}{}", counts.join(", "), crate::caveats::limit_suffix(run))
+    format!("{verdict}: of {all}, {}{}", counts.join(", "), crate::caveats::suffix(run, status))
 }

@@ -1,6 +1,7 @@
 //! Turns the results of a run into findings: diagnostics with a priority and perhaps a counterexample. Every
 //! output format renders these same findings.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::sync::Arc;
 
@@ -10,6 +11,7 @@ use engine::driver::{Proof, Run};
 use engine::event::EarlyCounterexample;
 use engine::evidence::search::has_failed;
 use engine::evidence::{CounterexampleSearch, SearchFinding};
+use engine::verdict::checks::Failure;
 use engine::verdict::{ObligationVerdict, TheoremStatus, UnconfirmedCounterexample};
 use engine::wording::{listed, reason_text};
 use eval::replay::Counterexample;
@@ -225,8 +227,20 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
     for (name, assumption) in withheld.iter().zip(&proof.withheld) {
         findings.push(Finding::new(name, None, withheld_error(run, assumption)));
     }
+
+    let mut explained = BTreeSet::<usize>::new();
+    for (check, failure) in proof.verdicts.failures() {
+        let (Some(error), Some(first)) = (failure.diagnostic(), check.theorems.first()) else { continue };
+        let priority =
+            if matches!(failure, Failure::Violated(_)) { Priority::Refutation } else { Priority::Other };
+        let name = &decomposition.program.module.facts[*first].name;
+        findings.push(Finding { priority, ..Finding::new(name, None, error.clone()) });
+        explained.extend(&check.theorems);
+    }
+
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-        if matches!(&verdict.status, TheoremStatus::Blocked { on }
+        if explained.contains(&plan.fact)
+            || matches!(&verdict.status, TheoremStatus::Blocked { on }
             if !on.is_empty() && on.iter().all(|it| withheld.contains(it)))
         {
             continue;
@@ -509,9 +523,8 @@ fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diag
         TheoremStatus::Proved
         | TheoremStatus::Partial
         | TheoremStatus::NotProved(_)
+        | TheoremStatus::Refuted(_)
         | TheoremStatus::NotSelected => None,
-        // A behavior that violates a liveness theorem replaces the diagnostic that it has no proof.
-        TheoremStatus::Refuted(_) => plan.rejection.clone().filter(|it| it.code == Code("violated")),
         TheoremStatus::NoProof => plan.rejection.clone().or_else(|| {
             let message = format!("no proof rule applies to `{}`", plan.name);
             error(Code("no-proof-rule"), message, "unsupported form of theorem")
@@ -527,7 +540,6 @@ fn theorem_diagnostic(plan: &TheoremPlan, status: &TheoremStatus) -> Option<Diag
             error(Code("assumed"), message, "assumed without proof")
                 .map(|finding| finding.warning().help("remove `OMITTED` to let paxprove attempt the proof"))
         }
-        TheoremStatus::Vacuous if plan.rejection.is_some() => plan.rejection.clone(),
         TheoremStatus::Vacuous => {
             let message = format!("`{}` is vacuous: its hypotheses are contradictory", plan.name);
             error(Code("vacuous"), message, "holds vacuously")

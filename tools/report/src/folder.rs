@@ -8,11 +8,12 @@ use engine::verdict::TheoremStatus;
 use engine::wording::counted;
 use indexmap::IndexMap;
 
+use crate::caveats;
 use crate::counterexample::cut;
-use crate::model::family_text;
+use crate::model::proved_suffix;
 use crate::text::verdict_line;
 
-/// The most characters of a row's last column.
+/// The most characters of the last column of a failure, whose report precedes the table.
 const MAX_DETAIL: usize = 100;
 
 /// The result for one model.
@@ -25,6 +26,8 @@ pub struct Row {
     states: String,
     proved: String,
     detail: String,
+    has_warnings: bool,
+    has_checks_not_run: bool,
     /// Its contribution to the exit code.
     pub status: ExitStatus,
 }
@@ -45,9 +48,11 @@ impl Row {
 
         let line = verdict_line(run, status);
         let detail = match line.split_once("; ").filter(|_| status == ExitStatus::Undecided) {
-            _ if status == ExitStatus::Proved => family_text(run),
-            Some((_, rest)) => rest.to_owned(),
-            None => line.split_once(": ").map_or(&*line, |(_, rest)| rest).to_owned(),
+            _ if status == ExitStatus::Proved => {
+                (proved_suffix(run) + &caveats::suffix(run, status)).trim_start_matches([' ', ';']).to_owned()
+            }
+            Some((_, rest)) => cut(rest, MAX_DETAIL),
+            None => cut(line.split_once(": ").map_or(&*line, |(_, rest)| rest), MAX_DETAIL),
         };
         let proved = run.proof.as_ref().map(|proof| {
             let theorems = &proof.verdicts.theorems;
@@ -65,6 +70,8 @@ impl Row {
             states: run.model.as_ref().map(|it| it.check.n_states.to_string()).unwrap_or_default(),
             proved: proved.unwrap_or_default(),
             detail,
+            has_warnings: !caveats::warnings(run).is_empty(),
+            has_checks_not_run: !caveats::checks_not_run(run).is_empty(),
             status: if has_passed { ExitStatus::Proved } else { status },
         }
     }
@@ -72,7 +79,16 @@ impl Row {
     /// The row of a model that could not be run.
     pub fn of_error(name: String, detail: String) -> Self {
         let (states, proved) = (String::new(), String::new());
-        Self { name, result: "error", states, proved, detail, status: ExitStatus::Usage }
+        Self {
+            name,
+            result: "error",
+            states,
+            proved,
+            detail,
+            has_warnings: false,
+            has_checks_not_run: false,
+            status: ExitStatus::Usage,
+        }
     }
 }
 
@@ -91,7 +107,6 @@ pub fn render_table(rows: &[Row]) -> String {
 
     let mut out = String::new();
     for [name, result, states, proved, detail] in lines {
-        let detail = cut(detail, MAX_DETAIL);
         let line = format!("{name:first$}  {result:second$}  {states:>third$}  {proved:>fourth$}  {detail}");
         let _ = writeln!(out, "{}", line.trim_end());
     }
@@ -108,6 +123,10 @@ pub fn summary(rows: &[Row]) -> String {
     for row in rows {
         *counts.entry(row.result).or_default() += 1;
     }
+    counts.insert("with warnings", rows.iter().filter(|row| row.has_warnings).count());
+    counts.insert("with checks not run", rows.iter().filter(|row| row.has_checks_not_run).count());
+    counts.retain(|_, n| *n > 0);
+
     let counts: Vec<String> = counts.iter().map(|(result, n)| format!("{result}: {n}")).collect();
     let verdict = if exit_status(rows) == ExitStatus::Proved { "PASSED" } else { "FAILED" };
     format!("{verdict}: {}; {}\n", counted(rows.len(), "model"), counts.join(", "))

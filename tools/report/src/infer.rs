@@ -35,8 +35,8 @@ pub fn status(answer: &InferenceResult) -> ExitStatus {
         InferenceOutcome::AlreadyProved(_) | InferenceOutcome::Invariant(_)
             if unproved_theorems(answer).is_empty() =>
         {
-            configured_run(answer)
-                .map_or(ExitStatus::Proved, |run| engine::driver::exit(run).min(ExitStatus::Undecided))
+            proof_run(answer)
+                .map_or(ExitStatus::Undecided, |run| engine::driver::exit(run).min(ExitStatus::Undecided))
         }
         InferenceOutcome::Violation(_) if passed_check(answer).is_some() => ExitStatus::Undecided,
         InferenceOutcome::Violation(_) => ExitStatus::Refuted,
@@ -49,14 +49,13 @@ pub fn status(answer: &InferenceResult) -> ExitStatus {
     }
 }
 
-/// The proof, if there is one and the module has a configuration.
-fn configured_run(answer: &InferenceResult) -> Option<&Run> {
-    let run = match &answer.outcome {
-        InferenceOutcome::AlreadyProved(run) => run,
-        InferenceOutcome::Invariant(found) => &found.run,
-        InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => return None,
-    };
-    run.model.as_ref().map(|_| run)
+/// The proof, if there is one.
+fn proof_run(answer: &InferenceResult) -> Option<&Run> {
+    match &answer.outcome {
+        InferenceOutcome::AlreadyProved(run) => Some(run),
+        InferenceOutcome::Invariant(found) => Some(&found.run),
+        InferenceOutcome::Violation(_) | InferenceOutcome::Partial(_) => None,
+    }
 }
 
 /// The summary of the model check, if a violation that inference finds may not apply to the configured model.
@@ -248,7 +247,7 @@ fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResu
 /// Writes the proved lemmas of a failed search, its open counterexample, and how to continue.
 fn write_next_steps(out: &mut String, module: &Module, found: &PartialResult, written: Option<&str>) {
     if let Some(lemmas) = &found.lemmas {
-        let _ = writeln!(out, "these lemmas are proved for all sizes:\n");
+        let _ = writeln!(out, "these lemmas are proved:\n");
         for text in &lemmas.texts {
             let _ = writeln!(out, "    /\\ {text}");
         }
@@ -291,7 +290,7 @@ fn unproved_theorems(answer: &InferenceResult) -> Vec<String> {
 /// The verdict line.
 fn verdict_line(answer: &InferenceResult) -> String {
     let left = unproved_theorems(answer);
-    let run = configured_run(answer);
+    let run = proof_run(answer);
     let outcome = run.and_then(|run| run.model.as_ref());
     let proved = |how: &str| match left[..] {
         [] if status(answer) != ExitStatus::Proved => {
@@ -309,7 +308,11 @@ fn verdict_line(answer: &InferenceResult) -> String {
             )
         }
         [] => {
-            let suffix = run.map(crate::model::proved_suffix).unwrap_or_default();
+            let suffix = run
+                .map(|run| {
+                    crate::model::proved_suffix(run) + &crate::caveats::suffix(run, ExitStatus::Proved)
+                })
+                .unwrap_or_default();
             format!("PROVED: {how}{}{suffix}", if suffix.starts_with(' ') { "," } else { "" })
         }
         _ => format!(
@@ -467,7 +470,7 @@ pub fn render_json(inference: InferenceReport<'_>) -> serde_json::Result<String>
         open: &[],
         behaviour: Vec::new(),
         violated: None,
-        model: configured_run(answer).map_or(&answer.model, |run| &run.model).as_ref().map(Into::into),
+        model: proof_run(answer).map_or(&answer.model, |run| &run.model).as_ref().map(Into::into),
     };
     match &answer.outcome {
         InferenceOutcome::AlreadyProved(_) => {}

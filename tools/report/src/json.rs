@@ -21,6 +21,7 @@ use super::assumptions::AssumedSort;
 use super::findings::{proof_diagnostics, severity_name};
 use super::{Request, combined_exit_status, schema_enums};
 
+mod checks;
 mod collect;
 
 /// The version of the JSON format. It changes whenever an existing reader would misread a new report.
@@ -127,6 +128,10 @@ pub struct ModuleRest<'a> {
     /// The model of the module's TLC configuration.
     #[serde(skip_serializing_if = "Option::is_none")]
     model: Option<super::model::Model<'a>>,
+    /// The side checks of the theorems.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
+    checks: Vec<checks::Check<'a>>,
     /// The implicit assumptions about constants and variables, inferred from their use.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     assumed_sorts: Vec<AssumedSort<'a>>,

@@ -43,6 +43,9 @@ fn suite(run: &Run, request: &Request) -> TestSuite {
         suite.add_property(("model", outcome.check.summary().as_str()));
         suite.add_property(("family", crate::model::family_text(run).as_str()));
     }
+    if !request.is_check {
+        suite.add_property(("verdict", verdict_line(run, exit_status(run, request)).as_str()));
+    }
     for assumption in added_assumptions(run) {
         suite.add_property(("added-assumption", format!("ASSUME {}", assumption.statement).as_str()));
     }

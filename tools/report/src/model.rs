@@ -37,6 +37,9 @@ pub struct Model<'a> {
     /// The assumptions and derived invariants that could not be evaluated on the configured model.
     #[schemars(default)]
     untested: &'a [String],
+    /// The actions of which the model check has taken no step.
+    #[schemars(default)]
+    never_taken: &'a [String],
     /// The properties that were only model checked, not proved.
     not_proved: &'a [String],
     /// The trace of a violation, in the ITF format.
@@ -62,6 +65,7 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
             kept: &outcome.kept,
             assumptions: &outcome.assumptions,
             untested: &outcome.untested,
+            never_taken: &outcome.check.actions.never_taken,
             not_proved: &outcome.model_only,
             itf: outcome.check.itf.as_ref(),
         }
@@ -85,16 +89,13 @@ pub fn proved_suffix(run: &Run) -> String {
 
 /// The line that names the facts that could not be evaluated on the model, if there are any.
 pub fn untested_line(names: &[String]) -> Option<String> {
-    (!names.is_empty()).then(|| format!("note: {}\n", untested_text(names)))
-}
-
-fn untested_text(names: &[String]) -> String {
-    format!("{} could not be tested on the model", listed(names))
+    (!names.is_empty()).then(|| format!("note: {} could not be tested on the model\n", listed(names)))
 }
 
 /// A note that names the family of models that the proofs cover, for formats that consist of diagnostics.
 pub fn family_note(run: &Run) -> Option<Diagnostic> {
-    let (outcome, proof) = (run.model.as_ref()?, run.proof.as_ref()?);
+    let caveats = crate::caveats::notes(run);
+    let proof = run.proof.as_ref().filter(|_| run.model.is_some() || !caveats.is_empty())?;
     let has_proved =
         proof.verdicts.theorems.iter().any(|it| it.status == engine::verdict::TheoremStatus::Proved);
     let suffix = Some(proved_suffix(run)).filter(|suffix| has_proved && !suffix.is_empty())?;
@@ -104,7 +105,7 @@ pub fn family_note(run: &Run) -> Option<Diagnostic> {
         run.front.ast.name.span,
         "",
     );
-    let untested = (!outcome.untested.is_empty()).then(|| untested_text(&outcome.untested));
-    let note = untested.into_iter().fold(note.note(outcome.check.summary()), Diagnostic::note);
+    let summary = run.model.iter().map(|outcome| outcome.check.summary());
+    let note = summary.chain(caveats).fold(note, Diagnostic::note);
     Some(Diagnostic { severity: Severity::Note, ..note })
 }

@@ -100,9 +100,8 @@ pub fn picture(run: &Run, request: &Request) -> Picture {
 
 /// The CSS class of the overall result; `good` only if the whole module is proved.
 fn verdict_class(run: &Run, status: ExitStatus) -> &'static str {
-    let is_verified = run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified());
     match status {
-        ExitStatus::Proved if is_verified => "good",
+        ExitStatus::Proved if engine::driver::is_verified(run) => "good",
         ExitStatus::Proved | ExitStatus::NothingSelected | ExitStatus::Regressed | ExitStatus::Undecided => {
             "open"
         }

@@ -16,6 +16,7 @@ use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
 use engine::recheck::{RecheckOutcome, RecheckResults};
 use engine::search::INFERENCE;
+use engine::verdict::checks::{CheckKind, Failure};
 use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
 use engine::wording::{counted, listed, reason_text};
 use indexmap::{IndexMap, IndexSet};
@@ -32,7 +33,7 @@ use super::assumptions::{added_notes, added_suffix};
 use super::digest::{Digest, select_findings};
 use super::findings::{Priority, run_level_problems};
 use super::json::status_name;
-use super::model::{family_note, proved_suffix, untested_line};
+use super::model::{family_note, proved_suffix};
 use super::totals::{Totals, format_method_counts};
 use super::{Request, caveats, describe_verdict, first_failure};
 
@@ -152,11 +153,7 @@ pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
     if !lists_assumptions(run, status) {
         line += &added_suffix(run);
     }
-    if status == ExitStatus::Proved {
-        line += &crate::kernel::suffix(run);
-        line += &caveats::model_check_suffix(run);
-    }
-    line + &caveats::warnings_suffix(run) + caveats::limit_suffix(run)
+    line + &caveats::suffix(run, status)
 }
 
 /// With a configuration, the verdict line names the models that the proof covers, and so lists the assumptions.
@@ -252,7 +249,10 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
         ExitStatus::Vacuous => match dead_actions(run, proof).as_deref() {
             Some(names @ [_]) => format!("VACUOUS: {proved}, but {} is never enabled", listed(names)),
             Some(names) => format!("VACUOUS: {proved}, but {} are never enabled", listed(names)),
-            None if proof.contradictions.is_empty() && lacks_fair_behavior(run, proof) => {
+            None if is_vacuous_by(proof, CheckKind::InitialState) => {
+                format!("VACUOUS: the configured model has no initial state; {proved}")
+            }
+            None if proof.contradictions.is_empty() && is_vacuous_by(proof, CheckKind::Fairness) => {
                 format!("VACUOUS: the specification has no fair behavior; {proved}")
             }
             None => format!("VACUOUS: the hypotheses are contradictory; {proved}"),
@@ -279,12 +279,12 @@ fn proof_verdict(run: &Run, status: ExitStatus) -> String {
     }
 }
 
-/// Whether a theorem is vacuous for a reason of its own, which is that of a fairness condition.
-fn lacks_fair_behavior(run: &Run, proof: &Proof) -> bool {
-    let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-    plans
-        .zip(&proof.verdicts.theorems)
-        .any(|(plan, it)| it.status == TheoremStatus::Vacuous && plan.rejection.is_some())
+/// Whether a side check of this kind has found a theorem vacuous.
+fn is_vacuous_by(proof: &Proof, kind: CheckKind) -> bool {
+    proof
+        .verdicts
+        .failures()
+        .any(|(check, failure)| check.kind == kind && matches!(failure, Failure::Vacuous(_)))
 }
 
 /// The names of the actions that are never enabled, unless there is another contradiction.
@@ -522,7 +522,7 @@ fn write_totals(out: &mut String, run: &Run, proof: &Proof, decomposition: &Deco
         );
     }
     write_added_assumptions(out, run);
-    out.extend(run.model.as_ref().and_then(|outcome| untested_line(&outcome.untested)));
+    out.extend(caveats::notes(run).iter().map(|note| format!("note: {note}\n")));
     for note in &tree.notes {
         let _ = writeln!(out, "note: {}", if style.detail > 1 { note.clone() } else { abridge(note) });
     }

@@ -10,15 +10,13 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, Result};
 use crossbeam_channel::Sender;
 use engine::attempt::Solving;
-use engine::driver::{Front, Run, Until};
+use engine::driver::{Front, Until};
 use engine::event::{EarlyCounterexample, Event};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::stop::{Reason, Stop};
-use engine::verdict::TheoremStatus;
-use engine::wording::counted;
 use gen_lsp_types::Diagnostic;
-use report::assumptions::{added_notes, added_suffix};
+use report::assumptions::added_notes;
 use report::{Request, findings};
 use serde::{Deserialize, Serialize};
 
@@ -196,7 +194,7 @@ impl ProofJob {
                 .chain(of_conjuncts)
                 .collect(),
             marks: [marks::marks(&run), conjunct_marks].concat(),
-            conclusion: conclusion(&run),
+            conclusion: report::text::verdict_line(&run, engine::driver::exit(&run)),
         })
     }
 
@@ -212,15 +210,4 @@ impl ProofJob {
         let convert = |found| diagnostic(&front.sources, &self.documents, front.ast.name.span, found);
         Ok((marks, found.iter().map(convert).collect()))
     }
-}
-
-fn conclusion(run: &Run) -> String {
-    let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
-    let (n_all, n_proved) = theorems.fold((0, 0), |(n_all, n_proved), verdict| {
-        (n_all + 1, n_proved + usize::from(verdict.status == TheoremStatus::Proved))
-    });
-    if run.model.is_some() {
-        return report::text::verdict_line(run, engine::driver::exit(run));
-    }
-    format!("{n_proved} of {} proved{}", counted(n_all, "theorem"), added_suffix(run))
 }

@@ -22,6 +22,7 @@ use engine::attempt::Solving;
 use engine::cache::entry::is_deterministic;
 use engine::driver::needed;
 use engine::driver::{Proof, Run};
+use engine::scope::{Scope, Scopes};
 use engine::search::stored::StoredProof;
 use engine::verdict::ObligationVerdict;
 use lang::typed::{Expr, LocalId, Module};
@@ -62,6 +63,8 @@ pub struct Theorem {
     /// Whether this is an auxiliary lemma rather than a theorem, such as the termination of a recursive
     /// operator.
     pub is_helper: bool,
+    /// Its scope, if it is proved. Baselines of earlier releases have none.
+    pub scope: Option<Scope>,
     /// The obligations that its proof needs, in proof tree order.
     pub entries: Vec<Entry>,
 }
@@ -182,6 +185,13 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
             None => theorems.push(Theorem { entries: vec![entry], ..owner }),
         }
     }
+
+    let scopes = Scopes::of(run)?;
+    for theorem in theorems.iter_mut().filter(|it| !it.is_helper) {
+        let plan = tree.theorems.iter().find(|plan| plan.name == theorem.name);
+        theorem.scope = plan.and_then(|plan| scopes.of_theorem(plan.fact));
+    }
+
     let baseline = Baseline {
         solver: solver_build(),
         encoding: ENCODING.to_owned(),
@@ -259,11 +269,17 @@ fn theorem_of(tree: &ProofTree, proof: &Proof, mut node: NodeId) -> Theorem {
     let mut plans = tree.theorems.iter().zip(&proof.verdicts.theorems);
     let found = plans.find(|(plan, _)| plan.node == node).and_then(|(plan, verdict)| {
         let by = plan.alternatives.get(verdict.alternative?)?.name.clone();
-        Some(Theorem { name: plan.name.clone(), rule: by, is_helper: false, entries: Vec::new() })
+        Some(Theorem {
+            name: plan.name.clone(),
+            rule: by,
+            is_helper: false,
+            scope: None,
+            entries: Vec::new(),
+        })
     });
     found.unwrap_or_else(|| {
         let Node { path, title, .. } = &tree.nodes[node];
-        Theorem { name: path.clone(), rule: title.clone(), is_helper: true, entries: Vec::new() }
+        Theorem { name: path.clone(), rule: title.clone(), is_helper: true, scope: None, entries: Vec::new() }
     })
 }
 

@@ -61,7 +61,7 @@ pub(crate) fn check_action(
     // An argument such as `recovery = FALSE` switches off one arm of an operator that several actions share.
     let is_switched_off = branch.name.split(['.', '#']).any(|segment| segment == "then")
         && branch.guards.iter().any(|guard| expr::is_bool(guard, false));
-    if is_stuttering || is_fallback || is_switched_off || program.module.may_disable_actions {
+    if is_stuttering || is_fallback || is_switched_off {
         return;
     }
     let subject = VacuitySubject::Action { theorem: theorem.to_owned(), branch: branch.name.clone() };
@@ -104,7 +104,7 @@ fn check_branch(
 }
 
 /// Adds the definitions of the opaque operators in the hypotheses, since they may hide a contradiction.
-fn add_definitions(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
+pub fn add_definitions(program: &Program, hypotheses: &mut Vec<Hypothesis>, span: Span) {
     let formulas = hypotheses.iter().map(|hypothesis| (&hypothesis.formula, 0));
     let defined = definitions(program, None, &expr::bool(false, span), 0, formulas);
     let is_new = |definition: &Hypothesis| hypotheses.iter().all(|known| known.label != definition.label);
@@ -145,11 +145,7 @@ pub fn branch_source_hypotheses(program: &Program, branch: &Branch) -> Vec<Hypot
             .into_iter()
             .map(move |part| Expr::new(part.kind.clone(), part.sort.clone(), clamp_span(part.span, span)))
     });
-    let values = branch.next.iter().map(|(variable, value)| {
-        let next = ExprKind::Variable(*variable, Time::Next);
-        let next = Expr::new(next, program.module.variables[*variable].sort.clone(), value.span);
-        rewrite_closed(program, &expr::equal(&next, value))
-    });
+    let values = branch.assignments(program).map(|equation| rewrite_closed(program, &equation));
     let formulas = guards.chain(values).enumerate();
     formulas
         .map(|(position, formula)| Hypothesis::local(format!("written.{}", position + 1), formula))

@@ -11,7 +11,7 @@ use engine::folder::{self, Entry, Model};
 use engine::options::ProofRequest;
 use engine::session::Session;
 use report::folder::{Row, exit_status, render_table, summary};
-use report::text::Style;
+use report::text::{Style, render_diagnostics};
 
 use super::kernel::KernelRun;
 use super::{ProveSettings, prove_files, report_request, report_runs};
@@ -25,7 +25,7 @@ pub(super) fn is_folder(argument: &Path) -> bool {
     module_path(argument).is_dir()
 }
 
-/// Proves the models of all folders. Each that fails gets its report at once.
+/// Proves the models of all folders. Each that fails gets its report at once, and each other its warnings.
 pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
     reject_options_of_files(args)?;
     let mut entries = Vec::new();
@@ -55,6 +55,12 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
             let row = Row::of(name.clone(), &run, is_expected);
             if is_human && style.detail > u8::from(row.status == ExitStatus::Proved) {
                 write_stdout(&(report::text::render(&run, &request, style) + "\n"))?;
+            } else if is_human && style.detail > 0 {
+                write_stdout(&render_diagnostics(
+                    &run.front.sources,
+                    &report::caveats::warnings(&run),
+                    style,
+                ))?;
             }
             rows.push(row);
             reported.extend((!is_expected).then_some(run));
@@ -95,7 +101,11 @@ fn wanted(args: &Prove, model: &Model) -> ProofRequest {
 
 /// The runs for the modules of a model's file, with the kernel's results.
 fn prove_model(args: &Prove, model: &Model, session: &Session, supervisor: &Supervisor) -> Result<Vec<Run>> {
-    let settings = ProveSettings { is_rechecked: args.recheck, ..ProveSettings::default() };
+    let settings = ProveSettings {
+        is_rechecked: args.recheck,
+        is_unconfigured: model.is_unconfigured,
+        ..ProveSettings::default()
+    };
     let mut runs = prove_files(session, &wanted(args, model), &settings, supervisor)?;
 
     let options = args.solving.options();

@@ -1,11 +1,15 @@
-//! Candidates that narrow the family by more than a proof may: sizes, and comparisons with the module's own numbers.
-//! A theorem that needs one is not proved, and its report says "proved if".
+//! Candidates that narrow the family by more than a proof may: parts of a goal, sizes, and comparisons with the
+//! module's own numbers. A theorem that needs one is not proved, and its report says "proved if".
 
+use std::collections::BTreeSet;
+
+use eval::specification::invariance_claim;
 use lang::sort::Sort;
-use lang::typed::Comparison;
+use lang::typed::{Comparison, mentions_variables};
 use vcgen::expr::{self, equal, not};
 
 use super::{CandidateGenerator, GeneralizedConstant, Strength};
+use crate::assumptions::consistency::collect_conjuncts;
 use crate::model::backend::Value;
 use crate::scope::sizes::{named_numbers, statements};
 
@@ -18,6 +22,8 @@ impl CandidateGenerator<'_> {
         if self.strength < Strength::Conditions {
             return;
         }
+
+        self.constant_conjuncts(constants);
 
         let numbers: Vec<&GeneralizedConstant<'_>> =
             constants.iter().filter(|it| it.number().is_some()).collect();
@@ -48,6 +54,23 @@ impl CandidateGenerator<'_> {
 
         for constant in constants {
             self.upper_bound(constant);
+        }
+    }
+
+    /// Proposes the conjuncts of the invariants that mention no variable, as `Limit \in 1..N` in a type invariant.
+    fn constant_conjuncts(&mut self, constants: &[GeneralizedConstant<'_>]) {
+        let (module, mut conjuncts) = (&*self.module, Vec::new());
+        for claim in module.facts.iter().filter_map(|fact| invariance_claim(module, fact)) {
+            for invariant in &claim.invariants {
+                collect_conjuncts(module, invariant, &mut BTreeSet::new(), &mut conjuncts);
+            }
+        }
+        conjuncts.retain(|it| !mentions_variables(module, it) && expr::free_locals(it).is_empty());
+
+        for conjunct in conjuncts {
+            if let Some(about) = self.first_constant(&conjunct, constants) {
+                self.propose(Strength::Conditions, about, conjunct);
+            }
         }
     }
 

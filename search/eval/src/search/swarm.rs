@@ -121,6 +121,11 @@ impl<'m> Swarm<'m> {
         self.n_fruitless >= self.max_fruitless
     }
 
+    /// Whether a state to start from is found.
+    pub fn has_initial_state(&mut self, is_over: &dyn Fn() -> bool) -> bool {
+        matches!(self.start(is_over), Ok(Some(_)))
+    }
+
     /// Runs walks until about `n` states are known, no new ones are found, or `is_over` returns true.
     pub fn grow(&mut self, n: usize, is_over: &dyn Fn() -> bool) {
         while self.states.len() < n && !self.is_saturated() && !is_over() {

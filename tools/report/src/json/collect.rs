@@ -32,9 +32,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             file: run.front.file.display().to_string(),
             name: &run.front.ast.name.text,
             complete: proof.is_some_and(|proof| proof.verdicts.is_complete()),
-            verified: proof.is_some_and(|proof| proof.verdicts.is_verified())
-                && ((run.model.is_none() && crate::kernel::of(run).is_none_or(|it| !it.is_required))
-                    || engine::driver::exit(run) == engine::exit::ExitStatus::Proved),
+            verified: engine::driver::is_verified(run),
             exit_code: exit_status(run, request).code(),
             remarks: proof.map(run_level_problems).unwrap_or_default(),
         },
@@ -50,6 +48,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
         vacuity: proof.map(|proof| vacuity(run, proof)).unwrap_or_default(),
         rest: ModuleRest {
             model: run.model.as_ref().map(Into::into),
+            checks: crate::json::checks::collect(run),
             assumed_sorts: assumed_sorts(run),
             missing_assumptions: withheld_assumptions(run),
             others: proof.map_or_else(Vec::new, others),

@@ -63,6 +63,8 @@ pub enum Kind {
     Inconsistent,
     /// A recorded theorem, action or conjunct no longer has any obligation.
     Gone,
+    /// A theorem has another scope.
+    Scope,
     /// A verification condition costs more.
     #[serde(rename = "dearer")]
     Costlier,
@@ -175,6 +177,7 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
         comparer.report(Level::Note, Kind::Solver, "", detail);
     }
     comparer.compare_structure(&matching);
+    comparer.compare_scopes(old, new);
     for (old, new) in &matching.pairs {
         comparer.compare_pair(old, new);
     }
@@ -228,12 +231,29 @@ impl BaselineComparer<'_> {
         }
     }
 
+    /// A narrower scope is a regression.
+    fn compare_scopes(&mut self, old: &Baseline, new: &Baseline) {
+        for recorded in &old.theorems {
+            let current = new.theorems.iter().find(|it| it.name == recorded.name);
+            let (Some(before), Some(now)) = (&recorded.scope, current.and_then(|it| it.scope.as_ref()))
+            else {
+                continue;
+            };
+            if before != now {
+                let level = if now.is_narrower_than(before) { Level::Error } else { Level::Note };
+                let detail = format!("proved {} before; now {}", before.text(), now.text());
+                self.report(level, Kind::Scope, &recorded.name, detail);
+            }
+        }
+    }
+
     fn compare_pair(&mut self, old: &Entry, new: &Entry) {
         let (Some(before), Some(after)) = (old.method.cost(), new.method.cost()) else {
             if old.method.keyword() != new.method.keyword() {
                 let detail =
                     format!("closed by {} before; {} now", old.method.keyword(), describe_method(new));
-                self.report(Level::Note, Kind::Closed, &new.id, detail);
+                let level = if new.method == ProofMethod::NotProved { Level::Error } else { Level::Note };
+                self.report(level, Kind::Closed, &new.id, detail);
             }
             self.add_to_total(median(old).unwrap_or(0), median(new));
             return;
@@ -374,7 +394,7 @@ mod tests {
             }),
         });
         let (name, by) = ("T".to_owned(), "direct".to_owned());
-        let theorem = Theorem { name, rule: by, is_helper: false, entries: entries.collect() };
+        let theorem = Theorem { name, rule: by, is_helper: false, scope: None, entries: entries.collect() };
         let (solver, encoding) = ("Z3".to_owned(), "e".to_owned());
         Baseline {
             solver,

@@ -85,8 +85,11 @@ pub fn print(baseline: &Baseline) -> String {
         let _ = writeln!(out, "configuration {name}");
     }
     print_proof(&mut out, proof);
-    for Theorem { name, rule: by, is_helper, entries } in theorems {
+    for Theorem { name, rule: by, is_helper, scope, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
+        if let Some(scope) = scope {
+            let _ = writeln!(out, "{SCOPE} {}", serde_json::to_string(scope).unwrap_or_default());
+        }
         let mut action_name = "";
         for entry in entries {
             if let Some(about) = entry.formula_key.as_ref().filter(|about| about.action != action_name) {
@@ -125,6 +128,8 @@ const STEP: &str = "step";
 /// The keywords that start a theorem and an auxiliary lemma.
 const THEOREM: &str = "theorem";
 const HELPER: &str = "helper";
+/// The keyword of the line after that of a theorem.
+const SCOPE: &str = "scope";
 
 /// The last line, which reveals truncation by its absence.
 const END: &str = "end";
@@ -212,6 +217,9 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
                 return Err(syntax_error(number, &format!("`{}` occurs twice", entry.id)));
             }
             theorem.entries.push(entry);
+        } else if let Some((SCOPE, scope)) = line.split_once(' ') {
+            let malformed = |error| syntax_error(number, &format!("the scope is malformed: {error}"));
+            theorem.scope = Some(serde_json::from_str(scope).map_err(malformed)?);
         } else if let Some(named) = line.strip_prefix(' ') {
             action_name = if named == NO_ACTION { String::new() } else { named.to_owned() };
         } else {
@@ -246,7 +254,7 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, BaselineS
         .split_once(" by ")
         .ok_or_else(|| syntax_error(number, &format!("expected `{word} NAME by RULE`")))?;
     let (name, by) = (name.to_owned(), by.to_owned());
-    Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, entries: Vec::new() }))
+    Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, scope: None, entries: Vec::new() }))
 }
 
 fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, BaselineSyntaxError> {
@@ -339,6 +347,7 @@ mod tests {
                     name: "T".to_owned(),
                     rule: "set induction".to_owned(),
                     is_helper: false,
+                    scope: None,
                     entries: vec![
                         entry("T.base.1", None, z3.clone()),
                         entry("T.1", about(""), ProofMethod::Rewriting),
@@ -352,6 +361,7 @@ mod tests {
                     name: "U".to_owned(),
                     rule: "termination".to_owned(),
                     is_helper: true,
+                    scope: None,
                     entries: Vec::new(),
                 },
             ],

@@ -262,6 +262,7 @@ mod tests {
             name: "T".to_owned(),
             rule: by.to_owned(),
             is_helper: false,
+            scope: None,
             entries: entries.collect(),
         };
         Baseline {

@@ -131,8 +131,7 @@ struct MutantInputs {
 impl MutationTarget {
     /// Whether the original spec is proved. If it is not, its mutants are uninformative.
     pub fn is_proved(&self) -> bool {
-        exit(&self.run) == ExitStatus::Proved
-            && self.run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified())
+        driver::is_verified(&self.run)
     }
 }
 
@@ -276,7 +275,7 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
         may_retry: false,
         ..options.solving
     };
-    let run = match driver::prove(front, &Selection::default(), &solving) {
+    let run = match driver::prove_without_witnesses(front, &Selection::default(), &solving) {
         Ok(run) => run,
         Err(error) => return Some(MutantResult { fate: Fate::NoSpec, because: format!("{error:#}") }),
     };
@@ -284,9 +283,7 @@ fn run_mutant(inputs: &MutantInputs, mutant: &Mutant, options: &MutationOptions<
         return None;
     }
     let outcome = match exit(&run) {
-        ExitStatus::Proved if run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified()) => {
-            Fate::Survives
-        }
+        ExitStatus::Proved if driver::is_verified(&run) => Fate::Survives,
         // The proof fails with a confirmed counterexample to induction, whether or not its state is
         // reachable.
         ExitStatus::Undecided if has_counterexample(&run) => Fate::Refuted,

@@ -354,7 +354,7 @@ impl Search<'_, '_> {
         round: Round,
     ) -> Result<BTreeSet<ObligationIdx>> {
         self.attempt(&wanted, round, AttemptOptions::HURRIED)?;
-        self.attempt_dependencies(&wanted, round, Selection::everything(), None)?;
+        self.attempt_dependencies(&wanted, round, Selection::everything())?;
         wanted.retain(|idx| {
             self.pool.dependencies([*idx]).obligations.iter().any(|it| !self.pool.is_proved(*it))
         });
