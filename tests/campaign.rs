@@ -25,20 +25,24 @@ fn violated_mutants_are_not_proved() {
         _ => (N_MUTANTS, 0, OWN_MODELS.iter().map(|model| root().join(model)).collect()),
     };
 
-    let (mut n_violated, mut false_proofs) = (0, Vec::new());
+    let (mut n_violated, mut n_only_larger, mut false_proofs) = (0, 0, Vec::new());
     for model in &models {
         let name = model.display();
         match campaign::run(model, n_mutants, seed) {
             Ok(tally) => {
                 println!("{name}: {tally:?}");
                 n_violated += tally.n_violated;
+                n_only_larger += tally.n_only_larger;
                 false_proofs.extend(tally.false_proofs.iter().map(|it| format!("{name}: {it}")));
             }
             Err(reason) => println!("{name}: skipped: {reason}"),
         }
     }
 
-    println!("{n_violated} violated mutants, {} false proofs", false_proofs.len());
+    println!(
+        "{n_violated} violated mutants, {n_only_larger} only with larger constants; {} false proofs",
+        false_proofs.len()
+    );
     assert!(false_proofs.is_empty(), "proved, but violated:\n{}", false_proofs.join("\n"));
     let n_expected = if request.is_empty() { n_mutants * models.len() } else { 1 };
     assert!(n_violated >= n_expected, "only {n_violated} mutants violate a property");

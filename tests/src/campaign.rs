@@ -3,7 +3,12 @@
 //! The model checker finds the violations. The prover then runs alone: without a model check, a search for
 //! counterexamples or a test of facts, any of which would hide an unsound proof. It is given the invariants and
 //! the kind of assumptions that the original needed, so that a mutant is as close to a proof as it can be.
+//!
+//! A mutant that is violated only with larger constants may be proved, but not for a family that includes those.
+//! Each mutant is proved twice, with the cache that the original has filled. A mutation leaves the sources alone, so a
+//! result that was found by anything but its query would show.
 
+mod larger;
 mod mutants;
 
 use std::collections::BTreeSet;
@@ -13,6 +18,7 @@ use std::time::Duration;
 use budget::clock::Stopwatch;
 use checker::{Confirmation, Limits, Options, Outcome, ViolationKind};
 use engine::attempt::Solving;
+use engine::cache::{Cache, Mode};
 use engine::driver::{self, Front, Run, Until};
 use engine::load::{LoadedModule, load_configured};
 use engine::model::assumptions::Strength;
@@ -24,8 +30,8 @@ use engine::stop::Stop;
 use engine::verdict::TheoremStatus;
 use lang::config::Config;
 
+use crate::local_solving;
 use crate::random_specs::Random;
-use crate::{local_solving, shared_cache};
 
 /// The name of the invariant that conjoins the inferred ones.
 const INFERRED: &str = "InferredForCampaign";
@@ -44,7 +50,9 @@ pub struct Tally {
     pub n_checked: usize,
     /// The number of those that violate a property which is proved for the original.
     pub n_violated: usize,
-    /// The number of those whose proof was abandoned.
+    /// The number of those that are violated only with larger constants.
+    pub n_only_larger: usize,
+    /// The number of violated mutants whose proof was abandoned.
     pub n_abandoned: usize,
     /// The violated properties that are proved, each with its mutant.
     pub false_proofs: Vec<String>,
@@ -56,11 +64,12 @@ pub struct Tally {
 /// If the file is not a TLC model with a property that is proved.
 pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let written = load_configured(file, &[], None).map_err(|error| format!("{error:#}"))?;
-    let stop = Stop::default();
+    let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
+    let (stop, cache) = (Stop::default(), Cache::new(Mode::Rw, folder.path()));
     let inferring = Solving {
         learning: Some(Duration::ZERO),
         search: Some(SEARCH_TIME),
-        cache: Some(shared_cache()),
+        cache: Some(&cache),
         n_workers: 1,
         ..local_solving(&stop)
     };
@@ -75,46 +84,66 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
 
     let base = with_inferred(file, with_only(written, &targets), &original);
     let strength = original.front.model.as_ref().map_or(Strength::Basic, |model| model.strength);
+    let prover = Prover { file, strength, cache: &cache };
     let mut mutants = mutants::of_model(&base, &original);
     let (mut tally, mut random) = (Tally::default(), Random::new(seed));
     while tally.n_violated < n_violated && !mutants.is_empty() {
         let mutant = mutants.swap_remove(random.below(mutants.len()));
-        try_mutant(file, &mutant.apply(&base), strength, &mutant.describe(&base), &mut tally);
+        try_mutant(&prover, &mutant.apply(&base), &mutant.describe(&base), &mut tally);
     }
     Ok(tally)
 }
 
-fn try_mutant(file: &Path, mutant: &LoadedModule, strength: Strength, description: &str, tally: &mut Tally) {
-    let violated = violated(mutant);
+/// The settings with which the mutants of one model are proved.
+struct Prover<'a> {
+    file: &'a Path,
+    strength: Strength,
+    cache: &'a Cache,
+}
+
+impl Prover<'_> {
+    /// The run for a mutant, unless it is not well formed, and whether it was abandoned.
+    fn prove(&self, mutant: &LoadedModule) -> Option<(Run, bool)> {
+        let mut loaded = prepared(mutant.clone());
+        loaded.model = loaded.model.as_ref().map(ConfiguredModel::for_mutant);
+        loaded.model.iter_mut().for_each(|model| model.strength = self.strength);
+        let front = Some(front(self.file, loaded)).filter(|it| it.decomposition.is_some())?;
+
+        let stopwatch = Stopwatch::start();
+        Some(Stop::default().with_limit(
+            || stopwatch.elapsed() > PROOF_TIME,
+            |stop| {
+                let alone = Solving { n_workers: 1, cache: Some(self.cache), ..local_solving(stop) };
+                (prove(front, &alone), stop.is_set())
+            },
+        ))
+    }
+}
+
+fn try_mutant(prover: &Prover<'_>, mutant: &LoadedModule, description: &str, tally: &mut Tally) {
+    let with_violations = |model: LoadedModule| {
+        let violated = violated(&model);
+        violated.iter().any(|name| name != INFERRED).then_some((model, violated))
+    };
+    let configured = with_violations(mutant.clone());
+    let is_only_larger = configured.is_none();
+    let Some((model, violated)) = configured.or_else(|| with_violations(larger::enlarged(mutant)?)) else {
+        tally.n_checked += 1;
+        return;
+    };
+
+    let Some((first, is_abandoned)) = prover.prove(mutant) else { return };
+    let second = (!is_abandoned).then(|| prover.prove(mutant)).flatten().map(|(run, _)| run);
     tally.n_checked += 1;
-    if violated.iter().all(|name| name == INFERRED) {
-        return;
-    }
-
-    // The cache identifies a module by its sources, which a mutation of its syntax tree leaves alone.
-    let mut loaded = prepared(mutant.clone());
-    loaded.sources.add("mutation", description);
-    loaded.model = loaded.model.as_ref().map(ConfiguredModel::for_mutant);
-    loaded.model.iter_mut().for_each(|model| model.strength = strength);
-    let front = front(file, loaded);
-    if front.decomposition.is_none() {
-        tally.n_checked -= 1;
-        return;
-    }
-
-    let stopwatch = Stopwatch::start();
-    let (run, is_abandoned) = Stop::default().with_limit(
-        || stopwatch.elapsed() > PROOF_TIME,
-        |stop| {
-            let alone = Solving { n_workers: 1, cache: Some(shared_cache()), ..local_solving(stop) };
-            (prove(front, &alone), stop.is_set())
-        },
-    );
     tally.n_violated += 1;
+    tally.n_only_larger += usize::from(is_only_larger);
     tally.n_abandoned += usize::from(is_abandoned);
-    tally
-        .false_proofs
-        .extend(proved(&run).intersection(&violated).map(|it| format!("`{it}` in {description}")));
+
+    for run in [first].iter().chain(&second) {
+        let mut wrong = &proved(run) & &violated;
+        wrong.retain(|name| !is_only_larger || larger::is_covered(&model, run, name));
+        tally.false_proofs.extend(wrong.iter().map(|name| format!("`{name}` in {description}")));
+    }
 }
 
 /// The configured properties for which the model checker finds a counterexample.
@@ -192,7 +221,8 @@ fn front(file: &Path, loaded: LoadedModule) -> Front {
 }
 
 fn prove(front: Front, solving: &Solving<'_>) -> Run {
-    driver::prove(front, &Selection::default(), solving).expect("no query is written to a file")
+    driver::prove_without_witnesses(front, &Selection::default(), solving)
+        .expect("no query is written to a file")
 }
 
 /// The names of the proved theorems.
