@@ -59,7 +59,11 @@ const LONG_TESTS: &[&str] = &[
     "kernel::certificates::multipaxos_preemption",
     "kernel::certificates::lamport_paxos",
     "documented_survivors_exist",
+    "families_chapter_matches_the_output",
+    "reconfiguration_chapter_matches_the_output",
+    "a_failed_search_proves_its_lemmas_and_reduces_its_counterexample",
     "all_twins_in_depth",
+    "no_false_theorem_of_the_soundness_suite_is_confirmed",
 ];
 
 /// The name of directories with specs whose proofs take minutes.
@@ -97,9 +101,10 @@ pub(crate) fn ci() -> Result<(), Problem> {
     package::trial()
 }
 
-/// Runs the tests that `ci` skips, and checks the documentation comments and their examples.
+/// Runs the tests that `ci` skips, builds all example systems, and checks the documentation comments and their examples.
 pub(crate) fn long() -> Result<(), Problem> {
     test(LONG_TESTS, &COMPARE_SNAPSHOTS)?;
+    systems::build_all()?;
 
     cargo(&[&["test", "--doc"], &ALL[..]].concat(), &[])?;
     let doc = [&["doc"], &ALL[..], &["--no-deps", "--document-private-items"]].concat();

@@ -16,6 +16,11 @@ pub(crate) fn check_briefly() -> Result<(), Problem> {
         .try_for_each(|args| run(&[], args))
 }
 
+/// Extracts and compiles all systems, for `cargo xtask long`.
+pub(crate) fn build_all() -> Result<(), Problem> {
+    in_workspace("build", &["--features", "full"])
+}
+
 /// Runs one command of the program `systems`; without one, lints the workspace and tests all systems.
 pub(crate) fn systems(args: &[&str]) -> Result<(), Problem> {
     build_program()?;
