@@ -105,7 +105,7 @@ fn configured_constants_yield_implicit_assumptions() {
                   Init == owner = Nil\n\
                   Next == \\E s \\in Server : owner' = IF owner = Nil THEN s ELSE Nil\n\
                   Spec == Init /\\ [][Next]_owner\n\
-                  Free == owner \\in Server => owner # Nil\nThree == owner = Nil \\/ N = 3\n====\n";
+                  Free == owner \\in Server => owner # Nil\nThree == (IF owner = Nil THEN 3 ELSE N) = 3\n====\n";
     std::fs::write(&file, module).unwrap();
     let configured = |constants: &str, invariant: &str| {
         let text = format!("SPECIFICATION Spec\nINVARIANT {invariant}\nCONSTANTS {constants}\n");

@@ -233,7 +233,8 @@ fn an_assumption_that_fixes_the_only_constant_leaves_one_model() {
 
 #[test]
 fn implicit_assumptions_bound_a_size_together() {
-    let body = collector("CONSTANTS N, Beans", "1..N") + r" /\ \A i \in x : i =< Beans /\ Beans * Beans = 9";
+    let body =
+        collector("CONSTANTS N, Beans", "1..N") + r" /\ \A i \in x : i =< Beans /\ i + Beans * Beans = i + 9";
     let module = report(&write_model("beans", &body, &format!("{CHECK_INV}CONSTANTS N = 2 Beans = 3")));
     assert_eq!(module["theorems"][0]["scope"], "bounded", "{}", module["model"]);
 }

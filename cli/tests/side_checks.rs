@@ -68,6 +68,24 @@ fn json_report(folder: &Path) -> Value {
 }
 
 #[test]
+fn no_part_of_a_property_is_assumed() {
+    let cases = [
+        (r"[](x \subseteq Node => K < N)", "K < N"),
+        (r"[][K < N /\ x \subseteq x']_x", "K < N"),
+        (r"[](x = {} \/ K < N)", "K < N"),
+        (r"[](Node # {} /\ Inv)", "Node # {}"),
+    ];
+    let config = format!("{CHECK} PROPERTY Goal CONSTANTS Node = {{a, b}} K = 2 N = 3");
+
+    for (property, part) in cases {
+        let goal = format!("Goal == {property}");
+        let parts = ["CONSTANTS Node, K, N", COLLECTOR, &goal, &format!("ASSUME {part}")];
+        assert_verdict(&model("part", &parts[..3], &config), 3, "NOT PROVED");
+        assert_verdict(&model("assumed-part", &parts, &config), 0, "PROVED: 2 theorems");
+    }
+}
+
+#[test]
 fn an_invariant_about_constants_is_not_assumed() {
     let folder = model("overlap", &[PAIRS, VOTES], &format!("{CHECK} Overlap CONSTANT Node = {{a, b, c}}"));
     let text = assert_verdict(&folder, 3, "0 of 2 theorems proved");

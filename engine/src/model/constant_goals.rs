@@ -1,45 +1,43 @@
 //! Rejects a proof in which an assumption that was read off the model implies a part of the goal.
 //!
 //! A user who states `Leader \in Node` or "any two quorums intersect" as an invariant asks whether that is true. So a
-//! conjunct about constants alone may use only what defines the family: the module's assumptions, the
-//! [basic](Strength::Basic) ones, and that sets are finite.
+//! part about constants alone may use only the module's assumptions and the types of the constants: their sorts, that
+//! numbers are natural, and that sets are finite.
 
 use std::collections::BTreeSet;
 
 use lang::diag::{Code, Diagnostic};
-use lang::typed::{Expr, ExprKind, FactKind, ImplicitAssumptionKind, Module, mentions_variables};
+use lang::typed::{
+    BuiltinSet, Expr, ExprKind, FactKind, ImplicitAssumptionKind, Module, OperatorId, Quantifier,
+    mentions_variables,
+};
 use vcgen::decompose::Decomposition;
+use vcgen::expr::free_locals;
 
-use super::ConfiguredModel;
-use super::assumptions::{Exclusion, Strength, add_model_assumptions, without_model_assumptions};
-use crate::assumptions::consistency::collect_conjuncts;
+use super::assumptions::{Exclusion, without_model_assumptions};
 use crate::assumptions::implied::formula_of;
 use crate::attempt::Solving;
 use crate::vacuity::solve::implies;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::wording::listed;
 
-/// Checks those of the `proved` theorems that have a conjunct about constants. `typed` has all assumptions that the
+/// Checks those of the `proved` theorems that have a part about constants. `typed` has all assumptions that the
 /// proofs were offered.
 pub(super) fn check(
-    model: &ConfiguredModel,
     typed: &Module,
     decomposition: &mut Decomposition,
     proved: &BTreeSet<usize>,
     solving: &Solving<'_>,
 ) -> Vec<SideCheck> {
-    let mut goals: Vec<_> =
-        proved.iter().map(|fact| (*fact, constant_conjuncts(decomposition, *fact))).collect();
-    goals.retain(|(_, conjuncts)| !conjuncts.is_empty());
+    let mut goals: Vec<_> = proved.iter().map(|fact| (*fact, constant_parts(decomposition, *fact))).collect();
+    goals.retain(|(_, parts)| !parts.is_empty());
     if goals.is_empty() {
         return Vec::new();
     }
 
-    let mut basic = without_model_assumptions(typed, |_| true);
-    add_model_assumptions(&mut basic, model, Strength::Basic);
-    let is_allowed = |name: &str, formula: &Expr| {
-        matches!(formula.kind, ExprKind::IsFinite(_)) || basic.facts.iter().any(|fact| fact.name == name)
-    };
+    let written = without_model_assumptions(typed, |_| true);
+    let is_allowed =
+        |name: &str, formula: &Expr| is_type(formula) || written.facts.iter().any(|fact| fact.name == name);
 
     let module = &decomposition.program.module;
     let assumed = module.facts.iter().filter(|it| it.kind != FactKind::Theorem);
@@ -51,7 +49,7 @@ pub(super) fn check(
     };
 
     let mut checks = Vec::new();
-    for (fact, conjuncts) in goals {
+    for (fact, parts) in goals {
         let used = module.implicit_assumptions.iter();
         let used = used.filter(|it| it.about == ImplicitAssumptionKind::Value && it.theorems.contains(&fact));
         let mut narrowing: Vec<_> =
@@ -60,7 +58,7 @@ pub(super) fn check(
 
         let is_assumed =
             |goal: &&Expr| !narrowing.is_empty() && !follows(goal, &[]) && follows(goal, &narrowing);
-        let result = match conjuncts.iter().find(is_assumed) {
+        let result = match parts.iter().find(is_assumed) {
             None if solving.stop.is_set() => CheckResult::NotRun("the run was stopped".to_owned()),
             None => CheckResult::Passed,
             Some(goal) => {
@@ -74,15 +72,58 @@ pub(super) fn check(
     checks
 }
 
-/// The conjuncts of a lemma, or of the invariants of a theorem, that mention no variable.
-fn constant_conjuncts(decomposition: &mut Decomposition, fact: usize) -> Vec<Expr> {
-    let leaves = decomposition.subjects(fact).into_iter().flat_map(|subject| subject.conjuncts);
-    let mut conjuncts: Vec<Expr> = leaves.map(|leaf| leaf.raw).collect();
+/// Whether an assumption says only that a set is finite, or that a constant is a natural number.
+fn is_type(formula: &Expr) -> bool {
+    let is_naturals = |set: &Expr| matches!(set.kind, ExprKind::Builtin(BuiltinSet::Nat));
+    matches!(formula.kind, ExprKind::IsFinite(_))
+        || matches!(&formula.kind, ExprKind::In(_, set) if is_naturals(set))
+}
 
+/// The parts of a theorem that it asserts about constants alone.
+fn constant_parts(decomposition: &mut Decomposition, fact: usize) -> Vec<Expr> {
+    let leaves = decomposition.subjects(fact).into_iter().flat_map(|subject| subject.conjuncts);
+    let mut pending: Vec<Expr> = leaves.map(|leaf| leaf.raw).collect();
     let module = &decomposition.program.module;
-    collect_conjuncts(module, &module.facts[fact].statement, &mut BTreeSet::new(), &mut conjuncts);
-    conjuncts.retain(|it| !mentions_variables(module, it) && !eval::specification::is_temporal(module, it));
-    conjuncts
+    pending.push(module.facts[fact].statement.clone());
+
+    let (mut parts, mut seen) = (Vec::new(), BTreeSet::new());
+    while let Some(formula) = pending.pop() {
+        let is_part = is_constant(module, &formula);
+        if !is_part || matches!(formula.kind, ExprKind::And(_) | ExprKind::Apply(..)) {
+            pending.extend(asserted_operands(module, &formula, &mut seen));
+        }
+        parts.extend(is_part.then_some(formula));
+    }
+
+    // The smallest parts make the best reports.
+    parts.reverse();
+    parts
+}
+
+/// The operands that a formula asserts, perhaps under a condition. Each definition is entered once.
+#[expect(clippy::wildcard_enum_match_arm, reason = "other formulas assert none of their operands")]
+fn asserted_operands(module: &Module, formula: &Expr, seen: &mut BTreeSet<OperatorId>) -> Vec<Expr> {
+    match &formula.kind {
+        ExprKind::And(items) => items.clone(),
+        // Within a disjunct, such as an action of a refined specification, a formula about constants is a guard.
+        ExprKind::Or(items) => items.iter().filter(|it| is_constant(module, it)).cloned().collect(),
+        ExprKind::If(_, then, otherwise) => vec![then.clone(), otherwise.clone()],
+        ExprKind::Implies(_, body)
+        | ExprKind::Quantifier(Quantifier::Forall, _, body)
+        | ExprKind::Always(body)
+        | ExprKind::ActionBox(body, _) => vec![body.clone()],
+        ExprKind::Temporal("<>" | "~>", operands) => operands.last().into_iter().cloned().collect(),
+        ExprKind::Apply(operator, ..) if seen.insert(*operator) => {
+            vec![module.operators[*operator].body.clone()]
+        }
+        _ => Vec::new(),
+    }
+}
+
+fn is_constant(module: &Module, formula: &Expr) -> bool {
+    !mentions_variables(module, formula)
+        && !eval::specification::is_temporal(module, formula)
+        && free_locals(formula).is_empty()
 }
 
 fn assumed_goal(theorem: &str, goal: &Expr, assumptions: Vec<String>) -> Failure {

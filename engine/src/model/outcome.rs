@@ -244,7 +244,7 @@ impl ModelOutcome {
         let rejected = self.test_implicit_assumptions(model, decomposition, &mut proof.verdicts);
 
         let proved = proof.verdicts.proved_facts(&decomposition.tree);
-        let of_goals = constant_goals::check(model, typed, decomposition, &proved, solving);
+        let of_goals = constant_goals::check(typed, decomposition, &proved, solving);
         proof.verdicts.record(&decomposition.tree, of_goals);
 
         if proof.verdicts.exit() != ExitStatus::Proved {
