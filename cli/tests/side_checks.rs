@@ -268,6 +268,7 @@ fn related_constants_grow_together() {
             r"C \in [Node -> Nat] /\ \A m, n \in Node : C[m] = C[n] => m = n",
             "a :> 1 @@ b :> 2 @@ c :> 3 @@ d :> 4",
         ),
+        (r"C \in [Node \X Node -> Nat]", r"[m, n \in {a, b, c, d} |-> 1]"),
         (r"C \subseteq Node \X Node /\ \A e \in C : <<e[2], e[1]>> \in C", "{<<a, b>>, <<b, a>>}"),
     ];
     for (assumption, value) in cases {

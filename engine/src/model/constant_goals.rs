@@ -59,10 +59,18 @@ pub(super) fn check(
         let is_assumed =
             |goal: &&Expr| !narrowing.is_empty() && !follows(goal, &[]) && follows(goal, &narrowing);
         let result = match parts.iter().find(is_assumed) {
-            None if solving.stop.is_set() => CheckResult::NotRun("the run was stopped".to_owned()),
+            None if solving.stop.is_set() && !narrowing.is_empty() => {
+                CheckResult::NotRun("the run was stopped".to_owned())
+            }
             None => CheckResult::Passed,
             Some(goal) => {
-                let needed = narrowing.chunks(1).find(|one| follows(goal, one)).unwrap_or(&narrowing);
+                let mut needed = narrowing.clone();
+                for position in (0..needed.len()).rev() {
+                    let assumption = needed.remove(position);
+                    if !follows(goal, &needed) {
+                        needed.insert(position, assumption);
+                    }
+                }
                 assumed_goal(&module.facts[fact].name, goal, needed.iter().map(|it| it.0.clone()).collect())
                     .into()
             }

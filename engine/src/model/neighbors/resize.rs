@@ -1,7 +1,7 @@
 //! Proposes values of another size for a constant, alone or to fit other constants. Callers evaluate the assumptions
 //! on each proposal, so nothing here needs to be right.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::model::backend::Value;
 
@@ -100,6 +100,9 @@ fn extended(
 /// Other values for a constant that may restore a relation with some `others`, the likely ones first.
 pub(in crate::model) fn fitting(configured: &Value, current: &Value, others: &[&Value]) -> Vec<Value> {
     let mut found = Vec::new();
+    if let Some(domain) = product_domain(configured, others) {
+        found.extend(built_from(configured, current, &domain));
+    }
     for other in others {
         if let Value::Set(members) = other {
             found.extend(built_from(configured, current, members));
@@ -137,6 +140,37 @@ pub(in crate::model) fn fitting(configured: &Value, current: &Value, others: &[&
     let mut seen = BTreeSet::from([current.clone()]);
     found.retain(|value| seen.insert(value.clone()));
     found
+}
+
+/// For a function of several arguments, the product of the largest sets among `others` that include its arguments.
+fn product_domain(function: &Value, others: &[&Value]) -> Option<Vec<Value>> {
+    let Value::Function(pairs) = function else { return None };
+    let mut arguments: BTreeMap<&Value, BTreeSet<&Value>> = BTreeMap::new();
+    for (key, _) in pairs {
+        let Value::Function(components) = key else { return None };
+        for (position, argument) in components {
+            arguments.entry(position).or_default().insert(argument);
+        }
+    }
+
+    let mut tuples = vec![Vec::new()];
+    for (position, used) in arguments {
+        let sets =
+            others.iter().filter_map(|other| if let Value::Set(items) = other { Some(items) } else { None });
+        let including =
+            sets.filter(|items| used.iter().all(|it| items.contains(it))).max_by_key(|items| items.len());
+        let factor = including.map_or(used, |items| items.iter().collect());
+        if tuples.len() * factor.len() > MAX_MEMBERS {
+            return None;
+        }
+
+        for tuple in std::mem::take(&mut tuples) {
+            let longer =
+                |argument: &&Value| [&tuple[..], &[(position.clone(), (*argument).clone())]].concat();
+            tuples.extend(factor.iter().map(longer));
+        }
+    }
+    Some(tuples.into_iter().map(Value::Function).collect())
 }
 
 /// The sizes that common equations and inequalities ask for.
