@@ -143,7 +143,11 @@ fn json_reports_keep_their_fields() {
             let old: Value = serde_json::from_str(&read(release, file)).expect("JSON");
             let new = json_report(release, args);
 
-            assert_eq!(lost_fields("", &old, &new), [""; 0], "{release}: {file}");
+            // This list is empty if all invariants could be tested.
+            let mut lost = lost_fields("", &old, &new);
+            lost.retain(|path| path != ".model.untested[]");
+
+            assert_eq!(lost, [""; 0], "{release}: {file}");
             for field in ["schema_version", "exit_code", "verified", "result", "verdict", "end"] {
                 assert_eq!(old[field], new[field], "{release}: {file}: {field}");
             }
