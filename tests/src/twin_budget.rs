@@ -12,9 +12,10 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::{Setup, shared_cache, shared_cache_folder, z3};
 
-/// A brief call gets this multiple of the costliest obligation of the median true theorem, and at least the floor.
+/// A brief call gets this multiple of the costliest obligation of the median true theorem, within these limits.
 const FACTOR: u64 = 4;
 const FLOOR: u64 = 10_000;
+const CEILING: u64 = 100_000;
 /// The time of a brief call. Nonlinear arithmetic may take a minute to use up a small budget.
 const BRIEF_CALL: Duration = Duration::from_secs(1);
 
@@ -51,7 +52,7 @@ impl TwinBudget {
         costs.sort_unstable();
         let median = costs.get(costs.len() / 2).copied().unwrap_or(0);
 
-        let rlimit = u32::try_from((FACTOR * median).max(FLOOR)).unwrap_or(u32::MAX);
+        let rlimit = u32::try_from((FACTOR * median).clamp(FLOOR, CEILING)).unwrap_or(u32::MAX);
         Self {
             effort,
             rlimit,
