@@ -20,17 +20,19 @@ fn closed_obligations_of_the_specs_are_confirmed() {
         let rechecked = recheck(&front, None);
         let (n_confirmed, n_closed) = rechecked.closed_counts();
         assert_eq!(disagreements(&rechecked), "", "{name}");
-        let at_least = if ["ado", "consensus", "consensus_decides", "voting"].contains(&name.as_str()) {
-            8
-        } else {
-            100
-        };
+        let at_least =
+            if ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name.as_str()) {
+                8
+            } else {
+                100
+            };
         assert!(n_closed > at_least, "{name}: only {n_closed} obligations are closed");
         // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
         // solver receives only some of their axioms.
         let n_allowed = match name.as_str() {
             "consensus" | "consensus_decides" => 2,
             "ado" => 7,
+            "ado_calls" => 8,
             _ => 0,
         };
         assert!(n_closed - n_confirmed <= n_allowed, "{name}: {n_confirmed} of {n_closed}");

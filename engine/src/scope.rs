@@ -4,7 +4,7 @@
 //! configuration binds. A *size* is a parameter that is a set or a function, or a number on which a domain depends.
 //!
 //! Invariant: a size counts as unbounded only if the syntactic analysis finds no bound, and a side check has found
-//! [witnesses] for it.
+//! witnesses for it.
 
 mod growth;
 mod inequalities;

@@ -1,4 +1,4 @@
-//! The proof search: works through one agenda of tasks on one [`Pool`] of goals and derivations.
+//! The proof search: works through one agenda of tasks on one `Pool` of goals and derivations.
 //!
 //! A *goal* is a theorem, and a *derivation* is one attempt at it, or at auxiliary invariants. A task either gives
 //! the solver more effort for a derivation, or asks a *proposer* for invariants, assumptions, liveness rules or

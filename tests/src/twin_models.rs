@@ -36,6 +36,10 @@ pub fn problem(block: &str, name: &str, setup: &Setup<'_>) -> Option<String> {
     loaded.configuration = Some(Configuration { name: "Example.cfg".to_owned(), span, config });
     model::prepare(&mut loaded, &[]);
     let model = loaded.model.clone()?;
+    // Constants that violate an assumption are no model of the example.
+    if !bindings.is_empty() && !model.test_assumptions().false_facts.is_empty() {
+        return None;
+    }
     loaded.model = Some(model.for_mutant());
 
     let run = prove_without_witnesses(front(loaded, Until::Obligations), setup);
