@@ -1,6 +1,6 @@
 //! `paxprove mcp`: serves coding agents over the Model Context Protocol, one JSON-RPC message on each line.
 //!
-//! Each call of a [tool](tools) runs a command of this executable in a process of its own, so it has that command's
+//! Each call of a tool runs a command of this executable in a process of its own, so it has that command's
 //! limits and results, and canceling it ends only that process.
 
 mod call;
