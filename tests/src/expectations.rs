@@ -25,6 +25,8 @@ pub struct Expectations {
     pub proved: Vec<String>,
     /// Theorems that must not be proved.
     pub not_proved: Vec<String>,
+    /// Those of them that are true.
+    pub undecided: Vec<String>,
     /// Codes of the errors that must reject the module.
     pub refused: Vec<String>,
 }
@@ -43,6 +45,7 @@ pub fn parse_expectations(block: &str) -> Expectations {
     Expectations {
         proved: named(&["proved"]),
         not_proved: named(&["not proved", "undecided", "vacuous"]),
+        undecided: named(&["undecided"]),
         refused: named(&["refused"]),
     }
 }
@@ -159,12 +162,17 @@ pub fn problems(block: &str, effort: Effort) -> Vec<String> {
     let of_true_theorems = run_true_theorems(block);
     let budget = TwinBudget::new(effort, &of_true_theorems);
     let setup = budget.setup();
+    // Inference may find the invariant that a true theorem lacks.
+    let may_be_proved = |name: &String| effort == Effort::Full && expected.undecided.contains(name);
 
     let mut problems = Vec::new();
     let mut compare = |run: &Run| match theorem_statuses(run) {
         Ok(found) => {
             for (name, status) in &found {
-                if expected.not_proved.contains(name) && *status == TheoremStatus::Proved {
+                if expected.not_proved.contains(name)
+                    && *status == TheoremStatus::Proved
+                    && !may_be_proved(name)
+                {
                     problems.push(format!("`{name}` must not be proved"));
                 } else if !expected.not_proved.contains(name) && !expected.proved.contains(name) {
                     problems.push(format!("`{name}` has no annotation"));
@@ -184,7 +192,7 @@ pub fn problems(block: &str, effort: Effort) -> Vec<String> {
     }
     for (name, alone) in false_twins(block) {
         attempted.extend(compare(&run_with(&alone, &setup)));
-        if effort == Effort::Full || alone.len() % MODEL_SAMPLE == 0 {
+        if !may_be_proved(&name) && (effort == Effort::Full || alone.len() % MODEL_SAMPLE == 0) {
             as_models.extend(twin_models::problem(&alone, &name, &setup));
         }
     }
