@@ -40,7 +40,7 @@ fn follows(
 
     !premises.is_empty()
         && formula_of(module, assumption)
-            .is_some_and(|goal| implies(decomposition, &premises, goal, &solving))
+            .is_some_and(|goal| implies(decomposition, &premises, goal, &solving) == Some(true))
 }
 
 /// The formula of an implicit assumption, unless it is about a sort.

@@ -269,3 +269,20 @@ fn temporary_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
     builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
     builder.tempfile_in(folder)
 }
+
+/// Replaces a file atomically.
+#[deprecated(since = "0.3.0", note = "use `engine::files::write`")]
+pub fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
+    crate::files::write_with(path, crate::files::WriteMode::Update, text)
+}
+
+/// Replaces a file atomically by what `write` puts into a temporary one.
+#[deprecated(since = "0.3.0", note = "use `engine::files`")]
+pub fn create_atomically(
+    path: &Path,
+    write: impl FnOnce(&mut std::fs::File) -> io::Result<()>,
+) -> io::Result<()> {
+    let mut draft = tempfile::NamedTempFile::new()?;
+    write(draft.as_file_mut())?;
+    crate::files::write_with(path, crate::files::WriteMode::Update, &std::fs::read(draft.path())?)
+}

@@ -56,18 +56,18 @@ pub(super) fn check(
             used.filter_map(|it| Some((&it.statement, formula_of(module, it)?))).collect();
         narrowing.retain(|(name, formula)| !is_allowed(name, formula));
 
-        let is_assumed =
-            |goal: &&Expr| !narrowing.is_empty() && !follows(goal, &[]) && follows(goal, &narrowing);
-        let result = match parts.iter().find(is_assumed) {
-            None if solving.stop.is_set() && !narrowing.is_empty() => {
-                CheckResult::NotRun("the run was stopped".to_owned())
-            }
+        let open = parts.iter().filter(|goal| !narrowing.is_empty() && follows(goal, &[]) != Some(true));
+        let open: Vec<_> = open.map(|goal| (goal, follows(goal, &narrowing))).collect();
+        let result = match open.iter().find(|(_, is_assumed)| *is_assumed == Some(true)) {
+            None if open.iter().any(|(_, is_assumed)| is_assumed.is_none()) => CheckResult::NotRun(
+                "the solver cannot tell whether an assumption implies a part of the goal".to_owned(),
+            ),
             None => CheckResult::Passed,
-            Some(goal) => {
+            Some((goal, _)) => {
                 let mut needed = narrowing.clone();
                 for position in (0..needed.len()).rev() {
                     let assumption = needed.remove(position);
-                    if !follows(goal, &needed) {
+                    if follows(goal, &needed) != Some(true) {
                         needed.insert(position, assumption);
                     }
                 }

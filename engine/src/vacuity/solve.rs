@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use lang::typed::Expr;
-use solver::discharge::{Job, Outcome};
+use solver::discharge::{Job, NotProved, Outcome};
 use vcgen::decompose::{Decomposition, add_definitions};
 use vcgen::obligation::{Effort, Hypothesis, Obligation, ObligationKind};
 use vcgen::program::Program;
@@ -86,20 +86,29 @@ pub fn is_provable(program: &Program, obligation: &Obligation, solving: &Solving
 /// Like [`is_provable`], but through the cache, which also stores negative results. Verdicts may depend on
 /// the result, so saved runs record it.
 pub(crate) fn is_provable_cached(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> bool {
-    let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
-    let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
-    let results = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).into_iter();
-    results.filter_map(|it| it.discharged).any(|it| matches!(it.outcome, Outcome::Proved { .. }))
+    validity(program, obligation, solving) == Some(true)
 }
 
-/// Whether the solver derives a formula from some others within a small budget. No proof depends on the answer.
+/// Whether an obligation is valid; `None` if the solver has neither a proof nor a model.
+fn validity(program: &Program, obligation: &Obligation, solving: &Solving<'_>) -> Option<bool> {
+    let mut jobs = [Job::new(&obligation.id, verification_condition(program, obligation, solving.rlimit))];
+    let solving = Solving { n_workers: 1, on_event: &unwatched, ..*solving };
+    let result = resolve_jobs(&program.module.name, &mut jobs, &|_| true, &solving, None).pop()?;
+
+    match result.discharged?.outcome {
+        Outcome::Proved { .. } => Some(true),
+        Outcome::NotProved(NotProved::Satisfiable(_)) => Some(false),
+        Outcome::NotProved(NotProved::Unknown(_) | NotProved::Failed(_)) => None,
+    }
+}
+
+/// Whether a formula follows from some others; `None` if a small budget does not tell. No proof depends on the answer.
 pub(crate) fn implies(
     Decomposition { program, tree, .. }: &Decomposition,
     premises: &[Expr],
     goal: &Expr,
     solving: &Solving<'_>,
-) -> bool {
-    let Some(plan) = tree.theorems.first() else { return false };
+) -> Option<bool> {
     let assume = |(position, formula)| {
         Hypothesis::local(format!("premise.{position}"), rewrite_closed(program, formula))
     };
@@ -109,7 +118,7 @@ pub(crate) fn implies(
 
     let obligation = Obligation {
         id: "implied".to_owned(),
-        node: plan.node,
+        node: tree.nodes.ids().next()?,
         kind: ObligationKind::Implication,
         hypotheses: hypotheses.into_iter().map(|it| Hypothesis { tier: 0, ..it }).collect(),
         goal: vcgen::expr::bool(false, goal.span),
@@ -122,7 +131,7 @@ pub(crate) fn implies(
         conjecture: None,
         undefined: None,
     };
-    is_provable_cached(program, &obligation, solving)
+    validity(program, &obligation, solving)
 }
 
 /// The labels of an unsat core, if the solver proves the obligation.

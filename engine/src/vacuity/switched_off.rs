@@ -42,7 +42,7 @@ pub(crate) fn excuse(
             written_types(program),
         ];
         let premises: Vec<Expr> = written.iter().flatten().filter_map(|it| generalizer.formula(it)).collect();
-        if !implies(decomposition, &premises, &expr::bool(false, check.span), solving) {
+        if implies(decomposition, &premises, &expr::bool(false, check.span), solving) != Some(true) {
             *attempt = Attempt::satisfied();
         }
     }

@@ -13,11 +13,14 @@ use vcgen::expr::{and, free_locals, is_in, map_children, not, quantifier};
 
 use crate::expr::{local_expr, unfold_call};
 
+/// The most calls that are unfolded in one assignment. Nested definitions may have exponentially many.
+const MAX_UNFOLDED: usize = 12;
+
 /// A copy of the module in which each action `A(CHOOSE x \in S : P)` is `\E x \in S : P /\ A(x)`; `None` if
 /// there is no such action. A choice from a finite set of numbers is usually unique, and one that depends on
 /// neither the state nor a parameter is a constant, so these stay.
 pub(crate) fn relax_choices(module: &Module) -> Option<Module> {
-    let mut relaxer = Relaxer { module: module.clone(), reads: Reads::new(module) };
+    let mut relaxer = Relaxer { module: module.clone(), reads: Reads::new(module), n_unfolded: 0 };
     for (id, operator) in module.operators.iter_enumerated() {
         relaxer.module.operators[id].body = relaxer.relax(&operator.body);
     }
@@ -27,6 +30,8 @@ pub(crate) fn relax_choices(module: &Module) -> Option<Module> {
 struct Relaxer {
     module: Module,
     reads: Reads,
+    /// The calls that have been unfolded in the current assignment.
+    n_unfolded: usize,
 }
 
 impl Relaxer {
@@ -40,6 +45,7 @@ impl Relaxer {
             }
             K::Equal(..) | K::Apply(..) => {
                 let mut choices = Vec::new();
+                self.n_unfolded = 0;
                 let rest = map_children(action, &mut |part| self.lift(part, &mut choices));
                 choices.into_iter().rfold(rest, |body, (binder, condition)| {
                     quantifier(Quantifier::Exists, vec![binder], and([condition, body], action.span))
@@ -74,7 +80,10 @@ impl Relaxer {
                 choices.push((Binder { local, domain }, and(conditions, e.span)));
                 chosen
             }
-            K::Apply(id, _, Time::Now) if !self.module.operators[*id].recursive => {
+            K::Apply(id, _, Time::Now)
+                if !self.module.operators[*id].recursive && self.n_unfolded < MAX_UNFOLDED =>
+            {
+                self.n_unfolded += 1;
                 let n_before = choices.len();
                 let lifted = self.lift(&unfold_call(&self.module, e), choices);
                 if choices.len() > n_before { lifted } else { e.clone() }
