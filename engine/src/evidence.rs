@@ -12,6 +12,7 @@ use eval::replay::Counterexample;
 use eval::search::Trace;
 use lang::source::Span;
 use refute::InstanceSize;
+use refute::violation::{NoViolation, Violation};
 use vcgen::obligation::ObligationIdx;
 
 /// The counterexample search for each obligation that was examined.
@@ -85,11 +86,6 @@ pub struct ViolatingTrace {
 pub enum Reachability {
     /// The evaluator confirmed a trace that violates the property.
     Violated(Box<ViolatingTrace>),
-    /// The evaluator confirmed that the counterexample's pre-state is reachable, so the property is false.
-    Reached {
-        /// The number of steps from an initial state.
-        n_steps: usize,
-    },
     /// No reachable state violates it, with numbers restricted to those of the instance.
     Unreachable {
         /// The number of reachable states, up to symmetry.
@@ -104,4 +100,21 @@ pub enum Reachability {
     },
     /// The states could not be enumerated, for this reason.
     Unknown(String),
+}
+
+impl From<Violation> for ViolatingTrace {
+    fn from(Violation { instance, trace, .. }: Violation) -> Self {
+        Self { instance, is_other_instance: false, trace }
+    }
+}
+
+impl From<Result<Violation, NoViolation>> for Reachability {
+    fn from(result: Result<Violation, NoViolation>) -> Self {
+        match result {
+            Ok(violation) => Self::Violated(Box::new(violation.into())),
+            Err(NoViolation::Exhausted { n_states }) => Self::Unreachable { n_states },
+            Err(NoViolation::Incomplete { n_states, depth }) => Self::BudgetExhausted { n_states, depth },
+            Err(NoViolation::Failed(error)) => Self::Unknown(error.to_string()),
+        }
+    }
 }

@@ -7,13 +7,7 @@ use std::sync::atomic::Ordering;
 
 use budget::Budget;
 use eval::instance::Instance;
-use eval::search::symmetry::Symmetry;
-use eval::search::{
-    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, Trace, confirm_trace, conjuncts,
-    search,
-};
-use eval::specification::{SafetySpec, invariance_claim};
-use eval::successors::SpecPlan;
+use refute::violation::{Method, Property, ViolationSearch};
 use lang::typed::{Expr, Module};
 
 use super::ViolatingTrace;
@@ -44,23 +38,26 @@ pub(crate) fn find_violation(
     limits: SearchLimits<'_>,
 ) -> Option<ViolatingTrace> {
     let (configured, theorem) = (model.similar_instance(module)?, &module.facts[fact]);
-    let claim = invariance_claim(module, theorem)?;
-    let parts = claim.invariants.iter().flat_map(|formula| conjuncts(module, &theorem.name, formula));
-    let predicates: Vec<Predicate> = parts.collect();
+    let search = ViolationSearch::of_theorem(module, theorem, limits.stop);
+    let search = search.filter(|it| matches!(it.property, Property::Invariants(_)))?;
+    let find = |instance: Instance, method| {
+        let budget = Budget::new(limits.time / INSTANCE_DIVISOR);
+        let is_over = || budget.is_exhausted() || limits.stop.load(Ordering::Relaxed);
+        if instance == configured || instance.satisfies_assumptions(module, &is_over) != Some(true) {
+            return None;
+        }
+        search.find(&instance, method, budget).ok().map(ViolatingTrace::from)
+    };
 
     let enlarged = ENLARGEMENTS.iter().find_map(|enlarge| {
-        let violation = |size| {
-            let instance = Some(enlarge(&configured, size)).filter(|it| *it != configured)?;
-            violation_in(module, &claim.spec, instance, &predicates, limits, walk)
-        };
+        let violation = |size| find(enlarge(&configured, size), Method::Walks(N_STATES));
         let large = violation(LARGEST)?;
         (1..LARGEST).find_map(violation).or(Some(large))
     });
     enlarged.or_else(|| {
         let sentinel = least_sentinel(module, &theorem.statement)?;
-        let instance = Some(configured.with_numbers(|it| it.max(sentinel))).filter(|it| *it != configured)?;
         // Few of the many steps of such an instance meet the number.
-        violation_in(module, &claim.spec, instance, &predicates, limits, explore)
+        find(configured.with_numbers(|it| it.max(sentinel)), Method::BreadthFirst(usize::MAX))
     })
 }
 
@@ -71,53 +68,3 @@ fn least_sentinel(module: &Module, theorem: &Expr) -> Option<i64> {
     numbers.find(|it| (LARGEST.into()..=MAX_SENTINEL).contains(it))
 }
 
-/// Looks for a trace to a state that falsifies a predicate, and returns it with the position of that predicate.
-type Finder = fn(SearchTask<'_>, &(dyn Fn() -> bool + Sync)) -> Option<(Trace, usize)>;
-
-/// A confirmed trace to a state that falsifies a predicate, if `find` finds one.
-fn violation_in(
-    module: &Module,
-    spec: &SafetySpec,
-    instance: Instance,
-    predicates: &[Predicate],
-    limits: SearchLimits<'_>,
-    find: Finder,
-) -> Option<ViolatingTrace> {
-    let budget = Budget::new(limits.time / INSTANCE_DIVISOR);
-    let is_over = || budget.is_exhausted() || limits.stop.load(Ordering::Relaxed);
-    instance.satisfies_assumptions(module, &is_over).filter(|holds| *holds)?;
-
-    let steps = SpecPlan::new(module, spec);
-    let task = SearchTask { steps: &steps, instance: &instance, predicates };
-    let (trace, predicate) = find(task, &is_over)?;
-    let is_confirmed =
-        matches!(confirm_trace(task, spec, &trace, &predicates[predicate]), Confirmation::Confirmed);
-    is_confirmed.then_some(ViolatingTrace { instance, is_other_instance: false, trace })
-}
-
-fn walk(task: SearchTask<'_>, is_over: &(dyn Fn() -> bool + Sync)) -> Option<(Trace, usize)> {
-    let mut swarm = Swarm::new(task, 0);
-    let mut n_checked = 0;
-    loop {
-        swarm.grow(n_checked + 1, is_over);
-        let new = n_checked..swarm.states().len();
-        if new.is_empty() || n_checked >= N_STATES {
-            return None;
-        }
-
-        n_checked = new.end;
-        if let Some((at, predicate)) =
-            new.into_iter().find_map(|at| Some((at, swarm.false_predicate(at, is_over)?)))
-        {
-            return Some((swarm.trace(at)?, predicate));
-        }
-    }
-}
-
-fn explore(task: SearchTask<'_>, is_over: &(dyn Fn() -> bool + Sync)) -> Option<(Trace, usize)> {
-    let stop = || is_over().then_some(Limit::Time);
-    let found =
-        search(task, &Symmetry::none(), Limits { states: usize::MAX, depth: usize::MAX, stop: &stop }, 1);
-    let SearchEnd::Violated { predicate, trace } = found.end else { return None };
-    Some((trace, predicate))
-}

@@ -17,12 +17,9 @@ use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
 use eval::replay::{Counterexample, Subject};
 use eval::samples::Size;
-use eval::search::symmetry::Symmetry;
-use eval::search::{
-    self, Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, confirm_trace, conjuncts, search,
-    search_reachability, violating_step,
-};
-use eval::specification::{self, Refinement, SafetySpec};
+use eval::search::conjuncts;
+use eval::specification::{self, SafetySpec};
+use refute::violation::{Method, Property, ViolationSearch};
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
 
@@ -145,21 +142,15 @@ impl Tracer<'_> {
         };
         let SearchFinding::Refuted(refutation) = &mut entry.search.finding else { return };
         entry.n_states_traced = self.n_states;
-        if matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. })) {
+        if matches!(refutation.reach, Some(Reachability::Violated(_))) {
             return;
         }
+
         let theorem = &self.typed.facts[target.fact];
-        refutation.reach = if let Some(claim) = specification::invariance_claim(self.typed, theorem) {
-            let parts =
-                entry.falsified.iter().flat_map(|formula| conjuncts(self.typed, &theorem.name, formula));
-            self.reach_violation(&claim.spec, &refutation.counterexample, parts.collect())
-        } else {
-            specification::refinement(self.typed, theorem)
-                .and_then(|it| self.reach_step(&it, &refutation.counterexample))
-        };
-        let is_reachable =
-            matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. }));
-        tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
+        let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
+        refutation.reach = search.and_then(|it| self.reach(it, &refutation.counterexample, &entry.falsified));
+        let is_reachable = matches!(refutation.reach, Some(Reachability::Violated(_)));
+tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
         refutation.refutes_theorem |= is_reachable;
     }
 
@@ -170,114 +161,43 @@ impl Tracer<'_> {
         };
         entry.n_states_traced = self.n_states;
         let theorem = &self.typed.facts[targets[0].fact];
-        let Some(claim) = specification::invariance_claim(self.typed, theorem) else { return };
-        let Some(instance) = (self.default)() else { return };
-        let parts = claim.invariants.iter().flat_map(|formula| conjuncts(self.typed, &theorem.name, formula));
-        let Reachability::Violated(run) = self.check(&claim.spec, instance, &parts.collect::<Vec<_>>())
-        else {
-            return;
-        };
-        record_violation(refuter, searches, targets, &run);
-    }
-
-    /// Searches for a trace that falsifies one of the conjuncts that the counterexample falsifies: on its
-    /// instance, which may be too small, and then on the default one.
-    fn reach_violation(
-        &self,
-        spec: &SafetySpec,
-        counterexample: &Counterexample,
-        mut predicates: Vec<Predicate>,
-    ) -> Option<Reachability> {
-        let Counterexample { instance, before, after } = counterexample;
-        let at = Moment { now: Some(after.as_ref().or(before.as_ref())?), next: None };
-        let evaluator = Evaluator::new(self.typed, instance, Bounds::Strict);
-        predicates.retain(|part| evaluator.formula(&part.formula, at) == Ok(false));
-        let reach = self.check(spec, instance, &predicates);
-        if !matches!(reach, Reachability::Violated(_))
-            && let Some(default) = (self.default)()
-            && let Reachability::Violated(run) = self.check(spec, default, &predicates)
-        {
-            return Some(Reachability::Violated(Box::new(ViolatingTrace {
-                is_other_instance: true,
-                ..*run
-            })));
+        let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
+        let search = search.filter(|it| matches!(it.property, Property::Invariants(_)));
+        if let Some(run) = search.and_then(|it| self.check(&it, (self.default)()?)) {
+            record_violation(refuter, searches, targets, &run);
         }
-        Some(reach)
     }
 
-    /// Searches for a trace to the state before the counterexample's step, or else to any step that the
-    /// abstract specification does not allow.
-    fn reach_step(&self, refinement: &Refinement, counterexample: &Counterexample) -> Option<Reachability> {
+    /// Searches for a trace that ends as a counterexample does: on its instance, which may be too small, and then on
+    /// the default one. Of an invariant, only the conjuncts count that the counterexample has `falsified`.
+    fn reach(&self, mut search: ViolationSearch<'_>, counterexample: &Counterexample, falsified: &[Expr]) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
-        let (before, _) = before.as_ref().zip(after.as_ref())?;
-        let reach = match search_reachability(
-            self.typed,
-            &refinement.spec,
-            instance,
-            before,
-            usize::MAX,
-            &self.limit(),
-        ) {
-            search::Reachability::Reached { steps } => return Some(Reachability::Reached { n_steps: steps }),
-            search::Reachability::NotWithin { states, is_all: true, .. } => {
-                Reachability::Unreachable { n_states: states }
-            }
-            search::Reachability::NotWithin { steps, states, is_all: false }
-            | search::Reachability::GaveUp { steps, states, trouble: None } => {
-                Reachability::BudgetExhausted { n_states: states, depth: steps }
-            }
-            search::Reachability::GaveUp { trouble: Some(trouble), .. } => {
-                Reachability::Unknown(trouble.to_string())
-            }
+        let method = if let Property::Invariants(parts) = &mut search.property {
+            let end = Moment { now: Some(after.as_ref().or(before.as_ref())?), next: None };
+            let evaluator = Evaluator::new(self.typed, instance, Bounds::Strict);
+            *parts = falsified.iter().flat_map(|formula| conjuncts(self.typed, "invariant", formula)).collect();
+            parts.retain(|part| evaluator.formula(&part.formula, end) == Ok(false));
+            Method::BreadthFirst(self.n_states)
+        } else {
+            Method::ToStep(self.n_states, [before.as_ref()?, after.as_ref()?])
         };
-        let violation = |instance: &Instance, is_other: bool| {
-            let trace = violating_step(self.typed, refinement, instance, &self.limit())?;
-            Some(Reachability::Violated(Box::new(ViolatingTrace {
-                instance: instance.clone(),
-                is_other_instance: is_other,
-                trace,
-            })))
-        };
-        violation(instance, false).or_else(|| violation((self.default)()?, true)).or(Some(reach))
+
+        let first = search.find(instance, method, self.budget());
+        if first.is_ok() {
+            return Some(first.into());
+        }
+
+        let other_step = matches!(method, Method::ToStep(..)).then(|| self.check(&search, instance)).flatten();
+        let in_default = || Some(ViolatingTrace { is_other_instance: true, ..self.check(&search, (self.default)()?)? });
+        Some(other_step.or_else(in_default).map_or(first.into(), |run| Reachability::Violated(Box::new(run))))
     }
 
-    /// The limit of a search that starts now: whether it should end after the given number of states.
-    fn limit(&self) -> impl Fn(usize) -> bool + Sync + use<'_> {
+    fn check(&self, search: &ViolationSearch<'_>, instance: &Instance) -> Option<ViolatingTrace> {
+        search.find(instance, Method::BreadthFirst(self.n_states), self.budget()).ok().map(Into::into)
+    }
+
+    fn budget(&self) -> Budget {
         let share = u32::try_from(TURNS[TURNS.len() - 1] / self.n_states).unwrap_or(u32::MAX);
-        let budget = Budget::new((MAX_TIME / share).max(MIN_TIME));
-        let (max_states, stop) = (self.n_states, self.stop);
-        move |n_states| n_states > max_states || budget.is_exhausted() || stop.load(Ordering::Relaxed)
-    }
-
-    /// Model-checks the predicates on an instance.
-    fn check(&self, spec: &SafetySpec, instance: &Instance, predicates: &[Predicate]) -> Reachability {
-        let steps = SpecPlan::new(self.typed, spec);
-        let task = SearchTask { steps: &steps, instance, predicates };
-        let actions = spec.next.iter().map(|(action, _)| action);
-        let formulas = predicates.iter().map(|predicate| &predicate.formula);
-        let formulas: Vec<&Expr> = spec.init.iter().chain(actions).chain(formulas).collect();
-        let symmetry = Symmetry::of(self.typed, instance, &formulas);
-        let is_over = self.limit();
-        let stop = || is_over(0).then_some(Limit::Time);
-        let found =
-            search(task, &symmetry, Limits { states: self.n_states, depth: usize::MAX, stop: &stop }, 1);
-        let not_met = Reachability::BudgetExhausted { n_states: found.states, depth: found.depth };
-        match found.end {
-            SearchEnd::Exhausted if found.undecided.is_empty() => {
-                Reachability::Unreachable { n_states: found.states }
-            }
-            SearchEnd::Exhausted | SearchEnd::Limited(_) => not_met,
-            SearchEnd::Violated { predicate, trace } => {
-                match confirm_trace(task, spec, &trace, &predicates[predicate]) {
-                    Confirmation::Confirmed => Reachability::Violated(Box::new(ViolatingTrace {
-                        instance: instance.clone(),
-                        is_other_instance: false,
-                        trace,
-                    })),
-                    Confirmation::Undecided(_) | Confirmation::Rejected(_) => not_met,
-                }
-            }
-            SearchEnd::Failed { trouble, .. } => Reachability::Unknown(trouble.to_string()),
-        }
+        Budget::new((MAX_TIME / share).max(MIN_TIME))
     }
 }

@@ -13,8 +13,6 @@ mod breadth;
 mod confirm;
 mod novelty;
 mod predicates;
-mod reach;
-mod refines;
 mod swarm;
 pub mod symmetry;
 mod visited;
@@ -31,10 +29,8 @@ use crate::value::State;
 
 pub use breadth::search;
 pub use checker::Limit;
-pub use confirm::{Confirmation, confirm_trace, confirm_trace_until};
+pub use confirm::{Confirmation, check_trace, confirm_trace, confirm_trace_until};
 pub use predicates::{conjuncts, default_predicates};
-pub use reach::{Reachability, search_reachability};
-pub use refines::{violating_step, violating_walk};
 pub use swarm::Swarm;
 pub use visited::Visited;
 

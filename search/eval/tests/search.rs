@@ -10,8 +10,8 @@ use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, Limit, Limits, Predicate, Reachability, SearchEnd, SearchResult, SearchTask, Swarm, Trace,
-    Visited, confirm_trace, default_predicates, search, search_reachability,
+    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchResult, SearchTask, Swarm, Trace,
+    Visited, confirm_trace, default_predicates, search,
 };
 use eval::show::Names;
 use eval::specification::{self, SafetySpec};
@@ -554,41 +554,7 @@ fn bounded_integers_cause_no_spurious_violation() {
     assert!(!matches!(found.end, SearchEnd::Violated { .. }), "{:?}", found.end);
 }
 
-#[test]
-fn reachable_states_are_found_within_their_distance() {
-    let fixture = SearchFixture::new(small(TWO_PHASE), |_| 2, 0..=2);
-    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
-    let mut generator = Generator::new(SearchTask::unchecked(&steps, &fixture.instance), &Symmetry::none());
-    let mut state = generator.successors(None, &|| false).unwrap().remove(0);
-    for _ in 0..3 {
-        state = generator.successors(Some(&state), &|| false).unwrap().remove(0);
-    }
-    let reach = |depth| {
-        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &state, depth, &|_| false)
-    };
-    assert!(matches!(reach(9), Reachability::Reached { steps } if steps <= 3), "{:?}", reach(9));
-    assert!(matches!(reach(0), Reachability::NotWithin { steps: 0, is_all: false, .. }));
-    let mut unreachable = eval::value::State::clone(&state);
-    let values = Arc::make_mut(&mut unreachable);
-    values[lang::ids::Id::from_index(1)] = Value::Str("committed".into());
-    let reach =
-        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &unreachable, 99, &|_| false);
-    assert!(matches!(reach, Reachability::NotWithin { is_all: true, .. }), "{reach:?}");
-    let reach =
-        search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &unreachable, 99, &|_| true);
-    assert!(matches!(reach, Reachability::GaveUp { .. }), "{reach:?}");
-}
 
-#[test]
-fn bounded_integers_cause_no_spurious_reachability() {
-    let fixture = SearchFixture::small(
-        "VARIABLE x\nInit == x = 0\nNext == ~ (\\E n \\in Nat : n > x + 5) /\\ x' = 1\nTHEOREM Init /\\ [][Next]_x => [](x \\in Nat)",
-    );
-    let mut state = eval::value::State::default();
-    Arc::make_mut(&mut state).push(Value::Int(1));
-    let reach = search_reachability(&fixture.module, &fixture.spec, &fixture.instance, &state, 9, &|_| false);
-    assert!(!matches!(reach, Reachability::Reached { .. }), "{reach:?}");
-}
 
 /// The constants of the first instance of a module, and how many instances there are.
 fn constants(body: &str, size: u32) -> (Vec<String>, usize) {

@@ -66,8 +66,6 @@ pub(crate) struct Chooser<'a> {
     /// Whether the candidates must imply the properties. If not, the properties are also assumed before each
     /// step.
     are_implied: bool,
-    /// Whether a root without a support is dropped, instead of ending the search.
-    may_drop_roots: bool,
     /// The last counterexample for which a new clause was needed.
     open: Option<(Goal, StepId)>,
 }
@@ -95,7 +93,7 @@ impl<'a> Chooser<'a> {
             supports: BTreeMap::new(),
             checked_early: BTreeMap::new(),
             are_implied: false,
-            may_drop_roots: false,
+            
             open: None,
         }
     }
@@ -164,12 +162,6 @@ impl<'a> Chooser<'a> {
         std::mem::replace(&mut self.are_implied, are_implied)
     }
 
-    /// From now on selects as much as is inductive, from the state properties and the candidates in `kept`.
-    pub(crate) fn settle_for_lemmas(&mut self, kept: &[CandidateId]) {
-        (self.may_drop_roots, self.are_implied) = (true, false);
-        self.roots.retain(|goal| !matches!(goal, Goal::Claim(at) if *at >= self.claims.of_states.len()));
-        self.roots.extend(kept.iter().copied().map(Goal::Candidate));
-    }
 
     /// Adds the *shortcuts* as goals: simple facts such as `m.mbal < m.bal` that hold in all sampled states.
     /// Returns whether any is not selected yet.
@@ -187,9 +179,9 @@ impl<'a> Chooser<'a> {
         !facts.is_empty()
     }
 
-    /// Keeps only these of the shortcuts as goals.
-    pub(crate) fn retain_shortcuts(&mut self, kept: &[CandidateId]) {
-        self.roots.retain(|root| !matches!(root, Goal::Candidate(id) if !kept.contains(id)));
+    /// Removes the shortcuts from the goals.
+    pub(crate) fn drop_shortcuts(&mut self) {
+        self.roots.retain(|goal| !matches!(goal, Goal::Candidate(_)));
     }
 
     /// Gives up on a goal.
@@ -219,7 +211,7 @@ impl<'a> Chooser<'a> {
     /// Selects a small set of candidates that is inductive together with the properties.
     pub(crate) fn choose(&mut self) -> Result<Vec<CandidateId>, Unsupported> {
         loop {
-            if self.explorer.stop.is_set() || self.pool.is_over() && !self.may_drop_roots {
+            if self.explorer.stop.is_set() || self.pool.is_over() {
                 return Err(Unsupported::Budget);
             }
             let (chosen, goals) = self.proof_graph();
@@ -540,7 +532,7 @@ impl<'a> Chooser<'a> {
             self.pool.forget_presumptions();
             return Ok(());
         }
-        unsupported.filter(|_| !self.may_drop_roots).map_or(Ok(()), Err)?;
+        unsupported.map_or(Ok(()), Err)?;
         self.drop_goal(goal);
         Ok(())
     }

@@ -7,7 +7,6 @@ use anyhow::Result;
 use eval::replay::Counterexample;
 use lang::typed::{Expr, ExprKind, Module, Operator};
 
-use crate::protocol::Protocol;
 
 /// A typed state predicate.
 #[derive(Clone, Debug)]
@@ -38,33 +37,21 @@ fn is_local(operator: &Operator) -> bool {
 /// Formulas that seem to be an inductive invariant together.
 #[derive(Clone, Copy, Debug)]
 pub struct Proposal<'p> {
-    /// The module that the protocol belongs to.
-    pub module: &'p Module,
-    /// The specification and its properties.
-    pub protocol: &'p Protocol,
-    /// The name of the operator for sums, which the module does not define.
-    pub sum_name: &'p str,
-    /// The inferred types of the variables that no property gives a type.
-    pub types: &'p [Formula],
     /// The properties and types that are part of the invariant, and that are not proved yet.
     pub claims: &'p [Formula],
     /// The learned conjuncts that are not proved yet.
     pub conjuncts: &'p [Formula],
-    /// The role of the properties.
-    pub form: InvariantForm,
-}
+    }
 
 /// Whether the properties are part of a new invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum InvariantForm {
+pub(crate) enum InvariantForm {
     /// The invariant contains both the properties and the inferred conjuncts.
     WithClaims,
     /// The invariant contains only the type invariant and the inferred conjuncts; the properties follow from
     /// it.
     WithoutClaims,
-    /// The invariant contains only the given conjuncts, and the properties are not proved.
-    Lemmas,
-}
+    }
 
 /// The budget of a proof attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,17 +77,8 @@ pub struct Gaps {
     pub open: Vec<String>,
     /// The number of obligations that were not attempted after these had failed.
     pub n_skipped: usize,
-    /// Actions that are never enabled and other contradictory premises, which make a proof vacuous.
-    pub dead_actions: Vec<String>,
     /// Whether a property is not proved of the initial states, so that no conjunct would help.
     pub is_hopeless: bool,
-}
-
-impl Gaps {
-    /// Whether everything is proved, but vacuously. Different conjuncts would not help.
-    pub(crate) fn is_vacuous(&self) -> bool {
-        self.open.is_empty() && !self.dead_actions.is_empty()
-    }
 }
 
 /// A counterexample of the prover.
@@ -124,9 +102,4 @@ pub trait Judge {
     /// chooses.
     fn counterexamples(&mut self) -> Vec<ProverCounterexample>;
 
-    /// The positions of the conjuncts that the last successful attempt used to prove something else.
-    fn used_conjuncts(&self) -> BTreeSet<usize>;
-
-    /// Receives a description of the current activity.
-    fn report_progress(&self, _activity: &str) {}
-}
+    }

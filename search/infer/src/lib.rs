@@ -9,7 +9,7 @@
 //!   no sampled state, and `choose` repeats both until the properties and clauses appear inductive.
 //! - `merge` and `pretty` turn the clauses into readable conjuncts, which `stage` submits to a [`Judge`].
 //!
-//! A [`Session`] does this for one theorem at a time, and `exhaustive` for all properties at once.
+//! A [`Session`] does this for one theorem at a time.
 //!
 //! Invariant: conjuncts count as an invariant only if the judge proves them. All steps here are heuristics.
 
@@ -17,12 +17,10 @@ mod bounded;
 mod candidate;
 mod choose;
 mod counterexamples;
-mod exhaustive;
 mod expr;
 mod judge;
-mod justify;
-mod lemmas;
 mod merge;
+mod partial;
 mod pool;
 mod precondition;
 mod pretty;
@@ -33,15 +31,13 @@ mod session;
 mod stage;
 mod states;
 mod typing;
-mod violation;
 mod vocabulary;
 
 pub mod result;
 
-pub use exhaustive::{ModuleJudge, TimeLimit, infer_all, with_time_limit};
 pub use expr::{fresh_name, is_plain_name, used_names};
-pub use judge::{Effort, Formula, Gaps, InvariantForm, Judge, Proposal, ProverCounterexample};
-pub use protocol::{Demand, Protocol, is_type_constraint};
+pub use judge::{Effort, Formula, Gaps, Judge, Proposal, ProverCounterexample};
+pub use protocol::{Demand, Protocol, distinctness_assumption, is_type_constraint};
 pub use session::{Options, Problem, Request, SearchEnd, Session, Storage};
 pub use typing::{type_parts, types_in_text};
 pub use vocabulary::sums::{SUM_NAME, sum_definition};

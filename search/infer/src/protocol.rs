@@ -10,10 +10,9 @@ use eval::specification::{self, InvarianceClaim, Refinement, SafetySpec};
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
-use lang::source::Span;
 use lang::typed::{
     Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, distinct_constants,
-    mentions_variables,
+    
 };
 use vcgen::expr::{and, equal, free_locals, is_in, not, quantifier};
 
@@ -236,34 +235,12 @@ impl Protocol {
         texts
     }
 
-    /// Whether the module has state predicates or theorems, besides the specification and its properties,
-    /// and the `types`, that could help a proof.
-    pub(crate) fn has_unused_facts(&self, module: &Module, types: &[Expr]) -> bool {
-        let mut used = BTreeSet::new();
-        let mut work: Vec<&Expr> =
-            self.theorems.iter().map(|position| &module.facts[*position].statement).chain(types).collect();
-        while let Some(e) = work.pop() {
-            if let K::Apply(id, ..) = e.kind
-                && used.insert(id)
-            {
-                work.push(&module.operators[id].body);
-            }
-            e.for_each_child(&mut |child| work.push(child));
-        }
-        let is_unused = |predicate: &Expr| matches!(predicate.kind, K::Apply(id, ..) if !used.contains(&id));
-        let about_states = module.facts.iter().filter(|fact| mentions_variables(module, &fact.statement));
-        self.predicates.iter().any(is_unused)
-            || about_states.count() > self.theorems.len()
-            || !module.inherited.is_empty()
-    }
 
-    /// The predicates without parameters that are neither properties nor the initial predicate, and that are
-    /// defined before a position.
-    pub(crate) fn other_predicates(&self, module: &Module, before: Option<Span>) -> Vec<Expr> {
-        let stated: Vec<String> = self.written.iter().map(|predicate| print(module, predicate)).collect();
+    /// The predicates without parameters that are neither properties nor the initial predicate.
+    pub(crate) fn other_predicates(&self, module: &Module) -> Vec<Expr> {
+let stated: Vec<String> = self.written.iter().map(|predicate| print(module, predicate)).collect();
         let is_other = |predicate: &&Expr| {
-            before.is_none_or(|end| predicate.span.file != end.file || predicate.span.start < end.start)
-                && !stated.contains(&print(module, predicate))
+            !stated.contains(&print(module, predicate))
                 && !self.is_initial(module, predicate)
         };
         self.predicates.iter().filter(is_other).cloned().collect()
@@ -298,7 +275,8 @@ impl Protocol {
     }
 }
 
-fn distinctness_assumption(module: &Module) -> Option<Expr> {
+/// That constants such as `None` are distinct from the values with which they are mixed, unless the module says so.
+pub fn distinctness_assumption(module: &Module) -> Option<Expr> {
     let distinct = |pair| {
         let constant =
             |id| Expr::new(K::Constant(id), module.constants[id].sort.clone(), module.constants[id].span);

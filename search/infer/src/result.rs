@@ -6,18 +6,6 @@ use eval::successors::Label;
 use eval::value::State;
 use lang::typed::VariableId;
 
-/// The outcome of a search for an invariant of all properties.
-#[derive(Debug)]
-pub enum Outcome {
-    /// The module is proved without additional conjuncts.
-    AlreadyProved,
-    /// The judge has last accepted these conjuncts, in the order in which they are written.
-    Invariant(Vec<Conjunct>),
-    /// A trace from an initial state violates a property.
-    Violation(Box<Violation>),
-    /// The search found neither a proof nor a violation.
-    Partial(Box<PartialResult>),
-}
 
 /// An inferred conjunct of the invariant.
 #[derive(Clone, Debug)]

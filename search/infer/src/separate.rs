@@ -21,7 +21,6 @@ mod tables;
 mod terms;
 
 use std::collections::BTreeSet;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use budget::Budget;
 use eval::hash::FastHash;
@@ -121,13 +120,13 @@ pub(crate) struct Separator<'m> {
 #[derive(Clone, Copy)]
 struct Limit<'m> {
     allowance: Budget,
-    is_late: &'m AtomicBool,
+    
     is_stopped: &'m dyn Fn() -> bool,
 }
 
 impl Limit<'_> {
     fn is_canceled(&self) -> bool {
-        self.is_late.load(Ordering::Relaxed) || (self.is_stopped)()
+        (self.is_stopped)()
     }
 
     fn is_reached(&self) -> bool {
@@ -136,13 +135,12 @@ impl Limit<'_> {
 }
 
 impl<'m> Separator<'m> {
-    /// Creates a separator with no instances and an empty language. It learns no clause once `is_late`, and
-    /// abandons evaluation once `is_stopped`.
+    /// Creates a separator with no instances and an empty language. It abandons evaluation once `is_stopped`.
     pub(crate) fn new(
         module: &'m Module,
         vocabulary: &'m Vocabulary,
         options: Options,
-        is_late: &'m AtomicBool,
+        
         is_stopped: &'m dyn Fn() -> bool,
     ) -> Self {
         let grammar = Grammar::new(Terms::new(module, vocabulary));
@@ -161,7 +159,7 @@ impl<'m> Separator<'m> {
             fact_tables,
             banned,
             banned_words,
-            limit: Limit { allowance: Budget::UNLIMITED, is_late, is_stopped },
+            limit: Limit { allowance: Budget::UNLIMITED, is_stopped },
         }
     }
 

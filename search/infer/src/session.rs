@@ -8,7 +8,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
 use anyhow::{Result, bail};
@@ -19,7 +18,7 @@ use eval::samples::Samples;
 use eval::search::Predicate;
 use eval::successors::{Reads, SpecPlan};
 use eval::value::State;
-use lang::source::{SourceMap, Span};
+use lang::source::SourceMap;
 use lang::typed::{Expr, FactKind, Module, Time, VariableId};
 use typed_arena::Arena;
 
@@ -34,7 +33,7 @@ use crate::protocol::Protocol;
 use crate::relax::relax_choices;
 use crate::result::Violation;
 use crate::separate::{Language, Separator};
-use crate::stage::{Stage, StageContext, StageOutcome};
+use crate::stage::{Selection, Stage, StageContext, StageOutcome};
 use crate::states::{Explorer, InstanceSet};
 use crate::typing::{TypeInvariant, infer_type_invariant};
 use crate::vocabulary::{Vocabulary, extract_vocabulary};
@@ -83,7 +82,7 @@ pub struct Options {
     pub n_literals: usize,
     /// The seed of random walks.
     pub seed: u64,
-    /// The number of threads that search for a violation.
+    /// Has no effect: inference runs on one thread.
     pub n_workers: usize,
 }
 
@@ -125,9 +124,7 @@ pub struct Problem {
     pub instance_names: Vec<String>,
     /// More formulas whose parts conjuncts may use.
     pub phrases: Vec<Expr>,
-    /// A position in the module after which no predicate may be mentioned.
-    pub predicates_before: Option<Span>,
-}
+    }
 
 /// Owns the data that sessions borrow.
 #[derive(Default)]
@@ -147,9 +144,7 @@ pub(crate) struct Inputs {
     relaxed: Option<Module>,
     stop: Stop,
     is_stopped: Box<dyn Fn() -> bool>,
-    /// Set when no more clauses may be learned.
-    pub(crate) is_late: Arc<AtomicBool>,
-}
+    }
 
 /// The type invariant, and the claims of states with it.
 struct TypedClaims {
@@ -174,15 +169,15 @@ impl<'a> Storage<'a> {
         sources: &SourceMap,
         options: Options,
         stop: &Stop,
-        is_late: Arc<AtomicBool>,
+        
     ) -> Prepared<'a> {
-        let Problem { mut module, protocol, samples, configured, instance_names, phrases, predicates_before } =
+        let Problem { mut module, protocol, samples, configured, instance_names, phrases } =
             problem;
         let mut phrase_sources = vec![protocol.next.clone()];
         phrase_sources.extend(phrases);
         phrase_sources.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
         phrase_sources.extend(protocol.step_claims.iter().map(|(_, step)| step.clone()));
-        phrase_sources.extend(protocol.other_predicates(&module, predicates_before));
+        phrase_sources.extend(protocol.other_predicates(&module));
         let assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
         let other_sources: Vec<Expr> =
             assumed.map(|it| &it.statement).chain([&protocol.init]).cloned().collect();
@@ -199,7 +194,7 @@ impl<'a> Storage<'a> {
             relaxed,
             stop: stop.clone(),
             is_stopped: Box::new(move || flag.is_set()),
-            is_late,
+            
         });
 
         let plan = |module| &*self.plans.alloc(SpecPlan::new(module, &inputs.protocol.safety_spec));
@@ -211,7 +206,7 @@ impl<'a> Storage<'a> {
             sampling_steps: inputs.relaxed.as_ref().map_or(steps, plan),
             bounded: &inputs.bounded,
             options,
-            is_late: &inputs.is_late,
+            
             stop: &inputs.stop,
         };
         let instances =
@@ -264,6 +259,10 @@ pub struct Session<'a> {
     stages: BTreeMap<Option<usize>, Stage>,
     /// The largest allowance with which each claim has not been proved.
     failed_with: BTreeMap<usize, Duration>,
+    /// The last selection with its open obligations, unless the judge has proved it.
+    pub(crate) last_rejected: Option<(Selection, Vec<String>)>,
+    /// The claim for which the last stage has found no support.
+    pub(crate) unsupported: Option<usize>,
 }
 
 impl<'a> Session<'a> {
@@ -277,19 +276,11 @@ impl<'a> Session<'a> {
         stop: &Stop,
     ) -> Result<Self> {
         let Prepared { inputs, explorer, instances } =
-            storage.prepare(problem, sources, options, stop, Arc::default());
-        Self::sample(storage, inputs, explorer, instances?)
-    }
-
-    pub(crate) fn sample(
-        storage: &'a Storage<'a>,
-        inputs: &'a Inputs,
-        explorer: Explorer<'a>,
-        instances: &'a InstanceSet,
-    ) -> Result<Self> {
-        let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
+            storage.prepare(problem, sources, options, stop);
+let instances = instances?;
+let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
         let Some(main) = instances.instances.ids().next() else { bail!("no instance was picked in time") };
-        let separator = Separator::new(module, vocabulary, explorer.options, explorer.is_late, is_stopped);
+        let separator = Separator::new(module, vocabulary, explorer.options, is_stopped);
         let pool = Pool::new(explorer, instances, separator);
         let typing = infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
 
@@ -313,7 +304,7 @@ impl<'a> Session<'a> {
         let preconditions = Preconditions::new(module, &protocol.next, &typing.constraints);
         let chooser = Chooser::new(explorer, pool, claims, circuits, preconditions);
         let (stages, failed_with) = Default::default();
-        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, failed_with })
+        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, failed_with, last_rejected: None, unsupported: None })
     }
 
     /// A trace that violates a property. The session is of no further use then.
@@ -395,7 +386,7 @@ impl<'a> Session<'a> {
         let mut context = StageContext::new(self, judge);
         let end = loop {
             match context.run_stage(&mut stage)? {
-                StageOutcome::Proved(_) => break SearchEnd::Proved,
+                StageOutcome::Proved => break SearchEnd::Proved,
                 StageOutcome::Hopeless => break SearchEnd::Exhausted,
                 StageOutcome::NotFound if context.session.chooser.pool.is_over() => {
                     break SearchEnd::Unfinished;

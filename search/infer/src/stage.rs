@@ -4,21 +4,17 @@
 //! known counterexample to induction. `claim` in names means a property to prove. The *support* of a property
 //! is a set of clauses relative to which it is inductive; `Unsupported` means that none was found.
 
-use std::collections::BTreeMap;
 
 use anyhow::Result;
 
 use crate::candidate::Candidate;
 use crate::choose::{Chooser, Unsupported};
-use crate::counterexamples::{Goal, Path};
+use crate::counterexamples::Goal;
 use crate::judge::{Effort, Formula, Gaps, InvariantForm, Judge, Proposal, ProverCounterexample};
-use crate::justify::{induction_failure, justify_conjunct};
 use crate::merge::{Merged, merge_candidates};
 use crate::pool::CandidateId;
 use crate::pretty::readable_formula;
-use crate::result::{Conjunct, Falsified, InductionFailure, PartialResult};
 use crate::session::{STAGES, Session};
-use crate::states::Explorer;
 
 /// A stage ends after this many selections that are neither proved nor refuted.
 const N_ATTEMPTS: usize = 10;
@@ -53,10 +49,6 @@ impl Stage {
 pub(crate) struct StageContext<'s, 'a> {
     pub(crate) session: &'s mut Session<'a>,
     pub(crate) judge: &'s mut dyn Judge,
-    /// The best unproved result so far.
-    pub(crate) best: PartialResult,
-    /// Whether conjuncts get justifications, and failures get counterexamples.
-    explains: bool,
     has_tried_shortcuts: bool,
     deferred: Option<DeferredProof>,
 }
@@ -64,7 +56,7 @@ pub(crate) struct StageContext<'s, 'a> {
 /// A selection without a counterexample that was not proved with the small budget.
 struct DeferredProof {
     selection: Selection,
-    conjuncts: Vec<Conjunct>,
+    
     form: InvariantForm,
     /// The number of obligations that failed or were not attempted.
     n_open: usize,
@@ -73,11 +65,11 @@ struct DeferredProof {
 /// The outcome of a stage.
 #[derive(Debug)]
 pub(crate) enum StageOutcome {
-    /// The judge has proved an invariant with these conjuncts.
-    Proved(Vec<Conjunct>),
+    /// The judge has proved an invariant.
+    Proved,
     /// No invariant was found; a later stage may find one.
     NotFound,
-    /// No other conjuncts would help: the proof is vacuous, or a property fails in the initial states.
+    /// No other conjuncts would help: a property fails in the initial states.
     Hopeless,
 }
 
@@ -89,9 +81,6 @@ pub(crate) struct Selection {
 }
 
 impl Selection {
-    fn conjuncts(&self) -> Vec<Conjunct> {
-        self.formulas.iter().map(|it| Conjunct { text: it.text.clone(), justification: None }).collect()
-    }
 
     fn unproved_candidates(&self, gaps: &Gaps) -> Vec<CandidateId> {
         gaps.conjuncts.iter().flat_map(|at| &self.groups[*at]).copied().collect()
@@ -112,15 +101,9 @@ enum ClaimHandling {
 
 impl<'s, 'a> StageContext<'s, 'a> {
     pub(crate) fn new(session: &'s mut Session<'a>, judge: &'s mut dyn Judge) -> Self {
-        let best = PartialResult::default();
-        Self { session, judge, best, explains: false, has_tried_shortcuts: false, deferred: None }
+        Self { session, judge, has_tried_shortcuts: false, deferred: None }
     }
 
-    /// Also justifies conjuncts, and describes failures.
-    pub(crate) fn with_explanations(self) -> Self {
-        let n_states = self.session.chooser.pool.reached_states().len();
-        Self { explains: true, best: PartialResult { n_states, ..self.best }, ..self }
-    }
 
     /// Searches for an invariant in the clause language of a stage.
     pub(crate) fn run_stage(&mut self, stage: &mut Stage) -> Result<StageOutcome> {
@@ -138,18 +121,15 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 Ok(chosen) => chosen,
                 Err(_) if self.deferred.is_some() => match self.prove_deferred()? {
                     StageOutcome::NotFound => continue,
-                    outcome @ (StageOutcome::Proved(_) | StageOutcome::Hopeless) => return Ok(outcome),
+                    outcome @ (StageOutcome::Proved | StageOutcome::Hopeless) => return Ok(outcome),
                 },
                 Err(_) if self.session.chooser.set_must_imply_claims(false) => continue,
                 Err(unsupported) => {
-                    self.record_unfinished(unsupported);
+                    self.session.unsupported = if let Unsupported::Claim(claim) = unsupported { Some(claim) } else { None };
                     break;
                 }
             };
-            let selection = self.selection(&chosen);
-            let n_conjuncts = selection.formulas.len();
-            let plural = if n_conjuncts == 1 { "" } else { "s" };
-            self.judge.report_progress(&format!("proving with {n_conjuncts} conjunct{plural}"));
+            let selection = self.session.selection(&chosen);
             let may_omit = claims != ClaimHandling::Include && !chosen.is_empty();
             let form = if may_omit && self.session.chooser.implies_claims() {
                 InvariantForm::WithoutClaims
@@ -157,12 +137,8 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 InvariantForm::WithClaims
             };
             let Some(mut gaps) = self.prove(&selection, form, Effort::Brief)? else {
-                return Ok(self.finish(&selection));
+                return Ok(StageOutcome::Proved);
             };
-            self.record_unproved(&selection, &gaps);
-            if gaps.is_vacuous() {
-                return Ok(StageOutcome::Hopeless);
-            }
             if self.session.explorer.stop.is_set() {
                 break;
             }
@@ -205,7 +181,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 tracing::debug!("proving with the larger budget");
                 let effort = if has_rounds { Effort::Unreduced } else { Effort::Full };
                 match self.prove(&selection, form, effort)? {
-                    None => return Ok(self.finish(&selection)),
+                    None => return Ok(StageOutcome::Proved),
                     Some(gaps) if self.has_new_counterexample(&chosen, &gaps) => continue,
                     Some(gaps) if gaps.is_hopeless => return Ok(StageOutcome::Hopeless),
                     Some(still_open) => gaps = still_open,
@@ -271,7 +247,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
         if self.deferred.as_ref().is_none_or(|waiting| n_open < waiting.n_open) {
             self.deferred = Some(DeferredProof {
                 selection: selection.clone(),
-                conjuncts: self.justify(selection),
+                
                 form,
                 n_open,
             });
@@ -281,17 +257,13 @@ impl<'s, 'a> StageContext<'s, 'a> {
     /// Gives the waiting selection the larger budget.
     fn prove_deferred(&mut self) -> Result<StageOutcome> {
         self.session.chooser.pool.pause_after(None);
-        let Some(DeferredProof { selection, conjuncts, form, .. }) = self.deferred.take() else {
+        let Some(DeferredProof { selection, form, .. }) = self.deferred.take() else {
             return Ok(StageOutcome::NotFound);
         };
-        Ok(match self.prove(&selection, form, Effort::Full)? {
-            None => StageOutcome::Proved(conjuncts),
-            Some(gaps) if gaps.is_vacuous() => StageOutcome::Hopeless,
-            Some(_) => StageOutcome::NotFound,
-        })
-    }
+        Ok(self.prove(&selection, form, Effort::Full)?.map_or(StageOutcome::Proved, |_| StageOutcome::NotFound))
+}
 
-    /// Tries the proof once more with [shortcuts](Chooser::add_shortcuts), and keeps those that it uses.
+/// Tries the proof once more with [shortcuts](Chooser::add_shortcuts).
     fn prove_with_shortcuts(&mut self, form: InvariantForm, effort: Effort) -> Result<Option<StageOutcome>> {
         if std::mem::replace(&mut self.has_tried_shortcuts, true) {
             return Ok(None);
@@ -301,19 +273,11 @@ impl<'s, 'a> StageContext<'s, 'a> {
         {
             let unproved =
                 chosen.into_iter().filter(|id| !self.session.chooser.is_proved(Goal::Candidate(*id)));
-            let unmerged = self
-                .selection_of(unproved.map(|id| (self.session.chooser.pool.candidate(id).clone(), vec![id])));
-            if self.prove(&unmerged, form, effort)?.is_none() {
-                let used = self.judge.used_conjuncts().into_iter().map(|at| unmerged.groups[at][0]);
-                self.session.chooser.retain_shortcuts(&used.collect::<Vec<_>>());
-
-                let pruned = self.selection(&self.session.chooser.proof_graph().0);
-                let is_enough = self.explains && self.prove(&pruned, form, Effort::Full)?.is_none();
-                outcome = Some(self.finish(if is_enough { &pruned } else { &unmerged }));
-            }
-        }
-        self.session.chooser.retain_shortcuts(&[]);
-        Ok(outcome)
+            let unmerged = self.session.selection_of(unproved.map(|id| (self.session.chooser.pool.candidate(id).clone(), vec![id])));
+            outcome = self.prove(&unmerged, form, effort)?.is_none().then_some(StageOutcome::Proved);
+}
+self.session.chooser.drop_shortcuts();
+Ok(outcome)
     }
 
     /// Whether the prover's counterexamples, or more states, show that the selection is not an inductive
@@ -348,129 +312,14 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 .any(|(instance, before, after)| chooser.examine(*instance, before, after.as_ref()))
     }
 
-    /// Records a counterexample to induction, to report if no invariant is found.
-    pub(crate) fn record_induction_failure(&mut self, path: Path) {
-        let (falsified, variables) =
-            (self.describe(path.falsified), self.session.chooser.relevant_variables(&path));
-        if let Some(failure) =
-            induction_failure(self.session.explorer, &self.session.chooser, path, falsified)
-        {
-            self.best.induction_failure = Some(InductionFailure { variables, ..failure });
-        }
-    }
 
-    /// Names a goal in a report.
-    fn describe(&self, goal: Goal) -> Falsified {
-        match goal {
-            Goal::Claim(claim) => Falsified::Claim(self.claim_text(claim)),
-            Goal::Defined => Falsified::Definedness,
-            Goal::Candidate(id) => Falsified::Claim(self.session.chooser.pool.text(id)),
-        }
-    }
 
-    /// Records these conjuncts as the best result if they leave fewer obligations unproved than any earlier
-    /// attempt.
-    fn record_unproved(&mut self, selection: &Selection, gaps: &Gaps) {
-        let is_first = self.best.open.is_empty();
-        if is_first || !self.session.explorer.stop.is_set() && gaps.open.len() < self.best.open.len() {
-            self.best.candidates = selection.conjuncts();
-            self.best.open.clone_from(&gaps.open);
-            self.best.dead_actions.clone_from(&gaps.dead_actions);
-            self.best.unpreserved.clear();
-            self.best.unsupported = None;
-        }
-    }
 
-    /// Records the open counterexample, and the incomplete selection as the best result unless an earlier
-    /// selection reached the prover.
-    fn record_unfinished(&mut self, unsupported: Unsupported) {
-        if !self.explains {
-            return;
-        }
-        if let Some(path) = self.session.chooser.open_counterexample() {
-            self.record_induction_failure(path);
-        }
-        if !self.best.open.is_empty() {
-            return;
-        }
-        if let Unsupported::Claim(claim) = unsupported {
-            self.best.unsupported = Some(self.claim_text(claim));
-        }
-        let (chosen, mut open) = self.session.chooser.proof_graph();
-        open.retain(|goal| self.session.chooser.is_open(*goal));
-        if !chosen.is_empty() {
-            let selection = self.selection(&chosen);
-            let is_open =
-                |at: &usize| selection.groups[*at].iter().any(|id| open.contains(&Goal::Candidate(*id)));
-            self.best.candidates = selection.conjuncts();
-            self.best.unpreserved = (0..selection.groups.len()).filter(is_open).collect();
-        }
-    }
 
-    /// The name or text of a property. For a step property, that of its refinement.
-    pub(crate) fn claim_text(&self, claim: usize) -> String {
-        let Explorer { module, protocol, .. } = self.session.explorer;
-        match claim.checked_sub(self.session.claims.of_states.len()) {
-            None if claim < protocol.claims.len() => protocol.claim_text(module, claim),
-            None => self.session.claims.of_states[claim].name.clone(),
-            Some(step_claim) => protocol.step_claims[step_claim].0.clone(),
-        }
-    }
 
-    /// Merges the unproved candidates into as few conjuncts as possible.
-    pub(crate) fn selection(&self, chosen: &[CandidateId]) -> Selection {
-        let chooser = &self.session.chooser;
-        let unproved: Vec<CandidateId> =
-            chosen.iter().copied().filter(|id| !chooser.is_proved(Goal::Candidate(*id))).collect();
-        let candidates: Vec<&Candidate> = unproved.iter().map(|id| chooser.pool.candidate(*id)).collect();
 
-        let merged = merge_candidates(self.session.explorer.module, &candidates).into_iter();
-        self.selection_of(merged.map(|Merged { candidate, sources }| {
-            (candidate, sources.iter().map(|at| unproved[*at]).collect())
-        }))
-    }
 
-    fn selection_of(&self, conjuncts: impl Iterator<Item = (Candidate, Vec<CandidateId>)>) -> Selection {
-        let Session { explorer, vocabulary, .. } = &*self.session;
-        let readable =
-            |(candidate, group)| (readable_formula(explorer.module, vocabulary, &candidate), group);
-        let (formulas, groups) = conjuncts.map(readable).unzip();
-        Selection { formulas, groups }
-    }
 
-    /// Builds the successful outcome.
-    fn finish(&mut self, selection: &Selection) -> StageOutcome {
-        StageOutcome::Proved(self.justify(selection))
-    }
-
-    /// The conjuncts of the current selection, each with a counterexample that only it excludes.
-    fn justify(&mut self, selection: &Selection) -> Vec<Conjunct> {
-        if !self.explains {
-            return selection.conjuncts();
-        }
-
-        let Selection { formulas, groups } = selection;
-        let goals = self
-            .session
-            .chooser
-            .proof_graph()
-            .1
-            .into_iter()
-            .filter(|goal| !matches!(goal, Goal::Candidate(_)));
-        let names: BTreeMap<Goal, Falsified> = goals.map(|goal| (goal, self.describe(goal))).collect();
-        let describe = |goal| names[&goal].clone();
-        let with_reason = |(position, text)| Conjunct {
-            text,
-            justification: justify_conjunct(
-                self.session.explorer,
-                &mut self.session.chooser,
-                groups,
-                position,
-                &describe,
-            ),
-        };
-        formulas.iter().map(|it| it.text.clone()).enumerate().map(with_reason).collect()
-    }
 
     /// The unproved claims of states that are part of an invariant of this form.
     fn stated_claims(&self, form: InvariantForm) -> Vec<usize> {
@@ -478,7 +327,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
         let is_stated = |claim: &usize| match form {
             InvariantForm::WithClaims => true,
             InvariantForm::WithoutClaims => claims.is_type(*claim),
-            InvariantForm::Lemmas => false,
+            
         };
         chooser
             .claims()
@@ -490,9 +339,13 @@ impl<'s, 'a> StageContext<'s, 'a> {
 
     /// Submits a selection, and records the candidates that are proved.
     fn prove(&mut self, selection: &Selection, form: InvariantForm, effort: Effort) -> Result<Option<Gaps>> {
-        let gaps = self.submit(&selection.formulas, form, effort)?;
-        // An edit of the module must list all conjuncts, whether an earlier one has proved them or not.
-        if !self.explains && gaps.as_ref().is_none_or(|it| it.is_invariant_proved) {
+        let conjuncts = &selection.formulas;
+        tracing::debug!(?effort, ?form, "proving {:#?}", conjuncts.iter().map(|it| &it.text).collect::<Vec<_>>());
+        let claims: Vec<Formula> = self.stated_claims(form).into_iter().map(|it| self.session.claim(it)).collect();
+        let gaps = self.judge.prove(&Proposal { claims: &claims, conjuncts }, effort)?;
+
+        self.session.last_rejected = gaps.as_ref().map(|it| (selection.clone(), it.open.clone()));
+        if gaps.as_ref().is_none_or(|it| it.is_invariant_proved) {
             let claims = self.stated_claims(form).into_iter().map(Goal::Claim);
             let candidates = selection.groups.iter().flatten().copied().map(Goal::Candidate);
             self.session.chooser.mark_proved(claims.chain(candidates));
@@ -500,33 +353,27 @@ impl<'s, 'a> StageContext<'s, 'a> {
         Ok(gaps)
     }
 
-    /// Submits conjuncts to the judge. Returns what it leaves open.
-    pub(crate) fn submit(
-        &mut self,
-        conjuncts: &[Formula],
-        form: InvariantForm,
-        effort: Effort,
-    ) -> Result<Option<Gaps>> {
-        tracing::debug!(
-            ?effort,
-            ?form,
-            "proving {:#?}",
-            conjuncts.iter().map(|it| &it.text).collect::<Vec<_>>()
-        );
-        let Session { inputs, vocabulary, typing, .. } = &*self.session;
-        let types: Vec<Formula> = typing.added.iter().map(|it| it.readable(&inputs.module)).collect();
-        let claims: Vec<Formula> =
-            self.stated_claims(form).into_iter().map(|it| self.session.claim(it)).collect();
+}
 
-        let proposal = Proposal {
-            module: &inputs.module,
-            protocol: &inputs.protocol,
-            sum_name: &vocabulary.sum_name,
-            types: &types,
-            claims: &claims,
-            conjuncts,
-            form,
-        };
-        self.judge.prove(&proposal, effort)
+impl Session<'_> {
+    /// Merges the unproved candidates into as few conjuncts as possible.
+    pub(crate) fn selection(&self, chosen: &[CandidateId]) -> Selection {
+        let chooser = &self.chooser;
+        let unproved: Vec<CandidateId> =
+            chosen.iter().copied().filter(|id| !chooser.is_proved(Goal::Candidate(*id))).collect();
+        let candidates: Vec<&Candidate> = unproved.iter().map(|id| chooser.pool.candidate(*id)).collect();
+
+        let merged = merge_candidates(self.explorer.module, &candidates).into_iter();
+        self.selection_of(merged.map(|Merged { candidate, sources }| {
+            (candidate, sources.iter().map(|at| unproved[*at]).collect())
+        }))
+    }
+
+    fn selection_of(&self, conjuncts: impl Iterator<Item = (Candidate, Vec<CandidateId>)>) -> Selection {
+        let Session { explorer, vocabulary, .. } = self;
+        let readable =
+            |(candidate, group)| (readable_formula(explorer.module, vocabulary, &candidate), group);
+        let (formulas, groups) = conjuncts.map(readable).unzip();
+        Selection { formulas, groups }
     }
 }

@@ -4,7 +4,6 @@
 
 use std::cell::Cell;
 use std::sync::OnceLock;
-use std::sync::atomic::AtomicBool;
 
 use anyhow::{Result, bail};
 use budget::Budget;
@@ -21,9 +20,11 @@ use lang::ids::{Id, IdVec, define_id};
 use lang::sort::Sort;
 use lang::source::SourceMap;
 use lang::typed::Module;
+use refute::violation::{Property, ViolationSearch};
 
 use crate::bounded::BoundedClaims;
 use crate::protocol::Protocol;
+use crate::result::Violation;
 use crate::session::Options;
 
 /// Sampling the states of one size may take the total time divided by this number.
@@ -74,21 +75,12 @@ pub(crate) struct Explorer<'a> {
     /// The properties as sampling evaluates them.
     pub(crate) bounded: &'a BoundedClaims,
     pub(crate) options: Options,
-    /// Set when no more clauses may be learned, to leave time for proving the inductive ones.
-    pub(crate) is_late: &'a AtomicBool,
     pub(crate) stop: &'a Stop,
 }
 
 impl<'a> Explorer<'a> {
-    /// The search task for the protocol and its properties on an instance.
-    pub(crate) fn task<'i>(&self, instance: &'i Instance) -> SearchTask<'i>
-    where
-        'a: 'i,
-    {
-        SearchTask { steps: self.steps, instance, predicates: &self.protocol.claims }
-    }
 
-    /// Like [`Self::task`], with relaxed choices and bounded quantifiers.
+    /// The search task for an instance, with relaxed choices and bounded quantifiers.
     pub(crate) fn sampling_task<'i>(&self, instance: &'i Instance) -> SearchTask<'i>
     where
         'a: 'i,
@@ -234,17 +226,8 @@ impl<'a> Explorer<'a> {
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the
     /// indices of the state and the property.
     pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
-        self.walk_until(swarm, n, Budget::new(self.options.time / TIME_DIVISOR))
-    }
-
-    /// Like [`Self::walk`], with an explicit budget.
-    pub(crate) fn walk_until(
-        &self,
-        swarm: &mut Swarm<'_>,
-        n: usize,
-        until: Budget,
-    ) -> Option<(usize, usize)> {
-        let is_over = || self.is_past(until);
+        let until = Budget::new(self.options.time / TIME_DIVISOR);
+let is_over = || self.is_past(until);
         let n_known = swarm.states().len();
         swarm.grow(n, &is_over);
         swarm.complete(n, &is_over);
@@ -267,6 +250,17 @@ impl<'a> Explorer<'a> {
             .take_while(|_| !is_over())
             .find_map(&mut violation_at)?;
         new.into_iter().find_map(violation_at).or(Some(some))
+    }
+
+    /// The confirmed trace of a walk that has reached a violating state, or a shorter one.
+    pub(crate) fn violation_from_walk(&self, swarm: &Swarm<'_>, state: usize, claim: usize) -> Option<Box<Violation>> {
+        let Self { module, protocol, .. } = self;
+        let property = Property::Invariants(protocol.claims.clone());
+        let search = ViolationSearch::new(module, protocol.safety_spec.clone(), property, self.stop.flag());
+        let found = search.shortened(search.confirm(swarm.task().instance, swarm.trace(state)?, Some(claim))?);
+
+        let (theorems, claim) = (protocol.theorems_with(found.invariant?), protocol.claim_text(module, found.invariant?));
+        Some(Box::new(Violation { claim, theorems, instance: found.instance, trace: found.trace }))
     }
 
     /// Whether a budget is exhausted, or the search was stopped.

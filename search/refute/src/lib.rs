@@ -33,6 +33,7 @@ mod unknowns;
 mod unroll;
 mod value;
 mod vary;
+pub mod violation;
 
 pub use builder::InstanceSize;
 pub use one_step::{Gate, StepExample, StepProblem, StepSolver};

@@ -111,13 +111,23 @@ pub fn unroll(
     bound: &UnrollLimits<'_>,
     confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
 ) -> UnrollResult {
-    let watch = StopCondition::until(bound.stop, bound.deadline);
+    unroll_within(system, bound.depths.clone(), &|| StopCondition::until(bound.stop, bound.deadline), confirm)
+}
+
+/// Like [`unroll`], until a `limit` is over.
+pub(crate) fn unroll_within<'s>(
+    system: &TransitionSystem<'_>,
+    depths: RangeInclusive<usize>,
+    limit: &dyn Fn() -> StopCondition<'s>,
+    confirm: &mut dyn FnMut(&ViolatingTrace) -> bool,
+) -> UnrollResult {
+    let watch = limit();
     let is_over = || watch.is_over();
     let mut unrolling = Unrolling::new(system, bound, &is_over);
     let mut searched = None;
-    for depth in 0..=*bound.depths.end() {
+    for depth in 0..=*depths.end() {
         unrolling.grow(system, depth);
-        if depth < *bound.depths.start() {
+        if depth < *depths.start() {
             continue;
         }
         if let Some(end) = unrolling.violation(system, confirm) {
@@ -166,7 +176,7 @@ impl<'a> Unrolling<'a> {
         };
         let literals = literals_among(module, formulas.iter().copied().chain(&assumed).cloned().collect());
         let mut builder = Builder::new(module, size, &literals, is_over);
-        let mut sat = Sat::new(StopCondition::until(bound.stop, bound.deadline));
+        let mut sat = Sat::new(limit());
         let order = if let InstanceScope::Instance(instance) = on {
             builder.fix_instance(instance);
             neighbors(&interchangeable_classes(module, instance, &formulas))

@@ -47,7 +47,7 @@ pub fn confirm_trace_until(
 }
 
 /// Checks a trace with a strict evaluator and, if a predicate is given, that it is false in the last state.
-pub(super) fn check_trace(
+pub fn check_trace(
     evaluator: &Evaluator<'_>,
     spec: &SafetySpec,
     trace: &Trace,

@@ -176,7 +176,7 @@ impl<'m> Swarm<'m> {
     }
 
     /// The parent of the state at this position; `None` for a start state.
-    pub(super) fn parent_state(&self, position: usize) -> Option<&State> {
+    pub fn parent_state(&self, position: usize) -> Option<&State> {
         Some(self.states.get_index(self.states[position].parent?)?.0)
     }
 

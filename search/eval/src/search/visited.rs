@@ -56,12 +56,12 @@ impl<'m> Visited<'m> {
     }
 
     /// The position of a state's orbit, if it was visited.
-    pub(super) fn position(&mut self, state: &State) -> Option<usize> {
+    pub fn position(&mut self, state: &State) -> Option<usize> {
         self.states.get_index_of(&self.generator.fingerprint(state))
     }
 
     /// The states from an initial one to the one at a position.
-    pub(super) fn path(&self, position: usize) -> Vec<State> {
+    pub fn path(&self, position: usize) -> Vec<State> {
         let positions = std::iter::successors(Some(position), |at| self.states[*at].1);
         let mut states: Vec<State> = positions.map(|at| self.state(at).clone()).collect();
         states.reverse();
