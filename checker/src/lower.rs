@@ -168,7 +168,7 @@ impl<'m> Lowering<'m> {
             return self.binding_form(expr, env, span);
         }
         if let K::Temporal(operator, operands) = &expr.kind {
-            return self.temporal(operator, operands, env, span);
+            return self.temporal(*operator, operands, env, span);
         }
         let args = self.operands(expr, env);
         let op = match &expr.kind {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use indexmap::IndexMap;
 use lang::ids::Id;
 use lang::resolved::{self, Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
-use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
+use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, TemporalOp, Time};
 
 use crate::Result;
 use crate::binding::{bind, prime};
@@ -243,31 +243,37 @@ impl<'a> Translator<'a> {
                 }
                 unary(Op::Always, &formula)
             }
-            ExprKind::Temporal("<<A>>_v", operands) => {
+            ExprKind::Temporal(TemporalOp::AngleAction, operands) => {
                 and([self.formula(&operands[0], env)?, not(&self.unchanged(&operands[1], env)?)])
             }
-            ExprKind::Temporal("ENABLED", operands) if operands.len() == 1 => {
+            ExprKind::Temporal(TemporalOp::Enabled, operands) if operands.len() == 1 => {
                 self.n_enabled += 1;
                 enabled(&self.formula(&operands[0], env)?)
             }
-            ExprKind::Temporal(name @ ("WF" | "SF" | "<>" | "~>"), operands) => self
-                .liveness(name, operands, env)
+            ExprKind::Temporal(
+                name @ (TemporalOp::WeakFair
+                | TemporalOp::StrongFair
+                | TemporalOp::Eventually
+                | TemporalOp::LeadsTo),
+                operands,
+            ) => self
+                .liveness(*name, operands, env)
                 .unwrap_or_else(|_| unary(Op::Liveness("unknown"), &Term::fresh(""))),
             ExprKind::Temporal(name, _) => return Err(format!("`{name}` is not supported")),
         })
     }
 
     /// In an instance, the third operand of `WF` and `SF` is their `ENABLED`, as it is before the substitution.
-    fn liveness(&mut self, name: &'static str, operands: &[Expr], env: &Env) -> Result<Term> {
+    fn liveness(&mut self, name: TemporalOp, operands: &[Expr], env: &Env) -> Result<Term> {
         Ok(match (name, operands) {
-            ("<>", [a]) => eventually(&self.formula(a, env)?),
-            ("~>", [a, b]) => {
+            (TemporalOp::Eventually, [a]) => eventually(&self.formula(a, env)?),
+            (TemporalOp::LeadsTo, [a, b]) => {
                 unary(Op::Always, &implies(&self.formula(a, env)?, eventually(&self.formula(b, env)?)))
             }
-            ("WF" | "SF", [action, subscript, rest @ ..]) => {
+            (TemporalOp::WeakFair | TemporalOp::StrongFair, [action, subscript, rest @ ..]) => {
                 let step = and([self.formula(action, env)?, not(&self.unchanged(subscript, env)?)]);
                 let possible = rest.first().map_or(Ok(step.clone()), |it| self.formula(it, env))?;
-                binary(Op::Liveness(name), &step, &possible)
+                binary(Op::Liveness(name.symbol()), &step, &possible)
             }
             _ => return Err(String::new()),
         })

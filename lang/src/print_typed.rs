@@ -9,7 +9,7 @@ use crate::ids::Id;
 use crate::sort::{Sort, SortTable};
 use crate::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, FactKind, LocalId, Module, Operator,
-    Quantifier, Time,
+    Quantifier, TemporalOp, Time,
 };
 
 /// Precedence levels: an expression of lower precedence than its context is parenthesized.
@@ -191,15 +191,17 @@ fn sort_as_set(sorts: &SortTable, sort: &Sort, value: &str) -> String {
 fn strength(kind: &ExprKind) -> Precedence {
     match kind {
         ExprKind::Quantifier(..) | ExprKind::Choose(..) | ExprKind::If(..) => Precedence::Open,
-        ExprKind::Implies(..) | ExprKind::Iff(..) | ExprKind::Temporal("~>", _) => Precedence::Implication,
+        ExprKind::Implies(..) | ExprKind::Iff(..) | ExprKind::Temporal(TemporalOp::LeadsTo, _) => {
+            Precedence::Implication
+        }
         ExprKind::And(_) | ExprKind::Or(_) => Precedence::Junction,
         ExprKind::Not(inner) => match inner.kind {
             ExprKind::Equal(..) | ExprKind::In(..) => Precedence::Relation,
             _ => Precedence::Negation,
         },
-        ExprKind::Always(_) | ExprKind::Temporal("<>" | "ENABLED", _) | ExprKind::Unchanged(_) => {
-            Precedence::Negation
-        }
+        ExprKind::Always(_)
+        | ExprKind::Temporal(TemporalOp::Eventually | TemporalOp::Enabled, _)
+        | ExprKind::Unchanged(_) => Precedence::Negation,
         ExprKind::Equal(..) | ExprKind::In(..) | ExprKind::SubsetEq(..) | ExprKind::Compare(..) => {
             Precedence::Relation
         }
@@ -529,7 +531,7 @@ fn write_kind(names: &Names<'_>, e: &Expr, out: &mut String) {
             write(names, subscript, Precedence::Atom, out);
         }
         ExprKind::Always(a) => prefix(names, "[]", a, Precedence::Prefix, out),
-        ExprKind::Temporal(name, operands) => temporal(names, name, operands, out),
+        ExprKind::Temporal(name, operands) => temporal(names, *name, operands, out),
     }
 }
 
@@ -545,24 +547,24 @@ fn prefix(names: &Names<'_>, symbol: &str, operand: &Expr, around: Precedence, o
     write(names, operand, around, out);
 }
 
-fn temporal(names: &Names<'_>, name: &str, operands: &[Expr], out: &mut String) {
+fn temporal(names: &Names<'_>, name: TemporalOp, operands: &[Expr], out: &mut String) {
     match (name, operands) {
-        ("~>", [a, b]) => infix(names, a, "~>", b, Precedence::Implication, out),
-        ("<>", [a]) => prefix(names, "<>", a, Precedence::Prefix, out),
-        ("ENABLED", [a]) => prefix(names, "ENABLED ", a, Precedence::Prefix, out),
-        ("WF" | "SF", [action, subscript, ..]) => {
+        (TemporalOp::LeadsTo, [a, b]) => infix(names, a, "~>", b, Precedence::Implication, out),
+        (TemporalOp::Eventually, [a]) => prefix(names, "<>", a, Precedence::Prefix, out),
+        (TemporalOp::Enabled, [a]) => prefix(names, "ENABLED ", a, Precedence::Prefix, out),
+        (TemporalOp::WeakFair | TemporalOp::StrongFair, [action, subscript, ..]) => {
             let _ = write!(out, "{name}_");
             write(names, subscript, Precedence::Atom, out);
             out.push('(');
             write(names, action, Precedence::Open, out);
             out.push(')');
         }
-        ("<<A>>_v", [action, subscript]) => {
+        (TemporalOp::AngleAction, [action, subscript]) => {
             out.push_str("<<");
             write(names, action, Precedence::Open, out);
             out.push_str(">>_");
             write(names, subscript, Precedence::Atom, out);
         }
-        _ => applied(names, name, operands, out),
+        _ => applied(names, name.symbol(), operands, out),
     }
 }

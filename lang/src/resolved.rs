@@ -22,7 +22,8 @@ use crate::ids::{IdVec, define_id};
 use crate::source::Span;
 use crate::steps::Steps;
 use crate::typed::{
-    Arithmetic, BuiltinSet, Comparison, ConstantId, FactKind, Quantifier, Strategy, Time, VariableId,
+    Arithmetic, BuiltinSet, Comparison, ConstantId, FactKind, Quantifier, Strategy, TemporalOp, Time,
+    VariableId,
 };
 
 define_id! {
@@ -385,7 +386,7 @@ pub enum ExprKind {
     /// `[]F`
     Always(Expr),
     /// `<>F`, `F ~> G`, `ENABLED A`, `<<A>>_v`, fairness.
-    Temporal(&'static str, Vec<Expr>),
+    Temporal(TemporalOp, Vec<Expr>),
 }
 
 impl ExprKind {
@@ -485,7 +486,7 @@ impl ExprKind {
             Self::SetEnum(items) => Self::SetEnum(items.iter().map(m).collect()),
             Self::Product(items) => Self::Product(items.iter().map(m).collect()),
             Self::Tuple(items) => Self::Tuple(items.iter().map(m).collect()),
-            Self::Temporal(name, items) => Self::Temporal(name, items.iter().map(m).collect()),
+            Self::Temporal(name, items) => Self::Temporal(*name, items.iter().map(m).collect()),
             Self::Not(a) => Self::Not(m(a)),
             Self::Powerset(a) => Self::Powerset(m(a)),
             Self::BigUnion(a) => Self::BigUnion(m(a)),

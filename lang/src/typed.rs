@@ -13,6 +13,7 @@
 
 mod model_values;
 mod summary;
+mod temporal;
 mod unions;
 mod walk;
 
@@ -29,6 +30,7 @@ use crate::steps::Steps;
 pub use model_values::{distinct_constants, mentions_variables};
 pub use summary::Form;
 use summary::Summary;
+pub use temporal::TemporalOp;
 
 define_id! {
     /// A declared constant.
@@ -504,5 +506,5 @@ pub enum ExprKind {
     /// `<>F`, `F ~> G`, `ENABLED A`, `<<A>>_v`, or fairness. The operands of fairness are the action and the
     /// subscript and, if an instance substitutes expressions for variables, its `ENABLED <<A>>_v`. There are
     /// none if that formula is not known.
-    Temporal(&'static str, Vec<Expr>),
+    Temporal(TemporalOp, Vec<Expr>),
 }

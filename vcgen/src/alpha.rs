@@ -364,7 +364,7 @@ fn write(expr: &Expr, bound: &mut Vec<LocalId>, out: &mut impl KeySink) {
         K::Always(_) => write_node(46, expr, bound, out),
         K::Temporal(name, items) => {
             out.word(47);
-            write_text(name, out);
+            write_text(name.symbol(), out);
             write_ordered(items, bound, out);
         }
     }

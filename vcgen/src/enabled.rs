@@ -8,7 +8,7 @@ mod witnesses;
 
 use std::collections::BTreeMap;
 
-use lang::typed::{Expr, ExprKind, Time, VariableId};
+use lang::typed::{Expr, ExprKind, TemporalOp, Time, VariableId};
 
 use crate::action::{Branch, branches};
 use crate::expr;
@@ -17,7 +17,9 @@ pub(crate) use witnesses::extreme_members;
 
 /// Expands `ENABLED` and `<<A>>_v`, except inside temporal formulas.
 pub fn expand_enabled(program: &Program, formula: &Expr) -> Expr {
-    let needs_expansion = |node: &Expr| matches!(node.kind, ExprKind::Temporal("ENABLED" | "<<A>>_v", _));
+    let needs_expansion = |node: &Expr| {
+        matches!(node.kind, ExprKind::Temporal(TemporalOp::Enabled | TemporalOp::AngleAction, _))
+    };
     if expr::any(formula, &mut |node| needs_expansion(node)) {
         expand(program, formula)
     } else {
@@ -27,11 +29,11 @@ pub fn expand_enabled(program: &Program, formula: &Expr) -> Expr {
 
 fn expand(program: &Program, formula: &Expr) -> Expr {
     match &formula.kind {
-        ExprKind::Temporal("ENABLED", operands) => match operands.as_slice() {
+        ExprKind::Temporal(TemporalOp::Enabled, operands) => match operands.as_slice() {
             [action] => enabled(program, &expand(program, action)).unwrap_or_else(|| formula.clone()),
             _ => formula.clone(),
         },
-        ExprKind::Temporal("<<A>>_v", operands) => match operands.as_slice() {
+        ExprKind::Temporal(TemporalOp::AngleAction, operands) => match operands.as_slice() {
             [action, subscript] => {
                 let changes = expr::not(&expr::unchanged(program, subscript));
                 expr::and([expand(program, action), changes], formula.span)

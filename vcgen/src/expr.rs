@@ -206,7 +206,7 @@ pub fn map_children(expr: &Expr, map: &mut dyn FnMut(&Expr) -> Expr) -> Expr {
         K::Record(id, shape, items) => K::Record(*id, *shape, all(items, map)),
         K::Tuple(items) => K::Tuple(all(items, map)),
         K::Sequence(items) => K::Sequence(all(items, map)),
-        K::Temporal(name, items) => K::Temporal(name, all(items, map)),
+        K::Temporal(name, items) => K::Temporal(*name, all(items, map)),
         K::Not(a) => K::Not(map(a)),
         K::Powerset(a) => K::Powerset(map(a)),
         K::BigUnion(a) => K::BigUnion(map(a)),

@@ -27,8 +27,8 @@ use lang::ids::{Id, IdVec};
 use lang::sort::{RecordId, RecordSort, Sort};
 use lang::source::Span;
 use lang::typed::{
-    Binder, Expr, ExprKind, Form, LocalId, Module, Operator, OperatorId, Proof, Quantifier, Symbol, Time,
-    VariableId,
+    Binder, Expr, ExprKind, Form, LocalId, Module, Operator, OperatorId, Proof, Quantifier, Symbol,
+    TemporalOp, Time, VariableId,
 };
 
 use crate::decompose::{Descent, Postcondition, SumDefinition};
@@ -530,7 +530,7 @@ impl Program {
     fn is_temporal_expr(&self, expr: &Expr) -> bool {
         expr::any(expr, &mut |node| match &node.kind {
             // These are of state or action level.
-            ExprKind::Temporal("ENABLED" | "<<A>>_v", _) => false,
+            ExprKind::Temporal(TemporalOp::Enabled | TemporalOp::AngleAction, _) => false,
             ExprKind::Always(_) | ExprKind::Temporal(..) => true,
             ExprKind::Apply(inner, _, _) => self.temporal[*inner],
             _ => false,

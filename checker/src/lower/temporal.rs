@@ -8,6 +8,7 @@
 use indexmap::IndexMap;
 use lang::resolved::{DefId, Expr, ExprKind, Level};
 use lang::source::Span;
+use lang::typed::TemporalOp;
 
 use super::{Env, Lowering};
 use crate::ir::{Binder, Modality, NodeId, Op};
@@ -17,31 +18,37 @@ impl Lowering<'_> {
     /// Lowers an [`ExprKind::Temporal`].
     pub(super) fn temporal(
         &mut self,
-        operator: &str,
+        operator: TemporalOp,
         operands: &[Expr],
         env: &mut Env,
         span: Span,
     ) -> NodeId {
         match (operator, operands) {
-            ("<<A>>_v", [action, subscript]) => self.changing_step(action, subscript, env, span),
-            ("\\cdot", _) => {
+            (TemporalOp::AngleAction, [action, subscript]) => {
+                self.changing_step(action, subscript, env, span)
+            }
+            (TemporalOp::Compose, _) => {
                 let actions = self.all(operands, env);
                 self.add(Op::Compose, actions, span)
             }
-            ("ENABLED", [action, variables @ ..]) => {
+            (TemporalOp::Enabled, [action, variables @ ..]) => {
                 self.enabled(variables, env, span, |this, env| this.expr(action, env))
             }
-            ("<>", [operand]) => self.eventually(operand, env, span),
-            ("~>", [premise, goal]) => {
+            (TemporalOp::Eventually, [operand]) => self.eventually(operand, env, span),
+            (TemporalOp::LeadsTo, [premise, goal]) => {
                 let premise = self.expr(premise, env);
                 let disjuncts = [self.add(Op::Not, [premise], span), self.eventually(goal, env, span)];
                 let implication = self.add(Op::Or, disjuncts, span);
                 self.add(Op::Temporal(Modality::Always), [implication], span)
             }
-            ("WF" | "SF", [action, subscript, variables @ ..]) => {
+            (TemporalOp::WeakFair | TemporalOp::StrongFair, [action, subscript, variables @ ..]) => {
                 let step = |this: &mut Self, env: &mut Env| this.changing_step(action, subscript, env, span);
                 let operands = [self.enabled(variables, env, span, step), step(self, env)];
-                self.add(Op::Temporal(Modality::Fair { is_strong: operator == "SF" }), operands, span)
+                self.add(
+                    Op::Temporal(Modality::Fair { is_strong: operator == TemporalOp::StrongFair }),
+                    operands,
+                    span,
+                )
             }
             _ => self.unsupported_formula(&format!("`{operator}` is not supported"), span),
         }
@@ -65,7 +72,8 @@ impl Lowering<'_> {
             ExprKind::Apply(id, ..) => Some(&defs[id].body),
             _ => None,
         });
-        let is_changing_step = |expr: &Expr| matches!(expr.kind, ExprKind::Temporal("<<A>>_v", _));
+        let is_changing_step =
+            |expr: &Expr| matches!(expr.kind, ExprKind::Temporal(TemporalOp::AngleAction, _));
         if operand.level == Level::Action && !unfoldings.take(defs.len() + 1).any(is_changing_step) {
             return self
                 .unsupported_formula("an action after `<>` or `~>` must have the form `<<A>>_v`", span);

@@ -5,7 +5,7 @@
 
 use lang::resolved::{Def, Expr, ExprKind, Level, Module};
 use lang::source::Span;
-use lang::typed::{Quantifier, Time};
+use lang::typed::{Quantifier, TemporalOp, Time};
 
 use super::Task;
 
@@ -40,7 +40,7 @@ impl Task {
             let taken = for_some_condition(module, formula, &|step| step);
             for ((span, missing), (_, taken)) in missing.into_iter().zip(taken) {
                 let never = Expr::new(ExprKind::Bool(false), Level::Constant, span);
-                let leads_to = ExprKind::Temporal("~>", vec![missing.clone(), never]);
+                let leads_to = ExprKind::Temporal(TemporalOp::LeadsTo, vec![missing.clone(), never]);
                 actions.push(FairAction {
                     span,
                     is_subaction: not(missing),
@@ -66,9 +66,11 @@ fn for_some_condition(module: &mut Module, formula: &Expr, test: &dyn Fn(Expr) -
     };
     match &formula.kind {
         _ if formula.level < Level::Temporal => Vec::new(),
-        ExprKind::Temporal("WF" | "SF", operands) if operands.len() == 2 => {
+        ExprKind::Temporal(TemporalOp::WeakFair | TemporalOp::StrongFair, operands)
+            if operands.len() == 2 =>
+        {
             let span = operands[0].span;
-            vec![(span, test(action(ExprKind::Temporal("<<A>>_v", operands.clone()), span)))]
+            vec![(span, test(action(ExprKind::Temporal(TemporalOp::AngleAction, operands.clone()), span)))]
         }
         ExprKind::And(items) => {
             items.iter().flat_map(|item| for_some_condition(module, item, test)).collect()
@@ -103,7 +105,7 @@ fn action(kind: ExprKind, span: Span) -> Expr {
 
 fn enabled(action: Expr) -> Expr {
     let span = action.span;
-    Expr::new(ExprKind::Temporal("ENABLED", vec![action]), Level::State, span)
+    Expr::new(ExprKind::Temporal(TemporalOp::Enabled, vec![action]), Level::State, span)
 }
 
 fn not(formula: Expr) -> Expr {

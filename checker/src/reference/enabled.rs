@@ -7,7 +7,7 @@
 
 use lang::ids::Id as _;
 use lang::resolved::{DefId, Expr, ExprKind as K};
-use lang::typed::{Quantifier, Time};
+use lang::typed::{Quantifier, TemporalOp, Time};
 
 use super::interpret::{Env, Interpreter, Outcome, any};
 use crate::value::Value;
@@ -123,7 +123,7 @@ impl<'a> Interpreter<'a> {
             K::ActionBox(inner, subscript) => {
                 Ok(self.keep(subscript, env, rest)? || self.satisfy(inner, env, rest)?)
             }
-            K::Temporal("<<A>>_v", operands) => {
+            K::Temporal(TemporalOp::AngleAction, operands) => {
                 self.satisfy(&operands[0], env, &|| Ok(!self.is_unchanged(&operands[1], env)? && rest()?))
             }
             _ => self.unfold(action, env).map_or_else(test, |(body, env)| self.satisfy(body, &env, rest)),

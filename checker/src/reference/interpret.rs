@@ -8,7 +8,7 @@ use std::rc::Rc;
 use lang::ids::Id as _;
 use lang::resolved::{Binder, Expr, ExprKind as K, LocalId};
 use lang::source::Span;
-use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
+use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, TemporalOp, Time};
 
 use super::enabled::Trial;
 use crate::model::Model;
@@ -301,8 +301,10 @@ impl<'a> Interpreter<'a> {
             K::Compare(Comparison::LessEqual, a, b) => Bool(int(a)? <= int(b)?),
             K::Unchanged(a) => Bool(unchanged(a)?),
             K::ActionBox(action, subscript) => Bool(unchanged(subscript)? || truth(action)?),
-            K::Temporal("<<A>>_v", operands) => Bool(truth(&operands[0])? && !unchanged(&operands[1])?),
-            K::Temporal("ENABLED", operands) if !env.is_primed => {
+            K::Temporal(TemporalOp::AngleAction, operands) => {
+                Bool(truth(&operands[0])? && !unchanged(&operands[1])?)
+            }
+            K::Temporal(TemporalOp::Enabled, operands) if !env.is_primed => {
                 Bool(self.enabled(&operands[0], None, &operands[1..], env)?)
             }
             _ => return Err(stuck),

@@ -5,7 +5,7 @@
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms can have temporal operands")]
 
 use lang::resolved::{Expr, ExprKind as K, Level};
-use lang::typed::Quantifier;
+use lang::typed::{Quantifier, TemporalOp};
 
 use super::interpret::{Env, Interpreter, Outcome, any};
 use crate::model::Model;
@@ -62,18 +62,18 @@ impl<'a> LassoInterpreter<'a> {
                 if *quantifier == Quantifier::Exists { self.or(&instances) } else { self.and(instances) }
             }
             K::Always(a) => self.always(truths(a)),
-            K::Temporal("<>", operands) => self.eventually(&truths(&operands[0])),
-            K::Temporal("~>", operands) => {
+            K::Temporal(TemporalOp::Eventually, operands) => self.eventually(&truths(&operands[0])),
+            K::Temporal(TemporalOp::LeadsTo, operands) => {
                 self.always(self.or(&[not(truths(&operands[0])), self.eventually(&truths(&operands[1]))]))
             }
-            K::Temporal(operator @ ("WF" | "SF"), operands) => {
+            K::Temporal(operator @ (TemporalOp::WeakFair | TemporalOp::StrongFair), operands) => {
                 let [action, subscript, variables @ ..] = &operands[..] else { return Err(formula.span) };
                 let enabled =
                     self.at_each_step(env, |it, env| it.enabled(action, Some(subscript), variables, env));
                 let taken = self.at_each_step(env, |it, env| {
                     Ok(!it.is_unchanged(subscript, env)? && it.truth(action, env)?)
                 });
-                let is_due = if *operator == "WF" {
+                let is_due = if *operator == TemporalOp::WeakFair {
                     self.eventually(&self.always(enabled))
                 } else {
                     self.always(self.eventually(&enabled))

@@ -141,7 +141,7 @@ const FILE_WRITES: [&str; 8] = [
 const MAX_KERNEL_LINES: usize = 5_500;
 /// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
 /// tree shares with the typed tree.
-const KERNEL_MAY_USE: [&str; 14] = [
+const KERNEL_MAY_USE: [&str; 15] = [
     "ast",
     "config",
     "diag",
@@ -155,6 +155,7 @@ const KERNEL_MAY_USE: [&str; 14] = [
     "typed::Comparison",
     "typed::FactKind",
     "typed::Quantifier",
+    "typed::TemporalOp",
     "typed::Time",
 ];
 

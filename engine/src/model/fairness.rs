@@ -10,6 +10,7 @@ use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::resolved::{Expr, ExprKind, Level, Module};
 use lang::source::Span;
+use lang::typed::TemporalOp;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
 use vcgen::obligation::TheoremPlan;
 
@@ -188,7 +189,8 @@ impl<'s> FairModel<'s> {
     /// Checks `TRUE ~> FALSE`, which every fair behavior violates.
     fn search_for_behavior(&self, span: Span) -> Outcome {
         let truths = [true, false].map(|it| Expr::new(ExprKind::Bool(it), Level::Constant, span));
-        let formula = Expr::new(ExprKind::Temporal("~>", truths.into()), Level::Temporal, span);
+        let formula =
+            Expr::new(ExprKind::Temporal(TemporalOp::LeadsTo, truths.into()), Level::Temporal, span);
         self.check(Task { liveness: vec![unnamed(&formula)], ..self.base.clone() }).1
     }
 

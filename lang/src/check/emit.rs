@@ -477,7 +477,7 @@ impl<'a> Emit<'a> {
             From::Unchanged(a) => ExprKind::Unchanged(self.expr(a, cursor)),
             From::ActionBox(a, v) => ExprKind::ActionBox(self.expr(a, cursor), self.expr(v, cursor)),
             From::Always(a) => ExprKind::Always(self.expr(a, cursor)),
-            From::Temporal(name, operands) => ExprKind::Temporal(name, self.exprs(operands, cursor)),
+            From::Temporal(name, operands) => ExprKind::Temporal(*name, self.exprs(operands, cursor)),
         };
         Expr::new(kind, sort, span)
     }

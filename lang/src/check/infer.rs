@@ -21,7 +21,7 @@ use crate::ids::{Id, IdVec, define_id};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
-use crate::typed::BuiltinSet;
+use crate::typed::{BuiltinSet, TemporalOp};
 
 /// The limit on instances, beyond which inference reports an error.
 pub(super) const MAX_INSTANCES: usize = 20_000;
@@ -622,7 +622,8 @@ impl<'a> Infer<'a> {
                 self.store.add(Node::Bool, span)
             }
             ExprKind::Temporal(name, operands) => {
-                let subscripted = matches!(*name, "WF" | "SF" | "<<A>>_v");
+                let subscripted =
+                    matches!(*name, TemporalOp::WeakFair | TemporalOp::StrongFair | TemporalOp::AngleAction);
                 for (position, operand) in operands.iter().enumerate() {
                     if subscripted && position > 0 {
                         self.infer(operand);

@@ -20,7 +20,7 @@ use crate::ids::Id;
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, LocalId, Name, Proof};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
-use crate::typed::{FactKind, Quantifier, Time};
+use crate::typed::{FactKind, Quantifier, TemporalOp, Time};
 
 /// The maximum number of calls that are expanded in one module.
 const MAX_EXPANSIONS: usize = 10_000;
@@ -108,7 +108,7 @@ impl Draws<'_, '_> {
                 K::ActionBox(self.formula(action, outcomes), subscript.clone())
             }
             // Fairness of the quantified action would assume more than the specification does.
-            K::Temporal("WF" | "SF", _) if is_assumed => K::Bool(true),
+            K::Temporal(TemporalOp::WeakFair | TemporalOp::StrongFair, _) if is_assumed => K::Bool(true),
             K::If(condition, then, otherwise) => {
                 let condition = self.term(condition, &mut drawn);
                 K::If(condition, self.formula(then, outcomes), self.formula(otherwise, outcomes))

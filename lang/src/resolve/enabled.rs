@@ -18,7 +18,7 @@ use crate::ast;
 use crate::ids::Id;
 use crate::resolved::{Binder, DefId, Expr, ExprKind as K, Level, LocalId};
 use crate::source::Span;
-use crate::typed::{Quantifier, Time};
+use crate::typed::{Quantifier, TemporalOp, Time};
 
 /// The maximum number of definitions that are inlined into one action, and the maximum depth of these.
 const MAX_INLINED: usize = 2_000;
@@ -49,7 +49,9 @@ impl Resolver<'_> {
         let (mut pending, mut seen) = (vec![&self.out.defs[id].body], BTreeSet::from([id]));
         while let Some(expr) = pending.pop() {
             match &expr.kind {
-                K::Temporal("ENABLED" | "WF" | "SF", _) => return true,
+                K::Temporal(TemporalOp::Enabled | TemporalOp::WeakFair | TemporalOp::StrongFair, _) => {
+                    return true;
+                }
                 K::Apply(callee, ..) if seen.insert(*callee) => pending.push(&self.out.defs[*callee].body),
                 _ => {}
             }
@@ -101,15 +103,17 @@ impl Resolver<'_> {
         }
         let span = expr.span;
         let kind = match expr.kind.map_children(|child| self.with_enabled_eliminated(child, marks)) {
-            K::Temporal("ENABLED", operands) => {
+            K::Temporal(TemporalOp::Enabled, operands) => {
                 return self.enabled_in_instance(&operands[0], marks).unwrap_or_else(|| {
                     unsupported("`ENABLED` of a primed recursive operator in an instance", span, "")
                 });
             }
-            K::Temporal(name @ ("WF" | "SF"), mut operands) if operands.len() > 1 => {
+            K::Temporal(name @ (TemporalOp::WeakFair | TemporalOp::StrongFair), mut operands)
+                if operands.len() > 1 =>
+            {
                 // An instance within this one has already added the third operand.
                 let known = operands.split_off(2).into_iter().find(|it| matches!(it.kind, K::Temporal(..)));
-                let step = self.make(K::Temporal("<<A>>_v", operands.clone()), span);
+                let step = self.make(K::Temporal(TemporalOp::AngleAction, operands.clone()), span);
                 let enabled = known.or_else(|| self.enabled_in_instance(&step, marks));
                 K::Temporal(
                     name,
@@ -132,7 +136,7 @@ impl Resolver<'_> {
         if !binders.is_empty() {
             body = self.make(K::Quantifier(Quantifier::Exists, binders, body), action.span);
         }
-        Some(self.make(K::Temporal("ENABLED", vec![body]), action.span))
+        Some(self.make(K::Temporal(TemporalOp::Enabled, vec![body]), action.span))
     }
 
     fn without_primed_marks(&mut self, expr: &Expr, elimination: &mut Elimination<'_>) -> Option<Expr> {
@@ -155,7 +159,7 @@ impl Resolver<'_> {
                 let stutters = self.unchanged_parts(subscript, elimination.marks);
                 self.make(K::Or(vec![action.clone(), stutters]), span)
             }
-            K::Temporal("<<A>>_v", operands) => {
+            K::Temporal(TemporalOp::AngleAction, operands) => {
                 let stutters = self.unchanged_parts(&operands[1], elimination.marks);
                 let changes = self.make(K::Not(stutters), span);
                 self.make(K::And(vec![operands[0].clone(), changes]), span)

@@ -14,7 +14,7 @@ use super::{Purpose, Resolver, name};
 use crate::ast;
 use crate::resolved::{Expr, ExprKind, Level, Name};
 use crate::source::Span;
-use crate::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, Time};
+use crate::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, TemporalOp, Time};
 
 /// Subexpressions nested deeper than this become definitions, so that no later pass overflows the stack.
 pub(super) const MAX_DEPTH: usize = 250;
@@ -142,7 +142,7 @@ impl<'a> Resolver<'a> {
                 let action = self.expr(action);
                 let subscript = self.expr(subscript);
                 if *angle {
-                    ExprKind::Temporal("<<A>>_v", vec![action, subscript])
+                    ExprKind::Temporal(TemporalOp::AngleAction, vec![action, subscript])
                 } else {
                     ExprKind::ActionBox(action, subscript)
                 }
@@ -156,7 +156,10 @@ impl<'a> Resolver<'a> {
                 } else {
                     Vec::new()
                 };
-                ExprKind::Temporal(if *strong { "SF" } else { "WF" }, operands)
+                ExprKind::Temporal(
+                    if *strong { TemporalOp::StrongFair } else { TemporalOp::WeakFair },
+                    operands,
+                )
             }
         };
         self.make(kind, span)
@@ -288,11 +291,11 @@ impl<'a> Resolver<'a> {
             "\\cap" => ExprKind::Intersect(a, b),
             "\\" => ExprKind::Minus(a, b),
             "\\X" => ExprKind::Product(vec![a, b]),
-            "~>" => ExprKind::Temporal("~>", vec![a, b]),
-            "-+->" if self.is_model_checking() => ExprKind::Temporal("-+->", vec![a, b]),
+            "~>" => ExprKind::Temporal(TemporalOp::LeadsTo, vec![a, b]),
+            "-+->" if self.is_model_checking() => ExprKind::Temporal(TemporalOp::WhilePlus, vec![a, b]),
             // It quantifies over an intermediate state, which a substitution for variables would change.
             "\\cdot" if self.is_model_checking() && self.scope.plain => {
-                ExprKind::Temporal("\\cdot", vec![a, b])
+                ExprKind::Temporal(TemporalOp::Compose, vec![a, b])
             }
             symbol => return unsupported(format!("the operator `{symbol}`"), operator.span, ""),
         };
@@ -317,9 +320,9 @@ impl<'a> Resolver<'a> {
             "DOMAIN" => ExprKind::Domain(operand),
             "UNCHANGED" => ExprKind::Unchanged(operand),
             "[]" => ExprKind::Always(operand),
-            "<>" => ExprKind::Temporal("<>", vec![operand]),
+            "<>" => ExprKind::Temporal(TemporalOp::Eventually, vec![operand]),
             _ if self.can_express_enabled() => {
-                ExprKind::Temporal("ENABLED", self.with_substituted_variables(vec![operand]))
+                ExprKind::Temporal(TemporalOp::Enabled, self.with_substituted_variables(vec![operand]))
             }
             _ => return inexpressible_enabled(span),
         };

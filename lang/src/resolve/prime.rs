@@ -16,7 +16,7 @@ use super::scope::Meaning;
 use crate::ids::Id;
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, LocalId, Unsupported};
 use crate::source::Span;
-use crate::typed::Time;
+use crate::typed::{TemporalOp, Time};
 
 impl Resolver<'_> {
     /// Builds an expression, computing its level and checking the levels of its operands.
@@ -32,7 +32,7 @@ impl Resolver<'_> {
         let mut level = Level::Constant;
         kind.for_each_child(|child| level = level.max(child.level));
         match kind {
-            ExprKind::Variable(_, Time::Now) | ExprKind::Temporal("ENABLED", _) => Level::State,
+            ExprKind::Variable(_, Time::Now) | ExprKind::Temporal(TemporalOp::Enabled, _) => Level::State,
             ExprKind::Variable(_, Time::Next) => Level::Action,
             ExprKind::Apply(id, _, time) => {
                 let body = self.out.defs[*id].body.level;
@@ -41,7 +41,9 @@ impl Resolver<'_> {
             }
             ExprKind::Unchanged(_)
             | ExprKind::ActionBox(..)
-            | ExprKind::Temporal("<<A>>_v" | "\\cdot", _) => level.max(Level::Action),
+            | ExprKind::Temporal(TemporalOp::AngleAction | TemporalOp::Compose, _) => {
+                level.max(Level::Action)
+            }
             ExprKind::Always(_) | ExprKind::Temporal(..) => Level::Temporal,
             _ => level,
         }
@@ -62,7 +64,10 @@ impl Resolver<'_> {
                     self.at_most(inner, Level::State, "the formula after `[]`, unless it is `[A]_v`,");
                 }
             }
-            ExprKind::Temporal("ENABLED" | "<<A>>_v" | "\\cdot", operands) => {
+            ExprKind::Temporal(
+                TemporalOp::Enabled | TemporalOp::AngleAction | TemporalOp::Compose,
+                operands,
+            ) => {
                 for operand in operands {
                     self.at_most(operand, Level::Action, "an action");
                 }

@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 
 use lang::ids::Id;
-use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, OperatorId, Quantifier, Time};
+use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, OperatorId, Quantifier, TemporalOp, Time};
 
 /// The safety part of a specification: its initial predicate and next-state relation.
 #[derive(Clone, Debug)]
@@ -95,9 +95,11 @@ fn read_spec(module: &Module, formula: &Expr, into: &mut SafetySpec) -> Option<(
 /// Whether a formula is a liveness condition such as fairness, possibly quantified or conditional.
 fn is_liveness(module: &Module, formula: &Expr) -> bool {
     match &formula.kind {
-        ExprKind::Temporal(name, _) => !matches!(*name, "ENABLED" | "<<A>>_v"),
+        ExprKind::Temporal(name, _) => !matches!(*name, TemporalOp::Enabled | TemporalOp::AngleAction),
         ExprKind::And(items) => items.iter().all(|item| is_liveness(module, item)),
-        ExprKind::Always(inner) => matches!(inner.kind, ExprKind::Temporal("<>" | "~>", _)),
+        ExprKind::Always(inner) => {
+            matches!(inner.kind, ExprKind::Temporal(TemporalOp::Eventually | TemporalOp::LeadsTo, _))
+        }
         ExprKind::Quantifier(_, _, body) => is_liveness(module, body),
         ExprKind::Implies(premise, conclusion) => {
             !is_temporal(module, premise) && is_liveness(module, conclusion)
@@ -176,7 +178,7 @@ pub fn is_temporal(module: &Module, formula: &Expr) -> bool {
     fn has_temporal_operator(module: &Module, expr: &Expr, below: usize) -> bool {
         match &expr.kind {
             // These are a state predicate and an action.
-            ExprKind::Temporal("ENABLED" | "<<A>>_v", _) => false,
+            ExprKind::Temporal(TemporalOp::Enabled | TemporalOp::AngleAction, _) => false,
             ExprKind::Always(_) | ExprKind::Temporal(..) => true,
             ExprKind::Apply(operator, args, _) => {
                 is_temporal_operator(module, *operator, below)
@@ -205,7 +207,7 @@ pub fn is_temporal(module: &Module, formula: &Expr) -> bool {
 pub fn mentions_enabled(module: &Module, expr: &Expr) -> bool {
     fn mentions(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
         let mut found = match &expr.kind {
-            ExprKind::Temporal("ENABLED", _) => true,
+            ExprKind::Temporal(TemporalOp::Enabled, _) => true,
             ExprKind::Apply(operator, _, _) => {
                 seen.insert(*operator) && mentions(module, &module.operators[*operator].body, seen)
             }

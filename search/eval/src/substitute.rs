@@ -29,7 +29,7 @@ pub fn substitute(expr: &Expr, values: &BTreeMap<LocalId, Expr>) -> Expr {
         K::Record(id, shape, items) => K::Record(*id, *shape, all(items)),
         K::Tuple(items) => K::Tuple(all(items)),
         K::Sequence(items) => K::Sequence(all(items)),
-        K::Temporal(name, items) => K::Temporal(name, all(items)),
+        K::Temporal(name, items) => K::Temporal(*name, all(items)),
         K::Not(a) => K::Not(one(a)),
         K::Powerset(a) => K::Powerset(one(a)),
         K::BigUnion(a) => K::BigUnion(one(a)),

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 
 use lang::ids::IdVec;
 use lang::resolved::{Binder, DefId, Expr, ExprKind, LocalId, Module};
-use lang::typed::{Arithmetic, Comparison, ConstantId, Quantifier, Time};
+use lang::typed::{Arithmetic, Comparison, ConstantId, Quantifier, TemporalOp, Time};
 
 use super::model::{Slot, UntypedModel};
 use super::value::{EvalResult, Undecided, Value};
@@ -543,7 +543,7 @@ impl<'m> Evaluator<'m> {
                 }
             },
             ExprKind::Always(formula) => self.always(formula, at, true),
-            ExprKind::Temporal("<>", operands) => match operands.first() {
+            ExprKind::Temporal(TemporalOp::Eventually, operands) => match operands.first() {
                 Some(formula) => self.always(formula, at, false),
                 None => Err(Undecided("an unsupported expression")),
             },

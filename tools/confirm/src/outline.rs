@@ -14,7 +14,7 @@ use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId};
+use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
 use vcgen::alpha::Key;
 use vcgen::decompose::{Decomposition, Postcondition};
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
@@ -385,7 +385,17 @@ impl Reader<'_> {
     fn is_temporal(&self, expr: &Expr) -> bool {
         let (mut pending, mut seen) = (vec![expr.clone()], BTreeSet::new());
         while let Some(expr) = pending.pop() {
-            if matches!(expr.kind, ExprKind::Always(_) | ExprKind::Temporal("<>" | "~>" | "WF" | "SF", _)) {
+            if matches!(
+                expr.kind,
+                ExprKind::Always(_)
+                    | ExprKind::Temporal(
+                        TemporalOp::Eventually
+                            | TemporalOp::LeadsTo
+                            | TemporalOp::WeakFair
+                            | TemporalOp::StrongFair,
+                        _
+                    )
+            ) {
                 return true;
             }
             if let ExprKind::Apply(operator, ..) = &expr.kind

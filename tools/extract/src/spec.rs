@@ -1,7 +1,7 @@
 //! Finds the initial predicate and the actions of a specification.
 
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, Module, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind, Module, Quantifier, TemporalOp};
 
 use crate::inline::{Inliner, Scope, conjuncts};
 use crate::{Outcome, not_executable};
@@ -127,7 +127,7 @@ fn has_cases(body: &Expr, is_top: bool) -> bool {
 
 pub(crate) fn is_fairness(module: &Module, expr: &Expr) -> bool {
     match &expr.kind {
-        ExprKind::Temporal(name, _) => name.starts_with("WF") || name.starts_with("SF"),
+        ExprKind::Temporal(TemporalOp::WeakFair | TemporalOp::StrongFair, _) => true,
         ExprKind::And(items) => items.iter().all(|item| is_fairness(module, item)),
         ExprKind::Quantifier(Quantifier::Forall, _, body) => is_fairness(module, body),
         ExprKind::Apply(operator, ..) => {

@@ -25,7 +25,7 @@ use std::sync::Arc;
 
 use lang::diag::Diagnostic;
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind};
+use lang::typed::{Binder, Expr, ExprKind, TemporalOp};
 
 use self::premises::PremiseProver;
 use self::violation::{Statement, violations};
@@ -130,7 +130,10 @@ pub(super) fn separate(properties: Vec<Property>) -> (Vec<Property>, Vec<Claim>)
 pub(super) fn is_liveness(program: &Program, formula: &Expr) -> bool {
     fn has_eventuality(program: &Program, formula: &Expr) -> bool {
         expr::any(formula, &mut |node| match &node.kind {
-            ExprKind::Temporal("<>" | "~>" | "WF" | "SF", _) => true,
+            ExprKind::Temporal(
+                TemporalOp::Eventually | TemporalOp::LeadsTo | TemporalOp::WeakFair | TemporalOp::StrongFair,
+                _,
+            ) => true,
             ExprKind::Apply(operator, ..) if is_temporal(program, node) => {
                 has_eventuality(program, &program.module.operators[*operator].body)
             }

@@ -8,7 +8,7 @@
 //! - Fairness and other liveness conditions are dropped.
 
 use lang::sort::Sort;
-use lang::typed::{Binder, Expr, ExprKind, Quantifier, Time};
+use lang::typed::{Binder, Expr, ExprKind, Quantifier, TemporalOp, Time};
 
 use super::facts::is_constant;
 use super::property::{is_temporal, unfold_temporal};
@@ -153,7 +153,10 @@ impl PremiseParts {
             ExprKind::ActionBox(action, subscript) => self.next.push((action.clone(), subscript.clone())),
             ExprKind::And(items) => items.iter().for_each(|item| self.add_always(program, item)),
             ExprKind::Always(inner) => self.add_always(program, inner),
-            ExprKind::Temporal("<>" | "~>" | "WF" | "SF", _) => {
+            ExprKind::Temporal(
+                TemporalOp::Eventually | TemporalOp::LeadsTo | TemporalOp::WeakFair | TemporalOp::StrongFair,
+                _,
+            ) => {
                 self.liveness.push(expr::formula(ExprKind::Always(inner.clone()), inner.span));
             }
             _ if is_temporal(program, &inner) || expr::mentions_next(program, &inner) => {

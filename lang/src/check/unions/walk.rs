@@ -22,7 +22,7 @@ use crate::ids::{Id, IdVec};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Level, Module, Name, Outline};
 use crate::source::Span;
 use crate::stack::with_stack_growth;
-use crate::typed::{BuiltinSet, Quantifier, Time};
+use crate::typed::{BuiltinSet, Quantifier, TemporalOp, Time};
 
 /// The result of one walk over a body; see [`crate::check::infer::Instance`].
 #[derive(Clone, Debug, Default)]
@@ -498,7 +498,10 @@ impl<'a> Walk<'a> {
                 self.formula(action);
                 self.operand(subscript);
             }
-            K::Temporal("WF" | "SF" | "<<A>>_v", operands) => {
+            K::Temporal(
+                TemporalOp::WeakFair | TemporalOp::StrongFair | TemporalOp::AngleAction,
+                operands,
+            ) => {
                 operands.iter().take(1).for_each(|action| self.formula(action));
                 for subscript in operands.iter().skip(1) {
                     self.operand(subscript);

@@ -8,7 +8,7 @@ use lang::ids::{Id, IdVec};
 use lang::resolved::{self, Def, DefId, Expr, ExprKind as R, Level, LocalId, Name};
 use lang::sort::{RecordId, Sort};
 use lang::source::Span;
-use lang::typed::{self, BuiltinSet, ConstantId, ExprKind as T, Time};
+use lang::typed::{self, BuiltinSet, ConstantId, ExprKind as T, TemporalOp, Time};
 
 use super::Converter;
 use super::convert::field_name;
@@ -283,7 +283,7 @@ impl Eraser<'_> {
             T::Unchanged(a) => R::Unchanged(e(a)),
             T::ActionBox(a, b) => R::ActionBox(e(a), e(b)),
             T::Always(a) => R::Always(e(a)),
-            T::Temporal(name, items) => R::Temporal(name, all(items)),
+            T::Temporal(name, items) => R::Temporal(*name, all(items)),
         };
         self.node(kind, expr.span)
     }
@@ -296,13 +296,13 @@ impl Eraser<'_> {
     #[expect(clippy::wildcard_enum_match_arm, reason = "most forms have the level of their operands")]
     fn level(&self, kind: &R) -> Level {
         let mut level = match kind {
-            R::Temporal("ENABLED", _) => return Level::State,
+            R::Temporal(TemporalOp::Enabled, _) => return Level::State,
             R::Variable(_, Time::Now) => Level::State,
             R::Variable(..)
             | R::Apply(_, _, Time::Next)
             | R::Unchanged(_)
             | R::ActionBox(..)
-            | R::Temporal("<<A>>_v", _) => Level::Action,
+            | R::Temporal(TemporalOp::AngleAction, _) => Level::Action,
             R::Always(_) | R::Temporal(..) => Level::Temporal,
             R::Apply(id, ..) if id.index() < self.defs.len() => self.defs[*id].body.level,
             _ => Level::Constant,

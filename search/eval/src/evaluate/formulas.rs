@@ -5,7 +5,7 @@
 
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Comparison, Expr, ExprKind, Quantifier};
+use lang::typed::{Comparison, Expr, ExprKind, Quantifier, TemporalOp};
 
 use super::lazy::{Lazy, LazyValue};
 use super::{Evaluation, Stuck, StuckReason, stuck};
@@ -78,11 +78,11 @@ impl Evaluation<'_> {
                 }
             },
             ExprKind::Apply(operator, args, time) => self.apply(*operator, args, *time, e.span, Self::truth),
-            ExprKind::Temporal("ENABLED", operands) => match operands.as_slice() {
+            ExprKind::Temporal(TemporalOp::Enabled, operands) => match operands.as_slice() {
                 [action] => self.is_enabled(action, e.span),
                 _ => stuck(StuckReason::Temporal, e.span),
             },
-            ExprKind::Temporal("<<A>>_v", operands) => match operands.as_slice() {
+            ExprKind::Temporal(TemporalOp::AngleAction, operands) => match operands.as_slice() {
                 [action, subscript] => match self.truth(action) {
                     Ok(false) => Ok(false),
                     Ok(true) => Ok(!self.unchanged(subscript)?),

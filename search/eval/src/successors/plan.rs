@@ -10,7 +10,9 @@ use std::sync::Arc;
 
 use lang::ids::{IdVec, define_id};
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind, LocalId, Module, OperatorId, Quantifier, Time, VariableId};
+use lang::typed::{
+    Binder, Expr, ExprKind, LocalId, Module, OperatorId, Quantifier, TemporalOp, Time, VariableId,
+};
 
 use super::reads::Reads;
 use crate::substitute::substitute;
@@ -178,7 +180,7 @@ impl<'m> Planner<'m> {
                 Some(variables) => Plan::Unchanged(variables),
                 None => Plan::Guard(self.term(formula)),
             },
-            K::Temporal("<<A>>_v", operands) => match operands.as_slice() {
+            K::Temporal(TemporalOp::AngleAction, operands) => match operands.as_slice() {
                 [action, subscript] => {
                     let stutter =
                         Expr::new(K::Unchanged(subscript.clone()), formula.sort.clone(), subscript.span);

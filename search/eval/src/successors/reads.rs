@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use lang::ids::Id;
-use lang::typed::{Expr, ExprKind, Module, Time, VariableId};
+use lang::typed::{Expr, ExprKind, Module, TemporalOp, Time, VariableId};
 
 /// A set of variables.
 pub type Variables = BTreeSet<VariableId>;
@@ -51,7 +51,7 @@ impl Reads {
             }
         }
         // `ENABLED` binds the primed variables of its action.
-        if let ExprKind::Temporal("ENABLED", _) = &expr.kind
+        if let ExprKind::Temporal(TemporalOp::Enabled, _) = &expr.kind
             && time == Time::Next
         {
             return;
@@ -71,7 +71,7 @@ fn implicitly_primed(expr: &Expr) -> Option<&Expr> {
     match &expr.kind {
         ExprKind::Unchanged(inner) => Some(inner),
         ExprKind::ActionBox(_, subscript) => Some(subscript),
-        ExprKind::Temporal("<<A>>_v", operands) => operands.last(),
+        ExprKind::Temporal(TemporalOp::AngleAction, operands) => operands.last(),
         _ => None,
     }
 }

@@ -4,7 +4,7 @@
 //! splits a disjunction, Skolemizes an existential, or drops a conjunct, which only admits more behaviors.
 
 use lang::source::Span;
-use lang::typed::{Binder, Expr, ExprKind as K, Quantifier};
+use lang::typed::{Binder, Expr, ExprKind as K, Quantifier, TemporalOp};
 
 use crate::decompose::errors::DecomposeError;
 use crate::decompose::facts::is_constant;
@@ -243,18 +243,23 @@ impl Assumed {
             }
             K::Always(inner) => modal(self.is_true, inner),
             K::Temporal(name, operands) => match (*name, operands.as_slice()) {
-                ("<>", [inner]) => modal(!self.is_true, inner),
-                ("~>", [cause, effect]) => {
-                    let effect = temporal("<>", [effect.clone()], formula.span);
+                (TemporalOp::Eventually, [inner]) => modal(!self.is_true, inner),
+                (TemporalOp::LeadsTo, [cause, effect]) => {
+                    let effect = temporal(TemporalOp::Eventually, [effect.clone()], formula.span);
                     modal(self.is_true, &expr::formula(K::Or(vec![expr::not(cause), effect]), formula.span))
                 }
-                ("WF" | "SF", [action, subscript, rest @ ..]) => {
-                    let taken = temporal("<<A>>_v", [action.clone(), subscript.clone()], action.span);
+                (TemporalOp::WeakFair | TemporalOp::StrongFair, [action, subscript, rest @ ..]) => {
+                    let taken =
+                        temporal(TemporalOp::AngleAction, [action.clone(), subscript.clone()], action.span);
                     // In an instance, `ENABLED` was eliminated before the substitution.
                     let enabled = rest.first().cloned();
-                    let enabled =
-                        enabled.unwrap_or_else(|| temporal("ENABLED", [taken.clone()], action.span));
-                    let kind = if *name == "WF" { ConditionKind::Weak } else { ConditionKind::Strong };
+                    let enabled = enabled
+                        .unwrap_or_else(|| temporal(TemporalOp::Enabled, [taken.clone()], action.span));
+                    let kind = if *name == TemporalOp::WeakFair {
+                        ConditionKind::Weak
+                    } else {
+                        ConditionKind::Strong
+                    };
                     self.fairness(program, kind, enabled, taken)
                 }
                 _ => Shape::Unknown,
@@ -273,7 +278,7 @@ impl Assumed {
         }
         let span = taken.span;
         let always = |inner: Expr| expr::formula(K::Always(inner), span);
-        let eventually = |inner: Expr| temporal("<>", [inner], span);
+        let eventually = |inner: Expr| temporal(TemporalOp::Eventually, [inner], span);
         let parts = if kind.is_strong() {
             vec![always(eventually(enabled)), eventually(always(expr::not(&taken)))]
         } else {
@@ -388,7 +393,7 @@ fn response(program: &Program, disjuncts: &[Assumed]) -> Option<[Expr; 2]> {
     (!is_action(program, &no_cause)).then(|| [expr::not(&no_cause), effect])
 }
 
-fn temporal<const N: usize>(name: &'static str, operands: [Expr; N], span: Span) -> Expr {
+fn temporal<const N: usize>(name: TemporalOp, operands: [Expr; N], span: Span) -> Expr {
     expr::formula(K::Temporal(name, operands.into()), span)
 }
 

@@ -3,7 +3,7 @@
 //! A *violation* is the set of facts about a hypothetical behavior that violates the theorem. A *condition*
 //! is a fairness condition, `[]<>Q` or `P ~> Q`.
 
-use lang::typed::{Binder, Expr, ExprKind as K};
+use lang::typed::{Binder, Expr, ExprKind as K, TemporalOp};
 
 use super::proof::{Direction, Order, Rank};
 use super::violation::{Condition, ConditionKind, Suffix, Violation};
@@ -134,7 +134,7 @@ impl Narrator<'_> {
     /// The action of a fairness condition, without its subscript, or else the formula that must follow.
     fn taken(self, condition: &Condition) -> String {
         match &condition.taken.kind {
-            K::Temporal("<<A>>_v", operands) => self.quote(&operands[0]),
+            K::Temporal(TemporalOp::AngleAction, operands) => self.quote(&operands[0]),
             _ => self.quote(&condition.taken),
         }
     }
