@@ -11,11 +11,12 @@
 //! - `\A x, y \in S` has one [`Binder`] for each name;
 //! - a value enters and leaves the union sort explicitly: see [`crate::sort::RecordSort::is_union`].
 
+pub mod build;
 mod model_values;
 mod summary;
 mod temporal;
 mod unions;
-mod walk;
+pub mod walk;
 
 use std::collections::BTreeSet;
 use std::ops::Deref;

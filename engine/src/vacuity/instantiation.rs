@@ -7,7 +7,7 @@
 //! illustration, and the solver establishes the contradiction.
 #![allow(clippy::wildcard_enum_match_arm, reason = "only a few expression kinds matter here")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Choices, Constant, Instance};
@@ -16,7 +16,8 @@ use lang::ids::IdVec;
 use lang::print_typed;
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Module, OperatorId, Quantifier, Time};
+use lang::typed::walk::any_reachable;
+use lang::typed::{Binder, BuiltinSet, Expr, ExprKind, LocalId, Module, Quantifier, Time};
 use vcgen::program::Program;
 
 /// The maximum number of value combinations that are tried for an assumption.
@@ -99,7 +100,7 @@ fn arbitrary_instance(module: &Module, choices: Choices) -> Instance {
 /// Whether a fact contains a `CHOOSE`, directly or through definitions. TLA+ may leave its result
 /// unspecified.
 pub fn contains_choose(module: &Module, fact_idx: usize) -> bool {
-    mentions(module, &module.facts[fact_idx].statement, &mut BTreeSet::new(), &|node| {
+    any_reachable(module, [&module.facts[fact_idx].statement], |node| {
         matches!(node.kind, ExprKind::Choose(..))
     })
 }
@@ -107,7 +108,7 @@ pub fn contains_choose(module: &Module, fact_idx: usize) -> bool {
 /// Whether a formula means the same in all models: it mentions no constant, state variable or uninterpreted
 /// sort, directly or through definitions.
 fn is_model_independent(module: &Module, formula: &Expr) -> bool {
-    !mentions(module, formula, &mut BTreeSet::new(), &|node| match &node.kind {
+    !any_reachable(module, [formula], |node| match &node.kind {
         ExprKind::Constant(_)
         | ExprKind::ConstantApply(..)
         | ExprKind::Variable(..)
@@ -115,26 +116,6 @@ fn is_model_independent(module: &Module, formula: &Expr) -> bool {
         | ExprKind::Temporal(..) => true,
         _ => has_uninterpreted_sort(&node.sort),
     })
-}
-
-/// Whether a subexpression of `expr`, or of a definition that it uses, satisfies the predicate.
-fn mentions(
-    module: &Module,
-    expr: &Expr,
-    seen: &mut BTreeSet<OperatorId>,
-    predicate: &dyn Fn(&Expr) -> bool,
-) -> bool {
-    let mut applied = Vec::new();
-    let found = vcgen::expr::any(expr, &mut |node| {
-        if let ExprKind::Apply(operator, _, _) = &node.kind {
-            applied.push(*operator);
-        }
-        predicate(node)
-    });
-    found
-        || applied.into_iter().any(|operator| {
-            seen.insert(operator) && mentions(module, &module.operators[operator].body, seen, predicate)
-        })
 }
 
 fn has_uninterpreted_sort(sort: &Sort) -> bool {

@@ -13,7 +13,8 @@
 
 use std::collections::BTreeSet;
 
-use super::{ConstantId, Expr, ExprKind, FactKind, Module, OperatorId};
+use super::walk::{any_reachable, visit, visit_reachable};
+use super::{ConstantId, Expr, ExprKind, FactKind, Module};
 use crate::sort::Sort;
 
 /// The pairs of constants that a module treats as distinct: two elements, or an element and a set that does
@@ -26,15 +27,17 @@ pub fn distinct_constants(module: &Module) -> Vec<(ConstantId, ConstantId)> {
         return Vec::new();
     }
     let mut uses = ConstantUses::default();
-    for fact in &module.facts {
-        if fact.kind == FactKind::Theorem && mentions_variables(module, &fact.statement) {
-            uses.visit(module, &fact.statement);
-        } else {
-            uses.mark_all_members(module, &fact.statement);
-        }
-    }
+    let (of_states, of_constants): (Vec<_>, Vec<_>) = module
+        .facts
+        .iter()
+        .partition(|fact| fact.kind == FactKind::Theorem && mentions_variables(module, &fact.statement));
+    // The module constrains the constants of an assumption or a constant-level theorem explicitly.
+    visit_reachable(module, of_constants.iter().map(|fact| &fact.statement), |node| uses.mark_member(node));
     // A definition that no theorem uses, such as `TypeOK`, may be the only one that adds `Nil` to a set.
-    module.operators.iter().for_each(|operator| uses.visit(module, &operator.body));
+    let bodies = module.operators.iter().map(|operator| &operator.body);
+    for formula in of_states.iter().map(|fact| &fact.statement).chain(bodies) {
+        visit(formula, &mut |node| uses.record(node));
+    }
     elements.retain(|constant| uses.seen.contains(constant) && !uses.members.contains(constant));
     let mut pairs = Vec::new();
     for (position, one) in elements.iter().enumerate() {
@@ -48,19 +51,7 @@ pub fn distinct_constants(module: &Module) -> Vec<(ConstantId, ConstantId)> {
 
 /// Whether a formula reads a variable, directly or through definitions.
 pub fn mentions_variables(module: &Module, formula: &Expr) -> bool {
-    reads_state(module, formula, &mut BTreeSet::new())
-}
-
-fn reads_state(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
-    let mut found = match &expr.kind {
-        ExprKind::Variable(..) => true,
-        ExprKind::Apply(operator, _, _) if seen.insert(*operator) => {
-            reads_state(module, &module.operators[*operator].body, seen)
-        }
-        _ => false,
-    };
-    expr.for_each_child(&mut |child| found = found || reads_state(module, child, seen));
-    found
+    any_reachable(module, [formula], |node| matches!(node.kind, ExprKind::Variable(..)))
 }
 
 /// How a module uses its constants.
@@ -72,12 +63,10 @@ struct ConstantUses {
     members: BTreeSet<ConstantId>,
     /// The pairs `(c, S)` for which `S \cup {c}` occurs.
     added_to: BTreeSet<(ConstantId, ConstantId)>,
-    visited: BTreeSet<OperatorId>,
-    assumed: BTreeSet<OperatorId>,
 }
 
 impl ConstantUses {
-    fn visit(&mut self, module: &Module, expr: &Expr) {
+    fn record(&mut self, expr: &Expr) {
         match &expr.kind {
             ExprKind::Constant(constant) => {
                 self.seen.insert(*constant);
@@ -103,30 +92,12 @@ impl ConstantUses {
             }
             _ => {}
         }
-        if let ExprKind::Apply(operator, _, _) = &expr.kind
-            && self.visited.insert(*operator)
-        {
-            self.visit(module, &module.operators[*operator].body);
-        }
-        expr.for_each_child(&mut |child| self.visit(module, child));
     }
 
     fn mark_member(&mut self, expr: &Expr) {
         if let ExprKind::Constant(constant) = expr.kind {
             self.members.insert(constant);
         }
-    }
-
-    /// Excludes all constants of an assumption or constant-level theorem, since the module constrains them
-    /// explicitly.
-    fn mark_all_members(&mut self, module: &Module, expr: &Expr) {
-        self.mark_member(expr);
-        if let ExprKind::Apply(operator, _, _) = &expr.kind
-            && self.assumed.insert(*operator)
-        {
-            self.mark_all_members(module, &module.operators[*operator].body);
-        }
-        expr.for_each_child(&mut |child| self.mark_all_members(module, child));
     }
 }
 

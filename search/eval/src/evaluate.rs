@@ -25,7 +25,6 @@ mod sets;
 mod sizes;
 pub mod temporal;
 mod terms;
-mod traverse;
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeSet;

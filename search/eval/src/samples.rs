@@ -13,7 +13,8 @@ use std::time::Duration;
 use budget::Budget;
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
-use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module};
+use lang::typed::walk::reachable_constants;
+use lang::typed::{ConstantId, ExprKind, FactKind, Module};
 
 use crate::instance::{Constant, EnumeratedInstance, Instance, Sizes, instances_until};
 use crate::search::{SearchTask, Swarm};
@@ -209,20 +210,7 @@ fn identity(steps: &SpecPlan<'_>) -> String {
 /// The constants that some assumption or theorem depends on. A TLC model often declares others, such as `a1` and
 /// `a2` for the members of a set.
 fn used_constants(module: &Module) -> BTreeSet<ConstantId> {
-    let (mut used, mut operators) = (BTreeSet::new(), BTreeSet::new());
-    let mut waiting: Vec<&Expr> = module.facts.iter().map(|fact| &fact.statement).collect();
-    while let Some(expr) = waiting.pop() {
-        if let ExprKind::Constant(id) | ExprKind::ConstantApply(id, _) = expr.kind {
-            used.insert(id);
-        }
-        if let ExprKind::Apply(operator, ..) = expr.kind
-            && operators.insert(operator)
-        {
-            waiting.push(&module.operators[operator].body);
-        }
-        expr.for_each_child(&mut |child| waiting.push(child));
-    }
-    used
+    reachable_constants(module, module.facts.iter().map(|fact| &fact.statement))
 }
 
 /// Whether the value of some constant or variable contains integers.

@@ -2,9 +2,8 @@
 //! formulas.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms are temporal")]
 
-use std::collections::BTreeSet;
-
 use lang::ids::Id;
+use lang::typed::walk::any_reachable;
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Module, OperatorId, Quantifier, TemporalOp, Time};
 
 /// The safety part of a specification: its initial predicate and next-state relation.
@@ -205,16 +204,5 @@ pub fn is_temporal(module: &Module, formula: &Expr) -> bool {
 
 /// Whether an expression contains `ENABLED`, directly or through operators.
 pub fn mentions_enabled(module: &Module, expr: &Expr) -> bool {
-    fn mentions(module: &Module, expr: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
-        let mut found = match &expr.kind {
-            ExprKind::Temporal(TemporalOp::Enabled, _) => true,
-            ExprKind::Apply(operator, _, _) => {
-                seen.insert(*operator) && mentions(module, &module.operators[*operator].body, seen)
-            }
-            _ => false,
-        };
-        expr.for_each_child(&mut |child| found = found || mentions(module, child, seen));
-        found
-    }
-    mentions(module, expr, &mut BTreeSet::new())
+    any_reachable(module, [expr], |node| matches!(node.kind, ExprKind::Temporal(TemporalOp::Enabled, _)))
 }

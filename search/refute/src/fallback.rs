@@ -11,12 +11,12 @@ use budget::Budget;
 use eval::replay::Counterexample;
 use eval::value::Value;
 use lang::sort::Sort;
-use lang::typed::{Expr, ExprKind, Module};
+use lang::typed::ExprKind;
+use lang::typed::walk::visit_reachable;
 
 use crate::builder::{Builder, Literals};
 use crate::evaluate::Polarity;
 use crate::query::{CounterexampleQuery, SearchBudget};
-use crate::reads::children;
 use crate::sat::{Sat, SatResult, StopCondition};
 
 /// Submits a few instances as candidates, and returns the first that is confirmed.
@@ -79,23 +79,11 @@ fn simple_value(sort: &Sort, variant: i64) -> Option<Value> {
 
 /// The sorts of the `CHOOSE` expressions in the query, including those in the operators that it uses.
 fn choose_sorts(question: &CounterexampleQuery<'_>) -> BTreeSet<Sort> {
-    fn visit(module: &Module, expr: &Expr, seen: &mut BTreeSet<usize>, into: &mut BTreeSet<Sort>) {
-        if !seen.insert(expr.address()) {
-            return;
+    let mut sorts = BTreeSet::new();
+    visit_reachable(question.module, question.assumptions.iter().chain([&question.goal]), |node| {
+        if let ExprKind::Choose(..) = node.kind {
+            sorts.insert(node.sort.clone());
         }
-        if let ExprKind::Choose(..) = &expr.kind {
-            into.insert(expr.sort.clone());
-        }
-        if let ExprKind::Apply(operator, ..) = &expr.kind {
-            visit(module, &module.operators[*operator].body, seen, into);
-        }
-        for child in children(expr) {
-            visit(module, child, seen, into);
-        }
-    }
-    let (mut seen, mut sorts) = (BTreeSet::new(), BTreeSet::new());
-    for formula in question.assumptions.iter().chain([&question.goal]) {
-        visit(question.module, formula, &mut seen, &mut sorts);
-    }
+    });
     sorts
 }

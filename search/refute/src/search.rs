@@ -19,7 +19,7 @@ use crate::evaluate::Polarity;
 use crate::fallback;
 use crate::families;
 use crate::query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
-use crate::reads::{Dependencies, children};
+use crate::reads::Dependencies;
 use crate::replay::replay;
 use crate::sat::{Model, Sat, SatResult, StopCondition};
 use crate::shrink::shrink;
@@ -415,7 +415,7 @@ pub(crate) fn literals_among(module: &Module, mut work: Vec<Expr>) -> Literals {
         if let ExprKind::Str(text) = &expr.kind {
             found.strings.insert(text.clone());
         }
-        work.extend(children(&expr).into_iter().cloned());
+        expr.for_each_child(&mut |child| work.push(child.clone()));
     }
     found.integers.sort_unstable();
     found.integers.dedup();

@@ -14,6 +14,7 @@ use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
+use lang::typed::walk::any_reachable;
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
 use vcgen::alpha::Key;
 use vcgen::decompose::{Decomposition, Postcondition};
@@ -383,29 +384,13 @@ impl Reader<'_> {
     }
 
     fn is_temporal(&self, expr: &Expr) -> bool {
-        let (mut pending, mut seen) = (vec![expr.clone()], BTreeSet::new());
-        while let Some(expr) = pending.pop() {
-            if matches!(
-                expr.kind,
-                ExprKind::Always(_)
-                    | ExprKind::Temporal(
-                        TemporalOp::Eventually
-                            | TemporalOp::LeadsTo
-                            | TemporalOp::WeakFair
-                            | TemporalOp::StrongFair,
-                        _
-                    )
-            ) {
-                return true;
-            }
-            if let ExprKind::Apply(operator, ..) = &expr.kind
-                && seen.insert(*operator)
-            {
-                pending.push(self.module.operators[*operator].body.clone());
-            }
-            expr.for_each_child(&mut |child| pending.push(child.clone()));
-        }
-        false
+        use TemporalOp::{Eventually, LeadsTo, StrongFair, WeakFair};
+        any_reachable(self.module, [expr], |node| {
+            matches!(
+                node.kind,
+                ExprKind::Always(_) | ExprKind::Temporal(Eventually | LeadsTo | WeakFair | StrongFair, _)
+            )
+        })
     }
 }
 

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::sort::Sort;
 use lang::source::{SourceMap, Span};
+pub(crate) use lang::typed::walk::visit;
 use lang::typed::{Binder, Expr, ExprKind, LocalId, Module, OperatorId, Symbol, Time, VariableId};
 use vcgen::expr::{any, local, map_children};
 
@@ -132,12 +133,6 @@ impl Inliner<'_> {
         let ExprKind::Record(id, shape, values) = &record.kind else { return None };
         Some(self.module.sorts.records[*id].shapes[*shape].iter().copied().zip(values).collect())
     }
-}
-
-/// Calls `visitor` on an expression and on all its subexpressions.
-pub(crate) fn visit<'e>(expr: &'e Expr, visitor: &mut dyn FnMut(&'e Expr)) {
-    visitor(expr);
-    expr.for_each_child(&mut |child| visit(child, visitor));
 }
 
 /// The variables that an expression mentions, primed or not.

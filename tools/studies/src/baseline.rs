@@ -25,7 +25,8 @@ use engine::driver::{Proof, Run};
 use engine::scope::{Scope, Scopes};
 use engine::search::stored::StoredProof;
 use engine::verdict::ObligationVerdict;
-use lang::typed::{Expr, LocalId, Module};
+use lang::typed::walk::bound_locals;
+use lang::typed::{Expr, Module};
 use solver::canonical::{ENCODING, solver_build};
 use solver::discharge::{Discharged, Job, NotProved, Outcome};
 use vcgen::decompose::Decomposition;
@@ -313,9 +314,7 @@ impl Digests {
 
     /// The digest of a formula, with its bound variables replaced by numbers.
     fn digest(&mut self, formula: &Expr) -> String {
-        let mut bound = Vec::new();
-        collect_bound(formula, &mut bound);
-        for (position, local) in bound.into_iter().enumerate() {
+        for (position, local) in bound_locals(formula).into_iter().enumerate() {
             // A name that cannot occur in source code.
             self.module.locals[local].name = format!("${position}");
         }
@@ -324,10 +323,4 @@ impl Digests {
         digest.truncate(file::ABOUT_DIGITS);
         digest
     }
-}
-
-/// Collects the variables bound in an expression, in preorder.
-fn collect_bound(expr: &Expr, out: &mut Vec<LocalId>) {
-    out.extend(expr.binders().iter().map(|binder| binder.local));
-    expr.for_each_child(&mut |child| collect_bound(child, out));
 }

@@ -20,7 +20,7 @@ pub(crate) mod selections;
 pub(crate) mod sums;
 mod traversal;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use lang::diag::Diagnostic;
 use lang::ids::Id;
@@ -96,23 +96,11 @@ fn independent_assumptions(program: &Program, operator: OperatorId) -> FactLibra
 
 /// Whether an expression mentions an operator, through any number of definitions.
 fn mentions_operator(program: &Program, expr: &Expr, target: OperatorId) -> bool {
-    fn mark(expr: &Expr, found: &mut BTreeSet<OperatorId>) {
-        expr::any(expr, &mut |node| {
-            if let ExprKind::Apply(operator, _, _) = node.kind {
-                found.insert(operator);
-            }
-            false
-        });
-    }
-    let mut found = BTreeSet::new();
-    mark(expr, &mut found);
-    let mut todo: Vec<OperatorId> = found.iter().copied().collect();
-    while let Some(operator) = todo.pop() {
-        let mut inner = BTreeSet::new();
-        mark(&program.module.operators[operator].body, &mut inner);
-        todo.extend(inner.into_iter().filter(|inner| found.insert(*inner)));
-    }
-    found.contains(&target)
+    expr::any_reachable(
+        &program.module,
+        [expr],
+        |node| matches!(node.kind, ExprKind::Apply(id, ..) if id == target),
+    )
 }
 
 fn prove_termination(

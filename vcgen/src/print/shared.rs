@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexSet;
 use lang::print_typed;
+use lang::typed::walk::bound_locals;
 use lang::typed::{Expr, LocalId, Module};
 
 use super::collect_locals;
@@ -55,8 +56,7 @@ impl<'a> SharedPrinter<'a> {
     fn formula(&mut self, free: &mut FreeNames, formula: &Expr) -> String {
         let mut locals = IndexSet::new();
         collect_locals(formula, &mut locals);
-        let mut bound = BTreeSet::new();
-        collect_bound(formula, &mut bound);
+        let bound: BTreeSet<LocalId> = bound_locals(formula).into_iter().collect();
         let (bound, free_locals): (Vec<LocalId>, Vec<LocalId>) =
             locals.into_iter().partition(|local| bound.contains(local));
         let mut taken: BTreeSet<String> = BTreeSet::new();
@@ -106,9 +106,4 @@ fn unused_name(name: &str, taken: &BTreeSet<String>) -> String {
         }
         number += 1;
     }
-}
-
-fn collect_bound(it: &Expr, bound: &mut BTreeSet<LocalId>) {
-    bound.extend(it.binders().iter().map(|binder| binder.local));
-    it.for_each_child(&mut |child| collect_bound(child, bound));
 }

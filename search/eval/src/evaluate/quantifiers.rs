@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use lang::ids::Id;
 use lang::sort::Sort;
+use lang::typed::walk::free_locals;
 use lang::typed::{Binder, Expr, ExprKind, LocalId};
 
 use super::enumerate::Enumeration;
@@ -239,12 +240,7 @@ impl Evaluator<'_> {
         if let Some((_, known)) = self.free.borrow().get(&e.address()) {
             return Rc::clone(known);
         }
-        let mut free = Vec::new();
-        let mut bound = Vec::new();
-        super::traverse::collect_free_locals(e, &mut bound, &mut free);
-        free.sort_unstable();
-        free.dedup();
-        let free: Rc<[LocalId]> = free.into();
+        let free: Rc<[LocalId]> = free_locals(e).into_iter().collect();
         self.free.borrow_mut().insert(e.address(), (e.clone(), Rc::clone(&free)));
         free
     }

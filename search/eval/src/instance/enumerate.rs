@@ -13,6 +13,7 @@ use std::ops::RangeInclusive;
 
 use lang::ids::IdVec;
 use lang::sort::{Sort, SortId};
+use lang::typed::walk::reachable_constants;
 use lang::typed::{ConstantId, Expr, ExprKind, FactKind, Module, distinct_constants};
 
 use super::candidates::ValueEnumerator;
@@ -241,7 +242,7 @@ impl<'m> InstanceSearch<'m> {
         let mut is_impossible = false;
         let evaluator = Evaluator::new(module, &draft, Bounds::Bounded);
         for (position, statement) in assumptions {
-            let reads = constants_in(module, statement);
+            let reads = reachable_constants(module, [statement]);
             let last = order.iter().rev().find(|constant| reads.contains(constant));
             match last {
                 Some(last) => checks.entry(*last).or_default().push(position),
@@ -476,7 +477,7 @@ fn assignment_order(
         let is_ready = |constant: &ConstantId| {
             defined.get(constant).is_none_or(|(definition, _)| {
                 given.contains_key(constant)
-                    || constants_in(module, definition).iter().all(|needed| order.contains(needed))
+                    || reachable_constants(module, [definition]).iter().all(|needed| order.contains(needed))
             })
         };
         // Constants without a definition go first; the others follow as soon as their definition can be
@@ -492,25 +493,6 @@ fn assignment_order(
         order.push(left.remove(position));
     }
     order
-}
-
-/// The constants that an expression mentions, directly or through operators.
-fn constants_in(module: &Module, expr: &Expr) -> BTreeSet<ConstantId> {
-    let mut found = BTreeSet::new();
-    let mut seen = BTreeSet::new();
-    let mut todo = vec![expr];
-    while let Some(expr) = todo.pop() {
-        if let ExprKind::Constant(constant) | ExprKind::ConstantApply(constant, _) = expr.kind {
-            found.insert(constant);
-        }
-        if let ExprKind::Apply(operator, _, _) = expr.kind
-            && seen.insert(operator)
-        {
-            todo.push(&module.operators[operator].body);
-        }
-        expr.for_each_child(&mut |child| todo.push(child));
-    }
-    found
 }
 
 /// Every expression of a module.

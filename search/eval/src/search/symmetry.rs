@@ -12,7 +12,8 @@ use std::sync::Arc;
 
 use lang::ids::{Id, IdVec};
 use lang::sort::{Sort, SortId};
-use lang::typed::{Expr, ExprKind, Module, OperatorId};
+use lang::typed::walk::visit_reachable;
+use lang::typed::{Expr, ExprKind, Module};
 
 use crate::instance::{Constant, Instance};
 use crate::value::Value;
@@ -190,22 +191,14 @@ fn all_permutations(n: u32) -> Vec<Vec<u32>> {
 /// gives it a value.
 fn chosen_sorts(module: &Module, instance: &Instance, formulas: &[&Expr]) -> BTreeSet<SortId> {
     let mut found = BTreeSet::new();
-    let mut seen: BTreeSet<OperatorId> = BTreeSet::new();
-    let mut todo: Vec<&Expr> = formulas.to_vec();
-    while let Some(expr) = todo.pop() {
+    visit_reachable(module, formulas.iter().copied(), |expr| {
         if let ExprKind::Choose(binder, body) = &expr.kind
             && (!matches!(body.kind, ExprKind::Bool(false))
                 || instance.choices.without_witness.contains_key(&expr.sort))
         {
             collect_uninterpreted_sorts(module, &module.locals[binder.local].sort, &mut found);
         }
-        if let ExprKind::Apply(operator, _, _) = &expr.kind
-            && seen.insert(*operator)
-        {
-            todo.push(&module.operators[*operator].body);
-        }
-        expr.for_each_child(&mut |child| todo.push(child));
-    }
+    });
     found
 }
 

@@ -7,7 +7,7 @@
 //! Sound: any nonempty set is a valid interpretation of that sort, so any other sort may be substituted for
 //! it.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use indexmap::IndexSet;
 use lang::sort::{Sort, SortId};
@@ -56,7 +56,7 @@ impl<'p> GenericSort<'p> {
         let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
         !declared.any(|sort| self.occurs_in_sort(sort))
             && !formulas.any(|text| expr::any(text, constrains_sort))
-            && !assumed.any(|fact| self.occurs_in_formula(&fact.statement, &mut BTreeSet::new()))
+            && !assumed.any(|fact| self.occurs_in_formula(&fact.statement))
     }
 
     /// Whether the generic sort occurs in a sort. It never occurs in a record.
@@ -65,11 +65,8 @@ impl<'p> GenericSort<'p> {
     }
 
     /// Whether the generic sort occurs in a formula, directly or through definitions.
-    fn occurs_in_formula(self, formula: &Expr, seen: &mut BTreeSet<OperatorId>) -> bool {
-        expr::any(formula, &mut |node| {
-            self.occurs_in_sort(&node.sort)
-                || matches!(node.kind, K::Apply(id, ..) if seen.insert(id) && self.occurs_in_formula(&self.program.module.operators[id].body, seen))
-        })
+    fn occurs_in_formula(self, formula: &Expr) -> bool {
+        expr::any_reachable(&self.program.module, [formula], |node| self.occurs_in_sort(&node.sort))
     }
 
     fn substitute_in_sort(self, sort: &Sort, by: &Sort) -> Sort {
@@ -173,7 +170,7 @@ impl<'p> GenericSort<'p> {
             sorts(candidate).iter().map(|sort| self.substitute_in_sort(sort, by)).collect();
         if wanted == sorts(candidate) {
             // The signature is unchanged, but a use of the generic sort in the body would not be substituted.
-            return (!self.occurs_in_formula(&candidate.body, &mut BTreeSet::new())).then_some(operator);
+            return (!self.occurs_in_formula(&candidate.body)).then_some(operator);
         }
         let definition = candidate.definition?;
         let is_instance = |other: &Operator| other.definition == Some(definition) && sorts(other) == wanted;
