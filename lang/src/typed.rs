@@ -13,6 +13,7 @@
 
 pub mod build;
 mod model_values;
+pub mod reads;
 mod summary;
 mod temporal;
 mod unions;

@@ -12,7 +12,6 @@
 mod draw;
 mod enabled;
 mod plan;
-mod reads;
 mod walk;
 
 use lang::ids::IdVec;
@@ -28,7 +27,7 @@ pub use plan::{Action, ActionId};
 pub use walk::Stepper;
 
 pub(crate) use enabled::EnabledQuery;
-pub use reads::{Reads, Variables};
+pub use lang::typed::reads::{Reads, Variables};
 
 /// A specification, prepared for computing initial states and successors.
 #[derive(Debug)]

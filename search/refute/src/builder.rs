@@ -11,12 +11,12 @@ use eval::hash::FastHash;
 use indexmap::{IndexMap, IndexSet};
 use lang::ids::IdVec;
 use lang::sort::{RecordId, Sort, SortId};
+use lang::typed::reads::{Dependencies, Footprint};
 use lang::typed::{ConstantId, Expr, LocalId, Module, VariableId};
 
 use crate::choose::Choice;
 use crate::circuit::{Circuit, Lit, Truth};
 use crate::families::PossibleFamily;
-use crate::reads::{Dependencies, Reads};
 use crate::value::{Atom, Node, V, Values};
 
 /// The size bounds of one round of the counterexample search.
@@ -228,7 +228,7 @@ impl<'m> Builder<'m> {
     }
 
     /// The dependencies of an expression.
-    pub(crate) fn reads(&mut self, expr: &Expr) -> Rc<Reads> {
+    pub(crate) fn reads(&mut self, expr: &Expr) -> Rc<Footprint> {
         self.dependencies.of(self.module, expr)
     }
 

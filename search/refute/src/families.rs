@@ -14,11 +14,11 @@ use std::sync::Arc;
 use eval::value::{Family, State, Value};
 use lang::sort::{Sort, SortTable};
 use lang::typed::Module;
+use lang::typed::reads::Dependencies;
 
 use crate::builder::Builder;
 use crate::circuit::{Lit, Truth};
 use crate::query::CounterexampleQuery;
-use crate::reads::Dependencies;
 use crate::sat::Model;
 use crate::value::{Atom, Node, V};
 

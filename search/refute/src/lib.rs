@@ -21,7 +21,6 @@ mod history_order;
 mod merge;
 mod one_step;
 mod query;
-mod reads;
 mod replay;
 mod sat;
 mod search;

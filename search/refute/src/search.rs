@@ -11,6 +11,7 @@ use std::time::Duration;
 use budget::Budget;
 use eval::value::Value;
 use lang::sort::Sort;
+use lang::typed::reads::Dependencies;
 use lang::typed::{Expr, ExprKind, Module, Time};
 
 use crate::builder::{Builder, InstanceSize, Literals};
@@ -19,7 +20,6 @@ use crate::evaluate::Polarity;
 use crate::fallback;
 use crate::families;
 use crate::query::{CounterexampleQuery, GiveUpReason, SearchBudget, SearchOutcome};
-use crate::reads::Dependencies;
 use crate::replay::replay;
 use crate::sat::{Model, Sat, SatResult, StopCondition};
 use crate::shrink::shrink;

@@ -17,10 +17,10 @@ use std::sync::Arc;
 
 use lang::ids::{Id, IdVec};
 use lang::sort::Sort;
+use lang::typed::reads::Reads;
 use lang::typed::{Expr, Module, Time, VariableId};
 
 use super::plan::{Plan, Planner};
-use super::reads::Reads;
 use super::walk::{Walk, WalkContext, Walker};
 use crate::env::Env;
 use crate::evaluate::{Evaluator, Moment, Stuck, StuckReason};

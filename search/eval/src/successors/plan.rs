@@ -10,11 +10,11 @@ use std::sync::Arc;
 
 use lang::ids::{IdVec, define_id};
 use lang::source::Span;
+use lang::typed::reads::Reads;
 use lang::typed::{
     Binder, Expr, ExprKind, LocalId, Module, OperatorId, Quantifier, TemporalOp, Time, VariableId,
 };
 
-use super::reads::Reads;
 use crate::substitute::substitute;
 
 define_id! {
