@@ -29,6 +29,7 @@ mod extensionality;
 mod focus;
 mod levels;
 mod ranking;
+mod roles;
 mod subterms;
 mod templates;
 mod terms;

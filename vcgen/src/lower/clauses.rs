@@ -12,9 +12,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::roles::Role;
 use super::subterms::{each_child, mentions_variable, n_terms, replace_in, variables_of};
 use super::templates::{IdMap, Recording, Template, TemplateKey, TemplatePart, template};
-use super::terms::NAME;
 use super::triggers::{self, Candidates};
 use crate::vc::{LabeledHypothesis, Origin, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 
@@ -107,7 +107,7 @@ pub(super) fn clausify(
         let defined = defined_symbol(vc, &label);
         // An operator's definition should apply only to its existing applications, and must not create new
         // ones.
-        let unfolds = defined.is_some_and(|symbol| !vc.symbols[symbol].name.starts_with(NAME));
+        let unfolds = defined.is_some_and(|symbol| !vc.symbols[symbol].is(Role::Description));
         let (mut parts, mut extra, mut kept) = (Vec::new(), Vec::new(), Vec::new());
         for part in found {
             let clause = match part {

@@ -12,31 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::ids::Id;
 
 use super::EXTRA;
-use super::clauses::{PART, SKOLEM};
+use super::roles::Role;
 use super::subterms::each_child;
-use super::terms::{DOMAIN, NAME};
 use crate::decompose::tier::ALL;
 use crate::vc::{LabeledHypothesis, Quant, Symbol, SymbolId, SymbolKind, Term, VarId, Vc, VcSort};
 
 /// The labels of the axioms.
 const LABEL: &str = "background:extensionality";
 const KEYS_LABEL: &str = "background:extensionality of keys";
-
-/// The name prefixes of symbols that need no axiom: accessors of contents, and symbols introduced by
-/// lowering. Leaving out an axiom is always sound.
-const CONTENTS: [&str; 11] = [
-    NAME,
-    SKOLEM,
-    PART,
-    DOMAIN,
-    "in:",
-    "Len:",
-    "sequence:",
-    "finite:",
-    "cardinality:",
-    "unspecified!",
-    "region!",
-];
 
 /// A symbol and one of its argument positions.
 type ArgPosition = (SymbolId, usize);
@@ -127,7 +110,8 @@ fn collect_arguments(
             let is_predicate = of.result == VcSort::Bool;
             // The function of an application is its last argument. The keys before it need the axiom.
             let is_application = of.kind == SymbolKind::Application;
-            if is_application || !CONTENTS.iter().any(|prefix| of.name.starts_with(prefix)) {
+            // The other symbols need no axiom, and leaving one out is always sound.
+            if is_application || !of.is(Role::Contents) {
                 for (position, arg) in args.iter().enumerate().take(args.len() - usize::from(is_application))
                 {
                     if contents.contains_key(&of.args[position]) && !matches!(arg, Term::Var(_)) {

@@ -12,31 +12,13 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::EXTRA;
-use super::clauses::{INTEGERS, PART, SKOLEM, defined_symbol};
+use super::clauses::{INTEGERS, defined_symbol};
 use super::hypothesis_of;
+use super::roles::Role;
 use super::subterms::each_child;
-use super::terms::{DOMAIN, NAME};
 use crate::obligation::Obligation;
 use crate::program::Program;
 use crate::vc::{LabeledHypothesis, Origin, Relevance, SymbolId, Term, Vc};
-
-/// The name prefixes of symbols that belong to a single hypothesis.
-const LOCAL: [&str; 4] = [SKOLEM, PART, "difference!", "unspecified!"];
-/// The name prefixes of the symbols that encode values.
-const STRUCTURE: [&str; 12] = [
-    ".",
-    DOMAIN,
-    "record!",
-    "string:",
-    "in:",
-    "apply:",
-    "Len ",
-    "Len:",
-    "sequence ",
-    "sequence:",
-    "domain:",
-    "shape:",
-];
 
 /// The obligation as it is lowered.
 pub(super) fn prepare<'o>(program: &Program, obligation: &'o Obligation) -> Cow<'o, Obligation> {
@@ -77,17 +59,13 @@ impl<'v> Premise<'v> {
             each_child(term, |child| waiting.push(child));
         }
 
-        symbols.retain(|symbol| !has_prefix(vc, *symbol, &LOCAL));
+        symbols.retain(|symbol| !vc.symbols[*symbol].is(Role::Local));
         Self { hypothesis, symbols, defines: defined_symbol(vc, hypothesis_of(&hypothesis.label)) }
     }
 
     fn is_of_goal(&self) -> bool {
         matches!(self.hypothesis.origin, Origin::Goal | Origin::Premise(_))
     }
-}
-
-fn has_prefix(vc: &Vc, symbol: SymbolId, prefixes: &[&str]) -> bool {
-    prefixes.iter().any(|prefix| vc.symbols[symbol].name.starts_with(prefix))
 }
 
 /// Selects the premises of the goal, and then each that `is_triggered` by the symbols of the selected ones that
@@ -111,9 +89,9 @@ fn closure(
 
 /// The premises that mention only the symbols of the goal and of their definitions, apart from the encoding.
 fn close(vc: &Vc, premises: &[Premise<'_>]) -> Vec<bool> {
-    let is_name = |symbol: &SymbolId| has_prefix(vc, *symbol, &[NAME]);
+    let is_name = |symbol: &SymbolId| vc.symbols[*symbol].is(Role::Description);
     let is_unfolded = |premise: &Premise<'_>, symbol: &SymbolId| {
-        (is_name(symbol) || vc.symbols[*symbol].name.contains('@'))
+        (is_name(symbol) || vc.symbols[*symbol].is(Role::Operator))
             && defined_symbol(vc, &premise.hypothesis.label).is_some()
     };
     let defined: Vec<Option<SymbolId>> = premises
@@ -126,7 +104,7 @@ fn close(vc: &Vc, premises: &[Premise<'_>]) -> Vec<bool> {
         |_| true,
     );
 
-    let is_known = |it: &SymbolId| known.contains(it) || is_name(it) || has_prefix(vc, *it, &STRUCTURE);
+    let is_known = |it: &SymbolId| known.contains(it) || is_name(it) || vc.symbols[*it].is(Role::Structure);
     let mut names = BTreeSet::new();
     for (position, premise) in premises.iter().enumerate() {
         if defined[position].is_none() && premise.symbols.iter().all(is_known) {
@@ -157,9 +135,8 @@ fn related(vc: &Vc, premises: &[Premise<'_>]) -> Vec<bool> {
         if let Some(symbol) = premise.defines {
             return BTreeSet::from([symbol]);
         }
-        // The symbols with `#` are the goal's own constants.
         let mut rarest = premise.symbols.clone();
-        rarest.retain(|symbol| !vc.symbols[*symbol].name.contains('#'));
+        rarest.retain(|symbol| !vc.symbols[*symbol].is(Role::GoalConstant));
         if !rarest.is_subset(&operators) {
             rarest.retain(|symbol| !operators.contains(symbol));
         }

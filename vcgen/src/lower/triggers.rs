@@ -19,10 +19,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ids::Id;
 
-use super::clauses::{Clause, PART, SKOLEM};
+use super::clauses::Clause;
+use super::roles::Role;
 use super::subterms::{each_child, replace};
-use super::terms::{DOMAIN, NAME};
-use crate::vc::{AUXILIARY, ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
+use crate::vc::{ArithOp, Quant, Symbol, SymbolId, Term, VarId, Vc, VcSort};
 pub(super) use candidates::Candidates;
 use candidates::{Candidate, VarSet, covers};
 pub(super) use shifts::shift_variables;
@@ -79,7 +79,7 @@ pub(super) fn choose_triggers(
     }
     // For a named function, also trigger on its application and on the application of the function that it
     // names, even if nothing is known about the domain.
-    let names = defined.filter(|symbol| vc.symbols[*symbol].name.starts_with(NAME));
+    let names = defined.filter(|symbol| vc.symbols[*symbol].is(Role::Description));
     let of_name = |candidate: &&Candidate<'_>| {
         !candidate.predicate
             && candidate.vars == wanted
@@ -122,7 +122,7 @@ fn is_of_witness(vc: &Vc) -> impl Fn(&Term) -> bool {
     move |term| {
         has(
             term,
-            &|part| matches!(part, Term::App(symbol, args) if vc.symbols[*symbol].name.starts_with(SKOLEM) && !args.is_empty()),
+            &|part| matches!(part, Term::App(symbol, args) if vc.symbols[*symbol].is(Role::Skolem) && !args.is_empty()),
         )
     }
 }
@@ -201,7 +201,7 @@ fn typed_value(vc: &Vc, body: &Term, candidates: &[Candidate<'_>], wanted: VarSe
     let states_type = disjuncts.iter().any(|disjunct| match disjunct {
         Term::App(symbol, args) => {
             vc.symbols[*symbol].result == VcSort::Bool
-                && !vc.symbols[*symbol].name.contains('@')
+                && !vc.symbols[*symbol].is(Role::Operator)
                 && args.iter().any(|arg| may_be(arg, value.term))
         }
         _ => false,
@@ -247,7 +247,7 @@ fn converse(
 /// application of its result.
 fn heads(vc: &Vc, term: &Term, symbol: SymbolId) -> bool {
     let Term::App(head, args) = term else { return false };
-    let is_operator = vc.symbols[symbol].name.contains('@');
+    let is_operator = vc.symbols[symbol].is(Role::Operator);
     *head == symbol || (is_operator && matches!(args.last(), Some(Term::App(of, _)) if *of == symbol))
 }
 
@@ -278,7 +278,7 @@ fn with_values(
 /// even if that has not been derived yet.
 fn value_inside(vc: &Vc, trigger: &[Term], candidates: &[Candidate<'_>]) -> Option<Vec<Term>> {
     let [Term::App(symbol, args)] = trigger else { return None };
-    if !vc.symbols[*symbol].name.starts_with(DOMAIN) {
+    if !vc.symbols[*symbol].is(Role::Domain) {
         return None;
     }
     let is_matching_application = |candidate: &&Candidate<'_>| {
@@ -305,7 +305,7 @@ fn mentions(term: &Term, symbol: SymbolId) -> bool {
 pub fn makes_witnesses(vc: &Vc, quant: &Quant) -> bool {
     has(&quant.body, &|term| {
         let Term::App(symbol, _) = term else { return false };
-        vc.symbols[*symbol].name.starts_with(SKOLEM)
+        vc.symbols[*symbol].is(Role::Skolem)
             && has(term, &|part| matches!(part, Term::Var(_)))
             && !quant.triggers.iter().flatten().any(|trigger| mentions(trigger, *symbol))
     })
@@ -350,7 +350,7 @@ pub(super) fn known_terms<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>)
     for (symbol, of) in vc.symbols.iter_enumerated() {
         if let [arg] = of.args.as_slice()
             && of.result != VcSort::Bool
-            && is_projection(&of.name)
+            && of.is(Role::Projection)
         {
             projections.entry(*arg).or_default().push((symbol, of.result));
         }
@@ -375,11 +375,6 @@ pub(super) fn known_terms<'t>(vc: &Vc, formulas: impl Iterator<Item = &'t Term>)
     KnownTerms { reachable: integers(&mut { reachable }), constants, members }
 }
 
-/// Whether a symbol is a state function or a record field, and not one introduced by lowering.
-fn is_projection(name: &str) -> bool {
-    !name.contains(['!', '#', '@', ':']) || name.starts_with('.')
-}
-
 /// A traversal that collects ground terms.
 struct GroundTerms<'t, 'v> {
     vc: &'v Vc,
@@ -402,8 +397,8 @@ impl<'t> GroundTerms<'t, '_> {
             if args.is_empty() && std::mem::replace(&mut self.constants[symbol.index()], true) {
                 return Some(size);
             }
-            let Symbol { name, result, .. } = &self.vc.symbols[*symbol];
-            if *result != VcSort::Bool && !name.starts_with(AUXILIARY) {
+            let head @ Symbol { result, .. } = &self.vc.symbols[*symbol];
+            if *result != VcSort::Bool && !head.is(Role::Auxiliary) {
                 self.found.insert((size, term, *result));
             }
         }

@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::{clauses_of, defined_symbol};
-use crate::lower::clauses::PART;
+use crate::lower::roles::Role;
 use crate::lower::subterms::each_child;
 use crate::vc::{SymbolId, Term, Vc};
 
@@ -58,9 +58,8 @@ impl ClauseUse {
         let mut heads: Occurrences = occurrences.iter().copied().filter(|it| Some(it.0) == defined).collect();
         if heads.is_empty() {
             // The clause may define the name of a quantified disjunct.
-            let is_part = |(symbol, is_positive): &(SymbolId, bool)| {
-                !is_positive && vc.symbols[*symbol].name.starts_with(PART)
-            };
+            let is_part =
+                |(symbol, is_positive): &(SymbolId, bool)| !is_positive && vc.symbols[*symbol].is(Role::Part);
             heads = occurrences.iter().copied().filter(is_part).collect();
         }
         // A recursive definition also uses the symbol that it defines.

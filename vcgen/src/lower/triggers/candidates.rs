@@ -3,9 +3,9 @@
 //! Invariant: candidates are listed once each, in order of occurrence in the clause; a term precedes its
 //! subterms.
 
-use super::{MAX_ALTERNATIVES, PART, SKOLEM};
+use super::MAX_ALTERNATIVES;
+use crate::lower::roles::Role;
 use crate::lower::subterms::each_child;
-use crate::lower::terms::NAME;
 use crate::vc::{SymbolId, Term, VarId, Vc, VcSort};
 
 /// The search stops after this many covers.
@@ -122,8 +122,8 @@ impl<'t> CandidateCollector<'t, '_> {
         info.pure &= !matches!(term, Term::Arith(..)) || info.vars == VarSet::default();
 
         if let (Term::App(symbol, args), true) = (term, is_application) {
-            let name = &self.vc.symbols[*symbol].name;
-            info.is_synthetic |= [SKOLEM, PART].iter().any(|prefix| name.starts_with(prefix));
+            let head = &self.vc.symbols[*symbol];
+            info.is_synthetic |= head.is(Role::Skolem) || head.is(Role::Part);
             self.found[slot] = self.candidate(*symbol, args, term, info, premise);
         }
         info
@@ -156,7 +156,7 @@ impl<'t> CandidateCollector<'t, '_> {
             Term::App(_, args) => args.is_empty(),
             _ => true,
         });
-        let flat = of_variables && (symbol.name.contains('@') || symbol.name.starts_with(NAME));
+        let flat = of_variables && (symbol.is(Role::Operator) || symbol.is(Role::Description));
         Some(Candidate { term, vars, predicate, premise, flat, size })
     }
 

@@ -6,6 +6,7 @@
 use super::candidates::{Candidate, Candidates, covers};
 use super::{MAX_TERMS, mentions};
 use crate::lower::clauses::{INTEGERS, defined_symbol};
+use crate::lower::roles::Role;
 use crate::vc::{LabeledHypothesis, Origin, Quant, SymbolId, Term, Vc, VcSort};
 
 /// Adds a trigger to each clause of the goal whose triggers can match no term.
@@ -46,7 +47,7 @@ fn clauses(formula: &Term) -> &[Term] {
 fn opaque_predicate(vc: &Vc, term: &Term) -> Option<SymbolId> {
     let Term::App(id, _) = term else { return None };
     let symbol = &vc.symbols[*id];
-    (symbol.result == VcSort::Bool && symbol.name.contains('@')).then_some(*id)
+    (symbol.result == VcSort::Bool && symbol.is(Role::Operator)).then_some(*id)
 }
 
 /// Whether a symbol occurs outside its definition and one clause.

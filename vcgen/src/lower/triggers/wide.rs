@@ -9,7 +9,8 @@ use std::collections::BTreeMap;
 
 use super::candidates::{Candidate, Candidates, VarSet, covers};
 use super::{MAX_INSTANCES, MAX_TERMS, has};
-use crate::lower::clauses::{Clause, SKOLEM};
+use crate::lower::clauses::Clause;
+use crate::lower::roles::Role;
 use crate::lower::subterms::{mentions_variable, replace, variables_of};
 use crate::vc::{SymbolId, Term, VarId, Vc};
 
@@ -53,7 +54,7 @@ pub(super) fn instances_at_members(vc: &Vc, clause: &Clause, members: &Members) 
     }
     let has_witness = |id: VarId| {
         has(&clause.body, &|term| {
-            matches!(term, Term::App(symbol, _) if vc.symbols[*symbol].name.starts_with(SKOLEM))
+            matches!(term, Term::App(symbol, _) if vc.symbols[*symbol].is(Role::Skolem))
                 && mentions_variable(term, id)
         })
     };
