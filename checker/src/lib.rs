@@ -37,6 +37,7 @@ mod machine;
 mod memo;
 mod model;
 mod options;
+pub mod output;
 mod reference;
 mod report;
 mod search;

@@ -5,6 +5,7 @@ use std::fmt::{self, Write as _};
 use serde_json::{Value as Json, json};
 
 use crate::model::Model;
+use crate::output::{OutputTrace, action_text};
 use crate::value::Value;
 
 /// A finite behavior, or a lasso: an infinite behavior that ends in a loop. The first step leads to an initial
@@ -50,12 +51,7 @@ pub struct Label {
 
 impl fmt::Display for Label {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let show = |(name, value): &(String, Value)| format!("{name} = {value}");
-        out.write_str(&self.action)?;
-        if !self.args.is_empty() {
-            write!(out, "({})", self.args.iter().map(show).collect::<Vec<_>>().join(", "))?;
-        }
-        self.witnesses.iter().try_for_each(|witness| write!(out, ", {}", show(witness)))
+        out.write_str(&action_text(&self.action, &self.args, &self.witnesses, Value::output))
     }
 }
 
@@ -117,24 +113,14 @@ impl Trace {
     /// The trace in Apalache's Informal Trace Format. The constants are its `params`, with their values in
     /// the first state. A lasso has the field `loop`.
     pub fn to_itf(&self, model: &Model) -> Json {
-        let constants = model.constants();
-        let state = |(index, step): (usize, &Step)| {
-            let meta = ("#meta", json!({ "index": index, "action": step.label.to_string() }));
-            let params = constants.iter().filter(|_| index == 0).map(|(name, value)| (*name, value));
-            let values =
-                params.chain(model.variables().zip(&step.state)).map(|(name, value)| (name, value.to_itf()));
-            std::iter::once(meta).chain(values).collect::<Json>()
+        let trace = OutputTrace {
+            module: &model.module.name,
+            constants: Some(model.constants().iter().map(|(name, value)| (*name, value.output())).collect()),
+            variables: model.variables().collect(),
+            states: self.steps.iter().map(|step| step.state.iter().map(Value::output).collect()).collect(),
+            actions: self.steps.iter().map(|step| step.label.to_string()).collect(),
         };
-        let mut itf = json!({
-            "#meta": {
-                "format": "ITF",
-                "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
-                "description": format!("a behavior of module {}, by paxprove", model.module.name),
-            },
-            "params": constants.iter().map(|(name, _)| *name).collect::<Json>(),
-            "vars": model.variables().collect::<Json>(),
-            "states": self.steps.iter().enumerate().map(state).collect::<Json>(),
-        });
+        let mut itf = trace.to_itf();
         if let Some(cycle) = &self.cycle {
             itf["loop"] = json!(cycle.start);
             itf["#meta"]["loop-action"] = json!(cycle.closing.as_ref().map(|step| step.label.to_string()));

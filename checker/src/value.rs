@@ -2,8 +2,9 @@
 
 use std::fmt;
 
-use serde_json::{Value as Json, json};
+use serde_json::Value as Json;
 
+use crate::output::OutputValue;
 use crate::stack::with_stack;
 
 /// A TLA+ value. The checker returns sets and functions sorted in TLC's order, without duplicates.
@@ -57,21 +58,25 @@ impl Value {
 
     /// The value in the Informal Trace Format of Apalache. A model value is a string there.
     pub fn to_itf(&self) -> Json {
+        self.output().to_itf()
+    }
+
+    /// The value for output. The domain of a function decides its notation.
+    pub(crate) fn output(&self) -> OutputValue {
+        use OutputValue as O;
         with_stack(|| match self {
-            Self::Bool(truth) => json!(truth),
-            Self::Int(number) => json!({ "#bigint": number.to_string() }),
-            Self::Str(text) | Self::Model(text) => json!(text),
-            Self::Set(items) => json!({ "#set": items.iter().map(Self::to_itf).collect::<Json>() }),
-            Self::Symbolic(text) => json!({ "#unserializable": text }),
+            Self::Bool(truth) => O::Bool(*truth),
+            Self::Int(number) => O::Int(*number),
+            Self::Str(text) => O::Str(text.clone()),
+            Self::Model(name) => O::Model(name.clone()),
+            Self::Symbolic(text) => O::Symbolic(text.clone()),
+            Self::Set(items) => O::Set(items.iter().map(Self::output).collect()),
             Self::Function(pairs) => match (self.as_sequence(), self.as_record()) {
-                (Some(items), _) => items.into_iter().map(Self::to_itf).collect(),
-                (None, Some(fields)) => {
-                    fields.into_iter().map(|(name, value)| (name, value.to_itf())).collect()
+                (Some(items), _) => O::Sequence(items.into_iter().map(Self::output).collect()),
+                (_, Some(fields)) => {
+                    O::Record(fields.iter().map(|it| (it.0.into(), it.1.output())).collect())
                 }
-                (None, None) => {
-                    let pairs = pairs.iter().map(|(key, value)| json!([key.to_itf(), value.to_itf()]));
-                    json!({ "#map": pairs.collect::<Json>() })
-                }
+                _ => O::Function(pairs.iter().map(|(key, value)| (key.output(), value.output())).collect()),
             },
         })
     }
@@ -103,31 +108,6 @@ impl Value {
 
 impl fmt::Display for Value {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fn joined<T>(
-            items: impl IntoIterator<Item = T>,
-            separator: &str,
-            show: impl Fn(T) -> String,
-        ) -> String {
-            with_stack(|| items.into_iter().map(show).collect::<Vec<_>>().join(separator))
-        }
-        match self {
-            Self::Bool(truth) => out.write_str(if *truth { "TRUE" } else { "FALSE" }),
-            Self::Int(number) => write!(out, "{number}"),
-            Self::Str(text) => {
-                let escaped = text.replace('\\', "\\\\").replace('"', "\\\"");
-                write!(out, "\"{}\"", escaped.replace('\n', "\\n").replace('\t', "\\t"))
-            }
-            Self::Model(text) | Self::Symbolic(text) => out.write_str(text),
-            Self::Set(items) => write!(out, "{{{}}}", joined(items, ", ", Self::to_string)),
-            Self::Function(pairs) => match (self.as_sequence(), self.as_record()) {
-                (Some(items), _) => write!(out, "<<{}>>", joined(items, ", ", Self::to_string)),
-                (None, Some(fields)) => {
-                    write!(out, "[{}]", joined(fields, ", ", |(name, value)| format!("{name} |-> {value}")))
-                }
-                (None, None) => {
-                    write!(out, "({})", joined(pairs, " @@ ", |(key, value)| format!("{key} :> {value}")))
-                }
-            },
-        }
+        self.output().fmt(out)
     }
 }

@@ -3,8 +3,8 @@
 //! Invariant: distinct elements have distinct names, and no element has the name of an unrelated constant.
 
 use std::cmp::Ordering;
-use std::fmt::Write as _;
 
+pub use checker::output::{OutputTrace, OutputValue, action_text};
 use lang::ids::IdVec;
 use lang::sort::SortId;
 use lang::typed::{LocalId, Module};
@@ -83,9 +83,7 @@ impl<'m> Names<'m> {
 
     /// Prints a value.
     pub fn value(&self, value: &Value) -> String {
-        let mut out = String::new();
-        self.write(value, &mut out);
-        out
+        self.output(value).to_string()
     }
 
     /// The name of a bound variable.
@@ -99,91 +97,53 @@ impl<'m> Names<'m> {
         variables.map(|(symbol, value)| format!("/\\ {} = {}", symbol.name, self.value(value))).collect()
     }
 
-    fn write(&self, value: &Value, out: &mut String) {
-        self.write_with(value, None, out);
+    /// The value for output. Its sort decides its notation.
+    pub fn output(&self, value: &Value) -> OutputValue {
+        self.output_with(value, None)
     }
 
-    /// Writes a value. If `named` is given, its name replaces the part at its path.
-    fn write_with(&self, value: &Value, named: Option<(&[usize], &str)>, out: &mut String) {
+    /// Converts a value. If `named` is given, its name replaces the part at its path.
+    fn output_with(&self, value: &Value, named: Option<(&[usize], &str)>) -> OutputValue {
+        use OutputValue as O;
         if let Some(([], name)) = named {
-            out.push_str(name);
-            return;
+            return O::Symbolic(name.to_owned());
         }
-        let inside = |position: usize| {
-            let (field_position, name) = named?;
-            let (first, rest) = field_position.split_first()?;
-            (*first == position).then_some((rest, name))
+        let part = |(position, item): (usize, &Value)| {
+            let inside = named.and_then(|(path, name)| Some((path.strip_prefix(&[position])?, name)));
+            self.output_with(item, inside)
         };
         match value {
-            Value::Bool(true) => out.push_str("TRUE"),
-            Value::Bool(false) => out.push_str("FALSE"),
-            Value::Int(number) => {
-                let _ = write!(out, "{number}");
+            Value::Bool(truth) => O::Bool(*truth),
+            Value::Int(number) => O::Int(*number),
+            Value::Str(text) => O::Str(text.to_string()),
+            Value::Element(sort, element) => O::Model(self.element(*sort, *element)),
+            Value::Set(items) => self.set(items),
+            Value::Infinite(InfiniteSet::Nat) => O::Symbolic("Nat".to_owned()),
+            Value::Infinite(InfiniteSet::Int) => O::Symbolic("Int".to_owned()),
+            Value::Infinite(InfiniteSet::Str) => O::Symbolic("STRING".to_owned()),
+            Value::Families(set) => O::Symbolic(self.families(set)),
+            Value::Sparse(function) => O::Symbolic(self.sparse(function)),
+            Value::Function(entries) if is_sequence(entries) => {
+                O::Sequence(entries.iter().map(|(_, item)| self.output(item)).collect())
             }
-            Value::Str(text) => {
-                out.push('"');
-                for c in text.chars() {
-                    match c {
-                        '"' | '\\' => out.extend(['\\', c]),
-                        '\n' => out.push_str("\\n"),
-                        '\t' => out.push_str("\\t"),
-                        c => out.push(c),
-                    }
-                }
-                out.push('"');
-            }
-            Value::Element(sort, element) => out.push_str(&self.element(*sort, *element)),
-            Value::Set(items) => {
-                out.push('{');
-                self.write_list(items.iter(), out);
-                out.push('}');
-            }
-            Value::Infinite(InfiniteSet::Nat) => out.push_str("Nat"),
-            Value::Infinite(InfiniteSet::Int) => out.push_str("Int"),
-            Value::Infinite(InfiniteSet::Str) => out.push_str("STRING"),
-            Value::Families(set) => self.write_families(set, out),
-            Value::Sparse(function) => out.push_str(&self.sparse(function)),
             Value::Function(entries) => {
-                let is_sequence = entries.iter().zip(1_i64..).all(|((at, _), i)| *at == Value::Int(i));
-                if is_sequence {
-                    out.push_str("<<");
-                    self.write_list(entries.iter().map(|(_, value)| value), out);
-                    out.push_str(">>");
-                    return;
-                }
-                out.push('(');
-                for (position, (argument, value)) in entries.iter().enumerate() {
-                    out.push_str(if position == 0 { "" } else { " @@ " });
-                    self.write(argument, out);
-                    out.push_str(" :> ");
-                    self.write(value, out);
-                }
-                out.push(')');
+                O::Function(entries.iter().map(|(key, item)| (self.output(key), self.output(item))).collect())
             }
-            Value::Tuple(items) => {
-                out.push_str("<<");
-                for (position, item) in items.iter().enumerate() {
-                    out.push_str(if position == 0 { "" } else { ", " });
-                    self.write_with(item, inside(position), out);
-                }
-                out.push_str(">>");
+            Value::Tuple(items) => O::Tuple(items.iter().enumerate().map(part).collect()),
+            Value::Record(sort, _, items) if self.module.sorts.records[*sort].is_union() => {
+                part((0, &items[0]))
             }
-            Value::Record(sort, _, values) if self.module.sorts.records[*sort].is_union() => {
-                self.write_with(&values[0], inside(0), out);
-            }
-            Value::Record(sort, shape, values) => {
-                out.push('[');
+            Value::Record(sort, shape, items) => {
                 let record = &self.module.sorts.records[*sort];
                 let fields = record.shapes.get(*shape).into_iter().flatten();
-                for (position, (field, value)) in fields.zip(values.iter()).enumerate() {
-                    out.push_str(if position == 0 { "" } else { ", " });
-                    out.push_str(record.fields.get(*field).map_or("", |field| field.name.as_str()));
-                    out.push_str(" |-> ");
-                    self.write_with(value, inside(position), out);
-                }
-                out.push(']');
+                let names = fields.map(|field| record.fields[*field].name.clone());
+                O::Record(names.zip(items.iter().enumerate().map(part)).collect())
             }
         }
+    }
+
+    fn set(&self, items: &[Value]) -> OutputValue {
+        OutputValue::Set(items.iter().map(|item| self.output(item)).collect())
     }
 
     fn sparse(&self, function: &Sparse) -> String {
@@ -197,24 +157,20 @@ impl<'m> Names<'m> {
         if exceptions.is_empty() { usual } else { format!("[{usual} EXCEPT {}]", exceptions.join(", ")) }
     }
 
-    /// Writes an infinite set, such as `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`.
-    fn write_families(&self, set: &Families, out: &mut String) {
-        if !set.others().is_empty() {
-            out.push('{');
-            self.write_list(set.others().iter(), out);
-            out.push_str("} \\cup ");
-        }
-        for (position, family) in set.families().iter().enumerate() {
-            out.push_str(if position == 0 { "{" } else { " \\cup {" });
-            let number = self.index_name();
-            self.write_with(family.pattern(), Some((family.path(), number)), out);
+    /// Prints an infinite set, such as `{<<0, 1>>} \cup {<<a, n>> : n \in Nat}`.
+    fn families(&self, set: &Families) -> String {
+        let number = self.index_name();
+        let others = (!set.others().is_empty()).then(|| self.set(set.others()).to_string());
+        let families = set.families().iter().map(|family| {
+            let member = self.output_with(family.pattern(), Some((family.path(), number)));
             let least = family.least();
-            let _ = match least.cmp(&0) {
-                Ordering::Equal => write!(out, " : {number} \\in Nat}}"),
-                Ordering::Greater => write!(out, " : {number} \\in Nat \\ 0 .. {}}}", least - 1),
-                Ordering::Less => write!(out, " : {number} \\in Nat \\cup {least} .. -1}}"),
-            };
-        }
+            match least.cmp(&0) {
+                Ordering::Equal => format!("{{{member} : {number} \\in Nat}}"),
+                Ordering::Greater => format!("{{{member} : {number} \\in Nat \\ 0 .. {}}}", least - 1),
+                Ordering::Less => format!("{{{member} : {number} \\in Nat \\cup {least} .. -1}}"),
+            }
+        });
+        others.into_iter().chain(families).collect::<Vec<_>>().join(" \\cup ")
     }
 
     /// A name for an integer variable that is not declared in the module.
@@ -227,11 +183,9 @@ impl<'m> Names<'m> {
         };
         ["n", "i", "k", "number"].into_iter().find(|name| !is_taken(name)).unwrap_or("the_number")
     }
+}
 
-    fn write_list<'v>(&self, items: impl Iterator<Item = &'v Value>, out: &mut String) {
-        for (position, item) in items.enumerate() {
-            out.push_str(if position == 0 { "" } else { ", " });
-            self.write(item, out);
-        }
-    }
+/// Whether a function's domain is `1..n`, which makes it a sequence.
+pub fn is_sequence(entries: &[(Value, Value)]) -> bool {
+    (1..).zip(entries).all(|(position, (argument, _))| *argument == Value::Int(position))
 }

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use eval::instance::{Constant, Instance};
-use eval::show::Names;
+pub use eval::show::is_sequence;
+use eval::show::{Names, action_text};
 use eval::successors::Label;
 use eval::value::{State, Value};
 use lang::sort::Sort;
@@ -76,9 +77,7 @@ pub fn overlap_hint(module: &Module, instance: &Instance) -> Option<String> {
 
 /// Formats an action with its arguments and its other existential witnesses: `Vote(a = a1), m = ...`.
 pub fn format_action(names: &Names<'_>, label: &Label) -> String {
-    let args = format_bindings(names, &label.args);
-    let call = if args.is_empty() { label.action.clone() } else { format!("{}({args})", label.action) };
-    if label.taken.is_empty() { call } else { format!("{call}, {}", format_bindings(names, &label.taken)) }
+    action_text(&label.action, &label.args, &label.taken, |value| names.output(value))
 }
 
 /// Formats names with their values: `a = a1, m = ...`.
@@ -135,11 +134,6 @@ pub fn diff_values(names: &Names<'_>, path: &str, before: &Value, after: &Value,
         }
         (_, _) => lines.push(format!("{path}: {} \u{2192} {}", names.value(before), names.value(after))),
     }
-}
-
-/// Whether a function's domain is `1..n`, which makes it a sequence.
-pub fn is_sequence(entries: &[(Value, Value)]) -> bool {
-    (1..).zip(entries).all(|(position, (argument, _))| *argument == Value::Int(position))
 }
 
 /// Formats an entry that was added to or removed from a function.
