@@ -21,6 +21,7 @@ pub use caching::CacheOptions;
 use engine::options::{Options, ProofRequest};
 use engine::shard::Shard;
 pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
+use solver::backend::DEFAULT_MEMORY_MB;
 
 mod model_check;
 mod reporting;
@@ -201,24 +202,47 @@ pub struct Input {
     pub invariants: Vec<String>,
 }
 
-/// Solver options and the selection of obligations.
-#[derive(Clone, Debug, Args)]
-pub struct SolverOptions {
-    /// Only obligations whose id or theorem name matches; may be repeated
-    #[arg(long, value_name = "GLOB")]
-    pub only: Vec<String>,
+/// The limits of the solver. A command with another default or help text sets it with `mut_arg`.
+#[derive(Clone, Copy, Debug, Args)]
+pub struct SolverLimits {
     /// Number of solver processes; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
     /// Budget of the largest solver stage, in Z3 resource units; the other stages scale with it
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub rlimit: Option<u32>,
     /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
-    #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
+    #[arg(long, value_name = "S", default_value_t = Options::default().timeout, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
-    /// Memory limit for each solver process and for paxprove itself, in megabytes
-    #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..), hide_short_help = true)]
+    /// Memory limit for each solver process, in megabytes
+    #[arg(long, value_name = "MB", default_value_t = DEFAULT_MEMORY_MB, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
+}
+
+impl SolverLimits {
+    /// The engine's default options with these limits.
+    pub fn options(self) -> Options {
+        let Self { jobs, rlimit, timeout, memory } = self;
+        Options { jobs, rlimit, timeout, memory, ..Options::default() }
+    }
+}
+
+/// Solver options and the selection of obligations.
+#[derive(Clone, Debug, Args)]
+#[command(
+    mut_arg("rlimit", |arg| arg.hide_short_help(true)),
+    mut_arg("timeout", |arg| arg.hide_short_help(true)),
+    mut_arg("memory", |arg| arg
+        .hide_short_help(true)
+        .help("Memory limit for each solver process and for paxprove itself, in megabytes"))
+)]
+pub struct SolverOptions {
+    /// Only obligations whose id or theorem name matches; may be repeated
+    #[arg(long, value_name = "GLOB")]
+    pub only: Vec<String>,
+    /// The limits of the solver.
+    #[command(flatten)]
+    pub limits: SolverLimits,
     /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0, hide_short_help = true)]
     pub seed: u32,
@@ -257,22 +281,10 @@ impl Input {
 impl SolverOptions {
     /// Converts to the engine's options.
     pub fn options(&self) -> Options {
-        let Self { only: _, jobs, rlimit, timeout, memory, seed, search, strict, no_infer, allow, dump_smt } =
-            self.clone();
+        let Self { only: _, limits, seed, search, strict, no_infer, allow, dump_smt } = self.clone();
         let (is_strict, may_infer) = (strict, !no_infer);
         let allows_dead_actions = allow.contains(&Allowance::DeadAction);
-        Options {
-            jobs,
-            rlimit,
-            timeout,
-            memory,
-            seed,
-            search,
-            dump_smt,
-            is_strict,
-            may_infer,
-            allows_dead_actions,
-        }
+        Options { seed, search, dump_smt, is_strict, may_infer, allows_dead_actions, ..limits.options() }
     }
 }
 
@@ -735,6 +747,10 @@ pub struct Vacuity {
                   Exit codes: 0 all mutants were checked, even if some survive; 6 the score is below \
                   `--min-score`; 3 the original spec is not proved; 2 it has errors; 4 no mutant is selected."
 )]
+#[command(
+    mut_arg("jobs", |arg| arg.help("Number of mutants to check in parallel; default: all cores")),
+    mut_arg("rlimit", |arg| arg.default_value("1000000"))
+)]
 pub struct Mutate {
     /// The input files.
     #[command(flatten)]
@@ -760,18 +776,9 @@ pub struct Mutate {
     /// Exit with 6 if the mutation score (killed mutants among those that count) is below P percent
     #[arg(long, value_name = "P", value_parser = clap::value_parser!(u32).range(..=100))]
     pub min_score: Option<u32>,
-    /// Number of mutants to check in parallel; default: all cores
-    #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    pub jobs: Option<u16>,
-    /// Budget of the largest solver stage, in Z3 resource units; the other stages scale with it
-    #[arg(long, value_name = "N", default_value_t = 1_000_000, value_parser = clap::value_parser!(u32).range(1..))]
-    pub rlimit: u32,
-    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
-    #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
-    pub timeout: u32,
-    /// Memory limit for each solver process, in megabytes
-    #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..))]
-    pub memory: u32,
+    /// The limits of the solver.
+    #[command(flatten)]
+    pub limits: SolverLimits,
     /// Random seed for the solver
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u32,
@@ -862,6 +869,12 @@ mod tests {
         assert!(Cli::try_parse_from(["paxprove"]).is_err());
         assert!(Cli::try_parse_from(["paxprove", "prove"]).is_err());
         assert!(Cli::try_parse_from(["paxprove", "doctor"]).is_ok());
+    }
+
+    #[test]
+    fn mutate_has_its_own_budget() {
+        let cli = Cli::try_parse_from(["paxprove", "mutate", "a.pax"]).unwrap();
+        assert!(matches!(cli.command, Some(Command::Mutate(args)) if args.limits.rlimit == Some(1_000_000)));
     }
 
     #[test]

@@ -11,13 +11,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use serde::{Deserialize, Serialize};
+use solver::backend::DEFAULT_MEMORY_MB;
 
 use crate::files::{self, InputKind, WriteMode};
 
 /// A file may have one byte for this many bytes of memory, because its value is far larger than its text.
 const MEMORY_PER_BYTE: u64 = 128;
-/// The memory that is assumed outside `model-check`.
-const DEFAULT_MEMORY_MB: u32 = 2048;
 
 /// The recordings of this process.
 static RECORDINGS: Mutex<Vec<Weak<Mutex<FileReads>>>> = Mutex::new(Vec::new());

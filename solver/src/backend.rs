@@ -22,6 +22,9 @@ pub trait Backend {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError>;
 }
 
+/// The default memory limit of a process, in megabytes.
+pub const DEFAULT_MEMORY_MB: u32 = 2048;
+
 /// The limits of a check, in addition to the resource limit of its [`Stage`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {
@@ -35,7 +38,7 @@ pub struct Limits {
 
 impl Default for Limits {
     fn default() -> Self {
-        Self { timeout: Duration::from_secs(30), seed: 0, memory_mb: 2048 }
+        Self { timeout: Duration::from_secs(30), seed: 0, memory_mb: DEFAULT_MEMORY_MB }
     }
 }
 

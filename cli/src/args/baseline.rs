@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use engine::options::Options;
 
-use super::{CacheOptions, Input, TableFormat};
+use super::{CacheOptions, Input, SolverLimits, TableFormat};
 
 /// Arguments of `baseline`.
 #[derive(Clone, Debug, Args)]
@@ -35,6 +35,8 @@ pub enum Action {
 
 /// Arguments common to the subcommands of `baseline`.
 #[derive(Clone, Debug, Args)]
+#[command(mut_arg("rlimit", |arg| arg
+    .help("Budget of the largest solver stage, in Z3 resource units; default: the recorded budget")))]
 pub struct BaselineOptions {
     /// The input files.
     #[command(flatten)]
@@ -42,18 +44,9 @@ pub struct BaselineOptions {
     /// The baseline file, for a single module; default: next to the module
     #[arg(long, value_name = "FILE")]
     pub baseline: Option<PathBuf>,
-    /// Number of solver processes; default: all cores
-    #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
-    pub jobs: Option<u16>,
-    /// Budget of the largest solver stage, in Z3 resource units; default: the recorded budget
-    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
-    pub rlimit: Option<u32>,
-    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
-    #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
-    pub timeout: u32,
-    /// Memory limit for each solver process, in megabytes
-    #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..))]
-    pub memory: u32,
+    /// The limits of the solver.
+    #[command(flatten)]
+    pub limits: SolverLimits,
     /// Seconds of counterexample search for each unproved obligation; 0 disables the search
     #[arg(long, value_name = "S", default_value_t = 10)]
     pub search: u32,
@@ -65,14 +58,7 @@ pub struct BaselineOptions {
 impl BaselineOptions {
     /// Converts to the engine's options, with the default seed.
     pub fn options(&self) -> Options {
-        Options {
-            jobs: self.jobs,
-            rlimit: self.rlimit,
-            timeout: self.timeout,
-            memory: self.memory,
-            search: self.search,
-            ..Options::default()
-        }
+        Options { search: self.search, ..self.limits.options() }
     }
 }
 

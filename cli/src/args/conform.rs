@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use conform::Regex;
 use serde_json::Value as Json;
+use solver::backend::DEFAULT_MEMORY_MB;
 
 use super::{ExplanationFormat, setting};
 
@@ -48,7 +49,7 @@ pub struct Conform {
     #[arg(long, value_name = "N", default_value_t = 100_000, value_parser = clap::value_parser!(u32).range(1..))]
     pub max_states: u32,
     /// Give up when the values in the states exceed MB megabytes; a line may have 1/512 of that
-    #[arg(long, value_name = "MB", default_value_t = 2048, value_parser = clap::value_parser!(u32).range(1..))]
+    #[arg(long, value_name = "MB", default_value_t = DEFAULT_MEMORY_MB, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
     /// The output format
     #[arg(long, value_enum, default_value_t = ExplanationFormat::Human)]

@@ -46,11 +46,11 @@ fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervi
     for_each_module(options, style, supervisor, &mut |path, prove| {
         let last =
             file::read(path).map(|old| StoredProof { is_outdated: true, ..old.proof }).unwrap_or_default();
-        let (mut run, solving) = prove.run(options.rlimit, last)?;
+        let (mut run, solving) = prove.run(options.limits.rlimit, last)?;
         // `check` replays the proof without the attempts that have led to it, so that is what is measured.
         let found = run.proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty());
         if let Some(found) = found.filter(|_| exit(&run) == ExitStatus::Proved) {
-            (run, _) = prove.run(options.rlimit, found)?;
+            (run, _) = prove.run(options.limits.rlimit, found)?;
         }
 
         let ended = exit(&run);
@@ -101,7 +101,7 @@ fn check_baselines(
                 return Ok(());
             }
         };
-        let (run, solving) = prove.run(options.rlimit.or(old.rlimit), old.proof.clone())?;
+        let (run, solving) = prove.run(options.limits.rlimit.or(old.rlimit), old.proof.clone())?;
         if let Some(recorded) =
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {

@@ -87,15 +87,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
 
 /// Extracts the options that `mutate` shares with `prove`.
 fn options(args: &Mutate) -> Options {
-    Options {
-        jobs: args.jobs,
-        rlimit: Some(args.rlimit),
-        timeout: args.timeout,
-        memory: args.memory,
-        seed: args.seed,
-        search: args.search,
-        ..Options::default()
-    }
+    Options { seed: args.seed, search: args.search, ..args.limits.options() }
 }
 
 /// Reads the earlier outcomes for `--resume`, and opens the log for new outcomes.
@@ -128,7 +120,7 @@ fn render_unproved(subject: &MutationTarget, args: &Mutate, style: Style) -> Str
         let _ = writeln!(
             out,
             "mutation testing needs a proved spec, and this one is not proved with `--rlimit {}`",
-            args.rlimit
+            args.limits.rlimit.unwrap_or_default()
         );
     }
     out
