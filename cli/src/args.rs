@@ -345,6 +345,7 @@ fn warning_code(text: &str) -> Result<String, String> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// Human-readable text.
+    #[value(alias = "text")]
     Human,
     /// One line per diagnostic: `file:line:col: error[code]: message`.
     Short,
@@ -540,6 +541,7 @@ pub struct Explain {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ExplanationFormat {
     /// Human-readable text.
+    #[value(alias = "text")]
     Human,
     /// JSON.
     Json,
@@ -690,6 +692,7 @@ pub struct InstanceArgs {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum TraceFormat {
     /// Human-readable text.
+    #[value(alias = "text")]
     Human,
     /// JSON.
     Json,
@@ -834,6 +837,7 @@ pub struct Certify {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum TableFormat {
     /// Human-readable text.
+    #[value(alias = "human")]
     Text,
     /// JSON.
     Json,
@@ -875,6 +879,19 @@ mod tests {
     fn mutate_has_its_own_budget() {
         let cli = Cli::try_parse_from(["paxprove", "mutate", "a.pax"]).unwrap();
         assert!(matches!(cli.command, Some(Command::Mutate(args)) if args.limits.rlimit == Some(1_000_000)));
+    }
+
+    #[test]
+    fn human_and_text_are_the_same_format() {
+        let commands = "prove,check,merge,explain,infer,vacuity,mutate,stability,certify,model-check,\
+                        baseline check,baseline diff,conform b.tla,confirm --certificate c";
+        for command in commands.split(',') {
+            let [human, text] = ["human", "text"].map(|format| {
+                let line = format!("paxprove {command} a.pax --format {format}");
+                format!("{:?}", Cli::try_parse_from(line.split(' ')).unwrap())
+            });
+            assert_eq!(human, text);
+        }
     }
 
     #[test]

@@ -61,6 +61,15 @@ fn simulate(name: &str, text: &str, args: &[&str]) -> (i32, String) {
 }
 
 #[test]
+fn invariant_selects_the_predicate_to_check() {
+    for (name, expected) in [("TypeOK", 0), ("Exclusive", 1)] {
+        let args = ["--invariant", name, "--depth", "4", "--format", "text"];
+        let (code, text) = simulate("invariant_option", &unguarded(), &args);
+        assert_eq!(code, expected, "{text}");
+    }
+}
+
+#[test]
 fn an_exhaustive_search_reports_its_instance_and_coverage() {
     let (code, text) = simulate("exhausted", &guarded(), &["--size", "Clients=3"]);
     assert_eq!(code, 0, "{text}");

@@ -31,7 +31,7 @@ pub struct ModelCheck {
     pub instance: InstanceArgs,
     /// Check this operator or theorem instead of the configured properties or the module's theorems; may be
     /// repeated
-    #[arg(long, value_name = "NAME")]
+    #[arg(long, value_name = "NAME", visible_alias = "invariant")]
     pub check: Vec<String>,
     /// Take N random walks instead of searching every state
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]

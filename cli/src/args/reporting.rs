@@ -20,6 +20,7 @@ pub struct ReportOptions {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum ReportFormat {
     /// Human-readable text.
+    #[value(alias = "text")]
     Human,
     /// One line per diagnostic: `file:line:col: error[code]: message`.
     Short,
