@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use lang::diag::{Code, Diagnostic};
 use lang::typed::{
-    BuiltinSet, Expr, ExprKind, FactKind, ImplicitAssumptionKind, Module, OperatorId, Quantifier,
+    BuiltinSet, Expr, ExprKind, FactKind, ImplicitAssumptionKind, Module, OperatorId, Quantifier, TemporalOp,
     mentions_variables,
 };
 use vcgen::decompose::Decomposition;
@@ -120,7 +120,9 @@ fn asserted_operands(module: &Module, formula: &Expr, seen: &mut BTreeSet<Operat
         | ExprKind::Quantifier(Quantifier::Forall, _, body)
         | ExprKind::Always(body)
         | ExprKind::ActionBox(body, _) => vec![body.clone()],
-        ExprKind::Temporal("<>" | "~>", operands) => operands.last().into_iter().cloned().collect(),
+        ExprKind::Temporal(TemporalOp::Eventually | TemporalOp::LeadsTo, operands) => {
+            operands.last().into_iter().cloned().collect()
+        }
         ExprKind::Apply(operator, ..) if seen.insert(*operator) => {
             vec![module.operators[*operator].body.clone()]
         }
