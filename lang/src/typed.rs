@@ -11,10 +11,13 @@
 //! - `\A x, y \in S` has one [`Binder`] for each name;
 //! - a value enters and leaves the union sort explicitly: see [`crate::sort::RecordSort::is_union`].
 
+pub mod build;
 mod model_values;
+pub mod reads;
 mod summary;
+mod temporal;
 mod unions;
-mod walk;
+pub mod walk;
 
 use std::collections::BTreeSet;
 use std::ops::Deref;
@@ -29,6 +32,7 @@ use crate::steps::Steps;
 pub use model_values::{distinct_constants, mentions_variables};
 pub use summary::Form;
 use summary::Summary;
+pub use temporal::TemporalOp;
 
 define_id! {
     /// A declared constant.
@@ -504,5 +508,5 @@ pub enum ExprKind {
     /// `<>F`, `F ~> G`, `ENABLED A`, `<<A>>_v`, or fairness. The operands of fairness are the action and the
     /// subscript and, if an instance substitutes expressions for variables, its `ENABLED <<A>>_v`. There are
     /// none if that formula is not known.
-    Temporal(&'static str, Vec<Expr>),
+    Temporal(TemporalOp, Vec<Expr>),
 }
