@@ -28,7 +28,7 @@ mod reporting;
 mod translate;
 
 pub use conform::Conform;
-pub use conjuncts::{AnswerFormat, Try};
+pub use conjuncts::{AnswerFormat, Conjuncts, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::{DeadlockPolicy, ModelCheck};
@@ -532,6 +532,9 @@ pub struct Explain {
     /// Solver options.
     #[command(flatten)]
     pub solving: SolverOptions,
+    /// For an obligation of `try`, its conjuncts.
+    #[command(flatten)]
+    pub given: Conjuncts,
     /// The output format for an obligation
     #[arg(long, value_enum, default_value_t = ExplanationFormat::Human)]
     pub format: ExplanationFormat,
@@ -668,6 +671,9 @@ pub struct Infer {
     /// The output format
     #[arg(long, value_enum, default_value_t = Format::Human)]
     pub format: Format,
+    /// Cache options.
+    #[command(flatten)]
+    pub caching: CacheOptions,
 }
 
 /// Options that define a finite instance of a module.

@@ -29,6 +29,8 @@ use vcgen::vc::Vc;
 
 use crate::cache::Cache;
 use crate::cache::lookup::resolve_jobs;
+use crate::conjuncts::Judged;
+use crate::driver::Front;
 use crate::event::{EarlyCounterexample, Event, Phase, QueryDone, Tell, unwatched};
 use crate::files;
 use crate::resources::{StageTimes, timed};
@@ -178,6 +180,8 @@ pub struct Solving<'a> {
     pub on_counterexample: &'a (dyn Fn(EarlyCounterexample<'_>) + Sync),
     /// Receives the name of each theorem as soon as it has a proof.
     pub on_proof: &'a (dyn Fn(&str) + Sync),
+    /// Receives each judged formula as soon as it has a counterexample.
+    pub on_answer: &'a (dyn Fn(&Front, &Judged) + Sync),
 }
 
 /// Given the ids of the obligations that are open after a solver round, returns the positions of those to
@@ -227,6 +231,7 @@ impl<'a> Solving<'a> {
             on_event: &unwatched,
             on_counterexample: &|_| {},
             on_proof: &|_| {},
+            on_answer: &|_, _| {},
         }
     }
 
@@ -281,6 +286,8 @@ pub struct Withdrawn {
     pub waiting: BTreeMap<ObligationIdx, Attempt>,
     /// Facts of the module, by index. Hypotheses that depend on them are omitted too.
     pub facts: BTreeSet<usize>,
+    /// For some obligations, the labels of the only hypotheses that are offered besides those of the goal itself.
+    pub cores: BTreeMap<ObligationIdx, BTreeSet<String>>,
 }
 
 /// Attempts the obligations in `wanted` that have no attempt yet, without the hypotheses that depend on
@@ -488,11 +495,14 @@ pub fn without_withdrawn<'a>(
             || !matches!(tree.obligations[*used].kind, ObligationKind::Termination { .. })
     };
     let rests_on_withdrawn = |hypothesis: &Hypothesis| {
-        hypothesis.sources.iter().any(|source| match source {
-            Source::Obligation(used) => withdrawn.obligations.contains(used) && may_go(used),
-            Source::Fact(fact) => withdrawn.facts.contains(fact),
-            Source::Inherited(_) | Source::Definition(_) => false,
-        })
+        let is_unused =
+            withdrawn.cores.get(&obligation_idx).is_some_and(|core| !core.contains(&hypothesis.label));
+        (is_unused && !hypothesis.belongs_to_goal())
+            || hypothesis.sources.iter().any(|source| match source {
+                Source::Obligation(used) => withdrawn.obligations.contains(used) && may_go(used),
+                Source::Fact(fact) => withdrawn.facts.contains(fact),
+                Source::Inherited(_) | Source::Definition(_) => false,
+            })
     };
     if !obligation.hypotheses.iter().any(rests_on_withdrawn) {
         return Cow::Borrowed(obligation);

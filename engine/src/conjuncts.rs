@@ -8,7 +8,6 @@
 
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::Duration;
 
 use anyhow::Result;
 use eval::replay::Counterexample;
@@ -18,9 +17,8 @@ use lang::diag::{Code, Diagnostic};
 use lang::parse;
 use lang::source::Span;
 
-use crate::assumptions::withhold_conflicting;
 use crate::attempt::Solving;
-use crate::driver::{self, Front, Run, Until};
+use crate::driver::{self, Front, Purpose, Run, Until};
 use crate::evidence::ViolatingTrace;
 use crate::exit::ExitStatus;
 use crate::load::{LoadedModule, add_standard};
@@ -40,6 +38,25 @@ pub const SOURCE: &str = "conjuncts";
 pub const N_SHOWN_STEPS: usize = 3;
 /// The standard modules that a conjunct may use although the module does not extend them.
 const STANDARD: [&str; 3] = ["Integers", "FiniteSets", "Sequences"];
+
+/// The start of the ids of the obligations in which all conjuncts are assumed, before the number of the pass.
+pub const PASS: &str = "try";
+
+/// The options of judging.
+#[derive(Clone, Debug, Default)]
+pub struct Judging {
+    /// Whether no proof is attempted once there is a counterexample.
+    pub stops_at_counterexample: bool,
+    /// The open obligations that get the solver's full budget, and that the run keeps for an explanation.
+    pub only: Option<Selection>,
+}
+
+impl Judging {
+    /// Whether the user has asked about the obligation with this id.
+    pub fn selects(&self, id: &str) -> bool {
+        self.only.as_ref().is_some_and(|it| it.selects(id, None))
+    }
+}
 
 /// The result of judging.
 #[derive(Debug)]
@@ -115,16 +132,28 @@ pub struct Support {
 #[derive(Clone, Debug)]
 pub enum Obstacle {
     /// Its induction needs these formulas, which are not proved.
-    Needs(Vec<String>),
+    Needs {
+        /// Their names.
+        names: Vec<String>,
+        /// Whether all formulas together preserve it in a small instance.
+        holds_if_small: bool,
+    },
+    /// Its proof waits until no other formula has a counterexample.
+    Postponed {
+        /// Whether all formulas together preserve it in a small instance.
+        holds_if_small: bool,
+    },
     /// The solver has left an obligation open.
     Open {
+        /// Its id.
+        id: String,
         /// The action of the obligation, or its other role.
         step: String,
         /// The conjunct, or the term that may be undefined.
         span: Span,
         /// What probably blocks the proof.
         cause: String,
-        /// Whether a search has shown that the obligation holds in small instances.
+        /// Whether all formulas together preserve it in a small instance.
         holds_if_small: bool,
     },
     /// It is no invariant or step property, or was not attempted for this reason.
@@ -137,12 +166,19 @@ impl Answer {
         match self {
             Self::Violated(_) | Self::False(_) => "false",
             Self::NotInductive(_) => "not inductive",
-            Self::NotProved(Obstacle::Needs(_) | Obstacle::Open { holds_if_small: true, .. }) => {
-                "inductive on small instances, not proved"
-            }
-            Self::NotProved(Obstacle::Open { .. } | Obstacle::Other(_)) => "not proved",
+            Self::NotProved(
+                Obstacle::Needs { holds_if_small: true, .. }
+                | Obstacle::Postponed { holds_if_small: true }
+                | Obstacle::Open { holds_if_small: true, .. },
+            ) => "inductive on small instances, not proved",
+            Self::NotProved(_) => "not proved",
             Self::Proved(_) => "proved",
         }
+    }
+
+    /// Whether it has a trace or a step.
+    pub fn is_counterexample(&self) -> bool {
+        self.is_false() || matches!(self, Self::NotInductive(_))
     }
 
     /// Whether the formula is no invariant.
@@ -175,6 +211,12 @@ pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
     definitions(root).any(|name| is_conjunct_name(&name.text))
 }
 
+/// Whether an id has the form of one that only judging creates.
+pub fn is_obstacle_id(id: &str) -> bool {
+    let first = id.split('.').next().unwrap_or(id);
+    is_conjunct_name(first) || first.strip_prefix(PASS).is_some_and(|number| number.parse::<u32>().is_ok())
+}
+
 fn is_conjunct_name(name: &str) -> bool {
     name.strip_prefix(PREFIX).is_some_and(|number| number.parse::<u32>().is_ok())
 }
@@ -194,6 +236,17 @@ pub fn judge(
     conjuncts: &[String],
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
+    judge_with(file, loaded, conjuncts, Judging::default(), solving)
+}
+
+/// [`judge`] with options. Each counterexample is passed to [`Solving::on_answer`] when it is found.
+pub fn judge_with(
+    file: &Path,
+    loaded: &LoadedModule,
+    conjuncts: &[String],
+    judging: Judging,
+    solving: &Solving<'_>,
+) -> Result<Judgment> {
     let candidates = candidates(&loaded.root, conjuncts);
     let (mut front, prelude) = well_formed(file, loaded, &candidates);
     if front.has_errors() {
@@ -201,7 +254,22 @@ pub fn judge(
     }
 
     let violated = front.model.as_ref().map(|model| model.violated_invariants(solving)).unwrap_or_default();
-    let is_violated = |name: &str| violated.iter().any(|(it, _)| it.text == name);
+    let origin = |name: &str| {
+        candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
+    };
+    let of_violation = |(name, diagnostic): (ast::Name, _)| Judged {
+        origin: origin(&name.text),
+        name: name.text,
+        span: name.span,
+        fact: None,
+        answer: Answer::Violated(Box::new(diagnostic)),
+    };
+    let violated: Vec<Judged> = violated.into_iter().map(of_violation).collect();
+    for judged in &violated {
+        (solving.on_answer)(&front, judged);
+    }
+
+    let is_violated = |name: &str| violated.iter().any(|it| it.name == name);
     if !violated.is_empty() {
         let Front { sources, mut ast, library, model, .. } = front;
         ast.units.retain(|unit| !theorem_name(unit).is_some_and(is_violated));
@@ -209,27 +277,34 @@ pub fn judge(
         front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
     }
 
-    front.is_judged = true;
-    let checked = driver::check_model(front, solving);
-    let mut run = driver::prove_checked(checked, &Selection::default(), solving, Duration::MAX)?;
-    withhold_conflicting(&mut run);
-    // Only a success is reported with its scope.
-    if run.proof.as_ref().is_some_and(|proof| proof.verdicts.is_verified()) && violated.is_empty() {
-        witnesses::check(&mut run, solving.stop);
+    if judging.only.is_some() {
+        front.extras = Until::Trails.extras();
     }
-
-    let origin = |name: &str| {
-        candidates.iter().find(|(it, _)| it == name).map_or(Origin::Property, |(_, origin)| origin.clone())
+    front.purpose = Purpose::Judge(judging);
+    let report_answer = solving.on_answer;
+    let on_answer = |front: &Front, judged: &Judged| {
+        // What is false without the bounding overrides is judged again with them.
+        if !judged.answer.is_false() || front.model.iter().all(|model| model.family().dropped.is_empty()) {
+            report_answer(front, &Judged { origin: origin(&judged.name), ..judged.clone() });
+        }
     };
+    // Only a success is reported with its scope.
+    let finish = |run: &mut Run| {
+        let mut answers = run.proof.iter().flat_map(|proof| proof.findings.answers.values());
+        if violated.is_empty() && answers.all(|it| matches!(it, Answer::Proved(_) | Answer::False(_))) {
+            witnesses::check(run, solving.stop);
+        }
+    };
+    let run = driver::prove_with(
+        front,
+        &Selection::default(),
+        &Solving { on_answer: &on_answer, ..*solving },
+        &finish,
+    )?;
+
     let mut judged = answers(&run, &origin);
     if run.proof.is_some() {
-        judged.extend(violated.into_iter().map(|(name, diagnostic)| Judged {
-            origin: origin(&name.text),
-            name: name.text,
-            span: name.span,
-            fact: None,
-            answer: Answer::Violated(Box::new(diagnostic)),
-        }));
+        judged.extend(violated);
     }
     judged.sort_by_key(|it| candidates.iter().position(|(name, _)| *name == it.name));
     Ok(Judgment { run, judged, prelude })
@@ -288,14 +363,18 @@ fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin
         return plain;
     }
 
+    let mut fronts = import_choices().into_iter().skip(1).map(with);
+    fronts.find(|(front, _)| !front.has_errors()).unwrap_or(plain)
+}
+
+/// The sets of standard modules that may be imported for new conjuncts, the smallest first.
+pub fn import_choices() -> Vec<Vec<&'static str>> {
     let mut subsets = vec![Vec::new()];
     for name in STANDARD {
         subsets.extend(subsets.clone().into_iter().map(|subset| [subset, vec![name]].concat()));
     }
     subsets.sort_by_key(Vec::len);
-
-    let mut fronts = subsets.into_iter().skip(1).map(with);
-    fronts.find(|(front, _)| !front.has_errors()).unwrap_or(plain)
+    subsets
 }
 
 /// Adds the definitions of the new candidates to a module, and a theorem for each candidate and property.
@@ -381,7 +460,7 @@ fn answers(run: &Run, origin: &dyn Fn(&str) -> Origin) -> Vec<Judged> {
 
     let mut judged = Vec::new();
     for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
-        let answer = match (&verdict.status, proof.answers.get(&plan.fact).cloned()) {
+        let answer = match (&verdict.status, proof.findings.answers.get(&plan.fact).cloned()) {
             (TheoremStatus::Proved, Some(proved @ Answer::Proved(_))) => proved,
             (TheoremStatus::Proved, _) => Answer::Proved(Support::default()),
             (TheoremStatus::Vacuous, _) => other("it holds only vacuously"),

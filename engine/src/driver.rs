@@ -6,9 +6,9 @@
 //! adds, such as that a set is finite.
 
 mod cached_proof;
-mod free_names;
+pub mod families;
 mod strict;
-mod unbounded;
+mod unused_predicates;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
-use budget::clock::Stopwatch;
 use eval::samples::Samples;
 use lang::ast;
 use lang::check::{PartiallyChecked, RejectedFact};
@@ -34,7 +33,7 @@ use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
 use crate::configuration;
 use crate::confirmation::Confirmation;
-use crate::conjuncts::Answer;
+use crate::conjuncts::Judging;
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
 use crate::evidence::cross_check::find_disagreements;
@@ -45,12 +44,12 @@ use crate::load::{self, LoadedModule};
 use crate::model::assumptions::{self, Exclusion, Strength};
 use crate::model::outcome::ModelOutcome;
 use crate::model::{self, ConfiguredModel};
-use crate::options::{DEFAULT_SEARCH, ProofRequest};
+use crate::options::ProofRequest;
 use crate::recheck::RecheckResults;
 use crate::resources::{StageTimes, timed};
 use crate::scope::witnesses;
 use crate::search::stored::StoredProof;
-use crate::search::{self, Conclusion, Problem, Results};
+use crate::search::{self, Conclusion, Findings, Request, Results};
 use crate::select::Selection;
 use crate::stop::Reason;
 use crate::vacuity::contradiction::{self, Contradiction};
@@ -58,14 +57,17 @@ use crate::vacuity::switched_off;
 use crate::verdict::{self, Verdicts};
 use strict::prove_strictly;
 
-/// The processor time after which the proof of a TLC model gives up, as a multiple of `--search`.
-const TIME_LIMIT_FACTOR: u32 = 4;
-/// The share of that time, in percent, that the proof without bounding overrides may take.
-const UNBOUNDED_PERCENT: u32 = 75;
-/// The share that the proof for any sets of names may take.
-const FREE_NAMES_PERCENT: u32 = 25;
-/// The share after which the kernel stops too, unless all theorems are proved.
-const WITH_KERNEL_PERCENT: u32 = 115;
+/// What a run is for. It chooses the plan of the search.
+#[derive(Clone, Debug, Default)]
+pub enum Purpose {
+    /// Proving the theorems.
+    #[default]
+    Prove,
+    /// [Judging](crate::conjuncts) the invariants together, without a search for others.
+    Judge(Judging),
+    /// Proving the theorems, with as much inference as these options allow.
+    Infer(infer::Options),
+}
 
 /// The output of the front end: a module and its obligations, as far as it had no errors.
 #[derive(Debug)]
@@ -88,8 +90,8 @@ pub struct Front {
     pub extras: Extras,
     /// The proof that a run starts from; by default, the last one in the cache.
     pub stored: Option<StoredProof>,
-    /// Whether a run only [judges](crate::conjuncts) its invariants together, and searches for no other proof.
-    pub is_judged: bool,
+    /// What a run on it is for.
+    pub purpose: Purpose,
     /// Its small instances, with some of their states.
     pub samples: Arc<Samples>,
     /// The errors and warnings, in display order.
@@ -112,7 +114,7 @@ impl Front {
             decomposition: None,
             extras: self.extras,
             stored: self.stored.clone(),
-            is_judged: self.is_judged,
+            purpose: self.purpose.clone(),
             samples: Arc::default(),
             diagnostics: self.diagnostics.clone(),
             times: self.times,
@@ -125,6 +127,27 @@ impl Front {
             if let ast::UnitKind::InstanceDef(definition) = &unit.kind { Some(definition) } else { None }
         });
         definitions.filter(|it| it.params.is_empty()).map(|it| it.name.text.clone()).collect()
+    }
+
+    /// Names the module with its configuration and family, however their paths were typed and whatever their text is.
+    pub fn identity(&self, is_strict: bool) -> String {
+        let path = std::fs::canonicalize(&self.file).unwrap_or_else(|_| self.file.clone());
+        let relative = |name: &str| {
+            let file = std::fs::canonicalize(name).unwrap_or_else(|_| name.into());
+            path.parent()
+                .and_then(|folder| file.strip_prefix(folder).ok())
+                .unwrap_or(&file)
+                .display()
+                .to_string()
+        };
+
+        // `try` starts from the proof of the module without its conjuncts.
+        let names = self.sources.files.iter().map(|file| file.name.as_str());
+        let files: Vec<String> =
+            names.filter(|name| *name != crate::conjuncts::SOURCE).map(relative).collect();
+        let family =
+            self.model.as_ref().map(|model| (&model.family().dropped, model.family().has_free_names));
+        format!("{:?}", (&path, &self.ast.name.text, files, family, is_strict))
     }
 
     fn add_diagnostics(&mut self, diagnostics: impl IntoIterator<Item = Diagnostic>) {
@@ -180,8 +203,10 @@ pub struct Proof {
     pub limit: Option<RunLimit>,
     /// The codes of the warnings that the user has made errors, and that the run has.
     pub denied: Vec<String>,
-    /// What keeps each unproved theorem from its proof, by its fact, if the run only judges conjuncts.
-    pub(crate) answers: BTreeMap<usize, Answer>,
+    /// What the search has found besides proofs.
+    pub findings: Findings,
+    /// The proofs of some theorems for wider families than that of this run.
+    pub wider: Vec<families::WiderProof>,
     /// The processor time that the kernel's default run may take, if the run has a limit.
     pub time_left: Option<Duration>,
     /// The implicit assumptions that theorems need and that were not added.
@@ -362,7 +387,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         decomposition: None,
         extras: until.extras(),
         stored: None,
-        is_judged: false,
+        purpose: Purpose::Prove,
         samples: Arc::default(),
         diagnostics,
         times,
@@ -379,91 +404,40 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
 /// Proves the selected theorems of a module, after a brief check of its configured model. An error means that
 /// a verification condition could not be written to a file.
 pub fn prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let mut run = prove_without_witnesses(front, selection, solving)?;
-    witnesses::check(&mut run, solving.stop);
-    Ok(run)
+    prove_with(front, selection, solving, &|run| witnesses::check(run, solving.stop))
 }
 
 /// [`prove`] for callers that do not ask for the scope. No larger size is checked, so no scope is "all sizes".
 pub fn prove_without_witnesses(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    if solving.is_strict {
-        return prove_strictly(front, selection, solving);
-    }
-    let mut run = check_and_prove(front, selection, solving)?;
-    implicit_assumptions::withhold_conflicting(&mut run);
-    Ok(run)
+    prove_with(front, selection, solving, &|_| {})
 }
 
-/// [`prove`], accepting every implicit assumption that is not false of the configured model.
-fn check_and_prove(front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
-    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
-    let (allowed, stopwatch) = (search * TIME_LIMIT_FACTOR, Stopwatch::start());
-    let has_free_names = front.stored.as_ref().is_some_and(|it| it.has_free_names);
-    let widened = has_free_names.then(|| free_names::widened(&front, &front.diagnostics)).flatten();
-    let run = check_model(widened.unwrap_or(front), solving);
-    let earlier = run.front.diagnostics.clone();
-
-    let share = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
-    let mut unbounded = unbounded::prove(&run, selection, solving, share(UNBOUNDED_PERCENT))?;
-    let mut run = if let Some(run) =
-        unbounded.take_if(|run| exit(run) == ExitStatus::Proved || solving.stop.is_set())
-    {
-        run
-    } else {
-        let least = allowed * (100 - UNBOUNDED_PERCENT) / 100;
-        let bounded = prove_checked(run, selection, solving, share(100).max(least))?;
-        unbounded.filter(|it| unbounded::is_better(it, &bounded)).unwrap_or(bounded)
-    };
-
-    let time_limit = share(100).min(allowed * FREE_NAMES_PERCENT / 100);
-    run = free_names::prove(&run, &earlier, selection, solving, time_limit)?.unwrap_or(run);
-    if let Some((proof, model)) = run.proof.as_mut().zip(run.front.model.as_ref()) {
-        proof.stored.is_unbounded = !model.family().dropped.is_empty();
-        proof.stored.has_free_names = model.family().has_free_names;
-    }
-
-    // A proof that has succeeded is worth the time to confirm it.
-    let is_limited = run.model.is_some() && exit(&run) != ExitStatus::Proved;
-    if let Some(proof) = run.proof.as_mut().filter(|_| is_limited) {
-        proof.time_left = Some(share(WITH_KERNEL_PERCENT));
-    }
-    Ok(run)
-}
-
-/// The module of `original` for another family, unless it then has errors. `earlier` are its diagnostics before any
-/// proof.
-fn front_for(original: &Front, model: ConfiguredModel, earlier: &[Diagnostic]) -> Option<Front> {
-    let Front { file, sources, ast, library, .. } = original;
-    let loaded = LoadedModule::from_parsed(sources.clone(), ast.clone(), library.clone(), Some(model));
-    let mut other = front(file, loaded, original.times, Until::Typed);
-    (other.extras, other.stored) = (original.extras, original.stored.clone());
-    if other.has_errors() {
-        return None;
-    }
-
-    // Loading is not repeated, and neither are its warnings.
-    other.add_diagnostics(earlier.iter().filter(|it| it.severity != Severity::Error).cloned());
-    Some(other)
-}
-
-/// Proves a module whose model has been checked. The proof of a TLC model gives up at the time limit.
-pub(crate) fn prove_checked(
-    mut run: Run,
+/// [`prove`], with the last side checks for each run that is reported.
+pub(crate) fn prove_with(
+    front: Front,
     selection: &Selection,
     solving: &Solving<'_>,
-    time_limit: Duration,
+    finish: &dyn Fn(&mut Run),
 ) -> Result<Run> {
+    if solving.is_strict {
+        return prove_strictly(front, selection, solving, finish);
+    }
+    families::prove(front, selection, solving, &implicit_assumptions::withhold_conflicting, finish)
+}
+
+/// Proves a module whose model has been checked.
+fn prove_checked(mut run: Run, request: Request<'_>, solving: &Solving<'_>) -> Result<Run> {
     let Some(mut outcome) = run.model.take() else {
-        return prove_theorems(run.front, selection, solving, time_limit);
+        return prove_theorems(run.front, request, solving);
     };
     // A selection asks about particular obligations, whatever the model does.
-    let is_settled = selection.is_everything()
+    let is_settled = request.selection.is_everything()
         && (outcome.is_violated()
             || run.front.typed.as_ref().zip(run.front.model.as_ref()).is_some_and(|(typed, model)| {
                 outcome.has_slip(typed) || outcome.rejects_all_theorems(typed, model)
             }));
     if !is_settled {
-        run = prove_theorems(run.front, selection, solving, time_limit)?;
+        run = prove_theorems(run.front, request, solving)?;
     }
     if let Some(proof) = &mut run.proof {
         outcome.conclude(&mut run.front, proof, solving);
@@ -502,12 +476,13 @@ pub(crate) fn origin_notes(root: &ast::Module, sources: &SourceMap) -> Vec<Strin
 }
 
 /// Searches for the proofs, explains contradictions, and collects internal errors.
-fn prove_theorems(
-    mut front: Front,
-    selection: &Selection,
-    solving: &Solving<'_>,
-    time_limit: Duration,
-) -> Result<Run> {
+fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>) -> Result<Run> {
+    let selection = request.selection;
+    if let (Purpose::Infer(_), Some(typed)) = (&front.purpose, &front.typed) {
+        (front.typed, front.decomposition) =
+            (Some(unused_predicates::with_synthetic_uses(&front, typed)), None);
+    }
+
     // The properties of a TLC model are derived on demand, in the same way for every command.
     front.decomposition.take_if(|it| front.model.is_some() || it.derivations().is_empty());
     if let (Some(typed), None, false) = (&front.typed, &front.decomposition, solving.stop.is_set()) {
@@ -521,7 +496,6 @@ fn prove_theorems(
     };
 
     let start = &cached_proof::starting_point(&front, selection, solving);
-    let problem = Problem { front: &front, module, decomposition, selection, stored: start, time_limit };
     let Conclusion {
         module,
         strength,
@@ -530,10 +504,10 @@ fn prove_theorems(
         stored,
         exclusions,
         limit,
-        answers,
+        findings,
         warnings,
         mut times,
-    } = search::prove(problem, solving)?;
+    } = search::prove(&front, &module, decomposition, start, request, solving)?;
     cached_proof::store(&front, selection, solving, &stored);
     front.add_diagnostics(warnings);
 
@@ -584,7 +558,8 @@ fn prove_theorems(
         exclusions,
         limit,
         denied: Vec::new(),
-        answers,
+        findings,
+        wider: Vec::new(),
         time_left: None,
         withheld: Vec::new(),
         recheck: None,

@@ -102,6 +102,14 @@ pub enum Reachability {
     Unknown(String),
 }
 
+impl ViolatingTrace {
+    /// The trace of a counterexample that needs no step.
+    pub(crate) fn of_initial_state(Counterexample { instance, before, .. }: &Counterexample) -> Self {
+        let trace = Trace { states: before.iter().cloned().collect(), labels: Vec::new() };
+        Self { instance: instance.clone(), is_other_instance: false, trace }
+    }
+}
+
 impl From<Violation> for ViolatingTrace {
     fn from(Violation { instance, trace, .. }: Violation) -> Self {
         Self { instance, is_other_instance: false, trace }

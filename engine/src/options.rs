@@ -56,7 +56,7 @@ impl Default for Options {
             jobs: None,
             rlimit: None,
             timeout: 60,
-            memory: 2048,
+            memory: solver::backend::DEFAULT_MEMORY_MB,
             seed: 0,
             search: DEFAULT_SEARCH,
             dump_smt: None,

@@ -122,6 +122,11 @@ pub fn recheck(run: &mut Run, solving: &Solving<'_>) -> Result<()> {
     let (Some(decomposition), Some(proof)) = (&run.front.decomposition, &mut run.proof) else {
         return Ok(());
     };
+    for wider in &mut proof.wider {
+        recheck(&mut wider.run, solving)?;
+        proof.verdicts.internal.extend(wider.run.proof.iter().flat_map(|it| it.verdicts.internal.clone()));
+    }
+
     let is_tried = |case: ObligationIdx| proof.attempts.contains_key(&case);
     let wanted = select_rechecks(decomposition, &is_tried);
     let rechecked = recheck_formulas(decomposition, &wanted, solving)?;

@@ -23,6 +23,7 @@ use self::growth::Growth;
 use self::sizes::{Sizing, containers_of_sizes, is_constant};
 use crate::assumptions::consistency::{collect_conjuncts, collect_premises, constants_of};
 use crate::driver::Run;
+use crate::driver::families::WiderProof;
 use crate::model::ConfiguredModel;
 use crate::model::family::Family;
 use crate::verdict::TheoremStatus;
@@ -150,6 +151,7 @@ pub struct Scopes<'r> {
     /// The facts of the theorems that are proved.
     proved: Vec<usize>,
     checks: &'r [SideCheck],
+    wider: &'r [WiderProof],
 }
 
 impl<'r> Scopes<'r> {
@@ -168,6 +170,8 @@ impl<'r> Scopes<'r> {
 
         let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
         let proved = theorems.filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
+        let proved =
+            proved.filter(|(plan, _)| run.wider().iter().all(|it| !it.only_here.contains(&plan.name)));
         Some(Self {
             decomposition,
             family: run.front.model.as_ref().map(ConfiguredModel::family),
@@ -176,12 +180,22 @@ impl<'r> Scopes<'r> {
             containers: containers_of_sizes(module),
             proved: proved.map(|(plan, _)| plan.fact).collect(),
             checks: &proof.verdicts.checks,
+            wider: run.wider(),
         })
     }
 
     /// The scope of the theorem with this fact index, if it is proved.
     pub fn of_theorem(&self, fact: usize) -> Option<Scope> {
+        let name = &self.decomposition.program.module.facts[fact].name;
+        if let Some(WiderProof { run, .. }) = self.wider.iter().find(|it| it.theorems.contains(name)) {
+            return Scopes::of(run)?.of_theorem(run.fact_of(name)?);
+        }
         self.proved.binary_search(&fact).is_ok().then(|| self.of_facts(&[fact]))
+    }
+
+    /// The parameters of a theorem that no assumption of its proof limits.
+    pub(crate) fn general_parameters(&self, fact: usize) -> BTreeSet<String> {
+        self.syntactic(&[fact]).general().cloned().collect()
     }
 
     /// The scope that all proved theorems have together. There is none if they mention neither variables nor

@@ -1,4 +1,4 @@
-//! The proof search: works through one agenda of tasks on one `Pool` of goals and derivations.
+//! The proof search: works through the tasks of one plan on one `Pool` of goals and derivations.
 //!
 //! A *goal* is a theorem, and a *derivation* is one attempt at it, or at auxiliary invariants. A task either gives
 //! the solver more effort for a derivation, or asks a *proposer* for invariants, assumptions, liveness rules or
@@ -10,16 +10,19 @@
 
 mod agenda;
 mod alternatives;
+pub mod auxiliary;
 mod candidate_filter;
 mod conclusion;
 mod dependencies;
 mod earlier_proofs;
-mod inductive;
+mod explanation;
 pub mod inductive_subset;
 mod judging;
+mod plan;
 mod pool;
 mod proposers;
-mod solve;
+mod prover;
+mod step_results;
 pub mod stored;
 mod written_proofs;
 
@@ -28,62 +31,51 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
+use budget::Budget;
 use budget::clock::Stopwatch;
 use lang::typed::Module;
 use solver::discharge::CallCache;
-use vcgen::decompose::{Decomposition, may_follow_steps};
+use vcgen::decompose::Decomposition;
 use vcgen::step_limit::StepLimit;
 
 use self::earlier_proofs::EarlierProofs;
+use self::judging::Answers;
+use self::plan::{Limits, Plan, Task};
 use self::pool::Pool;
-use self::proposers::{assumptions, candidates, invariants, liveness};
+use self::proposers::invariants::Invariants;
+use self::proposers::liveness::Liveness;
+use self::prover::Prover;
+use self::prover::assumptions::Offer;
+use self::step_results::StepResults;
 use self::stored::StoredProof;
 use crate::attempt::Solving;
 use crate::driver::Front;
-use crate::resources::{StageTimes, timed};
+use crate::resources::timed;
 use crate::select::Selection;
-use crate::stop::Stop;
 use crate::verdict::{TheoremStatus, Verdicts};
-pub use conclusion::INFERENCE;
 pub(crate) use conclusion::{Conclusion, Results};
+pub use conclusion::{Findings, INFERENCE};
 
 /// The share of the time limit, in percent, after which the search only explains its failures.
 const SEARCH_PERCENT: u32 = 85;
 
-/// The state of a proof search. Sessions of inference borrow from a storage that lives for `'s`.
-struct Search<'a, 's> {
-    front: &'a Front,
-    selection: Selection,
-    /// The solver settings, without the flag that cancels the search.
-    settings: Solving<'a>,
-    stop: Stop,
-    times: StageTimes,
-    /// Whether the theorems are the properties of a TLC model without written proofs. Those are seldom inductive,
-    /// and false obligations use up any budget, so each gets little effort at first.
-    is_plain_model: bool,
-    pool: Pool,
-    assumptions: assumptions::Offer,
-    earlier_proofs: EarlierProofs,
-    candidates: candidates::Tried,
-    sessions: invariants::Sessions<'s>,
-    liveness: liveness::Failures,
+/// What a search is asked to prove.
+#[derive(Clone, Copy)]
+pub(crate) struct Request<'a> {
+    pub(crate) selection: &'a Selection,
+    /// The only theorems that are attempted or assumed, if another search has reported on all.
+    pub(crate) goals: Option<&'a BTreeSet<String>>,
+    /// The processor time after which it gives up, as a safeguard for work that the budget does not count.
+    pub(crate) time_limit: Duration,
 }
 
-impl<'a> Search<'a, '_> {
-    /// The solver settings, with the current flag.
-    fn solving<'s>(&self, stop: &'s Stop) -> Solving<'s>
-    where
-        'a: 's,
-    {
-        Solving { stop, ..self.settings }
-    }
-
-    /// Replaces the flag, and forgets the attempts that the last one has interrupted.
-    fn set_stop(&mut self, stop: &Stop) {
-        self.pool.attempts.retain(|_, attempt| !attempt.is_interrupted());
-        self.stop = stop.clone();
-        self.pool.decomposition.set_stop_flag(Arc::clone(stop.flag()));
-    }
+/// The prover and the proposers of a search. Sessions of inference borrow from a storage that lives for `'s`.
+struct Search<'a, 's> {
+    prover: Prover<'a>,
+    invariants: Invariants<'s>,
+    liveness: Liveness,
+    answers: Answers,
+    is_out_of_time: bool,
 }
 
 /// Whether some theorem has an obligation that is not proved, or depends on such a theorem.
@@ -96,117 +88,117 @@ pub(crate) fn has_open_theorem(verdicts: &Verdicts) -> bool {
     })
 }
 
-/// The input of a search.
-pub(crate) struct Problem<'a> {
-    pub(crate) front: &'a Front,
-    pub(crate) module: Module,
-    /// Its decomposition, with or without derivations.
-    pub(crate) decomposition: Decomposition,
-    pub(crate) selection: &'a Selection,
-    /// The derivations of an earlier run, which are tried first.
-    pub(crate) stored: &'a StoredProof,
-    /// The processor time after which the search gives up, if the module is a plain TLC model.
-    pub(crate) time_limit: Duration,
-}
+/// Proves the requested theorems of a module, starting from a stored proof. The decomposition may have derivations.
+/// An error means that a query could not be written to a file.
+pub(crate) fn prove(
+    front: &Front,
+    module: &Module,
+    decomposition: Decomposition,
+    stored: &StoredProof,
+    request: Request<'_>,
+    solving: &Solving<'_>,
+) -> Result<Conclusion> {
+    let mut plan = Plan::choose(front, &decomposition.program, request.selection, solving);
+    plan.explanation.take_if(|_| request.goals.is_some());
 
-/// Proves the selected theorems of a module. An error means that a query could not be written to a file.
-pub(crate) fn prove(problem: Problem<'_>, solving: &Solving<'_>) -> Result<Conclusion> {
-    let Problem { front, module, decomposition, selection, stored, time_limit } = problem;
     let (calls, storage) = (CallCache::default(), infer::Storage::default());
-    let settings = Solving { calls: solving.calls.or(Some(&calls)), ..*solving };
-    let start = |module: Module, decomposition: Decomposition, times: StageTimes| {
-        let is_plain_model = is_plain_model(front, &decomposition, selection, solving);
-        Search {
-            front,
-            selection: selection.clone(),
-            settings,
-            stop: solving.stop.clone(),
-            times,
-            is_plain_model,
-            sessions: invariants::Sessions::new(&storage, &module),
-            assumptions: assumptions::Offer::new(module, &decomposition),
-            pool: Pool::new(decomposition),
-            earlier_proofs: EarlierProofs::default(),
-            candidates: candidates::Tried::default(),
-            liveness: liveness::Failures::default(),
-        }
+    let prover = Prover {
+        front,
+        plan: &plan,
+        selection: request.selection.clone(),
+        settings: Solving { calls: solving.calls.or(Some(&calls)), ..*solving },
+        stop: solving.stop.clone(),
+        budget: Budget::UNLIMITED,
+        times: front.times,
+        assumptions: Offer::new(module.clone(), &decomposition),
+        pool: Pool::new(decomposition, request.goals),
+        earlier_proofs: EarlierProofs::default(),
+        steps: plan.has(Task::JudgeTogether).then(|| StepResults::load(front, solving)),
+    };
+    let invariants = Invariants::new(&storage, module);
+    let mut search = Search {
+        prover,
+        invariants,
+        liveness: Liveness::default(),
+        answers: Answers::default(),
+        is_out_of_time: false,
     };
 
-    let mut search = start(module, decomposition, front.times);
-    search.set_stop(solving.stop);
-    if front.is_judged {
-        search.is_plain_model = true;
-        search.replay(stored)?;
-        let answers = search.judge_theorems()?;
-        return Ok(Conclusion { answers, ..search.conclude(false)? });
-    }
-    if search.is_plain_model {
-        return search.run_within(stored, time_limit);
+    let limit = (plan.limits != Limits::Nothing).then_some(request.time_limit);
+    let of_start = limit.filter(|_| plan.limits == Limits::Everything).map(|it| it * SEARCH_PERCENT / 100);
+    let mut stopwatch = Stopwatch::start();
+    if !search.within(stopwatch, of_start, |it| start(&mut it.prover, stored, request))?
+        && !solving.stop.is_set()
+    {
+        // A stored proof that does not fit leaves nothing behind, not even the time that it took.
+        (stopwatch, search.is_out_of_time) = (Stopwatch::start(), false);
+        replace_pool(&mut search.prover, module.clone(), request);
+        search.within(stopwatch, of_start, |it| start(&mut it.prover, &StoredProof::default(), request))?;
     }
 
-    search.first_pass(stored, &BTreeSet::new())?;
+    let extension = if plan.limits == Limits::Tasks { 2 * stopwatch.elapsed() } else { Duration::ZERO };
+    search.within(
+        stopwatch,
+        limit.map(|it| it * SEARCH_PERCENT / 100 + extension),
+        Search::work_through_agenda,
+    )?;
+    search.within(stopwatch, limit.map(|it| it + extension), |search| {
+        search.take_last_resorts()?;
+        explanation::explain_failures(&mut search.prover, &search.liveness)
+    })?;
+
+    if let Some(steps) = search.prover.steps.take() {
+        steps.store(front, solving);
+    }
+    conclusion::conclude(search)
+}
+
+/// Proves what is written, and repeats a stored proof. Returns whether that fits.
+fn start(prover: &mut Prover<'_>, stored: &StoredProof, request: Request<'_>) -> Result<bool> {
+    agenda::first_pass(prover, stored, &BTreeSet::new())?;
     // Proof steps can change sorts, so a module with them needs a pool of its own.
-    if let Some((module, followed)) = search.module_with_steps() {
-        let mut times = search.times;
-        let limit = StepLimit::new(Arc::clone(solving.stop.flag()));
-        let mut decomposition =
-            timed(&mut times.decompose, || Decomposition::new(&module, limit, front.extras).value);
-        decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
-
-        let imports = std::mem::take(&mut search.pool.imports);
-        search = start(module, decomposition, times);
-        search.pool.imports = imports;
-        search.first_pass(stored, &followed)?;
+    if let Some((module, followed)) = written_proofs::module_with_steps(prover) {
+        replace_pool(prover, module, request);
+        agenda::first_pass(prover, stored, &followed)?;
     }
+    stored::replay(prover, stored)
+}
 
-    search.replay(stored)?;
-    search.work_through_agenda()?;
-    search.explain_failures()?;
-    search.conclude(false)
+/// Gives the prover an empty pool for a module.
+fn replace_pool(prover: &mut Prover<'_>, module: Module, request: Request<'_>) {
+    let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
+    let mut decomposition =
+        timed(&mut prover.times.decompose, || Decomposition::new(&module, limit, front.extras).value);
+    decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
+    decomposition.set_stop_flag(Arc::clone(prover.stop.flag()));
+
+    let imports = std::mem::take(&mut prover.pool.imports);
+    (prover.assumptions, prover.earlier_proofs) =
+        (Offer::new(module, &decomposition), EarlierProofs::default());
+    prover.pool = Pool::new(decomposition, request.goals);
+    prover.pool.imports = imports;
 }
 
 impl Search<'_, '_> {
-    /// Runs the search for a plain TLC model, which has a limit on its processor time.
-    fn run_within(mut self, stored: &StoredProof, limit: Duration) -> Result<Conclusion> {
-        let (user, stopwatch) = (self.stop.clone(), Stopwatch::start());
-        let mut is_out_of_time = false;
-        let mut run = |limit: Duration, phase: &dyn Fn(&mut Self) -> Result<()>| {
-            user.with_limit(
-                || stopwatch.elapsed() >= limit,
-                |stop| {
-                    self.set_stop(stop);
-                    let result = phase(&mut self);
-                    is_out_of_time |= stop.is_set() && !user.is_set();
-                    result
-                },
-            )
-        };
+    /// Runs a phase, and cancels it once the stopwatch reaches a limit.
+    fn within<T>(
+        &mut self,
+        stopwatch: Stopwatch,
+        limit: Option<Duration>,
+        phase: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let user = self.prover.settings.stop;
+        let result = user.with_limit(
+            || limit.is_some_and(|limit| stopwatch.has_reached(limit)),
+            |stop| {
+                self.prover.set_stop(stop);
+                let result = phase(self);
+                self.is_out_of_time |= stop.is_set() && !user.is_set();
+                result
+            },
+        );
 
-        run(limit * SEARCH_PERCENT / 100, &|search| {
-            search.replay(stored)?;
-            search.work_through_agenda()
-        })?;
-        run(limit, &|search| {
-            search.take_last_resorts()?;
-            search.explain_failures()
-        })?;
-
-        self.set_stop(&user);
-        self.conclude(is_out_of_time)
+        self.prover.set_stop(user);
+        result
     }
-}
-
-/// Whether the module is a TLC model without written proofs. An author who has written proofs has also written
-/// the invariants, and a user who selects obligations or sets their budget wants each to get all of it.
-fn is_plain_model(
-    front: &Front,
-    Decomposition { program, .. }: &Decomposition,
-    selection: &Selection,
-    solving: &Solving<'_>,
-) -> bool {
-    front.model.is_some()
-        && selection.is_everything()
-        && solving.may_redecompose
-        && solving.rlimit.is_none()
-        && !program.module.facts.iter().any(|fact| may_follow_steps(program, fact))
 }

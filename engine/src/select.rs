@@ -73,6 +73,11 @@ impl Selection {
         self.globs.is_empty() || self.globs.iter().any(|glob| glob.matches(theorem))
     }
 
+    /// Whether it selects whole theorems, because each glob matches one of these names.
+    pub(crate) fn names_only(&self, theorems: &[&str]) -> bool {
+        !self.is_sharded() && self.globs.iter().all(|glob| theorems.iter().any(|name| glob.matches(name)))
+    }
+
     /// The globs as written.
     pub fn globs(&self) -> Vec<String> {
         self.globs.iter().map(|glob| glob.as_str().to_owned()).collect()

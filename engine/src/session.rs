@@ -106,6 +106,7 @@ impl Session {
             on_event: event_sink,
             on_counterexample: &|_| {},
             on_proof: &|_| {},
+            on_answer: &|_, _| {},
         }
     }
 

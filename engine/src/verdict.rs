@@ -4,7 +4,7 @@
 //! proved, and everything that those proofs use is proved or an assumption, transitively. There is no other
 //! path to [`TheoremStatus::Proved`]. Dependencies are traced through hypothesis labels, and an unknown label
 //! ends the run as an internal error. Other modules can read a status, and can change it only by recording a
-//! [side check](checks).
+//! [side check](checks), or by adopting the finished verdict of another family.
 //!
 //! An *alternative* is one way to prove a theorem, such as induction. In a refinement, an alternative has a
 //! *part* for each branch (case) of the action, and each *candidate* proof of a part names an abstract step
@@ -795,6 +795,42 @@ impl Verdicts {
             VacuityVerdict::NotChecked(_) => ExitStatus::Undecided,
         });
         theorems.chain(vacuity).fold(internal.and(selection), ExitStatus::and)
+    }
+
+    /// Takes over the status of those of some theorems that have a proof only in the verdicts of another family, and
+    /// returns their names. No other verdict changes, so a theorem that is blocked on one of them stays blocked.
+    pub(crate) fn adopt(
+        &mut self,
+        tree: &ProofTree,
+        (other, its_tree): (&Self, &ProofTree),
+        names: &BTreeSet<String>,
+    ) -> BTreeSet<String> {
+        let mut adopted = BTreeSet::new();
+        for (plan, verdict) in tree.theorems.iter().zip(&mut self.theorems.0) {
+            let same = its_tree
+                .theorems
+                .iter()
+                .zip(&other.theorems)
+                .find(|(it, _)| (&it.name, it.span) == (&plan.name, plan.span));
+            let Some((_, proved)) =
+                same.filter(|(_, it)| it.status.has_proof() && names.contains(&plan.name))
+            else {
+                continue;
+            };
+            if !verdict.status.has_proof() {
+                let (alternative, candidates, tried, needed, uses) = Default::default();
+                *verdict = TheoremVerdict {
+                    status: proved.status.clone(),
+                    alternative,
+                    candidates,
+                    tried,
+                    needed,
+                    uses,
+                };
+                adopted.insert(plan.name.clone());
+            }
+        }
+        adopted
     }
 
     /// Whether the selection covers the whole module.

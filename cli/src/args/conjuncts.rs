@@ -14,12 +14,18 @@ pub struct Try {
     /// The module, `.pax` or `.tla`
     #[arg(value_name = "FILE")]
     pub file: PathBuf,
-    /// State predicates in TLA+, or names of definitions
-    #[arg(value_name = "CONJUNCT")]
-    pub conjuncts: Vec<String>,
-    /// Read more conjuncts from FILE: each starts at the left margin, and goes on over indented lines
-    #[arg(long, value_name = "FILE")]
-    pub from: Option<PathBuf>,
+    /// The conjuncts.
+    #[command(flatten)]
+    pub given: Conjuncts,
+    /// Try to prove the other formulas although one has a counterexample, as with `--format json`
+    #[arg(long)]
+    pub all: bool,
+    /// Give the open obligations with this id or glob the full budget, and show only these; may be repeated
+    #[arg(long, value_name = "ID")]
+    pub only: Vec<String>,
+    /// Scale of the budget, in seconds; the run ends after four times as long
+    #[arg(long, value_name = "S", default_value_t = engine::options::Options::default().search, value_parser = clap::value_parser!(u32).range(1..))]
+    pub search: u32,
     /// Save the new conjuncts that are not false in the module, and keep a backup next to it
     #[arg(long)]
     pub write: bool,
@@ -43,10 +49,22 @@ pub struct Try {
     pub caching: CacheOptions,
 }
 
+/// The conjuncts that `try` judges.
+#[derive(Clone, Debug, Args)]
+pub struct Conjuncts {
+    /// State predicates in TLA+, or names of definitions
+    #[arg(value_name = "CONJUNCT")]
+    pub conjuncts: Vec<String>,
+    /// Read more conjuncts from FILE: each starts at the left margin, and goes on over indented lines
+    #[arg(long, value_name = "FILE")]
+    pub from: Option<PathBuf>,
+}
+
 /// The output format of `try`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum AnswerFormat {
     /// Human-readable text.
+    #[value(alias = "text")]
     Human,
     /// JSON.
     Json,

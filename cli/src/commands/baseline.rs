@@ -45,7 +45,7 @@ fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervi
     let request = request(options, style);
     for_each_module(options, style, supervisor, &mut |path, prove| {
         let last =
-            file::read(path).map(|old| StoredProof { is_outdated: true, ..old.proof }).unwrap_or_default();
+            StoredProof { is_outdated: true, ..file::read(path).map(|old| old.proof).unwrap_or_default() };
         let (mut run, solving) = prove.run(options.limits.rlimit, last)?;
         // `check` replays the proof without the attempts that have led to it, so that is what is measured.
         let found = run.proof.as_ref().map(|proof| proof.stored.clone()).filter(|it| !it.is_empty());

@@ -1,20 +1,24 @@
 //! `paxprove try`: judges conjuncts together with the properties of a module, and with `--write` saves them.
 
 use std::path::Path;
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
+use engine::attempt::Solving;
 use engine::configuration::module_path;
-use engine::conjuncts::judge;
+use engine::conjuncts::{Judged, Judging, judge_with};
+use engine::driver::Front;
 use engine::event::Event;
 use engine::files::{self, InputKind};
 use engine::load::load_configured;
 use engine::options::Options;
+use engine::select::Selection;
 use report::Request;
-use report::conjuncts::{render_json, render_text};
+use report::conjuncts::{Shown, render_json, render_rest};
 use report::text::Style;
 
 use super::Output;
-use crate::args::{AnswerFormat, Try};
+use crate::args::{AnswerFormat, Conjuncts, Try};
 use crate::emit;
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
@@ -22,23 +26,37 @@ use crate::supervisor::Supervisor;
 
 /// Judges the conjuncts, and reports the answers.
 pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> {
-    let mut conjuncts = args.conjuncts.clone();
-    if let Some(file) = &args.from {
-        conjuncts.extend(read_conjuncts(file)?);
-    }
+    let conjuncts = texts(&args.given)?;
     let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
     super::note_ignored_modules(&args.file, &loaded.sources, &loaded.root)?;
     super::warn_of_ignored_code(&loaded.diagnostics)?;
 
     // An action that is never enabled does not bear on the conjuncts; `prove` reports it.
-    let options =
-        Options { jobs: args.jobs, rlimit: args.rlimit, allows_dead_actions: true, ..Options::default() };
+    let options = Options {
+        jobs: args.jobs,
+        rlimit: args.rlimit,
+        search: args.search,
+        allows_dead_actions: true,
+        ..Options::default()
+    };
     let session = session(supervisor, options, args.caching.open()?)?;
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
 
-    let file = module_path(&args.file);
-    let judgment = judge(&file, &loaded, &conjuncts, &session.solving(&supervisor.stop, &on_event))?;
+    let (is_human, shown) = (args.format == AnswerFormat::Human, Mutex::new(Shown::default()));
+    let on_answer = |front: &Front, judged: &Judged| {
+        if is_human && style.detail > 0 {
+            let text = shown.lock().unwrap_or_else(PoisonError::into_inner).render(front, judged, style);
+            // If standard output is not writable, writing the report fails too, and says so.
+            watcher.suspend(|| drop(super::write_stdout(&text)));
+        }
+    };
+    let solving = Solving { on_answer: &on_answer, ..session.solving(&supervisor.stop, &on_event) };
+
+    let only = Some(Selection::new(&args.only).context("invalid glob in `--only`")?)
+        .filter(|it| !it.is_everything());
+    let judging = Judging { stops_at_counterexample: is_human && !args.all && only.is_none(), only };
+    let judgment = judge_with(&module_path(&args.file), &loaded, &conjuncts, judging, &solving)?;
     watcher.finish();
     if let Some(cache) = session.cache() {
         cache.finish_run();
@@ -50,10 +68,22 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     let request =
         Request { include: args.include.clone(), config: args.config.clone(), ..Request::default() };
     let text = match args.format {
-        AnswerFormat::Human => render_text(&judgment, &request, backup.as_deref(), style),
+        AnswerFormat::Human => render_rest(
+            &judgment,
+            shown.into_inner().unwrap_or_else(PoisonError::into_inner),
+            &request,
+            backup.as_deref(),
+            style,
+        ),
         AnswerFormat::Json => render_json(&judgment, backup.as_deref())?,
     };
     Ok(Output { text, status: judgment.exit().and(saved) })
+}
+
+/// The conjuncts of the command line, and then those of `--from`.
+pub(super) fn texts(given: &Conjuncts) -> Result<Vec<String>> {
+    let of_file = given.from.as_deref().map(read_conjuncts).transpose()?;
+    Ok([given.conjuncts.clone(), of_file.unwrap_or_default()].concat())
 }
 
 /// The conjuncts of a file. Each starts at the left margin, perhaps after `/\`; lines that are only a comment are

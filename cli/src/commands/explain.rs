@@ -6,6 +6,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, bail};
 use engine::attempt::{self, Attempt, AttemptContext, Finding, attempt};
+use engine::conjuncts::{self, Judging};
 use engine::driver::{self, Front, Proof, Run, Until};
 use engine::event::unwatched;
 use engine::exit::ExitStatus;
@@ -101,10 +102,14 @@ fn find_and_explain(
             Err(why) => not_found = not_found.or(Some(why)),
         }
     }
-    let Some((front, obligation_idx)) = found else {
+
+    let given = super::conjuncts::texts(&args.given)?;
+    let is_of_try = !given.is_empty() || (found.is_none() && conjuncts::is_obstacle_id(pattern));
+    if found.is_none() && !is_of_try {
         let text = not_found.map(|why| render_not_found(pattern, file, &why)).unwrap_or_default();
         return Ok(Output { text, status: ExitStatus::NothingSelected });
-    };
+    }
+
     let options = args.solving.options();
     let session = session(supervisor, options.clone(), None)?;
     session.warm_up();
@@ -116,10 +121,25 @@ fn find_and_explain(
         show_all: style.detail > 1,
         ..Request::default()
     };
-    if let Some(obligation_idx) = obligation_idx {
-        return explain_obligation(front, obligation_idx, &solving, &request, args.format, style);
-    }
-    let run = driver::prove(front, &Selection::default(), &solving)?;
+
+    let run = match found.filter(|_| !is_of_try) {
+        Some((front, Some(idx))) => {
+            return explain_obligation(front, idx, &solving, &request, args.format, style);
+        }
+        Some((front, None)) => driver::prove(front, &Selection::default(), &solving)?,
+        None => {
+            let loaded = engine::load::load_configured(file, &args.include, args.config.as_deref())?;
+            let judging = Judging { only: Some(Selection::new(&[glob_of(pattern)])?), ..Judging::default() };
+            conjuncts::judge_with(
+                &engine::configuration::module_path(file),
+                &loaded,
+                &given,
+                judging,
+                &solving,
+            )?
+            .run
+        }
+    };
     let decomposition = run.front.decomposition.as_ref().context("the module has no obligations")?;
     match find_obligation(&decomposition.tree, pattern) {
         Ok(obligation_idx) => explain_in_run(&run, obligation_idx, &solving, &request, args.format, style),

@@ -10,7 +10,6 @@ use anyhow::Result;
 use engine::driver::{self, Run, Until, exit};
 use engine::event::Event;
 use engine::exit::ExitStatus;
-use engine::model::assumptions::Strength;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
 use report::infer::{InferenceReport, render_json, render_short, render_text, status};
@@ -23,8 +22,6 @@ use crate::progress::ProgressWatcher;
 use crate::prover::worker_command;
 use crate::supervisor::Supervisor;
 
-/// Extra seconds for the search to stop after its time limit.
-const GRACE_SECONDS: u32 = 2;
 /// The memory limit of paxprove itself, in megabytes.
 const MEMORY_MB: u32 = 4096;
 
@@ -32,8 +29,8 @@ const MEMORY_MB: u32 = 4096;
 pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let (include, invariants, config) = (args.include.clone(), args.invariants.clone(), args.config.clone());
     let wanted = ProofRequest { include, invariants, config, ..ProofRequest::default() };
-    let mut front = driver::read_main(&args.file, &wanted, Until::Typed)?;
-    driver::assume_configured(&mut front, Strength::Relations);
+    let front = driver::read_main(&args.file, &wanted, Until::Typed)?;
+
     super::note_ignored_modules(&args.file, &front.sources, &front.ast)?;
     if front.has_errors() && front.model.is_none() {
         let text = render_diagnostics(&front.sources, &front.diagnostics, style);
@@ -41,14 +38,14 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     }
     super::warn_of_ignored_code(&front.diagnostics)?;
     supervisor.handle_interrupts()?;
-    let options = Options { jobs: args.jobs, search: 0, ..Options::default() };
-    // The search enforces its own time limit; work that overruns it is abandoned soon after.
+    let options = Options { jobs: args.jobs, ..Options::default() };
+    // The search enforces its own time limit; work that overruns it by far is abandoned.
     supervisor.set_limits(&Options {
-        timeout: args.seconds.saturating_add(GRACE_SECONDS),
+        timeout: args.seconds.saturating_add(options.timeout),
         memory: MEMORY_MB,
         ..options.clone()
     });
-    let session = Session::new(options, worker_command()?, None);
+    let session = Session::new(options, worker_command()?, args.caching.open()?);
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| match event {
         // The search reports its own phases.
@@ -71,22 +68,11 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
         watcher.finish();
         return report_model(args, &checked, style);
     }
-    let mut front = checked.front;
-    let mut answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
-    // The invariant may hold for the configured constants but not for others, so retry with stronger
-    // assumptions about the constants.
-    for strength in [Strength::Bounds, Strength::Values] {
-        if matches!(answer.outcome, InferenceOutcome::Violation(_))
-            && driver::assume_configured(&mut front, strength)
-        {
-            let narrower = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase));
-            answer = narrower
-                .ok()
-                .filter(|it| !matches!(it.outcome, InferenceOutcome::Partial(_)))
-                .unwrap_or(answer);
-        }
-    }
+    let front = checked.front;
+    let answer = annotate::infer(&front, &solving, search, &|phase| watcher.start_phase(phase))?;
     watcher.finish();
+    session.cache().inspect(|cache| cache.finish_run());
+
     let change = match &answer.outcome {
         InferenceOutcome::Invariant(found) => Some(&found.change),
         InferenceOutcome::Partial(_) => answer.lemmas.as_ref().filter(|_| args.partial),

@@ -76,7 +76,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
             stream.print_results(run);
         }
         if let Some(kernel) = &kernel {
-            certificates.extend(kernel.confirm(run)?);
+            certificates.extend(Some(kernel.confirm(run)?).filter(|it| !it.is_empty()));
         }
         if is_streamed {
             stream.conclude(run);

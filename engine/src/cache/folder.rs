@@ -86,7 +86,7 @@ impl CacheFolder {
     /// Writes an entry.
     pub fn store_entry(&self, entry: &Entry) -> io::Result<()> {
         let text = entry.to_bytes().map_err(io::Error::other)?;
-        write_atomically(&self.entry_path(entry.key), &text)
+        write_entry(&self.entry_path(entry.key), &text)
     }
 
     /// Removes the entries that came from a shared cache and have not been solved locally since.
@@ -117,7 +117,7 @@ impl CacheFolder {
 
     /// Stores the labels of an unsat core under `name`.
     pub fn store_hint(&self, name: &str, labels: &[String]) -> io::Result<()> {
-        write_atomically(&self.named_path("h", name), &encode_hint(labels).map_err(io::Error::other)?)
+        write_entry(&self.named_path("h", name), &encode_hint(labels).map_err(io::Error::other)?)
     }
 
     /// Reads the memo stored under `name`.
@@ -128,7 +128,7 @@ impl CacheFolder {
 
     /// Stores a memo under `name`.
     pub fn store_memo(&self, name: &str, text: &[u8]) -> io::Result<()> {
-        write_atomically(&self.named_path("m", name), text)
+        write_entry(&self.named_path("m", name), text)
     }
 
     /// Iterates over all entries, yielding an error for each damaged one.
@@ -190,7 +190,7 @@ impl CacheFolder {
         let path = self.root.join("swept");
         let is_recent =
             fs::metadata(&path).and_then(|it| it.modified()).is_ok_and(|time| age(time) <= TOUCH_INTERVAL);
-        !is_recent && write_atomically(&path, b"").is_ok()
+        !is_recent && write_entry(&path, b"").is_ok()
     }
 
     fn entry_path(&self, key: Key) -> PathBuf {
@@ -250,7 +250,7 @@ fn read(path: &Path) -> Result<Option<Vec<u8>>, String> {
 }
 
 /// Writes a file of the cache atomically.
-fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
+fn write_entry(path: &Path, text: &[u8]) -> io::Result<()> {
     let folder = path.parent().ok_or(io::ErrorKind::InvalidInput)?;
     let mut new = temporary_file(folder).or_else(|_| {
         fs::create_dir_all(folder)?;
@@ -278,11 +278,8 @@ pub fn write_atomically(path: &Path, text: &[u8]) -> io::Result<()> {
 
 /// Replaces a file atomically by what `write` puts into a temporary one.
 #[deprecated(since = "0.3.0", note = "use `engine::files`")]
-pub fn create_atomically(
-    path: &Path,
-    write: impl FnOnce(&mut std::fs::File) -> io::Result<()>,
-) -> io::Result<()> {
+pub fn create_atomically(path: &Path, write: impl FnOnce(&mut File) -> io::Result<()>) -> io::Result<()> {
     let mut draft = tempfile::NamedTempFile::new()?;
     write(draft.as_file_mut())?;
-    crate::files::write_with(path, crate::files::WriteMode::Update, &std::fs::read(draft.path())?)
+    crate::files::write_with(path, crate::files::WriteMode::Update, &fs::read(draft.path())?)
 }

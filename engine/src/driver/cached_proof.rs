@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Front;
+use super::{Front, Purpose};
 use crate::attempt::Solving;
 use crate::cache::Cache;
 use crate::saved::hash_sources;
@@ -24,14 +24,7 @@ fn place<'a>(front: &Front, selection: &Selection, solving: &Solving<'a>) -> Opt
         && solving.learning.is_some();
     let cache = solving.cache.filter(|cache| is_usual && front.stored.is_none() && cache.has_hints())?;
 
-    let mut files: Vec<&str> = front.sources.files.iter().map(|file| file.name.as_str()).collect();
-    if front.is_judged {
-        // It starts from the proof of the module without the conjuncts.
-        files.retain(|name| *name != crate::conjuncts::SOURCE);
-    }
-    let path = std::path::absolute(&front.file).ok()?;
-    let family = front.model.as_ref().map(|model| (&model.family().dropped, model.family().has_free_names));
-    let identity = format!("proof {:?}", (path, &front.ast.name.text, files, family, solving.is_strict));
+    let identity = format!("proof {}", front.identity(solving.is_strict));
     Some((cache, blake3::hash(identity.as_bytes()).to_hex().to_string()))
 }
 
@@ -48,7 +41,8 @@ pub(super) fn starting_point(front: &Front, selection: &Selection, solving: &Sol
 /// Replaces the proof in the cache, unless the run was canceled, has found none, or has judged conjuncts that the
 /// module may lack.
 pub(super) fn store(front: &Front, selection: &Selection, solving: &Solving<'_>, proof: &StoredProof) {
-    let is_useful = !solving.stop.is_set() && !proof.is_empty() && !front.is_judged;
+    let is_useful =
+        !solving.stop.is_set() && !proof.is_empty() && !matches!(front.purpose, Purpose::Judge(_));
     let Some((cache, name)) = place(front, selection, solving).filter(|_| is_useful) else { return };
     let cached = CachedProof { sources: hash_sources(&front.sources), proof: proof.clone() };
     if let Ok(text) = serde_json::to_string(&cached) {

@@ -4,7 +4,7 @@ use anyhow::Result;
 use lang::typed::{ImplicitAssumptionKind, Module};
 use vcgen::decompose::with_finiteness;
 
-use super::{Front, Run, check_and_prove, prove_without_witnesses};
+use super::{Front, Run, families, prove_without_witnesses};
 use crate::assumptions;
 use crate::attempt::Solving;
 use crate::model::assumptions::without_model_assumptions;
@@ -13,7 +13,12 @@ use crate::select::Selection;
 
 /// Proves a module without implicit assumptions. If a theorem fails, a second proof with them finds out which
 /// ones the user should write; it changes no verdict.
-pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &Solving<'_>) -> Result<Run> {
+pub(super) fn prove_strictly(
+    mut front: Front,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    finish: &dyn Fn(&mut Run),
+) -> Result<Run> {
     let original = front.typed.clone();
     // Analysis has already added the basic assumptions of the configured model.
     let is_configured = |typed: &&Module| {
@@ -23,9 +28,16 @@ pub(super) fn prove_strictly(mut front: Front, selection: &Selection, solving: &
         let typed = without_model_assumptions(typed, |_| true);
         front = with_module(&front, typed);
     }
-    let mut run = check_and_prove(front, selection, solving)?;
-    let is_open = run.proof.as_ref().is_some_and(|proof| has_open_theorem(&proof.verdicts));
-    assumptions::withhold_all(&mut run);
+
+    let is_open = std::cell::Cell::new(false);
+    let withhold = |run: &mut Run| {
+        is_open
+            .set(is_open.get() || run.proof.as_ref().is_some_and(|proof| has_open_theorem(&proof.verdicts)));
+        assumptions::withhold_all(run);
+    };
+    let mut run = families::prove(front, selection, solving, &withhold, finish)?;
+
+    let is_open = is_open.get() && !super::is_verified(&run);
     let may_help = |typed: &Module| run.front.model.is_some() || with_finiteness(typed).is_some();
     if let Some(typed) = original.filter(|typed| is_open && !solving.stop.is_set() && may_help(typed)) {
         let lenient = Solving {

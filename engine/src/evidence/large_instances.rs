@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 
 use budget::Budget;
 use eval::instance::Instance;
-use refute::violation::{Method, Property, ViolationSearch};
 use lang::typed::{Expr, Module};
+use refute::violation::{Method, Property, ViolationSearch};
 
 use super::ViolatingTrace;
 use super::search::SearchLimits;
@@ -67,4 +67,3 @@ fn least_sentinel(module: &Module, theorem: &Expr) -> Option<i64> {
         named_numbers(module, [theorem]).into_iter().filter_map(|(it, _)| i64::try_from(it).ok());
     numbers.find(|it| (LARGEST.into()..=MAX_SENTINEL).contains(it))
 }
-

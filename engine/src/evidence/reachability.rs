@@ -19,9 +19,9 @@ use eval::replay::{Counterexample, Subject};
 use eval::samples::Size;
 use eval::search::conjuncts;
 use eval::specification::{self, SafetySpec};
-use refute::violation::{Method, Property, ViolationSearch};
 use eval::successors::SpecPlan;
 use lang::typed::{Expr, Module};
+use refute::violation::{Method, Property, ViolationSearch};
 
 use super::search::{Refuter, SearchEffort, Searches, Target};
 use super::{Reachability, Refutation, SearchFinding, ViolatingTrace};
@@ -150,7 +150,7 @@ impl Tracer<'_> {
         let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
         refutation.reach = search.and_then(|it| self.reach(it, &refutation.counterexample, &entry.falsified));
         let is_reachable = matches!(refutation.reach, Some(Reachability::Violated(_)));
-tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
+        tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
         refutation.refutes_theorem |= is_reachable;
     }
 
@@ -170,12 +170,18 @@ tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, 
 
     /// Searches for a trace that ends as a counterexample does: on its instance, which may be too small, and then on
     /// the default one. Of an invariant, only the conjuncts count that the counterexample has `falsified`.
-    fn reach(&self, mut search: ViolationSearch<'_>, counterexample: &Counterexample, falsified: &[Expr]) -> Option<Reachability> {
+    fn reach(
+        &self,
+        mut search: ViolationSearch<'_>,
+        counterexample: &Counterexample,
+        falsified: &[Expr],
+    ) -> Option<Reachability> {
         let Counterexample { instance, before, after } = counterexample;
         let method = if let Property::Invariants(parts) = &mut search.property {
             let end = Moment { now: Some(after.as_ref().or(before.as_ref())?), next: None };
             let evaluator = Evaluator::new(self.typed, instance, Bounds::Strict);
-            *parts = falsified.iter().flat_map(|formula| conjuncts(self.typed, "invariant", formula)).collect();
+            *parts =
+                falsified.iter().flat_map(|formula| conjuncts(self.typed, "invariant", formula)).collect();
             parts.retain(|part| evaluator.formula(&part.formula, end) == Ok(false));
             Method::BreadthFirst(self.n_states)
         } else {
@@ -187,8 +193,10 @@ tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, 
             return Some(first.into());
         }
 
-        let other_step = matches!(method, Method::ToStep(..)).then(|| self.check(&search, instance)).flatten();
-        let in_default = || Some(ViolatingTrace { is_other_instance: true, ..self.check(&search, (self.default)()?)? });
+        let other_step =
+            matches!(method, Method::ToStep(..)).then(|| self.check(&search, instance)).flatten();
+        let in_default =
+            || Some(ViolatingTrace { is_other_instance: true, ..self.check(&search, (self.default)()?)? });
         Some(other_step.or_else(in_default).map_or(first.into(), |run| Reachability::Violated(Box::new(run))))
     }
 

@@ -126,16 +126,6 @@ fn address(claim: &Arc<obligation::OriginalFormula>) -> usize {
 }
 
 impl Searches {
-    /// Whether the last search for a counterexample to an obligation has excluded one in the smallest instances.
-    pub(crate) fn holds_in_small_instances(&self, obligation: &Obligation) -> bool {
-        let claim = obligation.original.as_ref().or(obligation.conjecture.as_ref());
-        match claim.and_then(|it| self.conjectures.get(&address(it))) {
-            Some((_, SearchOutcome::NotFound { .. })) => true,
-            Some((_, SearchOutcome::GaveUp { why: refute::GiveUpReason::Budget, tried })) => tried.len() > 1,
-            Some((_, SearchOutcome::GaveUp { .. } | SearchOutcome::Found { .. })) | None => false,
-        }
-    }
-
     /// Whether the goal of an obligation has a confirmed counterexample.
     pub fn is_refuted(&self, obligation: &Obligation) -> bool {
         obligation.original.as_ref().is_some_and(|claim| self.refutation(claim).is_some())

@@ -1,6 +1,6 @@
 //! Model checks several invariants for a verdict on each: the search is repeated without one that fails.
 
-use checker::{Confirmation, Model, Outcome, Report, Value, ViolationKind};
+use checker::{Confirmation, ErrorKind, Model, Outcome, Report, Value, ViolationKind};
 use lang::ast::Name;
 use lang::config::Config;
 use lang::diag::Diagnostic;
@@ -46,11 +46,16 @@ pub(super) fn check(
             return (violated, rest);
         };
 
+        let name = config.invariants.remove(position);
+        // A formula that cannot be enumerated may still be true.
+        if matches!(&report.outcome, Outcome::EvaluationError(error, _) if matches!(error.kind, ErrorKind::Infinite | ErrorKind::Unsupported))
+        {
+            continue;
+        }
+
         let trace = report.trace().map(|trace| trace.render_changes(&model)).unwrap_or_default();
         let diagnostic = report.diagnostics(&model).into_iter().next();
-        violated
-            .extend(diagnostic.map(|it| (config.invariants[position].clone(), it.note(trace.trim_end()))));
-        config.invariants.remove(position);
+        violated.extend(diagnostic.map(|it| (name, it.note(trace.trim_end()))));
     }
 }
 

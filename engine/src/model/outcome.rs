@@ -197,6 +197,18 @@ impl ModelOutcome {
         self.status = self.status.and(ExitStatus::Undecided);
     }
 
+    /// Withdraws what was said about the failure of a theorem that another family has proved.
+    pub(crate) fn retract_failure(&mut self, plan: &TheoremPlan) {
+        let is_about_it = |it: &mut Diagnostic| {
+            it.primary.span == plan.span && matches!(it.code.0, "outside-model" | "not-honored")
+        };
+        let is_error = |it: &Diagnostic| it.severity == lang::diag::Severity::Error;
+        let n_errors = self.diagnostics.extract_if(.., is_about_it).filter(is_error).count();
+        if n_errors > 0 && self.status == ExitStatus::Undecided && !self.diagnostics.iter().any(is_error) {
+            self.status = ExitStatus::Proved;
+        }
+    }
+
     /// If every theorem of the module depends on an assumption that is false of the model, reports these and
     /// returns true: no proof would count.
     pub(crate) fn rejects_all_theorems(&mut self, module: &Module, model: &ConfiguredModel) -> bool {

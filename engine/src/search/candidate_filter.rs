@@ -3,6 +3,8 @@
 //! A candidate that is false in a reachable state is no invariant. One that a step falsifies from a state
 //! that satisfies all candidates is in no inductive subset. The solver would drop both anyway, at a higher cost.
 
+use std::collections::BTreeMap;
+use std::convert::Infallible;
 use std::time::Duration;
 
 use budget::Budget;
@@ -16,6 +18,7 @@ use lang::typed::{Expr, Module};
 use refute::{Gate, StepProblem, StepSolver};
 use vcgen::decompose::{Leaf, Subject};
 
+use super::inductive_subset::{self, Answer};
 use crate::stop::Stop;
 
 /// The number of states of each instance in which a candidate is evaluated.
@@ -33,6 +36,14 @@ pub(super) struct Filter<'a> {
     /// Instances with reachable states, the most typical first.
     pub(super) samples: Vec<(&'a Instance, Vec<&'a State>)>,
     pub(super) stop: &'a Stop,
+}
+
+/// The result of checking the steps of one instance.
+#[derive(Default)]
+pub(super) struct StepCheck {
+    pub(super) dropped: Vec<(Leaf, Counterexample)>,
+    /// Whether the check has shown, for each other candidate, that all candidates together preserve it.
+    pub(super) is_complete: bool,
 }
 
 fn is_false(evaluator: &Evaluator<'_>, candidate: &Leaf, state: &State) -> bool {
@@ -60,8 +71,8 @@ impl Filter<'_> {
         candidates: &mut Vec<Leaf>,
         known: &[Leaf],
         types: &[Leaf],
-    ) -> Vec<(Leaf, Counterexample)> {
-        let Some((instance, _)) = self.samples.first() else { return Vec::new() };
+    ) -> StepCheck {
+        let Some((instance, _)) = self.samples.first() else { return StepCheck::default() };
         let spec = SafetySpec { init: self.subject.init.clone(), next: self.subject.next.clone() };
         let ((_, next), plan) = (formulas(self.module, &spec), SpecPlan::new(self.module, &spec));
 
@@ -80,39 +91,40 @@ impl Filter<'_> {
 
         let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded);
         let stepper = Stepper::new(&plan, instance);
-        let mut falsifying_step = |held: &[Leaf], wanted: &[Leaf]| {
-            let after: Vec<Gate> = wanted.iter().map(|it| step.after(&it.raw)).collect();
+        // Returns whether no further candidate fails, or `None` if it cannot tell.
+        let mut check_once = |held: &[Leaf], failed: &mut BTreeMap<usize, Counterexample>| {
+            let mut open: Vec<usize> = (0..held.len()).filter(|at| !failed.contains_key(at)).collect();
+            let after: Vec<Gate> = open.iter().map(|at| step.after(&held[*at].raw)).collect();
             let mut assumed = vec![step.is_taken(), !step.all(&after)];
             assumed.extend(held.iter().chain(known).map(|it| step.before(&it.raw)));
-            if is_over() || step.is_incomplete() || !step.is_satisfiable(&assumed, CONFLICTS)? {
+            if is_over() || step.is_incomplete() {
                 return None;
+            }
+            if !step.is_satisfiable(&assumed, CONFLICTS)? {
+                return Some(true);
             }
 
             let (before, after) = step.states()?;
             stepper.step_to(&before, &after)?;
-            (!held.iter().any(|it| is_false(&evaluator, it, &before))).then_some((before, after))
+            open.retain(|at| is_false(&evaluator, &held[*at], &after));
+            if open.is_empty() || held.iter().any(|it| is_false(&evaluator, it, &before)) {
+                return None;
+            }
+
+            let states =
+                Counterexample { instance: (*instance).clone(), before: Some(before), after: Some(after) };
+            failed.extend(open.into_iter().map(|at| (at, states.clone())));
+            Some(false)
         };
 
-        // Each pass assumes the candidates that the last has left.
-        let mut dropped = Vec::new();
-        loop {
-            let held = candidates.clone();
-            while let Some((before, after)) = falsifying_step(&held, candidates) {
-                let falsified: Vec<Leaf> =
-                    candidates.extract_if(.., |it| is_false(&evaluator, it, &after)).collect();
-                if falsified.is_empty() {
-                    break;
-                }
-                let states = Counterexample {
-                    instance: (*instance).clone(),
-                    before: Some(before),
-                    after: Some(after),
-                };
-                dropped.extend(falsified.into_iter().map(|leaf| (leaf, states.clone())));
-            }
-            if candidates.len() == held.len() {
-                return dropped;
-            }
-        }
+        let mut is_complete = None;
+        let ask_circuit = |held: &[Leaf]| {
+            let mut failed = BTreeMap::new();
+            let has_ended = std::iter::from_fn(|| check_once(held, &mut failed)).any(|is_last| is_last);
+            is_complete.get_or_insert(has_ended);
+            Ok::<_, Infallible>(Answer::Failed(failed))
+        };
+        let Ok(outcome) = inductive_subset::find(candidates, |_| false, ask_circuit);
+        StepCheck { dropped: outcome.dropped, is_complete: is_complete == Some(true) }
     }
 }

@@ -30,7 +30,7 @@ impl Pool {
     }
 
     /// The sources of the hypotheses in the unsat core of an obligation.
-    fn core_sources(&self, idx: ObligationIdx) -> impl Iterator<Item = &Source> {
+    pub(super) fn core_sources(&self, idx: ObligationIdx) -> impl Iterator<Item = &Source> {
         let core = match self.attempts.get(&idx).map(|attempt| &attempt.finding) {
             Some(Finding::Proved { used, .. }) => used.as_slice(),
             Some(Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_))

@@ -1,32 +1,138 @@
-//! Judges the theorems of a module together, instead of working through the agenda: each is false, is not inductive
+//! Judges the theorems about a specification together: each is false, is not inductive
 //! even with the others, or has no counterexample; the largest inductive part of the rest is proved.
 //!
 //! Only types are proposed. The answers are evidence for the user, and make no verdict.
 
 mod obstacles;
+mod support;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
-use eval::search::Trace;
 use eval::specification::SafetySpec;
 use eval::successors::formulas;
 use lang::typed::Expr;
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
-use vcgen::decompose::{DerivationId, FOUND, Leaf};
+use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
-use super::Search;
-use super::inductive::Target;
+use self::obstacles::obstacle;
+use self::support::support;
+use super::inductive_subset;
 use super::pool::{GoalId, Origin, Status};
-use super::solve::Effort;
-use crate::attempt::Finding;
-use crate::conjuncts::{Answer, N_SHOWN_STEPS, Obstacle, Support};
+use super::proposers::definedness::correct_remedies;
+use super::proposers::invariants::Invariants;
+use super::prover::Prover;
+use super::prover::inductive::{Target, Trial};
+use super::prover::solve::Effort;
+use crate::conjuncts::{self, Answer, Judged, N_SHOWN_STEPS, Obstacle, PASS};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
+
+/// What is known of the theorems about each specification, and of the lemmas.
+#[derive(Default)]
+pub(super) struct Answers(BTreeMap<Option<Key>, Panel>);
+
+fn specification(prover: &mut Prover<'_>, goal: GoalId) -> Option<Key> {
+    prover.pool.subjects(goal).into_iter().next().map(|it| it.key)
+}
+
+impl Answers {
+    /// Judges the conjuncts of all theorems about the specification of a goal, unless that has been done.
+    pub(super) fn judge_together(
+        &mut self,
+        prover: &mut Prover<'_>,
+        invariants: &mut Invariants<'_>,
+        goal: GoalId,
+    ) -> Result<()> {
+        let own = specification(prover, goal);
+        if self.0.contains_key(&own) {
+            return Ok(());
+        }
+        let goals: Vec<GoalId> =
+            prover.pool.goals.ids().filter(|other| specification(prover, *other) == own).collect();
+        for goal in &goals {
+            prover.grant_relations(*goal)?;
+        }
+
+        // A violation with other constants may narrow the family, and then everything is judged again.
+        while let Some(target) = common_target(prover, &goals).filter(|_| !prover.is_over()) {
+            self.0.insert(own.clone(), judge_conjuncts(prover, invariants, &target, &goals)?);
+            if common_target(prover, &goals).is_none_or(|it| it.assumptions == target.assumptions) {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Derives a goal on its own, and records its answer. That covers its step properties and well-definedness, and a
+    /// goal whose induction is undecided may simply follow from what is proved.
+    pub(super) fn judge_alone(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> Result<()> {
+        let panel = self.0.entry(specification(prover, goal)).or_default();
+        let is_explained = panel.answers.contains_key(&goal) && panel.has_counterexample();
+        if is_explained
+            || panel.is_closed(prover)
+            || is_refuted_goal(prover, goal)
+            || is_liveness(prover, goal)
+        {
+            return Ok(());
+        }
+
+        prover.grant_relations(goal)?;
+        let (assumptions, round) = (prover.pool.goals[goal].assumptions.clone(), panel.round(goal));
+        let premises = prover.pool.premises(goal, &assumptions, true);
+        let Some(id) = prover.derive(goal, premises) else { return Ok(()) };
+        prover.solve(&[id], Effort::until_failure(round))?;
+        if prover.pool.status(id) != Status::Open || panel.answers.contains_key(&goal) {
+            return Ok(());
+        }
+
+        let Some(idx) = first_failure(prover, id, &prover.required_obligations(id), round)? else {
+            return prover.judge(id, round).map(drop);
+        };
+        correct_remedies(prover, goal, id);
+        let answer = answer_for_obligation(prover, id, idx, &[goal], panel)?;
+        panel.record(prover, &[goal], &answer);
+        panel.has_failed_alone = true;
+        Ok(())
+    }
+
+    /// The groups with an obligation that is an obstacle.
+    pub(super) fn failed_groups(&self) -> impl Iterator<Item = DerivationId> {
+        self.0.values().flat_map(|panel| &panel.failed).copied()
+    }
+
+    /// The answer for a goal, if it has one.
+    pub(super) fn of(&self, prover: &mut Prover<'_>, goal: GoalId) -> Option<Answer> {
+        if let Some(proof) = prover.pool.goals[goal].proof {
+            return Some(Answer::Proved(support(prover, goal, proof)));
+        }
+        if is_liveness(prover, goal) {
+            let why = "only `paxprove prove` searches for a liveness proof";
+            return Some(Answer::NotProved(Obstacle::Other(why.to_owned())));
+        }
+
+        let panel = self.0.get(&specification(prover, goal))?;
+        let postponed = panel
+            .is_closed(prover)
+            .then_some(Answer::NotProved(Obstacle::Postponed { holds_if_small: true }));
+        let mut answer =
+            violation(prover, goal).or_else(|| panel.answers.get(&goal).cloned()).or(postponed)?;
+        if let Answer::NotProved(
+            Obstacle::Needs { holds_if_small, .. }
+            | Obstacle::Open { holds_if_small, .. }
+            | Obstacle::Postponed { holds_if_small },
+        ) = &mut answer
+        {
+            let is_invariant = matches!(&prover.pool.subjects(goal)[..], [only] if !only.has_step_property);
+            *holds_if_small &= panel.is_checked && is_invariant;
+        }
+        Some(answer)
+    }
+}
 
 /// The conjuncts that the theorems about one specification state, and what is known of these theorems.
 #[derive(Default)]
@@ -36,6 +142,10 @@ struct Panel {
     answers: BTreeMap<GoalId, Answer>,
     /// Whether the derivation of a single theorem has failed.
     has_failed_alone: bool,
+    /// Whether a circuit has shown that the conjuncts without a counterexample are preserved in a small instance.
+    is_checked: bool,
+    /// The derivations that have an obstacle.
+    failed: BTreeSet<DerivationId>,
 }
 
 impl Panel {
@@ -44,8 +154,8 @@ impl Panel {
         found.map(|(_, owners)| owners.clone()).unwrap_or_default()
     }
 
-    /// Records an answer for some theorems, unless they have one that is more useful.
-    fn record(&mut self, goals: &[GoalId], answer: &Answer) {
+    /// Records an answer for some theorems, unless they have one that is more useful. Passes on each counterexample.
+    fn record(&mut self, prover: &Prover<'_>, goals: &[GoalId], answer: &Answer) {
         let rank = |answer: &Answer| match answer {
             Answer::Violated(_) | Answer::False(_) => 0,
             Answer::NotInductive(_) => 1,
@@ -55,12 +165,29 @@ impl Panel {
         for goal in goals {
             if self.answers.get(goal).is_none_or(|known| rank(answer) < rank(known)) {
                 self.answers.insert(*goal, answer.clone());
+                if answer.is_counterexample() {
+                    let fact = prover.pool.goals[*goal].fact;
+                    let theorem = &prover.pool.decomposition.program.module.facts[fact];
+                    let judged = Judged {
+                        name: theorem.name.clone(),
+                        span: theorem.span,
+                        fact: Some(fact),
+                        origin: conjuncts::Origin::Property,
+                        answer: answer.clone(),
+                    };
+                    (prover.settings.on_answer)(prover.front, &judged);
+                }
             }
         }
     }
 
     fn has_counterexample(&self) -> bool {
-        self.answers.values().any(|it| it.is_false() || matches!(it, Answer::NotInductive(_)))
+        self.answers.values().any(Answer::is_counterexample)
+    }
+
+    /// Whether the user wants no proof to be attempted any more.
+    fn is_closed(&self, prover: &Prover<'_>) -> bool {
+        prover.plan.judging.stops_at_counterexample && self.has_counterexample()
     }
 
     /// The solver's last round for a goal on its own. A larger budget is slow to fail, and is worth the wait only if
@@ -74,289 +201,257 @@ impl Panel {
     }
 }
 
-impl Search<'_, '_> {
-    /// Proves what is inductive, and returns the answer for each theorem that has one, by its fact.
-    pub(super) fn judge_theorems(&mut self) -> Result<BTreeMap<usize, Answer>> {
-        // Lemmas have no specification, and come first.
-        let mut by_specification: BTreeMap<Option<Key>, Vec<GoalId>> = BTreeMap::new();
-        for goal in self.pool.goals.ids() {
-            self.grant_relations(goal)?;
-            let specification = self.pool.subjects(goal).into_iter().next().map(|it| it.key);
-            by_specification.entry(specification).or_default().push(goal);
-        }
+/// Whether a trace violates a goal, and no assumption that a proof may make excludes it.
+fn is_refuted_goal(prover: &Prover<'_>, goal: GoalId) -> bool {
+    let known = &prover.pool.goals[goal];
+    known.is_false || !known.assumptions.is_disjoint(prover.assumptions.conditions())
+}
 
-        let mut answers = BTreeMap::new();
-        for (specification, goals) in by_specification {
-            let mut panel = Panel::default();
-            // A violation with other constants may narrow the family, and then everything is judged again.
-            while specification.is_some() && !self.stop.is_set() {
-                let Some(target) = self.common_target(&goals) else { break };
-                panel = self.judge_conjuncts(&target, &goals)?;
-                if self.common_target(&goals).is_none_or(|it| it.assumptions == target.assumptions) {
-                    break;
-                }
+/// A target with the assumptions of all goals that are open, which each of them then gets.
+fn common_target(prover: &mut Prover<'_>, goals: &[GoalId]) -> Option<Target> {
+    let is_open = |goal: &GoalId| prover.pool.is_open(*goal) && !is_refuted_goal(prover, *goal);
+    let open: Vec<GoalId> = goals.iter().copied().filter(is_open).collect();
+
+    let assumptions: BTreeSet<usize> =
+        open.iter().flat_map(|goal| &prover.pool.goals[*goal].assumptions).copied().collect();
+    for goal in &open {
+        prover.pool.goals[*goal].assumptions.clone_from(&assumptions);
+    }
+    let with_invariant =
+        open.iter().find(|goal| prover.pool.subjects(**goal).iter().any(|it| !it.conjuncts.is_empty()));
+    prover.targets(*with_invariant.or(open.first())?, Origin::Stated).into_iter().next()
+}
+
+/// Asks the samples, the circuit and the solver about the conjuncts of some goals.
+fn judge_conjuncts(
+    prover: &mut Prover<'_>,
+    invariants: &mut Invariants<'_>,
+    target: &Target,
+    goals: &[GoalId],
+) -> Result<Panel> {
+    let mut panel = Panel::default();
+    invariants.open_session(prover, target)?;
+    for goal in goals {
+        if let Some(answer) = violation(prover, *goal) {
+            panel.record(prover, &[*goal], &answer);
+        }
+    }
+    let Some(target) = common_target(prover, goals).filter(|it| it.assumptions == target.assumptions) else {
+        return Ok(panel);
+    };
+
+    let open: Vec<GoalId> = goals
+        .iter()
+        .copied()
+        .filter(|it| prover.pool.is_open(*it) && !is_refuted_goal(prover, *it))
+        .collect();
+    for goal in open.iter().copied() {
+        let mut own: Vec<Leaf> =
+            prover.pool.subjects(goal).into_iter().take(1).flat_map(|it| it.conjuncts).collect();
+        prover.retain_new(&target, &mut own);
+        for leaf in own {
+            match panel.conjuncts.iter_mut().find(|(it, _)| key(&it.formula) == key(&leaf.formula)) {
+                Some((_, owners)) => owners.push(goal),
+                None => panel.conjuncts.push((leaf, vec![goal])),
             }
-            for goal in &goals {
-                self.conclude_goal(*goal, &mut panel)?;
-            }
-            answers.extend(panel.answers.into_iter().map(|(goal, it)| (self.pool.goals[goal].fact, it)));
         }
-        Ok(answers)
     }
 
-    /// Whether a trace violates a goal, and no assumption that a proof may make excludes it.
-    fn is_refuted_goal(&self, goal: GoalId) -> bool {
-        let known = &self.pool.goals[goal];
-        known.is_false || !known.assumptions.is_disjoint(self.assumptions.conditions())
+    // A step may assume the earlier conjuncts after it, so types come first.
+    let mut left: Vec<Leaf> = panel.conjuncts.iter().map(|(leaf, _)| leaf.clone()).collect();
+    left.sort_by_key(|leaf| !infer::is_type_constraint(&leaf.raw));
+    let (types, known) = (invariants.sampled_types(prover, &target)?, prover.proved_conjuncts(&target));
+    let known: Vec<Leaf> = known.into_values().collect();
+    let held: Vec<Expr> = [&left, &known, &types].into_iter().flatten().map(|it| it.raw.clone()).collect();
+    let mut check =
+        invariants.with_filter(prover, &target, |it| it.drop_not_inductive(&mut left, &known, &types));
+    check.dropped.sort_by_key(|(leaf, _)| panel.owners(leaf));
+    panel.is_checked = check.is_complete;
+
+    let mut n_shrunk = 0;
+    for (leaf, step) in check.dropped {
+        let (mut answer, owners) = (answer_for_step(prover, &panel, step), panel.owners(&leaf));
+        let is_first =
+            !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
+        if matches!(answer, Answer::NotInductive(_)) && is_first && n_shrunk < N_SHOWN_STEPS {
+            n_shrunk += 1;
+            answer = smallest_step(prover, &target, &held, &leaf)
+                .map_or(answer, |it| Answer::NotInductive(Box::new(it)));
+        }
+        panel.record(prover, &owners, &answer);
     }
 
-    /// A target with the assumptions of all goals that are open, which each of them then gets.
-    fn common_target(&mut self, goals: &[GoalId]) -> Option<Target> {
-        let is_open = |goal: &GoalId| self.is_open(*goal) && !self.is_refuted_goal(*goal);
-        let open: Vec<GoalId> = goals.iter().copied().filter(is_open).collect();
-
-        let assumptions: BTreeSet<usize> =
-            open.iter().flat_map(|goal| &self.pool.goals[*goal].assumptions).copied().collect();
-        for goal in &open {
-            self.pool.goals[*goal].assumptions.clone_from(&assumptions);
-        }
-        let with_invariant =
-            open.iter().find(|goal| self.pool.subjects(**goal).iter().any(|it| !it.conjuncts.is_empty()));
-        self.targets(*with_invariant.or(open.first())?, Origin::Stated).into_iter().next()
-    }
-
-    /// Asks the samples, the circuit and the solver about the conjuncts of some goals.
-    fn judge_conjuncts(&mut self, target: &Target, goals: &[GoalId]) -> Result<Panel> {
-        let mut panel = Panel::default();
-        self.open_session(target)?;
-        let Some(target) = self.common_target(goals).filter(|it| it.assumptions == target.assumptions) else {
-            return Ok(panel);
-        };
-
-        let open: Vec<GoalId> =
-            goals.iter().copied().filter(|it| self.is_open(*it) && !self.is_refuted_goal(*it)).collect();
-        for goal in &open {
-            self.prove_types(*goal, Round::Cheap)?;
-        }
+    if !panel.is_closed(prover) {
         for goal in open {
-            let mut own: Vec<Leaf> =
-                self.pool.subjects(goal).into_iter().take(1).flat_map(|it| it.conjuncts).collect();
-            self.retain_new(&target, &mut own);
-            for leaf in own {
-                match panel.conjuncts.iter_mut().find(|(it, _)| key(&it.formula) == key(&leaf.formula)) {
-                    Some((_, owners)) => owners.push(goal),
-                    None => panel.conjuncts.push((leaf, vec![goal])),
-                }
+            invariants.prove_types(prover, goal, Round::Cheap)?;
+        }
+        prover.retain_new(&target, &mut left);
+        prove_inductive_part(prover, &target, left, &mut panel)?;
+    }
+    Ok(panel)
+}
+
+/// A step that falsifies a conjunct in the smallest instance. The sampled instances are larger, and harder to read.
+fn smallest_step(
+    prover: &mut Prover<'_>,
+    target: &Target,
+    held: &[Expr],
+    conjunct: &Leaf,
+) -> Option<Counterexample> {
+    let spec = SafetySpec { init: target.subject.init.clone(), next: target.subject.next.clone() };
+    let (_, next) = formulas(&prover.pool.decomposition.program.module_with_locals(), &spec);
+    let module = prover.assumptions.module(&target.assumptions);
+    prover.refuter(&module, &[])?.smallest_step(held.to_vec(), next, &conjunct.raw)
+}
+
+/// The trace that shows a goal to be false.
+fn violation(prover: &Prover<'_>, goal: GoalId) -> Option<Answer> {
+    let trace = prover.pool.goals[goal].trace.clone().filter(|_| is_refuted_goal(prover, goal))?;
+    Some(Answer::False(Box::new(trace)))
+}
+
+/// Drops conjuncts until the solver proves the rest, and records why each was dropped.
+fn prove_inductive_part(
+    prover: &mut Prover<'_>,
+    target: &Target,
+    mut left: Vec<Leaf>,
+    panel: &mut Panel,
+) -> Result<()> {
+    let (mut n_passes, mut undecided) = (0, BTreeSet::new());
+    let ask_solver = |conjuncts: &[Leaf]| -> Result<inductive_subset::Answer> {
+        n_passes += 1;
+        let target = Target { name: Some(format!("{PASS}{n_passes}")), ..target.clone() };
+        let trial = if panel.is_closed(prover) { None } else { prover.derive_group(&target, conjuncts) };
+        let Some(trial) = trial else { return Ok(inductive_subset::Answer::Unknown) };
+
+        let (failed, earlier) =
+            (failed_conjuncts(prover, &target, &trial, panel)?, Vec::from_iter(undecided.clone()));
+        for (position, mut answer) in failed.clone() {
+            let owners = panel.owners(&conjuncts[position]);
+            // It was proved as long as those were assumed.
+            if matches!(answer, Answer::NotProved(_)) && !earlier.is_empty() {
+                answer = Answer::NotProved(Obstacle::Needs { names: earlier.clone(), holds_if_small: true });
             }
-        }
-
-        // A step may assume the earlier conjuncts after it, so types come first.
-        let mut left: Vec<Leaf> = panel.conjuncts.iter().map(|(leaf, _)| leaf.clone()).collect();
-        left.sort_by_key(|leaf| !infer::is_type_constraint(&leaf.raw));
-        let (types, known) = (self.sampled_types(&target)?, self.proved_conjuncts(&target));
-        let known: Vec<Leaf> = known.into_values().collect();
-        let held: Vec<Expr> =
-            [&left, &known, &types].into_iter().flatten().map(|it| it.raw.clone()).collect();
-        let mut n_shrunk = 0;
-        for (leaf, step) in self.with_filter(&target, |it| it.drop_not_inductive(&mut left, &known, &types)) {
-            let (mut answer, owners) = (self.answer_for_step(&panel, step), panel.owners(&leaf));
-            let is_first =
-                !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
-            if matches!(answer, Answer::NotInductive(_)) && is_first && n_shrunk < N_SHOWN_STEPS {
-                n_shrunk += 1;
-                answer = self
-                    .smallest_step(&target, &held, &leaf)
-                    .map_or(answer, |it| Answer::NotInductive(Box::new(it)));
+            if !matches!(answer, Answer::NotProved(Obstacle::Needs { .. })) {
+                undecided.extend(owners.iter().map(|goal| prover.pool.name(*goal).to_owned()));
+                panel.failed.insert(trial.derivation);
             }
-            panel.record(&owners, &answer);
+            panel.record(prover, &owners, &answer);
         }
+        Ok(inductive_subset::Answer::failed(failed.into_keys()))
+    };
+    inductive_subset::find(&mut left, |_| false, ask_solver).map(drop)
+}
 
-        self.prove_inductive_part(&target, left, &mut panel)?;
-        Ok(panel)
-    }
+/// Solves a group conjunct by conjunct, and returns the answers for those that fail, by position. A cheap round
+/// comes first, because it leads to most counterexamples.
+fn failed_conjuncts(
+    prover: &mut Prover<'_>,
+    target: &Target,
+    trial: &Trial,
+    panel: &mut Panel,
+) -> Result<BTreeMap<usize, Answer>> {
+    let (id, mut failed) = (trial.derivation, BTreeMap::new());
+    let required = prover.required_obligations(id);
+    let plans = prover.pool.derivation(id).plan.alternatives.iter().flat_map(|it| &it.conjuncts);
+    let own: Vec<BTreeSet<_>> =
+        plans.map(|it| &required & &it.obligations.iter().copied().collect()).collect();
 
-    /// A step that falsifies a conjunct in the smallest instance. The sampled instances are larger, and harder to read.
-    fn smallest_step(&mut self, target: &Target, held: &[Expr], conjunct: &Leaf) -> Option<Counterexample> {
-        let spec = SafetySpec { init: target.subject.init.clone(), next: target.subject.next.clone() };
-        let (_, next) = formulas(&self.pool.decomposition.program.module_with_locals(), &spec);
-        let module = self.assumptions.module(&target.assumptions);
-        self.refuter(&module, &[])?.smallest_step(held.to_vec(), next, &conjunct.raw)
-    }
-
-    /// Drops conjuncts until the solver proves the rest, and records why each was dropped.
-    fn prove_inductive_part(
-        &mut self,
-        target: &Target,
-        mut left: Vec<Leaf>,
-        panel: &mut Panel,
-    ) -> Result<()> {
-        let mut undecided: Vec<String> = Vec::new();
-        while !left.is_empty() {
-            let Some(trial) = self.derive_group(target, &left) else { break };
-            let failed = self.solve_group(target, &trial, Round::Moderate, true)?.unwrap_or_default();
-            if failed.is_empty() {
-                break;
+    for round in [Round::Cheap, Round::Moderate] {
+        for (position, obligations) in own.iter().enumerate() {
+            if failed.contains_key(&position) || panel.is_closed(prover) {
+                continue;
+            }
+            let Some(idx) = first_failure(prover, id, obligations, round)? else { continue };
+            let is_step = prover.pool.decomposition.tree.obligations[idx].undefined.is_none();
+            if round == Round::Cheap && !(is_step && prover.is_refuted(id, idx, SearchEffort::Brief)) {
+                continue;
             }
 
-            let (id, earlier) = (trial.derivation, undecided.clone());
-            for position in failed.into_iter().rev() {
-                let owners = panel.owners(&left.remove(position));
-                let conjuncts =
-                    self.pool.derivation(id).plan.alternatives.iter().flat_map(|it| &it.conjuncts);
-                let own: Vec<ObligationIdx> =
-                    conjuncts.skip(position).take(1).flat_map(|it| it.obligations.clone()).collect();
-
-                let idx = self.failed_obligations(id).into_iter().find(|idx| own.contains(idx));
-                let mut answer = self.answer_for_obligation(id, idx, &owners, panel)?;
-                // It was proved as long as those were assumed.
-                if matches!(answer, Answer::NotProved(_)) && !earlier.is_empty() {
-                    answer = Answer::NotProved(Obstacle::Needs(earlier.clone()));
-                }
-                if !matches!(answer, Answer::NotProved(Obstacle::Needs(_))) {
-                    undecided.extend(owners.iter().map(|goal| self.pool.name(*goal).to_owned()));
-                }
-                panel.record(&owners, &answer);
+            let owners = panel.owners(&trial.conjuncts[position]);
+            let answer = answer_for_obligation(prover, id, idx, &owners, panel)?;
+            if answer.is_counterexample() {
+                panel.record(prover, &owners, &answer);
             }
-            undecided.sort();
-            undecided.dedup();
+            failed.insert(position, answer);
         }
-        Ok(())
     }
 
-    /// The answer for the goals that an unproved obligation belongs to.
-    fn answer_for_obligation(
-        &mut self,
-        id: DerivationId,
-        idx: Option<ObligationIdx>,
-        goals: &[GoalId],
-        panel: &Panel,
-    ) -> Result<Answer> {
-        let Some(idx) = idx else {
-            let why = "it depends on a recursion or an imported theorem that is not proved";
-            return Ok(Answer::NotProved(Obstacle::Other(why.to_owned())));
-        };
-        let obligation = &self.pool.decomposition.tree.obligations[idx];
-        let (is_initial, is_defined) =
-            (obligation.kind == ObligationKind::Initiation, obligation.undefined.is_none());
+    if failed.is_empty() && !prover.is_over() {
+        let blocked = prover.solve_group(target, trial, Round::Moderate, true)?.unwrap_or_default();
+        let why = Obstacle::Other("it depends on an imported theorem that is not proved".to_owned());
+        failed.extend(blocked.into_iter().map(|position| (position, Answer::NotProved(why.clone()))));
+    }
+    Ok(failed)
+}
 
-        let found = is_defined.then(|| self.counterexample(id, idx, SearchEffort::Moderate)).flatten();
-        match found {
-            Some(Counterexample { instance, before: Some(state), .. }) if is_initial => {
-                let trace = Trace { states: vec![state], labels: Vec::new() };
-                let violation = ViolatingTrace { instance, is_other_instance: false, trace };
-                for goal in goals {
-                    self.record_violation(*goal, &violation)?;
-                }
-                Ok(Answer::False(Box::new(violation)))
+/// An obligation that a round leaves open, among these and those that their proofs use. One that the user has
+/// selected gets all rounds.
+fn first_failure(
+    prover: &mut Prover<'_>,
+    id: DerivationId,
+    obligations: &BTreeSet<ObligationIdx>,
+    round: Round,
+) -> Result<Option<ObligationIdx>> {
+    loop {
+        prover.attempt_until_failure(id, obligations, round, &|_| 0)?;
+        let has_failed = |idx: &ObligationIdx| !prover.is_due(*idx, round) && !prover.pool.is_proved(*idx);
+        let used = prover.pool.dependencies(obligations.iter().copied()).obligations;
+        let failure = obligations.iter().chain(&used).copied().find(has_failed);
+        let Some(idx) = failure.filter(|_| !prover.stop.is_set()) else { return Ok(None) };
+
+        let is_selected = prover.plan.judging.selects(&prover.pool.decomposition.tree.obligations[idx].id);
+        if !is_selected || !prover.escalate(id, idx, Round::Full)? {
+            return Ok(failure);
+        }
+    }
+}
+
+/// The answer for the goals that an unproved obligation belongs to.
+fn answer_for_obligation(
+    prover: &mut Prover<'_>,
+    id: DerivationId,
+    idx: ObligationIdx,
+    goals: &[GoalId],
+    panel: &Panel,
+) -> Result<Answer> {
+    let obligation = &prover.pool.decomposition.tree.obligations[idx];
+    let (is_initial, is_defined) =
+        (obligation.kind == ObligationKind::Initiation, obligation.undefined.is_none());
+
+    let found = is_defined.then(|| prover.counterexample(id, idx, SearchEffort::Moderate)).flatten();
+    match found {
+        Some(state) if is_initial => {
+            let violation = ViolatingTrace::of_initial_state(&state);
+            for goal in goals {
+                prover.record_violation(*goal, &violation)?;
             }
-            Some(step) if step.after.is_some() => Ok(self.answer_for_step(panel, step)),
-            Some(_) | None => Ok(Answer::NotProved(self.obstacle(idx))),
+            Ok(Answer::False(Box::new(violation)))
         }
+        Some(step) if step.after.is_some() => Ok(answer_for_step(prover, panel, step)),
+        Some(_) | None => Ok(Answer::NotProved(obstacle(prover, idx))),
     }
+}
 
-    /// A step is a counterexample to induction unless a conjunct that has been dropped excludes it.
-    fn answer_for_step(&self, panel: &Panel, step: Counterexample) -> Answer {
-        let module = self.pool.decomposition.program.module_with_locals();
-        let evaluator = Evaluator::new(&module, &step.instance, Bounds::Bounded);
-        let before = Moment { now: step.before.as_ref(), next: None };
+/// A step is a counterexample to induction unless a conjunct that has been dropped excludes it.
+fn answer_for_step(prover: &Prover<'_>, panel: &Panel, step: Counterexample) -> Answer {
+    let module = prover.pool.decomposition.program.module_with_locals();
+    let evaluator = Evaluator::new(&module, &step.instance, Bounds::Bounded);
+    let before = Moment { now: step.before.as_ref(), next: None };
 
-        let excluding =
-            panel.conjuncts.iter().find(|(leaf, _)| evaluator.formula(&leaf.raw, before) == Ok(false));
-        match excluding {
-            Some((_, owners)) => Answer::NotProved(Obstacle::Needs(
-                owners.iter().map(|it| self.pool.name(*it).to_owned()).collect(),
-            )),
-            None => Answer::NotInductive(Box::new(step)),
-        }
+    let excluding =
+        panel.conjuncts.iter().find(|(leaf, _)| evaluator.formula(&leaf.raw, before) == Ok(false));
+    match excluding {
+        Some((_, owners)) => Answer::NotProved(Obstacle::Needs {
+            names: owners.iter().map(|it| prover.pool.name(*it).to_owned()).collect(),
+            holds_if_small: true,
+        }),
+        None => Answer::NotInductive(Box::new(step)),
     }
+}
 
-    /// Derives a goal on its own, and records its answer. That covers its step properties and well-definedness, and a
-    /// goal whose induction is undecided may simply follow from what is proved.
-    fn conclude_goal(&mut self, goal: GoalId, panel: &mut Panel) -> Result<()> {
-        if let Some(trace) = self.pool.goals[goal].trace.clone().filter(|_| self.is_refuted_goal(goal)) {
-            panel.record(&[goal], &Answer::False(Box::new(trace)));
-        }
-        let known = panel.answers.get(&goal);
-        if known.is_some_and(|it| !matches!(it, Answer::NotProved(_)) || panel.has_counterexample()) {
-            return Ok(());
-        }
-
-        let subjects = self.pool.subjects(goal);
-        let is_liveness = !subjects.is_empty()
-            && subjects.iter().all(|it| it.conjuncts.is_empty() && !it.has_step_property);
-        let mut derived = None;
-        if self.is_open(goal) && !is_liveness {
-            let assumptions = &self.pool.goals[goal].assumptions | self.assumptions.granted();
-            let premises = self.pool.premises(goal, &assumptions, true);
-            derived = self.derive(goal, premises, true);
-            self.solve(&Vec::from_iter(derived), Effort::until_failure(panel.round(goal)))?;
-            self.settle()?;
-            panel.has_failed_alone |= self.is_open(goal);
-        }
-
-        let answer =
-            match (self.pool.goals[goal].proof, derived.filter(|id| self.pool.status(*id) == Status::Open)) {
-                (Some(proof), _) => Answer::Proved(self.support(goal, proof)),
-                (None, _) if panel.answers.contains_key(&goal) => return Ok(()),
-                (None, Some(id)) if !self.failed_obligations(id).is_empty() => {
-                    self.correct_remedies(goal, id);
-                    self.answer_for_obligation(
-                        id,
-                        self.failed_obligations(id).first().copied(),
-                        &[goal],
-                        panel,
-                    )?
-                }
-                (None, _) if is_liveness => Answer::NotProved(Obstacle::Other(
-                    "only `paxprove prove` searches for a liveness proof".to_owned(),
-                )),
-                (None, _) => return Ok(()),
-            };
-        panel.answers.insert(goal, answer);
-        Ok(())
-    }
-
-    /// The other theorems whose conjuncts the proof of a goal uses directly.
-    fn support(&mut self, goal: GoalId, proof: DerivationId) -> Support {
-        let stated: Vec<(GoalId, Key)> = (self.pool.goals.ids())
-            .flat_map(|other| {
-                self.pool
-                    .subjects(other)
-                    .into_iter()
-                    .flat_map(|it| it.conjuncts)
-                    .map(move |it| (other, key(&it.formula)))
-            })
-            .collect();
-        let owners = |leaf: &Leaf| {
-            let wanted = key(&leaf.formula);
-            stated.iter().filter(move |(_, it)| *it == wanted).map(|(other, _)| *other)
-        };
-
-        let mut obligations = self.required_obligations(proof);
-        for group in &self.pool.groups {
-            let plans =
-                self.pool.derivation(group.derivation).plan.alternatives.iter().flat_map(|it| &it.conjuncts);
-            let own = group.conjuncts.iter().zip(plans).filter(|(leaf, _)| owners(leaf).any(|it| it == goal));
-            obligations.extend(own.flat_map(|(_, plan)| plan.obligations.iter().copied()));
-        }
-
-        let (mut used, mut is_inferred) = (BTreeSet::new(), false);
-        for attempt in obligations.iter().filter_map(|idx| self.pool.attempts.get(idx)) {
-            let Finding::Proved { used: labels, .. } = &attempt.finding else { continue };
-            for label in labels.iter().map(|label| label.trim_end_matches('\'')) {
-                let (first, rest) = label.split_once('.').unwrap_or((label, ""));
-                let name = if first.starts_with(FOUND) { rest } else { label };
-                let leaves =
-                    self.pool.groups.iter().flat_map(|it| &it.conjuncts).filter(|it| it.name == name);
-                is_inferred |= leaves.clone().any(|leaf| owners(leaf).next().is_none());
-                used.extend(leaves.flat_map(owners));
-                used.extend(self.pool.goals.ids().filter(|other| self.pool.name(*other) == first));
-            }
-        }
-        used.remove(&goal);
-        Support {
-            names: used.into_iter().map(|other| self.pool.name(other).to_owned()).collect(),
-            is_inferred,
-        }
-    }
+/// Whether a goal is about a specification, but states neither an invariant nor a step property.
+fn is_liveness(prover: &mut Prover<'_>, goal: GoalId) -> bool {
+    let subjects = prover.pool.subjects(goal);
+    !subjects.is_empty() && subjects.iter().all(|it| it.conjuncts.is_empty() && !it.has_step_property)
 }

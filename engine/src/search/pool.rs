@@ -11,10 +11,11 @@ use lang::ids::{IdVec, define_id};
 use lang::typed::{FactKind, Time, VariableId};
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
+use vcgen::decompose::liveness::Goal as Case;
 use vcgen::decompose::{Approach, Decomposition, Derivation, DerivationId, Leaf, Premises, Subject};
 use vcgen::obligation::ObligationIdx;
 
-use super::solve::Tactic;
+use super::prover::solve::Tactic;
 use crate::attempt::{Attempt, Withdrawn};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::Searches;
@@ -45,6 +46,8 @@ pub(super) struct Goal {
     pub(super) violated: Option<(DerivationId, Assumptions)>,
     /// Whether no assumption excludes its violation.
     pub(super) is_false: bool,
+    /// Whether the search neither attempts nor assumes it.
+    pub(super) is_skipped: bool,
     /// For each trace that violates it, the weakest of its assumptions that excludes the trace.
     pub(super) excluding: Assumptions,
     /// The conditions under which it has a proof, although it is violated without them.
@@ -62,6 +65,16 @@ pub(super) struct Goal {
     /// Its specifications, once they are needed.
     pub(super) subjects: Option<Vec<Subject>>,
 }
+
+impl Goal {
+    /// Whether later goals may assume it before it is proved.
+    fn may_be_assumed(&self) -> bool {
+        self.violated.is_none() && !self.is_skipped
+    }
+}
+
+/// The first part of the names of conjuncts that are conditions of well-definedness.
+pub(super) const CONDITION: &str = "defined.";
 
 /// The end of inference for a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,8 +109,8 @@ pub(super) struct Progress {
     pub(super) round: Option<Round>,
     /// The facts that its proof uses directly. Once it is proved, all implicit assumptions that it depends on.
     pub(super) uses: BTreeSet<usize>,
-    /// Whether it leaves out the earlier theorems that are not proved.
-    pub(super) is_independent: bool,
+    /// Whether all its obligations have been attempted, also after a failure.
+    pub(super) is_fully_attempted: bool,
     pub(super) approach: Approach,
 }
 
@@ -146,12 +159,13 @@ pub(super) struct Pool {
 }
 
 impl Pool {
-    /// A pool with a goal for each theorem, and with the derivations that the decomposition has.
-    pub(super) fn new(decomposition: Decomposition) -> Self {
+    /// A pool with a goal for each theorem, and with the derivations that the decomposition has. If some
+    /// theorems are `wanted`, the others are skipped.
+    pub(super) fn new(decomposition: Decomposition, wanted: Option<&BTreeSet<String>>) -> Self {
         let facts = decomposition.program.module.facts.iter().enumerate();
         let theorems = facts.filter(|(_, fact)| fact.kind == FactKind::Theorem);
         let assumptions: Assumptions = decomposition.implicit_facts().collect();
-        let goal = |(fact, _)| Goal {
+        let goal = |(fact, theorem): (usize, &lang::typed::Fact)| Goal {
             fact,
             derivations: Vec::new(),
             written: None,
@@ -160,6 +174,7 @@ impl Pool {
             approach: Approach::default(),
             violated: None,
             is_false: false,
+            is_skipped: wanted.is_some_and(|names| !names.contains(&theorem.name)),
             excluding: Assumptions::new(),
             proved_if: Assumptions::new(),
             is_not_inductive: false,
@@ -231,6 +246,36 @@ impl Pool {
         subjects.get_or_insert_with(|| self.decomposition.subjects(*fact)).clone()
     }
 
+    /// Whether a goal needs a proof, and may have one.
+    pub(super) fn is_open(&self, goal: GoalId) -> bool {
+        let known = &self.goals[goal];
+        let has_no_rule = |id| self.derivation(id).plan.alternatives.is_empty();
+        known.proof.is_none()
+            && !known.is_false
+            && !known.is_skipped
+            && !known.derivations.first().copied().is_some_and(has_no_rule)
+    }
+
+    /// The cases of a violation that a derivation must exclude.
+    pub(super) fn liveness_cases(&self, id: DerivationId) -> &[Case] {
+        &self.decomposition.tree.liveness[self.derivation(id).extent.liveness.clone()]
+    }
+
+    /// Whether a goal has a liveness property, and everything else of it is proved.
+    pub(super) fn awaits_liveness(&self, goal: GoalId) -> bool {
+        let is_waiting = |id: &DerivationId| {
+            self.status(*id) == Status::Blocked
+                && self.liveness_cases(*id).iter().any(|it| it.derivation.is_none())
+        };
+        self.goals[goal].derivations.iter().any(is_waiting)
+    }
+
+    /// The keys of the conjuncts that theorems state.
+    pub(super) fn theorem_conjuncts(&mut self) -> BTreeSet<Key> {
+        let subjects = self.goals.ids().flat_map(|goal| self.subjects(goal));
+        subjects.flat_map(|subject| subject.conjuncts).map(|leaf| key(&leaf.formula)).collect()
+    }
+
     /// The variables that a formula reads.
     pub(super) fn variables(&self, conjunct: &Leaf) -> BTreeSet<VariableId> {
         let mut read = BTreeSet::new();
@@ -251,7 +296,7 @@ impl Pool {
             let untried = earlier.written.filter(|id| self.progress[id].round.is_none());
             match earlier.proof.or(untried) {
                 Some(id) => premises.derivations.push(id),
-                None if earlier.violated.is_none() => premises.statements.push(earlier.fact),
+                None if earlier.may_be_assumed() => premises.statements.push(earlier.fact),
                 None => {}
             }
         }
@@ -278,7 +323,7 @@ impl Pool {
             .extend(groups.map(|it| it.derivation).filter(|id| self.is_proved_under(*id, assumptions)));
 
         for other in self.goals.ids().filter(|id| *id != goal) {
-            let Goal { fact, proof, ref violated, .. } = self.goals[other];
+            let Goal { fact, proof, .. } = self.goals[other];
             match proof {
                 Some(id) if !self.is_proved_under(id, assumptions) => {}
                 Some(id) if other < goal => premises.derivations.push(id),
@@ -288,7 +333,7 @@ impl Pool {
                     let may_help = self.subjects(other).iter().any(|it| is_related(&it.key, &it.variables));
                     premises.derivations.extend(may_help.then_some(id));
                 }
-                None if other < goal && !is_independent && violated.is_none() => {
+                None if other < goal && !is_independent && self.goals[other].may_be_assumed() => {
                     premises.statements.push(fact);
                 }
                 None => {}
@@ -332,8 +377,10 @@ impl Pool {
         let key = key(&conjunct.formula);
         if !self.names.contains_key(&key) {
             let is_free = |name: &String| !self.names.values().any(|taken| taken == name);
-            let own = Some(conjunct.name.clone()).filter(|name| name.starts_with(char::is_alphabetic));
-            let numbered = (1..=self.names.len() + 1).map(|number| format!("inferred.{number}"));
+            let prefix = if conjunct.name.starts_with(CONDITION) { CONDITION } else { "inferred." };
+            let own = Some(conjunct.name.clone())
+                .filter(|name| name.starts_with(char::is_alphabetic) && name != prefix);
+            let numbered = (1..=self.names.len() + 1).map(|number| format!("{prefix}{number}"));
             let name = own.into_iter().chain(numbered).find(is_free).unwrap_or_default();
             self.names.insert(key.clone(), name);
         }

@@ -1,9 +1,9 @@
-//! The proposers: each suggests something that might settle a goal. None is trusted; what it suggests becomes
-//! obligations, or is confirmed by the evaluator.
+//! The proposers: each suggests invariants, liveness rules or violations, and has the prover check them.
+//!
+//! A proposer owns what it has learned. Nothing that it suggests counts before the prover has derived and solved it.
 
-pub(super) mod assumptions;
-pub(super) mod candidates;
-pub(super) mod counterexamples;
-mod definedness;
+mod candidates;
+pub(super) mod definedness;
 pub(super) mod invariants;
 pub(super) mod liveness;
+pub(super) mod violations;

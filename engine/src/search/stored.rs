@@ -2,7 +2,7 @@
 //! runs and the cache keep them, so that a later run can start from them.
 //!
 //! Sound: a stored proof is only a proposal. Its formulas are resolved in the current module, and become
-//! derivations like any others; a step that no longer fits is skipped.
+//! derivations like any others; if it no longer fits, the search starts again without it.
 
 mod formulas;
 mod rules;
@@ -20,11 +20,13 @@ use vcgen::expr::visit_reachable;
 use vcgen::print::source_formula;
 
 use self::formulas::TypedFormulas;
+pub(crate) use self::formulas::relocated;
 pub use self::rules::StoredRules;
-use super::Search;
-use super::inductive::Target;
+use super::plan::Task;
 use super::pool::{Assumptions, GoalId, Origin};
-use super::solve::Effort;
+use super::prover::Prover;
+use super::prover::inductive::Target;
+use super::prover::solve::Effort;
 use crate::model::assumptions::Strength;
 
 /// The derivations that have proved the theorems of a module, in order. It is empty if all are proved as written.
@@ -43,6 +45,9 @@ pub struct StoredProof {
     /// Whether the sources have changed since it was found. Its strong assumptions may then be unnecessary.
     #[serde(skip)]
     pub is_outdated: bool,
+    /// The proofs of some theorems for wider families.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub wider: Vec<Self>,
     /// The derivations.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub steps: Vec<Step>,
@@ -95,7 +100,7 @@ pub enum Method {
 impl StoredProof {
     /// Whether there is nothing to start from.
     pub fn is_empty(&self) -> bool {
-        self.steps.is_empty()
+        self.steps.is_empty() && self.wider.is_empty() && !self.has_free_names
     }
 
     /// Whether a theorem was not proved as written.
@@ -119,155 +124,162 @@ impl StoredProof {
     }
 }
 
-impl Search<'_, '_> {
-    /// The reported derivations that are proved.
-    pub(super) fn store(&mut self, reported: &BTreeSet<DerivationId>) -> StoredProof {
-        let mut stored = StoredProof::default();
-        for id in self.pool.proofs.clone().into_iter().filter(|id| reported.contains(id)) {
-            let Some(method) = self.method(id, &mut stored.sums) else { continue };
-            let derivation = self.pool.derivation(id);
-            let assumptions = self.assumptions.statements(&derivation.premises.assumptions);
-            stored.steps.push(Step { theorem: derivation.plan.name.clone(), assumptions, method });
-        }
-
-        if stored.steps.iter().all(|step| step.method == Method::Written) {
-            StoredProof::default()
-        } else {
-            stored
-        }
+/// The reported derivations that are proved.
+pub(super) fn store(prover: &mut Prover<'_>, reported: &BTreeSet<DerivationId>) -> StoredProof {
+    let mut stored = StoredProof::default();
+    for id in prover.pool.proofs.clone().into_iter().filter(|id| reported.contains(id)) {
+        let Some(method) = method(prover, id, &mut stored.sums) else { continue };
+        let derivation = prover.pool.derivation(id);
+        let assumptions = prover.assumptions.statements(&derivation.premises.assumptions);
+        stored.steps.push(Step { theorem: derivation.plan.name.clone(), assumptions, method });
     }
 
-    fn method(&mut self, id: DerivationId, sums: &mut BTreeSet<String>) -> Option<Method> {
-        if let Some(group) = self.pool.groups.iter().find(|group| group.derivation == id) {
-            let program = &self.pool.decomposition.program;
-            visit_reachable(&program.module, group.conjuncts.iter().map(|it| &it.raw), |node| {
-                if let ExprKind::Apply(operator, ..) = node.kind {
-                    let operator = &program.module.operators[operator];
-                    sums.extend(
-                        (operator.recursive && operator.definition.is_none()).then(|| operator.name.clone()),
-                    );
-                }
-            });
-            let readable = |leaf: &Leaf| {
-                let text = self.pool.readable.get(&key(&leaf.formula))?;
-                (*text != source_formula(program, &leaf.raw)).then(|| (leaf.name.clone(), text.clone()))
-            };
-            return Some(Method::Invariants {
-                readable: group.conjuncts.iter().filter_map(readable).collect(),
-                name: group.name.clone(),
-                specification: group.position,
-                are_stated: group.origin == Origin::Stated,
-                conjuncts: group
-                    .conjuncts
-                    .iter()
-                    .map(|it| (it.name.clone(), source_formula(program, &it.raw)))
-                    .collect(),
-            });
-        }
+    if stored.steps.iter().all(|step| step.method == Method::Written) {
+        StoredProof::default()
+    } else {
+        stored
+    }
+}
 
-        if self.pool.derivation(id).plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK) {
-            return Some(Method::ModelCheck);
-        }
-        if self.pool.goals.iter().any(|goal| goal.written == Some(id)) {
-            return Some(Method::Written);
-        }
-        let cases =
-            self.pool.decomposition.tree.liveness[self.pool.derivation(id).extent.liveness.clone()].to_vec();
-        Some(Method::Derived {
-            assumes_abstract_invariants: self.pool.progress[&id].approach.assumes_abstract_invariants,
-            liveness: cases
+fn method(prover: &mut Prover<'_>, id: DerivationId, sums: &mut BTreeSet<String>) -> Option<Method> {
+    if let Some(group) = prover.pool.groups.iter().find(|group| group.derivation == id) {
+        let program = &prover.pool.decomposition.program;
+        visit_reachable(&program.module, group.conjuncts.iter().map(|it| &it.raw), |node| {
+            if let ExprKind::Apply(operator, ..) = node.kind {
+                let operator = &program.module.operators[operator];
+                sums.extend(
+                    (operator.recursive && operator.definition.is_none()).then(|| operator.name.clone()),
+                );
+            }
+        });
+        let readable = |leaf: &Leaf| {
+            let text = prover.pool.readable.get(&key(&leaf.formula))?;
+            (*text != source_formula(program, &leaf.raw)).then(|| (leaf.name.clone(), text.clone()))
+        };
+        return Some(Method::Invariants {
+            readable: group.conjuncts.iter().filter_map(readable).collect(),
+            name: group.name.clone(),
+            specification: group.position,
+            are_stated: group.origin == Origin::Stated,
+            conjuncts: group
+                .conjuncts
                 .iter()
-                .map(|case| StoredRules::of(&mut self.pool.decomposition, case))
-                .collect::<Option<_>>()?,
-        })
+                .map(|it| (it.name.clone(), source_formula(program, &it.raw)))
+                .collect(),
+        });
     }
 
-    /// Repeats the steps of an earlier run. Auxiliary invariants that are no longer inductive are dropped.
-    pub(super) fn replay(&mut self, stored: &StoredProof) -> Result<()> {
-        if stored.is_empty() {
-            return Ok(());
-        }
-        let formulas =
-            crate::resources::timed(&mut self.times.check, || TypedFormulas::new(self.front, stored));
-
-        for step in &stored.steps {
-            let goal = self.pool.goals.ids().find(|goal| self.pool.name(*goal) == step.theorem);
-            let strongest = if stored.is_outdated { Strength::Relations } else { Strength::Values };
-            if let Some((goal, assumptions)) = goal.zip(self.offer_named(&step.assumptions, strongest)?) {
-                tracing::info!(theorem = step.theorem, "task: stored proof");
-                self.replay_step(goal, &step.method, assumptions, &formulas)?;
-            }
-        }
-        Ok(())
+    if prover.pool.derivation(id).plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK) {
+        return Some(Method::ModelCheck);
     }
+    if prover.pool.goals.iter().any(|goal| goal.written == Some(id)) {
+        return Some(Method::Written);
+    }
+    let cases =
+        prover.pool.decomposition.tree.liveness[prover.pool.derivation(id).extent.liveness.clone()].to_vec();
+    Some(Method::Derived {
+        assumes_abstract_invariants: prover.pool.progress[&id].approach.assumes_abstract_invariants,
+        liveness: cases
+            .iter()
+            .map(|case| StoredRules::of(&mut prover.pool.decomposition, case))
+            .collect::<Option<_>>()?,
+    })
+}
 
-    fn replay_step(
-        &mut self,
-        goal: GoalId,
-        method: &Method,
-        assumptions: Assumptions,
-        formulas: &TypedFormulas,
-    ) -> Result<()> {
-        let effort = Effort { round: Round::Full, ..self.first_effort() };
-        match method {
-            Method::Invariants { name, specification, are_stated, conjuncts, readable } => {
-                let Some(subject) = self.pool.subjects(goal).into_iter().nth(*specification) else {
-                    return Ok(());
-                };
-                let origin = if *are_stated { Origin::Stated } else { Origin::Inferred };
-                let target = Target { goal, subject, assumptions, origin, name: Some(name.clone()) };
+/// Repeats the steps of an earlier run. Auxiliary invariants that are no longer inductive are dropped. Returns
+/// whether each theorem that has needed a search is proved again.
+pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bool> {
+    if stored.steps.is_empty() {
+        return Ok(true);
+    }
+    let formulas =
+        crate::resources::timed(&mut prover.times.check, || TypedFormulas::new(prover.front, stored));
 
-                let mut candidates = Vec::new();
-                for (name, text) in conjuncts {
-                    let formula = formulas.import(&mut self.pool.decomposition, text);
-                    let leaves =
-                        formula.iter().flat_map(|formula| self.pool.decomposition.conjuncts(formula));
-                    candidates.extend(leaves.map(|leaf| leaf.named(name)));
-                }
-                let texts = candidates
-                    .iter()
-                    .filter_map(|it| Some((key(&it.formula), readable.get(&it.name)?.clone())));
-                self.pool.readable.extend(texts);
-                self.retain_new(&target, &mut candidates);
-                self.prove_inductive_subset(&target, candidates, &BTreeSet::new(), Round::Full).map(drop)
-            }
-            _ if self.pool.goals[goal].proof.is_some() => Ok(()),
-            Method::ModelCheck => {
-                self.derive_written(goal);
-                self.prove_by_model_check(goal)?;
-                self.settle()
-            }
-            Method::Written => {
-                let written = self.derive_written(goal).filter(|id| self.pool.progress[id].round.is_none());
-                self.solve(&Vec::from_iter(written), effort)?;
-                self.settle()
-            }
-            Method::Derived { assumes_abstract_invariants, liveness } => {
-                let proofs = liveness.iter().enumerate();
-                let proofs = proofs.map(|(position, it)| {
-                    Some((position, Arc::new(it.to_proof(&mut self.pool.decomposition, formulas)?)))
-                });
-                let Some(liveness) = proofs.collect::<Option<BTreeMap<_, _>>>() else { return Ok(()) };
+    for step in &stored.steps {
+        let goal = prover.pool.goals.ids().find(|goal| prover.pool.name(*goal) == step.theorem);
+        let Some(goal) = goal.filter(|goal| !prover.pool.goals[*goal].is_skipped) else { continue };
+        let strongest = if stored.is_outdated { Strength::Relations } else { Strength::Values };
+        let Some(assumptions) = prover.offer_named(&step.assumptions, strongest)? else { continue };
+        tracing::info!(theorem = step.theorem, "task: stored proof");
+        replay_step(prover, goal, &step.method, assumptions, &formulas)?;
 
-                let known = &mut self.pool.goals[goal];
-                let own = std::mem::replace(&mut known.assumptions, assumptions.clone());
-                (known.approach.assumes_abstract_invariants, known.approach.liveness) =
-                    (*assumes_abstract_invariants, liveness);
-                let premises = self.pool.premises(goal, &assumptions, true);
-                let derived = Vec::from_iter(self.derive(goal, premises, true));
-                self.solve(&derived, effort)?;
+        if matches!(step.method, Method::Derived { .. }) && prover.pool.goals[goal].proof.is_none() {
+            tracing::info!(theorem = step.theorem, "the stored proof does not fit");
+            return Ok(false);
+        }
+    }
+    Ok(true)
+}
 
-                // The assumptions were weakened when the proof was found.
-                for proved in self.pool.settle(self.assumptions.granted(), self.assumptions.conditions()) {
-                    self.announce_proof(proved)?;
-                }
-                let known = &mut self.pool.goals[goal];
-                known.approach.liveness.clear();
-                if known.proof.is_none() {
-                    known.assumptions = own;
-                }
-                Ok(())
+/// Gives the last derivation of a goal all that it may have had when it succeeded.
+fn solve_fully(prover: &mut Prover<'_>, goal: GoalId, derivation: Option<DerivationId>) -> Result<()> {
+    prover.solve(derivation.as_slice(), Effort { round: Round::Full, ..prover.plan.first_effort })?;
+    for row in &prover.plan.rows {
+        if let Task::Retry(tactic) = row.task {
+            prover.retry(goal, tactic)?;
+        }
+    }
+    Ok(())
+}
+
+fn replay_step(
+    prover: &mut Prover<'_>,
+    goal: GoalId,
+    method: &Method,
+    assumptions: Assumptions,
+    formulas: &TypedFormulas,
+) -> Result<()> {
+    match method {
+        Method::Invariants { name, specification, are_stated, conjuncts, readable } => {
+            let Some(subject) = prover.pool.subjects(goal).into_iter().nth(*specification) else {
+                return Ok(());
+            };
+            let origin = if *are_stated { Origin::Stated } else { Origin::Inferred };
+            let target = Target { goal, subject, assumptions, origin, name: Some(name.clone()) };
+
+            let mut candidates = Vec::new();
+            for (name, text) in conjuncts {
+                let formula = formulas.import(&mut prover.pool.decomposition, text);
+                let leaves = formula.iter().flat_map(|formula| prover.pool.decomposition.conjuncts(formula));
+                candidates.extend(leaves.map(|leaf| leaf.named(name)));
             }
+            let texts =
+                candidates.iter().filter_map(|it| Some((key(&it.formula), readable.get(&it.name)?.clone())));
+            prover.pool.readable.extend(texts);
+            prover.retain_new(&target, &mut candidates);
+            prover.prove_inductive_subset(&target, candidates, &BTreeSet::new(), Round::Full).map(drop)
+        }
+        _ if prover.pool.goals[goal].proof.is_some() => Ok(()),
+        Method::ModelCheck => {
+            prover.derive_written(goal);
+            prover.prove_by_model_check(goal)?;
+            prover.settle()
+        }
+        Method::Written => {
+            let written = prover.derive_written(goal).filter(|id| prover.pool.progress[id].round.is_none());
+            solve_fully(prover, goal, written)?;
+            prover.settle()
+        }
+        Method::Derived { assumes_abstract_invariants, liveness } => {
+            let proofs = liveness.iter().enumerate();
+            let proofs = proofs.map(|(position, it)| {
+                Some((position, Arc::new(it.to_proof(&mut prover.pool.decomposition, formulas)?)))
+            });
+            let Some(liveness) = proofs.collect::<Option<BTreeMap<_, _>>>() else { return Ok(()) };
+
+            let known = &mut prover.pool.goals[goal];
+            known.assumptions.clone_from(&assumptions);
+            (known.approach.assumes_abstract_invariants, known.approach.liveness) =
+                (*assumes_abstract_invariants, liveness);
+            let premises = prover.pool.premises(goal, &assumptions, true);
+            let derived = prover.derive(goal, premises);
+            solve_fully(prover, goal, derived)?;
+
+            // The assumptions were weakened when the proof was found.
+            for proved in prover.pool.settle(prover.assumptions.granted(), prover.assumptions.conditions()) {
+                prover.announce_proof(proved)?;
+            }
+            Ok(())
         }
     }
 }

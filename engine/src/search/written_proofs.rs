@@ -13,59 +13,56 @@ use lang::typed::{FactKind, Module, Proof};
 use vcgen::decompose::{DerivationId, may_follow_steps};
 use vcgen::obligation::{Alternative, Effort, ObligationIdx, TheoremPlan};
 
-use super::Search;
 use super::pool::Status;
+use super::prover::Prover;
 use crate::driver::Front;
 use crate::model::{self, assumptions};
 use crate::resources::timed;
 
-impl Search<'_, '_> {
-    /// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew
-    /// that they are hard, and failing with the full budget takes longer than proving the steps.
-    pub(super) fn reduce_budgets(&mut self, batch: &[DerivationId], followed: &BTreeSet<String>) {
-        let facts = &self.pool.decomposition.program.module.facts;
-        let is_due = |plan: &&TheoremPlan| {
-            let is_structured = matches!(facts[plan.fact].proof, Proof::Structured(_));
-            is_structured && is_lemma(plan) && self.may_follow(plan) && !followed.contains(&plan.name)
-        };
-        let plans = batch.iter().map(|id| &self.pool.derivation(*id).plan).filter(is_due);
-        let reduced: Vec<ObligationIdx> =
-            plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations).collect();
+/// Reduces the budget of lemmas with a structured proof, except those that are `followed`. Their author knew
+/// that they are hard, and failing with the full budget takes longer than proving the steps.
+pub(super) fn reduce_budgets(prover: &mut Prover<'_>, batch: &[DerivationId], followed: &BTreeSet<String>) {
+    let facts = &prover.pool.decomposition.program.module.facts;
+    let is_due = |plan: &&TheoremPlan| {
+        let is_structured = matches!(facts[plan.fact].proof, Proof::Structured(_));
+        is_structured && is_lemma(plan) && may_follow(prover, plan) && !followed.contains(&plan.name)
+    };
+    let plans = batch.iter().map(|id| &prover.pool.derivation(*id).plan).filter(is_due);
+    let reduced: Vec<ObligationIdx> =
+        plans.flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations).collect();
 
-        for idx in &reduced {
-            let worth = &mut self.pool.decomposition.tree.obligations[*idx].effort;
-            *worth = (*worth).min(Effort::Tentative);
-        }
+    for idx in &reduced {
+        let worth = &mut prover.pool.decomposition.tree.obligations[*idx].effort;
+        *worth = (*worth).min(Effort::Tentative);
+    }
+}
+
+/// The module with the steps of the written proofs of unproved theorems, and the names of these. Blocked
+/// lemmas count, because their proofs may not cite the theorem that blocks them.
+pub(super) fn module_with_steps(prover: &mut Prover<'_>) -> Option<(Module, BTreeSet<String>)> {
+    let unproved = prover.pool.goals.iter().filter(|goal| goal.proof.is_none() && !goal.is_false);
+    let is_due = |id: &DerivationId| {
+        let plan = &prover.pool.derivation(*id).plan;
+        (prover.pool.status(*id) == Status::Open || is_lemma(plan)) && may_follow(prover, plan)
+    };
+    let open = unproved.filter_map(|goal| goal.written).filter(is_due);
+    let theorems: BTreeSet<String> = open.map(|id| prover.pool.derivation(id).plan.name.clone()).collect();
+    if theorems.is_empty() || prover.stop.is_set() {
+        return None;
     }
 
-    /// The module with the steps of the written proofs of unproved theorems, and the names of these. Blocked
-    /// lemmas count, because their proofs may not cite the theorem that blocks them.
-    pub(super) fn module_with_steps(&mut self) -> Option<(Module, BTreeSet<String>)> {
-        let unproved = self.pool.goals.iter().filter(|goal| goal.proof.is_none() && !goal.is_false);
-        let is_due = |id: &DerivationId| {
-            let plan = &self.pool.derivation(*id).plan;
-            (self.pool.status(*id) == Status::Open || is_lemma(plan)) && self.may_follow(plan)
-        };
-        let open = unproved.filter_map(|goal| goal.written).filter(is_due);
-        let theorems: BTreeSet<String> = open.map(|id| self.pool.derivation(id).plan.name.clone()).collect();
-        if theorems.is_empty() || self.stop.is_set() {
-            return None;
-        }
+    let (front, is_strict) = (prover.front, prover.settings.is_strict);
+    let current = front.typed.as_ref()?;
+    let module = timed(&mut prover.times.check, || reanalyze(front, current, theorems.clone(), is_strict));
+    Some((module.unwrap_or_else(|| current.clone()), theorems))
+}
 
-        let (front, is_strict) = (self.front, self.settings.is_strict);
-        let current = front.typed.as_ref()?;
-        let module = timed(&mut self.times.check, || reanalyze(front, current, theorems.clone(), is_strict));
-        Some((module.unwrap_or_else(|| current.clone()), theorems))
-    }
-
-    /// Whether a theorem's proof is followed if needed. It is not for a selection of single obligations, or a shard.
-    fn may_follow(&self, plan: &TheoremPlan) -> bool {
-        let program = &self.pool.decomposition.program;
-        self.settings.may_redecompose
-            && !self.selection.is_sharded()
-            && self.selection.selects_theorem(&plan.name)
-            && may_follow_steps(program, &program.module.facts[plan.fact])
-    }
+/// Whether a theorem's proof is followed if needed. It is not for a selection of single obligations, or a shard.
+fn may_follow(prover: &Prover<'_>, plan: &TheoremPlan) -> bool {
+    let program = &prover.pool.decomposition.program;
+    prover.plan.varies_derivations
+        && prover.selection.selects_theorem(&plan.name)
+        && may_follow_steps(program, &program.module.facts[plan.fact])
 }
 
 fn is_lemma(plan: &TheoremPlan) -> bool {

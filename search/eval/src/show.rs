@@ -136,8 +136,8 @@ impl<'m> Names<'m> {
             Value::Record(sort, shape, items) => {
                 let record = &self.module.sorts.records[*sort];
                 let fields = record.shapes.get(*shape).into_iter().flatten();
-                let names = fields.map(|field| record.fields[*field].name.clone());
-                O::Record(names.zip(items.iter().enumerate().map(part)).collect())
+                let keys = fields.map(|field| record.fields[*field].name.clone());
+                O::Record(keys.zip(items.iter().enumerate().map(part)).collect())
             }
         }
     }

@@ -71,7 +71,7 @@ pub type State = Arc<IdVec<VariableId, Value>>;
 
 impl Value {
     /// Whether it contains no infinite set and no function on one.
-    pub(crate) fn is_finite(&self) -> bool {
+    pub fn is_finite(&self) -> bool {
         match self {
             Self::Bool(_) | Self::Int(_) | Self::Str(_) | Self::Element(..) => true,
             Self::Set(items) | Self::Tuple(items) | Self::Record(_, _, items) => {

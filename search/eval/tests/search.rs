@@ -10,8 +10,8 @@ use eval::instance::{Instance, Sizes, instances};
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, earlier_invariants, replay};
 use eval::search::symmetry::Symmetry;
 use eval::search::{
-    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchResult, SearchTask, Swarm, Trace,
-    Visited, confirm_trace, default_predicates, search,
+    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchResult, SearchTask, Swarm, Trace, Visited,
+    confirm_trace, default_predicates, search,
 };
 use eval::show::Names;
 use eval::specification::{self, SafetySpec};
@@ -553,8 +553,6 @@ fn bounded_integers_cause_no_spurious_violation() {
     let found = fixture.search(&Symmetry::none(), 1);
     assert!(!matches!(found.end, SearchEnd::Violated { .. }), "{:?}", found.end);
 }
-
-
 
 /// The constants of the first instance of a module, and how many instances there are.
 fn constants(body: &str, size: u32) -> (Vec<String>, usize) {

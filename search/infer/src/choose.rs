@@ -93,7 +93,7 @@ impl<'a> Chooser<'a> {
             supports: BTreeMap::new(),
             checked_early: BTreeMap::new(),
             are_implied: false,
-            
+
             open: None,
         }
     }
@@ -161,7 +161,6 @@ impl<'a> Chooser<'a> {
     pub(crate) fn set_must_imply_claims(&mut self, are_implied: bool) -> bool {
         std::mem::replace(&mut self.are_implied, are_implied)
     }
-
 
     /// Adds the *shortcuts* as goals: simple facts such as `m.mbal < m.bal` that hold in all sampled states.
     /// Returns whether any is not selected yet.

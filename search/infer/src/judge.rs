@@ -7,7 +7,6 @@ use anyhow::Result;
 use eval::replay::Counterexample;
 use lang::typed::{Expr, ExprKind, Module, Operator};
 
-
 /// A typed state predicate.
 #[derive(Clone, Debug)]
 pub struct Formula {
@@ -41,7 +40,7 @@ pub struct Proposal<'p> {
     pub claims: &'p [Formula],
     /// The learned conjuncts that are not proved yet.
     pub conjuncts: &'p [Formula],
-    }
+}
 
 /// Whether the properties are part of a new invariant.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +50,7 @@ pub(crate) enum InvariantForm {
     /// The invariant contains only the type invariant and the inferred conjuncts; the properties follow from
     /// it.
     WithoutClaims,
-    }
+}
 
 /// The budget of a proof attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,5 +100,4 @@ pub trait Judge {
     /// Searches for counterexamples to the obligations that the last attempt left open, on instances that it
     /// chooses.
     fn counterexamples(&mut self) -> Vec<ProverCounterexample>;
-
-    }
+}

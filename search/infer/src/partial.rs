@@ -17,15 +17,22 @@ impl Session<'_> {
     pub fn partial_result(&mut self) -> PartialResult {
         let (chosen, mut goals) = self.chooser.proof_graph();
         let path = self.chooser.open_counterexample();
-        let path = path.or_else(|| goals.iter().find_map(|goal| self.chooser.known_counterexample(*goal, &[])));
+        let path =
+            path.or_else(|| goals.iter().find_map(|goal| self.chooser.known_counterexample(*goal, &[])));
 
-        let (selection, open) = self.last_rejected.clone().unwrap_or_else(|| (self.selection(&chosen), Vec::new()));
+        let (selection, open) =
+            self.last_rejected.clone().unwrap_or_else(|| (self.selection(&chosen), Vec::new()));
         goals.retain(|goal| open.is_empty() && self.chooser.is_open(*goal));
-        let is_unpreserved = |at: &usize| selection.groups[*at].iter().any(|id| goals.contains(&Goal::Candidate(*id)));
+        let is_unpreserved =
+            |at: &usize| selection.groups[*at].iter().any(|id| goals.contains(&Goal::Candidate(*id)));
 
         PartialResult {
             unpreserved: (0..selection.groups.len()).filter(is_unpreserved).collect(),
-            candidates: selection.formulas.into_iter().map(|it| Conjunct { text: it.text, justification: None }).collect(),
+            candidates: selection
+                .formulas
+                .into_iter()
+                .map(|it| Conjunct { text: it.text, justification: None })
+                .collect(),
             unsupported: self.unsupported.filter(|_| open.is_empty()).map(|claim| self.claim_text(claim)),
             open,
             induction_failure: path.and_then(|path| self.induction_failure(path)),

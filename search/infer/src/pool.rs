@@ -119,11 +119,6 @@ impl<'a> Pool<'a> {
         self.swarms[id.index()].0.task().instance
     }
 
-    /// The first instance, which shows the most typical behavior.
-    pub(crate) fn main_instance(&self) -> &'a Instance {
-        self.instance(InstanceId::from_index(0))
-    }
-
     /// The instances that have states, with those that the walks have reached.
     pub(crate) fn samples(&self) -> Vec<(&Instance, Vec<&State>)> {
         let swarms = self.swarms.iter().map(|(swarm, _)| swarm).filter(|swarm| swarm.states().len() > 0);

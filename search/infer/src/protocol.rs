@@ -12,7 +12,6 @@ use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::typed::{
     Binder, Expr, ExprKind as K, Fact, FactKind, Module, Quantifier, Time, distinct_constants,
-    
 };
 use vcgen::expr::{and, equal, free_locals, is_in, not, quantifier};
 
@@ -235,13 +234,11 @@ impl Protocol {
         texts
     }
 
-
     /// The predicates without parameters that are neither properties nor the initial predicate.
     pub(crate) fn other_predicates(&self, module: &Module) -> Vec<Expr> {
-let stated: Vec<String> = self.written.iter().map(|predicate| print(module, predicate)).collect();
+        let stated: Vec<String> = self.written.iter().map(|predicate| print(module, predicate)).collect();
         let is_other = |predicate: &&Expr| {
-            !stated.contains(&print(module, predicate))
-                && !self.is_initial(module, predicate)
+            !stated.contains(&print(module, predicate)) && !self.is_initial(module, predicate)
         };
         self.predicates.iter().filter(is_other).cloned().collect()
     }

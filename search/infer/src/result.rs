@@ -6,7 +6,6 @@ use eval::successors::Label;
 use eval::value::State;
 use lang::typed::VariableId;
 
-
 /// An inferred conjunct of the invariant.
 #[derive(Clone, Debug)]
 pub struct Conjunct {

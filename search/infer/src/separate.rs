@@ -120,7 +120,7 @@ pub(crate) struct Separator<'m> {
 #[derive(Clone, Copy)]
 struct Limit<'m> {
     allowance: Budget,
-    
+
     is_stopped: &'m dyn Fn() -> bool,
 }
 
@@ -140,7 +140,7 @@ impl<'m> Separator<'m> {
         module: &'m Module,
         vocabulary: &'m Vocabulary,
         options: Options,
-        
+
         is_stopped: &'m dyn Fn() -> bool,
     ) -> Self {
         let grammar = Grammar::new(Terms::new(module, vocabulary));

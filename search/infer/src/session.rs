@@ -69,6 +69,9 @@ pub(crate) const STAGES: [Language; 3] = [
     },
 ];
 
+/// The start of the names of operators that only show how a predicate may be applied.
+pub const EXAMPLE_PREFIX: &str = ".example.";
+
 /// The options of invariant inference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
@@ -122,9 +125,7 @@ pub struct Problem {
     pub configured: Option<Instance>,
     /// The names of the module's `INSTANCE` definitions without parameters.
     pub instance_names: Vec<String>,
-    /// More formulas whose parts conjuncts may use.
-    pub phrases: Vec<Expr>,
-    }
+}
 
 /// Owns the data that sessions borrow.
 #[derive(Default)]
@@ -144,7 +145,7 @@ pub(crate) struct Inputs {
     relaxed: Option<Module>,
     stop: Stop,
     is_stopped: Box<dyn Fn() -> bool>,
-    }
+}
 
 /// The type invariant, and the claims of states with it.
 struct TypedClaims {
@@ -169,12 +170,11 @@ impl<'a> Storage<'a> {
         sources: &SourceMap,
         options: Options,
         stop: &Stop,
-        
     ) -> Prepared<'a> {
-        let Problem { mut module, protocol, samples, configured, instance_names, phrases } =
-            problem;
+        let Problem { mut module, protocol, samples, configured, instance_names } = problem;
         let mut phrase_sources = vec![protocol.next.clone()];
-        phrase_sources.extend(phrases);
+        let examples = module.operators.iter().filter(|it| it.name.starts_with(EXAMPLE_PREFIX));
+        phrase_sources.extend(examples.map(|it| it.body.clone()));
         phrase_sources.extend(protocol.claims.iter().map(|claim| claim.formula.clone()));
         phrase_sources.extend(protocol.step_claims.iter().map(|(_, step)| step.clone()));
         phrase_sources.extend(protocol.other_predicates(&module));
@@ -194,7 +194,6 @@ impl<'a> Storage<'a> {
             relaxed,
             stop: stop.clone(),
             is_stopped: Box::new(move || flag.is_set()),
-            
         });
 
         let plan = |module| &*self.plans.alloc(SpecPlan::new(module, &inputs.protocol.safety_spec));
@@ -206,7 +205,7 @@ impl<'a> Storage<'a> {
             sampling_steps: inputs.relaxed.as_ref().map_or(steps, plan),
             bounded: &inputs.bounded,
             options,
-            
+
             stop: &inputs.stop,
         };
         let instances =
@@ -275,10 +274,9 @@ impl<'a> Session<'a> {
         options: Options,
         stop: &Stop,
     ) -> Result<Self> {
-        let Prepared { inputs, explorer, instances } =
-            storage.prepare(problem, sources, options, stop);
-let instances = instances?;
-let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
+        let Prepared { inputs, explorer, instances } = storage.prepare(problem, sources, options, stop);
+        let instances = instances?;
+        let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
         let Some(main) = instances.instances.ids().next() else { bail!("no instance was picked in time") };
         let separator = Separator::new(module, vocabulary, explorer.options, is_stopped);
         let pool = Pool::new(explorer, instances, separator);
@@ -304,7 +302,18 @@ let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
         let preconditions = Preconditions::new(module, &protocol.next, &typing.constraints);
         let chooser = Chooser::new(explorer, pool, claims, circuits, preconditions);
         let (stages, failed_with) = Default::default();
-        Ok(Self { inputs, explorer, vocabulary, typing, claims, chooser, stages, failed_with, last_rejected: None, unsupported: None })
+        Ok(Self {
+            inputs,
+            explorer,
+            vocabulary,
+            typing,
+            claims,
+            chooser,
+            stages,
+            failed_with,
+            last_rejected: None,
+            unsupported: None,
+        })
     }
 
     /// A trace that violates a property. The session is of no further use then.

@@ -4,7 +4,6 @@
 //! known counterexample to induction. `claim` in names means a property to prove. The *support* of a property
 //! is a set of clauses relative to which it is inductive; `Unsupported` means that none was found.
 
-
 use anyhow::Result;
 
 use crate::candidate::Candidate;
@@ -56,7 +55,7 @@ pub(crate) struct StageContext<'s, 'a> {
 /// A selection without a counterexample that was not proved with the small budget.
 struct DeferredProof {
     selection: Selection,
-    
+
     form: InvariantForm,
     /// The number of obligations that failed or were not attempted.
     n_open: usize,
@@ -81,7 +80,6 @@ pub(crate) struct Selection {
 }
 
 impl Selection {
-
     fn unproved_candidates(&self, gaps: &Gaps) -> Vec<CandidateId> {
         gaps.conjuncts.iter().flat_map(|at| &self.groups[*at]).copied().collect()
     }
@@ -104,7 +102,6 @@ impl<'s, 'a> StageContext<'s, 'a> {
         Self { session, judge, has_tried_shortcuts: false, deferred: None }
     }
 
-
     /// Searches for an invariant in the clause language of a stage.
     pub(crate) fn run_stage(&mut self, stage: &mut Stage) -> Result<StageOutcome> {
         tracing::debug!(stage = stage.index, "inference");
@@ -125,7 +122,8 @@ impl<'s, 'a> StageContext<'s, 'a> {
                 },
                 Err(_) if self.session.chooser.set_must_imply_claims(false) => continue,
                 Err(unsupported) => {
-                    self.session.unsupported = if let Unsupported::Claim(claim) = unsupported { Some(claim) } else { None };
+                    self.session.unsupported =
+                        if let Unsupported::Claim(claim) = unsupported { Some(claim) } else { None };
                     break;
                 }
             };
@@ -245,12 +243,7 @@ impl<'s, 'a> StageContext<'s, 'a> {
             self.session.chooser.pool.pause_after(Some(MAX_DETOUR));
         }
         if self.deferred.as_ref().is_none_or(|waiting| n_open < waiting.n_open) {
-            self.deferred = Some(DeferredProof {
-                selection: selection.clone(),
-                
-                form,
-                n_open,
-            });
+            self.deferred = Some(DeferredProof { selection: selection.clone(), form, n_open });
         }
     }
 
@@ -260,10 +253,12 @@ impl<'s, 'a> StageContext<'s, 'a> {
         let Some(DeferredProof { selection, form, .. }) = self.deferred.take() else {
             return Ok(StageOutcome::NotFound);
         };
-        Ok(self.prove(&selection, form, Effort::Full)?.map_or(StageOutcome::Proved, |_| StageOutcome::NotFound))
-}
+        Ok(self
+            .prove(&selection, form, Effort::Full)?
+            .map_or(StageOutcome::Proved, |_| StageOutcome::NotFound))
+    }
 
-/// Tries the proof once more with [shortcuts](Chooser::add_shortcuts).
+    /// Tries the proof once more with [shortcuts](Chooser::add_shortcuts).
     fn prove_with_shortcuts(&mut self, form: InvariantForm, effort: Effort) -> Result<Option<StageOutcome>> {
         if std::mem::replace(&mut self.has_tried_shortcuts, true) {
             return Ok(None);
@@ -273,11 +268,13 @@ impl<'s, 'a> StageContext<'s, 'a> {
         {
             let unproved =
                 chosen.into_iter().filter(|id| !self.session.chooser.is_proved(Goal::Candidate(*id)));
-            let unmerged = self.session.selection_of(unproved.map(|id| (self.session.chooser.pool.candidate(id).clone(), vec![id])));
+            let unmerged = self
+                .session
+                .selection_of(unproved.map(|id| (self.session.chooser.pool.candidate(id).clone(), vec![id])));
             outcome = self.prove(&unmerged, form, effort)?.is_none().then_some(StageOutcome::Proved);
-}
-self.session.chooser.drop_shortcuts();
-Ok(outcome)
+        }
+        self.session.chooser.drop_shortcuts();
+        Ok(outcome)
     }
 
     /// Whether the prover's counterexamples, or more states, show that the selection is not an inductive
@@ -312,22 +309,12 @@ Ok(outcome)
                 .any(|(instance, before, after)| chooser.examine(*instance, before, after.as_ref()))
     }
 
-
-
-
-
-
-
-
-
-
     /// The unproved claims of states that are part of an invariant of this form.
     fn stated_claims(&self, form: InvariantForm) -> Vec<usize> {
         let Session { chooser, claims, .. } = &*self.session;
         let is_stated = |claim: &usize| match form {
             InvariantForm::WithClaims => true,
             InvariantForm::WithoutClaims => claims.is_type(*claim),
-            
         };
         chooser
             .claims()
@@ -340,8 +327,14 @@ Ok(outcome)
     /// Submits a selection, and records the candidates that are proved.
     fn prove(&mut self, selection: &Selection, form: InvariantForm, effort: Effort) -> Result<Option<Gaps>> {
         let conjuncts = &selection.formulas;
-        tracing::debug!(?effort, ?form, "proving {:#?}", conjuncts.iter().map(|it| &it.text).collect::<Vec<_>>());
-        let claims: Vec<Formula> = self.stated_claims(form).into_iter().map(|it| self.session.claim(it)).collect();
+        tracing::debug!(
+            ?effort,
+            ?form,
+            "proving {:#?}",
+            conjuncts.iter().map(|it| &it.text).collect::<Vec<_>>()
+        );
+        let claims: Vec<Formula> =
+            self.stated_claims(form).into_iter().map(|it| self.session.claim(it)).collect();
         let gaps = self.judge.prove(&Proposal { claims: &claims, conjuncts }, effort)?;
 
         self.session.last_rejected = gaps.as_ref().map(|it| (selection.clone(), it.open.clone()));
@@ -352,7 +345,6 @@ Ok(outcome)
         }
         Ok(gaps)
     }
-
 }
 
 impl Session<'_> {

@@ -79,7 +79,6 @@ pub(crate) struct Explorer<'a> {
 }
 
 impl<'a> Explorer<'a> {
-
     /// The search task for an instance, with relaxed choices and bounded quantifiers.
     pub(crate) fn sampling_task<'i>(&self, instance: &'i Instance) -> SearchTask<'i>
     where
@@ -227,7 +226,7 @@ impl<'a> Explorer<'a> {
     /// indices of the state and the property.
     pub(crate) fn walk(&self, swarm: &mut Swarm<'_>, n: usize) -> Option<(usize, usize)> {
         let until = Budget::new(self.options.time / TIME_DIVISOR);
-let is_over = || self.is_past(until);
+        let is_over = || self.is_past(until);
         let n_known = swarm.states().len();
         swarm.grow(n, &is_over);
         swarm.complete(n, &is_over);
@@ -253,13 +252,20 @@ let is_over = || self.is_past(until);
     }
 
     /// The confirmed trace of a walk that has reached a violating state, or a shorter one.
-    pub(crate) fn violation_from_walk(&self, swarm: &Swarm<'_>, state: usize, claim: usize) -> Option<Box<Violation>> {
+    pub(crate) fn violation_from_walk(
+        &self,
+        swarm: &Swarm<'_>,
+        state: usize,
+        claim: usize,
+    ) -> Option<Box<Violation>> {
         let Self { module, protocol, .. } = self;
         let property = Property::Invariants(protocol.claims.clone());
         let search = ViolationSearch::new(module, protocol.safety_spec.clone(), property, self.stop.flag());
-        let found = search.shortened(search.confirm(swarm.task().instance, swarm.trace(state)?, Some(claim))?);
+        let found =
+            search.shortened(search.confirm(swarm.task().instance, swarm.trace(state)?, Some(claim))?);
 
-        let (theorems, claim) = (protocol.theorems_with(found.invariant?), protocol.claim_text(module, found.invariant?));
+        let (theorems, claim) =
+            (protocol.theorems_with(found.invariant?), protocol.claim_text(module, found.invariant?));
         Some(Box::new(Violation { claim, theorems, instance: found.instance, trace: found.trace }))
     }
 

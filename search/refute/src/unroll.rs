@@ -123,7 +123,7 @@ pub(crate) fn unroll_within<'s>(
 ) -> UnrollResult {
     let watch = limit();
     let is_over = || watch.is_over();
-    let mut unrolling = Unrolling::new(system, bound, &is_over);
+    let mut unrolling = Unrolling::new(system, limit(), &is_over);
     let mut searched = None;
     for depth in 0..=*depths.end() {
         unrolling.grow(system, depth);
@@ -150,7 +150,7 @@ struct Unrolling<'a> {
 impl<'a> Unrolling<'a> {
     fn new(
         system: &'a TransitionSystem<'a>,
-        bound: &'a UnrollLimits<'a>,
+        limit: StopCondition<'a>,
         is_over: &'a dyn Fn() -> bool,
     ) -> Self {
         let TransitionSystem { module, instances: on, init, next, claims } = system;
@@ -176,7 +176,7 @@ impl<'a> Unrolling<'a> {
         };
         let literals = literals_among(module, formulas.iter().copied().chain(&assumed).cloned().collect());
         let mut builder = Builder::new(module, size, &literals, is_over);
-        let mut sat = Sat::new(limit());
+        let mut sat = Sat::new(limit);
         let order = if let InstanceScope::Instance(instance) = on {
             builder.fix_instance(instance);
             neighbors(&interchangeable_classes(module, instance, &formulas))

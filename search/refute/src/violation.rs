@@ -15,7 +15,8 @@ use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
 use eval::search::symmetry::{Permutation, Symmetry};
 use eval::search::{
-    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, Trace, Visited, check_trace, conjuncts, search,
+    Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, Trace, Visited, check_trace,
+    conjuncts, search,
 };
 use eval::specification::{SafetySpec, invariance_claim, refinement};
 use eval::successors::{SpecPlan, Stepper, SuccessorError};
@@ -105,11 +106,22 @@ impl<'a> ViolationSearch<'a> {
     }
 
     /// Searches an instance for a violation.
-    pub fn find(&self, instance: &Instance, method: Method<'_>, budget: Budget) -> Result<Violation, NoViolation> {
+    pub fn find(
+        &self,
+        instance: &Instance,
+        method: Method<'_>,
+        budget: Budget,
+    ) -> Result<Violation, NoViolation> {
         match (method, &self.property) {
-            (Method::BreadthFirst(max_states), Property::Invariants(_)) => self.check_states(instance, max_states, budget),
-            (Method::BreadthFirst(max_states), Property::Refinement(_)) => self.check_steps(instance, max_states, None, budget),
-            (Method::ToStep(max_states, step), _) => self.check_steps(instance, max_states, Some(step), budget),
+            (Method::BreadthFirst(max_states), Property::Invariants(_)) => {
+                self.check_states(instance, max_states, budget)
+            }
+            (Method::BreadthFirst(max_states), Property::Refinement(_)) => {
+                self.check_steps(instance, max_states, None, budget)
+            }
+            (Method::ToStep(max_states, step), _) => {
+                self.check_steps(instance, max_states, Some(step), budget)
+            }
             (Method::Walks(max_states), _) => {
                 let mut swarm = Swarm::new(self.task(instance), 0);
                 let found = self.walk(&mut swarm, max_states, budget);
@@ -149,7 +161,8 @@ impl<'a> ViolationSearch<'a> {
     }
 
     fn symmetry(&self, instance: &Instance) -> Symmetry {
-        let mut formulas: Vec<&Expr> = self.spec.init.iter().chain(self.spec.next.iter().map(|(action, _)| action)).collect();
+        let mut formulas: Vec<&Expr> =
+            self.spec.init.iter().chain(self.spec.next.iter().map(|(action, _)| action)).collect();
         match &self.property {
             Property::Invariants(all) => formulas.extend(all.iter().map(|it| &it.formula)),
             Property::Refinement(formula) => formulas.push(formula),
@@ -167,12 +180,22 @@ impl<'a> ViolationSearch<'a> {
         evaluator.temporal_part(formula, part, moment) == Ok(false)
     }
 
-    fn confirm_states(&self, instance: &Instance, states: Vec<State>, invariant: Option<usize>) -> Option<Violation> {
+    fn confirm_states(
+        &self,
+        instance: &Instance,
+        states: Vec<State>,
+        invariant: Option<usize>,
+    ) -> Option<Violation> {
         self.confirm(instance, Trace::from_states(&Stepper::new(&self.steps, instance), states)?, invariant)
     }
 
     /// Has the compiled model checker search for a state that violates an invariant.
-    fn check_states(&self, instance: &Instance, max_states: usize, budget: Budget) -> Result<Violation, NoViolation> {
+    fn check_states(
+        &self,
+        instance: &Instance,
+        max_states: usize,
+        budget: Budget,
+    ) -> Result<Violation, NoViolation> {
         let flag = self.stop;
         let stop = || (budget.is_exhausted() || flag.load(Ordering::Relaxed)).then_some(Limit::Time);
         let limits = Limits { states: max_states, depth: usize::MAX, stop: &stop };
@@ -180,8 +203,12 @@ impl<'a> ViolationSearch<'a> {
 
         let incomplete = NoViolation::Incomplete { n_states: found.states, depth: found.depth };
         match found.end {
-            SearchEnd::Violated { predicate, trace } => self.confirm(instance, trace, Some(predicate)).ok_or(incomplete),
-            SearchEnd::Exhausted if found.undecided.is_empty() => Err(NoViolation::Exhausted { n_states: found.states }),
+            SearchEnd::Violated { predicate, trace } => {
+                self.confirm(instance, trace, Some(predicate)).ok_or(incomplete)
+            }
+            SearchEnd::Exhausted if found.undecided.is_empty() => {
+                Err(NoViolation::Exhausted { n_states: found.states })
+            }
             SearchEnd::Exhausted | SearchEnd::Limited(_) => Err(incomplete),
             SearchEnd::Failed { trouble, .. } => Err(NoViolation::Failed(trouble)),
         }
@@ -207,7 +234,8 @@ impl<'a> ViolationSearch<'a> {
         let mut position = 0;
         let last_step = loop {
             if let Some((step, reached)) = known.and_then(|step| Some((step, visited.position(step[0])?))) {
-                break symmetric_successor(&symmetry, step, visited.state(reached)).map(|after| (reached, after));
+                break symmetric_successor(&symmetry, step, visited.state(reached))
+                    .map(|after| (reached, after));
             }
             if position == visited.len() {
                 return Err(NoViolation::Exhausted { n_states: position });
@@ -222,7 +250,8 @@ impl<'a> ViolationSearch<'a> {
                 Err(error) => return Err(NoViolation::Failed(error)),
             };
             let before = Some(visited.state(position));
-            if let Some(after) = successors.find(|after| self.violates_refinement(&evaluator, before, after)) {
+            if let Some(after) = successors.find(|after| self.violates_refinement(&evaluator, before, after))
+            {
                 break Some((position, after));
             }
             position += 1;
@@ -239,7 +268,8 @@ impl<'a> ViolationSearch<'a> {
         let (instance, is_over) = (swarm.task().instance, || self.is_over(budget));
         let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
 
-        for position in swarm.states().len()..max_states {
+        let n_checked = swarm.states().len();
+        for position in n_checked..max_states {
             swarm.grow(position + 1, &is_over);
             let state = swarm.states().nth(position)?;
             let is_bad_step = self.violates_refinement(&evaluator, swarm.parent_state(position), state);
@@ -255,7 +285,9 @@ impl<'a> ViolationSearch<'a> {
 
 /// The end of the step that corresponds to a given one, and starts in a symmetric state.
 fn symmetric_successor(symmetry: &Symmetry, [before, after]: [&State; 2], start: &State) -> Option<State> {
-    let image = |permutation: &Permutation, state: &State| State::new(state.iter().map(|it| permutation.permute(it)).collect());
+    let image = |permutation: &Permutation, state: &State| {
+        State::new(state.iter().map(|it| permutation.permute(it)).collect())
+    };
     let permutation = symmetry.permutations().iter().find(|it| image(it, before) == *start)?;
     Some(image(permutation, after))
 }

@@ -1,20 +1,18 @@
 //! Builds the edit that adds an inferred invariant, and a theorem that states it, to a module.
 //!
-//! Invariant: existing text is never changed. The new text is inserted before the theorem that needs it.
-//!
-//! `Claim` in names means a property to prove.
-#![allow(clippy::wildcard_enum_match_arm, reason = "only theorems and applications matter")]
+//! Invariant: existing text is never changed. The new text is inserted before the first theorem after all definitions that it uses.
 
 use std::fmt::Write as _;
-use std::ops::Range;
 
-use engine::driver::Front;
-use infer::{InvariantForm, Protocol, fresh_name, sum_definition, used_names};
-use lang::ast::{Unit, UnitKind};
-use lang::print_typed::expr as print;
-use lang::source::Span;
-use lang::typed::{Comparison, Expr, ExprKind, Fact, Module};
-use vcgen::expr::visit_reachable;
+use engine::conjuncts::import_choices;
+use engine::driver::{self, Front, Run, Until};
+use engine::load::{LoadedModule, add_standard};
+use engine::resources::StageTimes;
+use engine::search::auxiliary::AuxiliaryInvariant;
+use infer::{fresh_name, sum_definition, used_names};
+use lang::ast::UnitKind;
+use lang::pluscal;
+use lang::typed::Module;
 
 /// The line width at which conjuncts are wrapped.
 const WIDTH: usize = 78;
@@ -28,29 +26,15 @@ pub struct ModuleEdit {
     pub line: usize,
     /// The inserted text, as whole lines.
     pub text: String,
-    /// The name of the invariant.
+    /// The name of the first invariant.
     pub invariant: String,
     /// The implicit assumption that the edit adds as an `ASSUME`, if any.
     pub assumed: Option<String>,
-    /// The theorems to prove: the new inductive one, the module's own, and any added for external properties.
+    /// The names of the theorems that it adds.
     pub theorems: Vec<String>,
-    /// The byte range of each inferred conjunct in the edited text.
-    conjunct_ranges: Vec<Range<usize>>,
 }
 
 impl ModuleEdit {
-    /// The position of the inferred conjunct in which a span of the edited text begins.
-    pub(crate) fn conjunct_at(&self, span: Span) -> Option<usize> {
-        self.conjunct_ranges.iter().position(|range| range.contains(&(span.start as usize)))
-    }
-
-    /// The position of the conjunct that consists of a name in the id of an obligation. Such an obligation has the
-    /// span of the definition.
-    pub(crate) fn conjunct_named_in(&self, obligation: &str) -> Option<usize> {
-        let text = |range: &Range<usize>| &self.text[range.start - self.at..range.end - self.at];
-        self.conjunct_ranges.iter().position(|range| obligation.split('.').any(|name| name == text(range)))
-    }
-
     /// Applies the insertion to the module's text.
     pub fn apply(&self, text: &str) -> String {
         let (before, after) = text.split_at(self.at);
@@ -58,160 +42,132 @@ impl ModuleEdit {
     }
 }
 
-/// The inputs for building an edit.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct EditBuilder<'a> {
-    pub(crate) front: &'a Front,
-    pub(crate) module: &'a Module,
-    pub(crate) protocol: &'a Protocol,
-    /// The conjuncts of the type invariant that are not among the properties.
-    pub(crate) typing: &'a [String],
-    /// The name of the operator for sums, which the edit defines if a conjunct uses it.
-    pub(crate) sum_name: &'a str,
-    /// For each entry of `protocol.written`, whether it consists of type constraints only.
-    pub(crate) is_typing: &'a [bool],
+/// The edit that adds an assumption, and the auxiliary invariants of a run, with the edited module. It has the first
+/// place and the fewest standard modules with which that has no error.
+pub(crate) fn add(
+    front: &Front,
+    module: &Module,
+    assumed: Option<&str>,
+    run: Option<&Run>,
+) -> Option<(ModuleEdit, Front)> {
+    let (body, invariant, theorems) = definitions(module, run);
+    let text = &front.sources.files[front.ast.span.file].text;
+    let edit_at = |start: u32, modules: &[&str]| {
+        let at = insertion_offset(text, start);
+        let mut new = if text[..at].ends_with("\n\n") { "" } else { "\n" }.to_owned();
+        new.extend(modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n")));
+        new.extend(assumed.map(|formula| format!("ASSUME {formula}\n\n")));
+        new += &body;
+        // A blank line follows only if a theorem does.
+        new.truncate(new.len().saturating_sub(usize::from(start + 1 == front.ast.span.end)));
+
+        let (line, assumed) = (text[..at].matches('\n').count() + 1, assumed.map(str::to_owned));
+        let edit = ModuleEdit {
+            at,
+            line,
+            text: new,
+            invariant: invariant.clone(),
+            assumed,
+            theorems: theorems.clone(),
+        };
+        let edited = analyze(front, &edit, modules);
+        edited.typed.is_some().then_some((edit, edited))
+    };
+
+    let end = front.ast.span.end.saturating_sub(1);
+    let (modules, last) =
+        import_choices().into_iter().find_map(|modules| edit_at(end, &modules).map(|it| (modules, it)))?;
+    let declared = front
+        .ast
+        .units
+        .iter()
+        .filter(|it| matches!(it.kind, UnitKind::Theorem(_)) && it.span.file == front.ast.span.file);
+    // The lemmas before the first theorem about a specification may help.
+    let is_temporal = |end| {
+        module.facts.iter().any(|it| {
+            it.span.file == front.ast.span.file
+                && it.span.start <= end
+                && eval::specification::is_temporal(module, &it.statement)
+        })
+    };
+    declared
+        .filter(|it| is_temporal(it.span.end))
+        .find_map(|it| edit_at(it.span.start, &modules))
+        .or(Some(last))
 }
 
-impl EditBuilder<'_> {
-    /// Builds the edit that adds these conjuncts and imports the standard `modules` that they need.
-    pub(crate) fn build(&self, conjuncts: &[String], form: InvariantForm, modules: &[&str]) -> ModuleEdit {
-        let Self { module, protocol, .. } = self;
-        let theorem_facts = protocol.theorems.iter().map(|position| &module.facts[*position]);
-        let declared: Vec<(&Fact, &Unit)> =
-            theorem_facts.filter_map(|fact| Some((fact, self.theorem_unit(fact)?))).collect();
-        // Properties from a TLC configuration or the command line have no theorem in the text.
-        let is_all = declared.len() == protocol.theorems.len();
-        let first = declared.iter().map(|(_, unit)| unit.span.start).min();
-        let at = self.insertion_offset(first.filter(|start| self.are_claims_defined_before(*start)));
-        let mut taken = used_names(module);
-        let invariant = fresh_name(&mut taken, "IndInv");
-        let theorem = fresh_name(&mut taken, "Inductive");
-        let claims = protocol.written.iter().zip(self.is_typing);
-        let claims = claims.filter(|(_, is_typing)| match form {
-            InvariantForm::WithClaims => true,
-            InvariantForm::WithoutClaims => **is_typing,
-            InvariantForm::Lemmas => false,
-        });
-        let proves_claims = form != InvariantForm::Lemmas;
-        let claims: Vec<String> = claims.map(|(claim, _)| print(module, claim)).collect();
-        // Leave a blank line before the insertion, and after it if a theorem follows.
-        let gap = if self.text()[..at].ends_with("\n\n") { "" } else { "\n" };
-        let assumed = protocol.implicit_assumption.as_ref().map(|assumption| print(module, assumption));
-        let mut text = gap.to_owned();
-        text.extend(modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n")));
-        text.extend(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n")));
-        if conjuncts.iter().any(|it| it.contains(&format!("{}(", self.sum_name))) {
-            text.push_str(&sum_definition(module, self.sum_name));
+/// The auxiliary invariants of a run, for all its families, the widest first.
+pub(crate) fn invariants(run: &Run) -> Vec<&AuxiliaryInvariant> {
+    let mut all: Vec<&AuxiliaryInvariant> = Vec::new();
+    for proof in run.wider().iter().map(|it| &it.run).chain([run]).flat_map(|it| &it.proof) {
+        for new in &proof.findings.invariants {
+            let is_known =
+                all.iter().any(|it| it.specification == new.specification && it.conjuncts == new.conjuncts);
+            all.extend((!is_known).then_some(new));
         }
-        let _ = writeln!(text, "{invariant} ==");
-        let mut offsets = Vec::new();
-        for part in self.typing.iter().chain(&claims).chain(conjuncts) {
-            text.push_str("  /\\ ");
-            let start = at + text.len();
-            text.push_str(&wrap_conjunct(part));
-            offsets.push(start..at + text.len());
-            text.push('\n');
-        }
-        let offsets = offsets.split_off(offsets.len() - conjuncts.len());
-        let spec = &protocol.name;
-        let _ = writeln!(text, "\nTHEOREM {theorem} == {spec} => []{invariant}");
-        let mut theorems = vec![theorem];
-        if form == InvariantForm::WithoutClaims {
-            for set in protocol.claims.iter().filter_map(|claim| singleton_bound(module, &claim.formula)) {
-                let [name, x, y] = ["AtMostOne", "x", "y"].map(|name| fresh_name(&mut taken, name));
-                let set = print(module, set);
-                let _ = writeln!(text, "THEOREM {name} == {spec} => [](\\A {x}, {y} \\in {set} : {x} = {y})");
-                theorems.push(name);
-            }
-        }
-        theorems.extend(declared.iter().filter(|_| proves_claims).map(|(fact, _)| fact.name.clone()));
-        if !is_all && form == InvariantForm::WithoutClaims && self.is_typing.contains(&false) {
-            let name = fresh_name(&mut taken, "Claimed");
-            let claims = protocol.written.iter().zip(self.is_typing).filter(|(_, is_typing)| !**is_typing);
-            let claims: Vec<String> =
-                claims.map(|(claim, _)| format!("({})", print(module, claim))).collect();
-            let _ = writeln!(text, "THEOREM {name} == {spec} => []({})", claims.join(" /\\ "));
-            theorems.push(name);
-        }
-        let is_declared = |span: Span| {
-            let contains =
-                |unit: Span| unit.file == span.file && (unit.start..unit.end).contains(&span.start);
-            declared.iter().any(|(_, unit)| contains(unit.span))
-        };
-        for refinement in protocol
-            .refinements
+    }
+    all
+}
+
+/// The text that defines and states the invariants, with the name of the first and those of the theorems.
+fn definitions(module: &Module, run: Option<&Run>) -> (String, String, Vec<String>) {
+    let (mut taken, mut text, mut first, mut theorems) =
+        (used_names(module), String::new(), None, Vec::new());
+    for AuxiliaryInvariant { specification, conjuncts } in run.into_iter().flat_map(invariants) {
+        let [name, theorem] = ["IndInv", "Inductive"].map(|name| fresh_name(&mut taken, name));
+        let _ = writeln!(text, "{name} ==");
+        text.extend(conjuncts.iter().map(|(conjunct, _)| format!("  /\\ {}\n", wrap_conjunct(conjunct))));
+        let _ = writeln!(text, "\nTHEOREM {theorem} == {specification} => []{name}\n");
+        first.get_or_insert(name);
+        theorems.push(theorem);
+    }
+
+    let sum = fresh_name(&mut taken, infer::SUM_NAME);
+    if text.contains(&format!("{sum}(")) {
+        text.insert_str(0, &sum_definition(module, &sum));
+    }
+    (text, first.unwrap_or_default(), theorems)
+}
+
+/// Reads the module with an edit applied, which imports some standard `modules`.
+fn analyze(front: &Front, edit: &ModuleEdit, modules: &[&str]) -> Front {
+    let (mut sources, mut library) = (front.sources.clone(), front.library.clone());
+    for name in modules {
+        add_standard(name, &mut sources, &mut library);
+    }
+
+    let old = &front.sources.files[front.ast.span.file];
+    let text = edit.apply(&old.text);
+    let mut parsed = pluscal::parse_modules(sources.add(old.name.clone(), text.as_str()), &text);
+    let position = parsed.value.iter().position(|it| it.name.text == front.ast.name.text).unwrap_or(0);
+    let mut root = parsed.value.swap_remove(position);
+    // The properties of a configuration and of `--invariant` have no theorem in the text.
+    root.units.extend(
+        front
+            .ast
+            .units
             .iter()
-            .filter(|it| proves_claims && !is_all && !is_declared(it.conclusion.span))
-        {
-            let name = fresh_name(&mut taken, "Refines");
-            let _ = writeln!(text, "THEOREM {name} == {spec} => {}", print(module, &refinement.conclusion));
-            theorems.push(name);
-        }
-        if !declared.is_empty() {
-            text.push('\n');
-        }
-        let before = &self.text()[..at];
-        let line = before.matches('\n').count() + 1;
-        ModuleEdit { at, line, text, invariant, assumed, theorems, conjunct_ranges: offsets }
-    }
+            .filter(|it| matches!(it.kind, UnitKind::Theorem(_)) && it.span.file != front.ast.span.file)
+            .cloned(),
+    );
 
-    fn text(&self) -> &str {
-        &self.front.sources.files[self.front.ast.span.file].text
-    }
-
-    /// Whether all properties are defined before offset `start`. A predicate named by `--invariant` may be
-    /// defined after a theorem.
-    fn are_claims_defined_before(&self, start: u32) -> bool {
-        let Self { front, module, protocol, .. } = self;
-        let is_later = |node: &Expr| match &node.kind {
-            ExprKind::Apply(operator, ..) => {
-                let defined = module.operators[*operator].span;
-                defined.file == front.ast.span.file && defined.start > start
-            }
-            _ => false,
-        };
-        let refined = protocol.refinements.iter().map(|refinement| &refinement.conclusion);
-        !protocol.written.iter().chain(refined).any(|claim| vcgen::expr::any(claim, &mut { is_later }))
-    }
-
-    /// The declaration of a theorem, unless it comes from a TLC configuration or the command line.
-    fn theorem_unit(&self, fact: &Fact) -> Option<&Unit> {
-        let root = &self.front.ast;
-        let is_it = |unit: &&Unit| match &unit.kind {
-            UnitKind::Theorem(theorem) => match &theorem.name {
-                Some(name) => name.text == fact.name,
-                None => unit.span.start <= fact.span.start && fact.span.end <= unit.span.end,
-            },
-            _ => false,
-        };
-        root.units.iter().find(is_it).filter(|unit| unit.span.file == root.span.file)
-    }
-
-    /// The offset at which to insert: the start of the theorem's line or of the comment above it, or else of
-    /// the module's last line.
-    fn insertion_offset(&self, theorem: Option<u32>) -> usize {
-        let text = self.text();
-        let start = theorem.unwrap_or(self.front.ast.span.end.saturating_sub(1));
-        let line_start = |at: usize| text[..at].rfind('\n').map_or(0, |end| end + 1);
-        let mut at = line_start(start as usize);
-        // Translating a PlusCal algorithm again would remove what stands before its last marker.
-        let is_comment =
-            |line: &str| line.trim_start().starts_with("\\*") && !line.contains("END TRANSLATION");
-        while at > 0 && is_comment(&text[line_start(at - 1)..at]) {
-            at = line_start(at - 1);
-        }
-        at
-    }
+    let loaded = LoadedModule {
+        diagnostics: parsed.diagnostics,
+        ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
+    };
+    driver::front(&front.file, loaded, StageTimes::default(), Until::Typed)
 }
 
-/// The set in `Cardinality(S) =< 1`, if its definition has a quantifier. The solver then fails to reason about its
-/// members and its size at once, but succeeds with the lemma that any two members are equal.
-fn singleton_bound<'e>(module: &Module, claim: &'e Expr) -> Option<&'e Expr> {
-    let ExprKind::Compare(Comparison::LessEqual, size, bound) = &claim.kind else { return None };
-    let (ExprKind::Cardinality(set), ExprKind::Int(1)) = (&size.kind, &bound.kind) else { return None };
-    let mut is_quantified = false;
-    visit_reachable(module, [set], |part| is_quantified |= matches!(part.kind, ExprKind::Quantifier(..)));
-    is_quantified.then_some(set)
+/// The start of the line with a position, or of the comment above it.
+fn insertion_offset(text: &str, position: u32) -> usize {
+    let line_start = |at: usize| text[..at].rfind('\n').map_or(0, |end| end + 1);
+    let mut at = line_start(position as usize);
+    // Translating a PlusCal algorithm again would remove what stands before its last marker.
+    let is_comment = |line: &str| line.trim_start().starts_with("\\*") && !line.contains("END TRANSLATION");
+    while at > 0 && is_comment(&text[line_start(at - 1)..at]) {
+        at = line_start(at - 1);
+    }
+    at
 }
 
 /// Wraps a long conjunct, breaking after the quantifier, then after `=>`, `/\` or `\cup`.

@@ -1,31 +1,31 @@
-//! `paxprove infer`: has the crate `infer` find an invariant, and writes it into the module.
+//! `paxprove infer`: proves a module, and writes the auxiliary invariants that the proof has used into it.
 //!
-//! - `unused` makes predicates available that no theorem mentions.
 //! - [`edit`] builds the text that states the conjuncts.
-//! - `judge` has `proof` run the prover on the edited module.
+//! - `justify` shows why each is needed.
 //! - [`conjuncts`] saves the conjuncts of `paxprove try`, proved or not, as definitions.
 //!
 //! Invariant: conjuncts count as an invariant only if the prover proves the edited text.
 
 pub mod conjuncts;
 pub mod edit;
-mod judge;
-mod proof;
-mod unused;
+mod justify;
+
+use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, bail};
 use engine::attempt::Solving;
-use engine::driver::{Front, Run};
-use engine::model::assumptions::drop_false_distinctness;
+use engine::driver::{self, Front, Purpose, Run, RunLimit};
 use engine::model::outcome::ModelOutcome;
-use infer::result::{Conjunct, Outcome, PartialResult, Violation};
-use infer::{Options, Problem, Protocol, infer_all, with_time_limit};
-use lang::typed::Module;
-use solver::discharge::CallCache;
+use engine::search::stored::StoredProof;
+use engine::select::Selection;
+use engine::stop::Reason;
+use engine::verdict::{TheoremStatus, VacuityVerdict};
+use infer::result::{Conjunct, Lemmas, PartialResult, Violation};
+use infer::{Options, Protocol, distinctness_assumption};
+use lang::typed::{FactKind, Module};
+use vcgen::obligation::VacuitySubject;
 
 use self::edit::ModuleEdit;
-use self::judge::EditJudge;
-use self::proof::Prover;
 
 /// The result of invariant inference on one module.
 #[derive(Debug)]
@@ -69,71 +69,181 @@ pub struct Invariant {
 /// Infers conjuncts with which the properties of a module are proved, passing progress messages to
 /// `report_progress`.
 ///
-/// Returns an error if the module states no invariant or refinement, or if no states can be generated.
+/// Returns an error if the module has no theorem about a specification.
 pub fn infer(
     front: &Front,
     solving: &Solving<'_>,
     options: Options,
     report_progress: &(dyn Fn(&str) + Sync),
 ) -> Result<InferenceResult> {
-    let problem = problem_of(front, &options)?;
-    let (claims, facts) = (problem.protocol.claim_texts(&problem.module), &problem.module.facts);
-    let theorems = || problem.protocol.theorems.iter().map(|position| &facts[*position]);
-    let names = theorems().map(|fact| fact.name.clone()).collect();
-    // The edit cannot precede the theorems of an extended module.
-    let restated: Vec<String> = theorems().filter(|fact| !fact.root).map(|fact| fact.name.clone()).collect();
-
-    // Successive selections of conjuncts share many solver calls.
-    let calls = CallCache::default();
-    let options = Options { n_workers: solving.n_workers, ..options };
-    let (outcome, module, proved) = with_time_limit(solving.stop, options.time, |limit| {
-        let solving =
-            Solving { stop: limit.stop, calls: solving.calls.or(Some(&calls)), learning: None, ..*solving };
-        let mut judge =
-            EditJudge::new(Prover { front, solving, restated: &restated }, names, report_progress);
-        let (outcome, module) = infer_all(problem, &front.sources, options, limit, &mut judge)?;
-        anyhow::Ok((outcome, module, judge.into_proofs()))
-    })?;
-
-    let (mut edited, unchanged) = proved;
-    let outcome = match outcome {
-        Outcome::AlreadyProved => {
-            InferenceOutcome::AlreadyProved(Box::new(unchanged.context("no proof was kept")?))
-        }
-        Outcome::Invariant(conjuncts) => {
-            let (change, run) = edited.take().context("no proof was kept")?;
-            InferenceOutcome::Invariant(Box::new(Invariant { conjuncts, change, run }))
-        }
-        Outcome::Violation(violation) => InferenceOutcome::Violation(violation),
-        Outcome::Partial(partial) => InferenceOutcome::Partial(partial),
+    let Some(typed) = &front.typed else { bail!("the module has errors") };
+    let (claims, targets) = properties(typed)?;
+    let scale = engine::options::Options::default().search_time();
+    let solving =
+        Solving { search: solving.search.or(scale), learning: solving.learning.or(scale), ..*solving };
+    let search = |front: Front| {
+        // The cached proof is the one that `prove` has printed. Other options ask for another one.
+        let stored = (options != Options { time: options.time, ..Options::default() }).then(fresh_start);
+        driver::prove(
+            Front { purpose: Purpose::Infer(options), stored, ..front },
+            &Selection::default(),
+            &solving,
+        )
     };
-    let has_lemmas = matches!(&outcome, InferenceOutcome::Partial(partial) if partial.lemmas.is_some());
-    let lemmas = edited.filter(|_| has_lemmas).map(|(change, _)| change);
-    let model = front.model.as_ref().map(|model| ModelOutcome::from_check(model, model.check(solving)));
-    Ok(InferenceResult { module, claims, outcome, lemmas, model })
+
+    // A configuration says which constants are distinct. Without one, the edit does, if there is an edit.
+    report_progress("proving the module");
+    let distinct = distinctness_assumption(typed).filter(|_| front.model.is_none());
+    let assumed = distinct.map(|formula| lang::print_typed::expr(typed, &formula));
+    let with_assumption = assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None));
+    let run = with_assumption.map(|(_, edited)| search(edited)).transpose()?;
+    let (run, assumed) =
+        match run.filter(|run| !edit::invariants(run).is_empty() || !are_proved(run, &targets)) {
+            Some(run) => (run, assumed),
+            None => (search(front.without_obligations())?, None),
+        };
+
+    let (module, model) = (run.front.typed.as_ref().unwrap_or(typed).clone(), run.model.clone());
+    let result = |module, outcome, lemmas| Ok(InferenceResult { module, claims, outcome, lemmas, model });
+    if let Some(violation) = violation(&run, &targets) {
+        return result(module, InferenceOutcome::Violation(Box::new(violation)), None);
+    }
+
+    let (invariants, mut partial) = (edit::invariants(&run), partial_result(&run));
+    partial.stopped = solving.stop.reason().or(partial.stopped);
+    let is_complete = are_proved(&run, &targets) && partial.dead_actions.is_empty();
+    if invariants.is_empty() {
+        let outcome = if is_complete {
+            InferenceOutcome::AlreadyProved(Box::new(run))
+        } else {
+            InferenceOutcome::Partial(Box::new(partial))
+        };
+        return result(module, outcome, None);
+    }
+
+    report_progress("proving the edited module");
+    let (change, edited) = edit::add(front, typed, assumed.as_deref(), Some(&run))
+        .context("the inferred invariant cannot be written in this module")?;
+    let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
+    let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
+
+    if is_complete && are_proved(&second, &targets) && are_proved(&second, &change.theorems) {
+        let conjuncts = justify::conjuncts(&second, &invariants, &change.theorems, solving.stop);
+        let module = second.front.typed.clone().unwrap_or(module);
+        return result(
+            module,
+            InferenceOutcome::Invariant(Box::new(Invariant { conjuncts, change, run: second })),
+            None,
+        );
+    }
+
+    let texts = invariants.iter().flat_map(|it| &it.conjuncts).map(|(text, _)| text.clone());
+    if is_complete {
+        partial.candidates = texts.clone().map(|text| Conjunct { text, justification: None }).collect();
+        partial.open = open_obligations(&second);
+    }
+    let theorems = targets
+        .iter()
+        .filter(|name| !is_complete && are_proved(&run, std::slice::from_ref(name)))
+        .cloned()
+        .collect();
+    let lemmas = Some(change).filter(|it| are_proved(&second, &it.theorems));
+    partial.lemmas = lemmas.is_some().then(|| Lemmas { texts: texts.collect(), theorems });
+    result(module, InferenceOutcome::Partial(Box::new(partial)), lemmas)
 }
 
-fn problem_of(front: &Front, options: &Options) -> Result<Problem> {
-    let Some(typed) = &front.typed else { bail!("the module has errors") };
-    let (module, phrases) = unused::with_synthetic_uses(front, typed);
-    let Some(mut protocol) = Protocol::of_module(&module) else {
+fn fresh_start() -> StoredProof {
+    StoredProof { is_outdated: true, ..StoredProof::default() }
+}
+
+/// The properties as the module writes them, and the names of their theorems. Liveness counts only if there is nothing else.
+fn properties(module: &Module) -> Result<(Vec<String>, Vec<String>)> {
+    if let Some(protocol) = Protocol::of_module(module) {
+        let names = protocol.theorems.iter().map(|fact| module.facts[*fact].name.clone());
+        return Ok((protocol.claim_texts(module), names.collect()));
+    }
+
+    let theorems = module.facts.iter().enumerate().filter(|(_, it)| it.kind == FactKind::Theorem);
+    let temporal =
+        theorems.filter(|(fact, _)| Protocol::of_theorem(module, *fact, &BTreeSet::new()).is_some());
+    let names: Vec<String> = temporal.map(|(_, it)| it.name.clone()).collect();
+    if names.is_empty() {
         bail!(
             "`{}` has no invariant to prove: add `THEOREM Spec => []Safe`, or use `--invariant`",
-            typed.name
+            module.name
         );
-    };
-    drop_false_distinctness(&mut protocol, &module, front.model.as_ref());
-    protocol.predicates.retain(|predicate| !unused::is_synthetic(&module, predicate));
+    }
+    Ok((names.clone(), names))
+}
 
-    // The edit precedes the theorems, so it can mention only earlier definitions.
-    let theorems = protocol.theorems.iter().map(|position| module.facts[*position].span);
-    Ok(Problem {
-        predicates_before: theorems.filter(|span| span.file == front.ast.span.file).min(),
-        configured: front.model.as_ref().and_then(|model| model.similar_instance(&module)),
-        instance_names: front.instance_names(),
-        samples: options.samples().into(),
-        phrases,
-        protocol,
-        module,
+/// Whether these theorems are proved, apart from liveness and from theorems that were not selected.
+fn are_proved(run: &Run, theorems: &[String]) -> bool {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return false };
+    let is_proved = |name: &String| {
+        let mut named = decomposition
+            .tree
+            .theorems
+            .iter()
+            .zip(&proof.verdicts.theorems)
+            .filter(|(plan, _)| plan.name == *name);
+        named.any(|(_, it)| {
+            matches!(it.status, TheoremStatus::Proved | TheoremStatus::Partial) || it.awaits_liveness()
+        })
+    };
+    proof.verdicts.internal.is_empty() && theorems.iter().all(is_proved)
+}
+
+/// A trace that violates the first of these theorems that has one.
+fn violation(run: &Run, theorems: &[String]) -> Option<Violation> {
+    let (module, found) = (run.front.typed.as_ref()?, &run.proof.as_ref()?.findings.violations);
+    let mut open = theorems.iter().filter(|name| !are_proved(run, std::slice::from_ref(name)));
+    let (fact, violating) = open.find_map(|name| found.get_key_value(&run.fact_of(name)?))?;
+
+    let others = (0..module.facts.len()).filter(|other| other != fact).collect();
+    let claim = Protocol::of_theorem(module, *fact, &others)?.claim_texts(module).join(" /\\ ");
+    Some(Violation {
+        claim,
+        theorems: vec![*fact],
+        instance: violating.instance.clone(),
+        trace: violating.trace.clone(),
     })
+}
+
+/// How far a run has come, without its lemmas.
+fn partial_result(run: &Run) -> PartialResult {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return PartialResult::default();
+    };
+    let mut partial = proof
+        .findings
+        .partial
+        .clone()
+        .unwrap_or_else(|| PartialResult { open: open_obligations(run), ..PartialResult::default() });
+    partial.stopped =
+        proof.limit.map(|limit| if let RunLimit::Stopped(reason) = limit { reason } else { Reason::Time });
+
+    for (position, (check, verdict)) in
+        decomposition.tree.vacuity.iter().zip(&proof.verdicts.vacuity).enumerate()
+    {
+        let name = match &check.subject {
+            VacuitySubject::Action { branch, .. } => branch.clone(),
+            VacuitySubject::Assumptions => "the assumptions".to_owned(),
+            VacuitySubject::Initial { .. } => "the initial states".to_owned(),
+        };
+        let is_dead = matches!(verdict, VacuityVerdict::Contradictory { .. })
+            && !proof.verdicts.allowed_checks.contains(&position);
+        partial.dead_actions.extend((is_dead && !partial.dead_actions.contains(&name)).then_some(name));
+    }
+    partial
+}
+
+/// The ids of the needed obligations that the solver has attempted in vain.
+fn open_obligations(run: &Run) -> Vec<String> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return Vec::new();
+    };
+    let failed = driver::needed(proof)
+        .into_iter()
+        .filter(|idx| !proof.attempts[idx].is_proved() && proof.attempts[idx].n_stages > 0);
+    failed.map(|idx| decomposition.tree.obligations[idx].id.clone()).collect()
 }

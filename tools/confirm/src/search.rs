@@ -223,9 +223,9 @@ impl Search<'_, '_> {
             let is_open = |position: &usize| open.contains(&format!("({})", candidates[*position]));
             let failed: BTreeSet<usize> = (0..candidates.len()).filter(is_open).collect();
             // Any other open conjunct is one of the theorem itself.
-            Ok(if failed.len() < open.len() { Answer::Unknown } else { Answer::Failed(failed) })
+            Ok(if failed.len() < open.len() { Answer::Unknown } else { Answer::failed(failed) })
         };
-        let Ok(outcome) = inductive_subset::find::<_, Infallible>(&mut candidates, |_| false, ask_kernel);
+        let Ok(outcome) = inductive_subset::find::<_, _, Infallible>(&mut candidates, |_| false, ask_kernel);
         outcome.is_inductive
     }
 

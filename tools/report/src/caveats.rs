@@ -1,6 +1,6 @@
 //! What the last line of a report adds to its verdict, because a reader of that line alone would be misled.
 
-use engine::driver::{Run, RunLimit};
+use engine::driver::{Purpose, Run, RunLimit};
 use engine::exit::ExitStatus;
 use engine::model::CheckEnd;
 use engine::stop::Reason;
@@ -49,7 +49,8 @@ pub(crate) fn notes(run: &Run) -> Vec<String> {
 }
 
 fn checks(run: &Run) -> impl Iterator<Item = &SideCheck> {
-    run.proof.iter().flat_map(|proof| &proof.verdicts.checks)
+    let runs = [run].into_iter().chain(run.wider().iter().map(|it| &it.run));
+    runs.flat_map(|run| &run.proof).flat_map(|proof| &proof.verdicts.checks)
 }
 
 /// The names of the side checks that were not run.
@@ -94,11 +95,14 @@ fn warnings_suffix(run: &Run) -> String {
     out
 }
 
-/// That the model check before a proof has not seen all states, if so. That of `try` is not meant to.
+/// That the model check before a proof has not seen all states, if so. That of `try` is not meant to, unless the
+/// proof leaves out an override.
 fn model_check_suffix(run: &Run) -> String {
-    let is_incomplete = |end: &CheckEnd| {
-        matches!(end, CheckEnd::NotChecked(_)) || (*end == CheckEnd::Stopped && !run.front.is_judged)
-    };
+    let is_covered = matches!(run.front.purpose, Purpose::Judge(_))
+        && run.wider().is_empty()
+        && run.model.iter().all(|it| it.dropped.is_empty());
+    let is_incomplete =
+        |end: &CheckEnd| matches!(end, CheckEnd::NotChecked(_)) || (*end == CheckEnd::Stopped && !is_covered);
     let incomplete = run.model.as_ref().filter(|outcome| is_incomplete(&outcome.check.end));
     incomplete.map(|outcome| format!("; {}", outcome.check.summary())).unwrap_or_default()
 }

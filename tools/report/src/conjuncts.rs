@@ -1,10 +1,8 @@
 //! The report of `paxprove try`: an answer for each property and conjunct, with its evidence.
 
-use std::fmt::Write as _;
-
 use anyhow::Result;
 use engine::conjuncts::{Answer, Judged, Judgment, N_SHOWN_STEPS, Obstacle, Origin, SOURCE, Support};
-use engine::driver::Run;
+use engine::driver::{Front, Purpose, Run};
 use engine::exit::ExitStatus;
 use engine::wording::{counted, listed};
 use indexmap::IndexMap;
@@ -58,17 +56,23 @@ pub struct Explained<'a> {
     pub reason: Option<String>,
     /// The trace, the step, or the construct that probably blocks the proof.
     pub evidence: Vec<String>,
+    /// The id of the open obligation, for `explain` and `--only`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub obligation: Option<&'a str>,
 }
 
 impl<'a> Explained<'a> {
     /// Puts an answer into words.
     pub fn of(run: &Run, judged: &'a Judged) -> Self {
+        Self::in_module(&run.front, judged)
+    }
+
+    fn in_module(front: &Front, judged: &'a Judged) -> Self {
         let place = |span: Span| {
-            let (file, (line, _)) =
-                (&run.front.sources.files[span.file].name, run.front.sources.line_col(span));
+            let (file, (line, _)) = (&front.sources.files[span.file].name, front.sources.line_col(span));
             if file == SOURCE { String::new() } else { format!(" ({file}:{line})") }
         };
-        let located = run.front.typed.as_ref().zip(judged.fact);
+        let located = front.typed.as_ref().zip(judged.fact);
 
         let (reason, evidence) = match &judged.answer {
             Answer::Violated(found) => {
@@ -86,12 +90,13 @@ impl<'a> Explained<'a> {
                     located.map(|(module, fact)| step_lines(module, fact, step)).unwrap_or_default();
                 (action.map(|action| format!("`{action}` does not preserve it")), lines)
             }
-            Answer::NotProved(Obstacle::Needs(names)) => {
+            Answer::NotProved(Obstacle::Needs { names, .. }) => {
                 (Some(format!("it needs {}", listed(names))), Vec::new())
             }
             Answer::NotProved(Obstacle::Open { step, span, cause, .. }) => {
                 (Some(format!("open: {step}{}", place(*span))), vec![cause.clone()])
             }
+            Answer::NotProved(Obstacle::Postponed { .. }) => (None, Vec::new()),
             Answer::NotProved(Obstacle::Other(why)) => (Some(why.clone()), Vec::new()),
             Answer::Proved(Support { names, is_inferred }) => {
                 let stated = (!names.is_empty()).then(|| listed(names));
@@ -102,7 +107,12 @@ impl<'a> Explained<'a> {
         };
         let text = if let Origin::New(text) = &judged.origin { Some(text.as_str()) } else { None };
         let (is_property, answer) = (judged.origin == Origin::Property, judged.answer.label());
-        Self { name: &judged.name, text, is_property, answer, reason, evidence }
+        let obligation = if let Answer::NotProved(Obstacle::Open { id, .. }) = &judged.answer {
+            Some(id.as_str())
+        } else {
+            None
+        };
+        Self { name: &judged.name, text, is_property, answer, reason, evidence, obligation }
     }
 
     /// The answer with its reason.
@@ -113,8 +123,57 @@ impl<'a> Explained<'a> {
     }
 }
 
+/// The answers that the text report has shown so far.
+#[derive(Debug, Default)]
+pub struct Shown {
+    /// The name and the headline of each.
+    answers: Vec<(String, String)>,
+    /// The evidence, with the first formula that has had it.
+    evidence: IndexMap<(Option<String>, Vec<String>), String>,
+    n_steps: usize,
+}
+
+impl Shown {
+    /// The lines for an answer, without what has been shown before.
+    pub fn render(&mut self, front: &Front, judged: &Judged, style: Style) -> String {
+        let explained = Explained::in_module(front, judged);
+        let answer = (judged.name.clone(), explained.headline());
+        if self.answers.contains(&answer) {
+            return String::new();
+        }
+        let text = explained.text.map(|text| format!(" `{}`", abridged(text))).unwrap_or_default();
+        let mut out = format!("{}{text}: {}", judged.name, answer.1);
+        self.answers.push(answer);
+
+        let Explained { reason, evidence, obligation, .. } = explained;
+        let first = self.evidence.entry((reason, evidence.clone())).or_insert_with(|| judged.name.clone());
+        if *first != judged.name && !evidence.is_empty() {
+            return format!("{out}, as for `{first}`\n");
+        }
+
+        let is_step = matches!(judged.answer, Answer::NotInductive(_));
+        self.n_steps += usize::from(is_step);
+        if !is_step || self.n_steps <= N_SHOWN_STEPS || style.detail > 1 {
+            let lines = evidence.into_iter().chain(obligation.map(|id| format!("id: {id}")));
+            out.extend(lines.map(|line| format!("\n    {line}")));
+        }
+        out + "\n"
+    }
+}
+
 /// Renders the text report. `backup` is the former module, if the conjuncts were written.
 pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>, style: Style) -> String {
+    render_rest(judgment, Shown::default(), request, backup, style)
+}
+
+/// Like [`render_text`], after some answers have been printed.
+pub fn render_rest(
+    judgment: &Judgment,
+    mut shown: Shown,
+    request: &Request,
+    backup: Option<&str>,
+    style: Style,
+) -> String {
     let Judgment { run, judged, .. } = judgment;
     if judged.is_empty() {
         return crate::text::render(run, request, style);
@@ -126,21 +185,17 @@ pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>,
         let warnings: Vec<Diagnostic> = run.front.diagnostics.iter().filter(is_shown).cloned().collect();
         out += &render_diagnostics(&run.front.sources, &[warnings, errors_of_proof(run)].concat(), style);
 
-        let mut n_steps = 0;
-        for it in judged {
-            let explained = Explained::of(run, it);
-            let text = explained.text.map(|text| format!(" `{}`", abridged(text))).unwrap_or_default();
-            let _ = writeln!(out, "{}{text}: {}", it.name, explained.headline());
-
-            let is_step = matches!(it.answer, Answer::NotInductive(_));
-            n_steps += usize::from(is_step);
-            if !is_step || n_steps <= N_SHOWN_STEPS || style.detail > 1 {
-                out.extend(explained.evidence.iter().map(|line| format!("    {line}\n")));
-            }
-        }
+        let selected: Vec<&Judged> = judged.iter().filter(|it| is_selected(run, it)).collect();
+        out.extend(selected.iter().map(|it| shown.render(&run.front, it, style)));
 
         out.push('\n');
-        if n_steps > N_SHOWN_STEPS && style.detail == 1 {
+        if selected.is_empty() {
+            out.push_str("note: no open obligation matches `--only`\n");
+        }
+        if judged.iter().any(|it| matches!(it.answer, Answer::NotProved(Obstacle::Postponed { .. }))) {
+            out.push_str("note: `--all` tries to prove the others despite the counterexamples\n");
+        }
+        if shown.n_steps > N_SHOWN_STEPS && style.detail == 1 {
             out.push_str("note: `-v` shows the other counterexamples\n");
         }
         out.extend(
@@ -150,6 +205,14 @@ pub fn render_text(judgment: &Judgment, request: &Request, backup: Option<&str>,
         out = out + "next: " + &next_step(judgment, request, backup.is_some()) + "\n";
     }
     out + &summary(judgment) + "\n"
+}
+
+/// Whether `--only` is absent, or names a formula or its obstacle.
+fn is_selected(run: &Run, judged: &Judged) -> bool {
+    let Purpose::Judge(judging) = &run.front.purpose else { return true };
+    let has_obstacle =
+        matches!(&judged.answer, Answer::NotProved(Obstacle::Open { id, .. }) if judging.selects(id));
+    judging.only.is_none() || judging.selects(&judged.name) || has_obstacle
 }
 
 /// Renders the JSON report.
@@ -205,7 +268,7 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {
         return format!(
-            "remove the obstacle of `{name}`; or `--write` the conjuncts for `paxprove prove`, which tries harder"
+            "remove the obstacle of `{name}`; `--only ID` tries harder, and `paxprove explain ID` with the same file and conjuncts shows it"
         );
     }
 

@@ -205,6 +205,9 @@ pub struct Theorem<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schemars(extend("enum" = ["all-sizes", "bounded", "model"]))]
     scope: Option<&'static str>,
+    /// The family of its proof, if that is wider than the module's `model`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    model: Option<crate::model::Model<'a>>,
     /// Whether the kernel has confirmed the proof.
     #[schemars(default)]
     confirmed: bool,

@@ -4,6 +4,7 @@
 //! over sets of any size, or over numbers.
 
 use engine::driver::Run;
+use engine::driver::families::WiderProof;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
 use engine::scope::Scopes;
@@ -72,11 +73,23 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
     }
 }
 
-/// The models that the proofs cover, as the end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``.
+/// The models that the proofs cover, as the end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``. The
+/// theorems that are proved for a wider family follow with that.
 pub fn family_text(run: &Run) -> String {
     let scope = Scopes::of(run).and_then(|scopes| scopes.of_module()).map(|scope| scope.text());
     let conditions = run.model.iter().flat_map(ModelOutcome::conditions);
-    scope.into_iter().chain(conditions).collect::<Vec<_>>().join(", ")
+    let own = scope.into_iter().chain(conditions).collect::<Vec<_>>().join(", ");
+
+    let mut parts = vec![own];
+    for WiderProof { theorems, only_here, run } in run.wider() {
+        for (names, word) in [(theorems - only_here, "also"), (only_here.clone(), "instead")] {
+            let names = Vec::from_iter(names);
+            parts.extend(
+                (!names.is_empty()).then(|| format!("{} {word} {}", listed(&names), family_text(run))),
+            );
+        }
+    }
+    parts.join("; ")
 }
 
 /// The text after `PROVED: 2 theorems`: the models covered, and the properties that were only model checked.

@@ -79,6 +79,7 @@ const TOOLS: [Tool; 5] = [
         parameters: &[
             FILE,
             optional("conjuncts", Kind::Texts, None, "State predicates in TLA+, or names of definitions."),
+            optional("all", Kind::Flag, Some("--all"), "Try to prove the others despite a counterexample."),
             optional(
                 "write",
                 Kind::Flag,

@@ -13,7 +13,8 @@ use budget::clock::Stopwatch;
 use confirm::budget::default_budget;
 use confirm::outline::outlines;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
-use engine::driver::Run;
+use engine::driver::families::WiderProof;
+use engine::driver::{Proof, Run};
 use engine::event::unwatched;
 use engine::identity::STAGES;
 use engine::options::Options;
@@ -34,6 +35,7 @@ const TIME_TO_FINISH: Duration = Duration::from_secs(1);
 /// How often the limit is compared with the clock.
 const TICK: Duration = Duration::from_millis(20);
 
+const STOPPED: &str = "the kernel was stopped";
 const OUT_OF_BUDGET: &str = "the kernel's default budget is used up; `--kernel` has no limit";
 
 /// How the kernel is run.
@@ -61,9 +63,25 @@ impl<'a> KernelRun<'a> {
         is_wanted.then_some(Self { session, options, stop, is_required })
     }
 
+    /// Confirms each theorem for its own family, and returns the certificates, that of the reported family first.
+    pub(super) fn confirm(&self, run: &mut Run) -> Result<Vec<Certificate>> {
+        let mut certificates = Vec::from_iter(self.confirm_family(run)?);
+        let Some(Proof { kernel: Some(own), wider, .. }) = &mut run.proof else { return Ok(certificates) };
+
+        for WiderProof { theorems, run, .. } in wider {
+            certificates.extend(self.confirm_family(run)?);
+            for theorem in own.theorems.iter_mut().filter(|it| theorems.contains(&it.name)) {
+                let same = report::kernel::of(run)
+                    .and_then(|all| all.theorems.iter().find(|it| it.name == theorem.name));
+                theorem.outcome = same.map_or_else(|| Err(STOPPED.to_owned()), |it| it.outcome.clone());
+            }
+        }
+        Ok(certificates)
+    }
+
     /// Confirms the proved theorems of a run, records the result in the run, and returns the certificate. Unless
     /// confirmation is required, a failure only leaves theorems unconfirmed.
-    pub(super) fn confirm(&self, run: &mut Run) -> Result<Option<Certificate>> {
+    fn confirm_family(&self, run: &mut Run) -> Result<Option<Certificate>> {
         let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
             return Ok(None);
         };
@@ -135,7 +153,7 @@ impl<'a> KernelRun<'a> {
         let (certificate, report) = match found? {
             Some(Ok(found)) => found,
             Some(Err(error)) => return Ok(Err(error.message)),
-            None if self.stop.is_set() => return Ok(Err("the kernel was stopped".to_owned())),
+            None if self.stop.is_set() => return Ok(Err(STOPPED.to_owned())),
             None => return Ok(Err(OUT_OF_BUDGET.to_owned())),
         };
         let mut confirmation = confirmation(report, &pool)?;
@@ -165,10 +183,7 @@ impl<'a> KernelRun<'a> {
 
 /// The name under which the cache has the results of the kernel's last queries for a module.
 fn cache_entry(run: &Run) -> String {
-    let file = std::path::absolute(&run.front.file).unwrap_or_default();
-    let configuration = run.model.as_ref().map_or("", |model| &model.configuration);
-    let (module, solver) = (&run.front.ast.name.text, engine::identity::z3_version());
-    format!("kernel {solver} {} {module} {configuration}", file.display())
+    format!("kernel {} {}", engine::identity::z3_version(), run.front.identity(false))
 }
 
 /// The name under which the cache has the kernel's result for exactly these sources, theorems and assumptions.
@@ -194,15 +209,19 @@ fn time_limit(run: &Run, budget: u64) -> Duration {
     left.map_or(usual, |left| usual.min(left.max(TIME_LIMIT)))
 }
 
-/// Writes the certificate of the only module.
-pub(super) fn write_certificate(path: &Path, certificates: &[Certificate]) -> Result<()> {
-    let [certificate] = certificates else {
+/// Writes the certificate of the only module, and those of its wider families beside it: `proof.2.json` and so on.
+pub(super) fn write_certificate(path: &Path, certificates: &[Vec<Certificate>]) -> Result<()> {
+    let [families] = certificates else {
         bail!(
             "`{}` is not written: a certificate is for one module with a proof, and there are {}",
             path.display(),
             certificates.len()
         );
     };
-    let text = serde_json::to_string_pretty(certificate)? + "\n";
-    engine::files::write(path, text)
+
+    for (number, certificate) in (1..).zip(families) {
+        let path = if number == 1 { path.to_owned() } else { path.with_extension(format!("{number}.json")) };
+        engine::files::write(&path, serde_json::to_string_pretty(certificate)? + "\n")?;
+    }
+    Ok(())
 }

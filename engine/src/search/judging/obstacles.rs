@@ -9,54 +9,56 @@ use vcgen::program::Program;
 
 use crate::attempt::Finding;
 use crate::conjuncts::Obstacle;
-use crate::search::Search;
+use crate::search::prover::Prover;
 
 /// The most characters of a term that a message shows.
 const MAX_TERM: usize = 80;
 
-impl Search<'_, '_> {
-    /// An open obligation, with the hardest construct of its goal. If it has none and the solver has run out of its
-    /// budget, that of the first hypotheses about the state is taken.
-    pub(super) fn obstacle(&self, idx: ObligationIdx) -> Obstacle {
-        let program = &self.pool.decomposition.program;
-        let obligation = &self.pool.decomposition.tree.obligations[idx];
-        let finding = self.pool.attempts.get(&idx).map(|it| &it.finding);
-        let has_model = matches!(finding, Some(Finding::PossibleCounterexample { .. }));
+/// An open obligation, with the hardest construct of its goal. If it has none and the solver has run out of its
+/// budget, that of the first hypotheses about the state is taken.
+pub(super) fn obstacle(prover: &Prover<'_>, idx: ObligationIdx) -> Obstacle {
+    let program = &prover.pool.decomposition.program;
+    let obligation = &prover.pool.decomposition.tree.obligations[idx];
+    let finding = prover.pool.attempts.get(&idx).map(|it| &it.finding);
+    let has_model = matches!(finding, Some(Finding::PossibleCounterexample { .. }));
 
-        let premises =
-            obligation.hypotheses.iter().filter(|it| it.tier == 0 && !has_model).map(|it| &it.formula);
-        let hardest = hardest_construct(program, [&obligation.goal], true)
-            .or_else(|| hardest_construct(program, premises.filter(|it| it.has(Form::State)), false));
-        let cause = match (&obligation.undefined, hardest) {
-            (Some(undefined), _) => undefined_cause(program, undefined),
-            (None, Some((term, advice))) => format!("probably `{}`: {advice}", self.as_written(&term)),
-            (None, None) if has_model => {
-                "the solver has a counterexample that the evaluator does not confirm; a conjunct is probably \
-                 missing, such as the type of a variable"
-                    .to_owned()
-            }
-            (None, None) => {
-                "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
-            }
-        };
-
-        let [step, ..] = obligation.kind.descriptions();
-        let holds_if_small = !has_model && self.pool.searches.holds_in_small_instances(obligation);
-        Obstacle::Open { step, span: obligation.span, cause, holds_if_small }
-    }
-
-    /// The start of the source text of a term, on one line.
-    fn as_written(&self, term: &Expr) -> String {
-        let mut text = self.front.sources.text(term.span).split_whitespace().collect::<Vec<_>>().join(" ");
-        if !text.contains([' ', '(']) {
-            // Rewriting has made the term from a name.
-            text = print::formula(&self.pool.decomposition.program, term);
+    let premises = obligation.hypotheses.iter().filter(|it| it.tier == 0 && !has_model).map(|it| &it.formula);
+    let hardest = hardest_construct(program, [&obligation.goal], true)
+        .or_else(|| hardest_construct(program, premises.filter(|it| it.has(Form::State)), false));
+    let cause = match (&obligation.undefined, hardest) {
+        (Some(undefined), _) => undefined_cause(program, undefined),
+        (None, Some((term, advice))) => format!("probably `{}`: {advice}", as_written(prover, &term)),
+        (None, None) if has_model => {
+            "the solver has a counterexample that the evaluator does not confirm; a conjunct is probably \
+             missing, such as the type of a variable"
+                .to_owned()
         }
-        if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
-            text.replace_range(cut.., "...");
+        (None, None) => {
+            "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
         }
-        text
+    };
+
+    let [step, ..] = obligation.kind.descriptions();
+    Obstacle::Open {
+        id: obligation.id.clone(),
+        step,
+        span: obligation.span,
+        cause,
+        holds_if_small: !has_model,
     }
+}
+
+/// The start of the source text of a term, on one line.
+fn as_written(prover: &Prover<'_>, term: &Expr) -> String {
+    let mut text = prover.front.sources.text(term.span).split_whitespace().collect::<Vec<_>>().join(" ");
+    if !text.contains([' ', '(']) {
+        // Rewriting has made the term from a name.
+        text = print::formula(&prover.pool.decomposition.program, term);
+    }
+    if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
+        text.replace_range(cut.., "...");
+    }
+    text
 }
 
 fn undefined_cause(program: &Program, UndefinedTerm { term, remedy }: &UndefinedTerm) -> String {

@@ -3,44 +3,47 @@
 //! A *session* is the state of inference for one specification under one set of assumptions. All goals about that
 //! specification share its samples, and what it has learned.
 
+mod judge;
+
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Result;
 use budget::Budget;
+use eval::samples::Samples;
 use eval::specification::invariance_claim;
-use infer::{
-    Demand, Formula, Gaps, Judge, Problem, Proposal, Protocol, ProverCounterexample, Request, SearchEnd,
-    Session, Storage,
-};
+use infer::result::PartialResult;
+use infer::{Demand, Formula, Problem, Protocol, Request, SearchEnd, Session, Storage};
 use lang::typed::{Expr, ExprKind, Module, mentions_variables};
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
-use vcgen::decompose::{DerivationId, Leaf};
+use vcgen::decompose::Leaf;
 use vcgen::expr::any_reachable;
-use vcgen::obligation::{ObligationIdx, ObligationKind};
 
+use self::judge::PoolJudge;
+use super::candidates::Tried;
+use super::definedness::{lacking_conditions, truths_in_samples};
 use crate::event::{Event, Phase};
 use crate::evidence::ViolatingTrace;
-use crate::evidence::search::SearchEffort;
-use crate::search::Search;
-use crate::search::inductive::{Target, Trial};
+use crate::model::assumptions::Strength;
 use crate::search::pool::{Assumptions, GoalId, Inference, Origin, Status};
-use crate::search::solve::Effort;
+use crate::search::prover::Prover;
+use crate::search::prover::inductive::Target;
+use crate::search::prover::solve::Effort;
 
-/// The scale of the work that sampling may do, in percent of `--search`.
-const SAMPLING_PERCENT: u32 = 100;
-/// The number of failed obligations of a proposal for which counterexamples are sought.
-const MAX_SUSPECTS: usize = 2;
-
-/// The sessions, by specification and assumptions.
-pub(in crate::search) struct Sessions<'s> {
+/// The proposer of invariants.
+pub(in crate::search) struct Invariants<'s> {
     storage: &'s Storage<'s>,
+    /// The sessions, by specification and assumptions.
     slots: BTreeMap<(Key, Assumptions, Option<usize>), Slot<'s>>,
     /// The theorems that take too long to evaluate. Each has its own session, so that it slows no other.
     costly: BTreeSet<usize>,
-    /// Assumptions that are true of all samples, and so need no session of their own.
-    pub(in crate::search) finiteness: Assumptions,
+    pub(super) tried: Tried,
+    /// The larger store of samples, once the sessions have begun again with it.
+    thorough: Option<Arc<Samples>>,
+    /// How far inference has come for the first goal that it has given up.
+    pub(in crate::search) partial: Option<PartialResult>,
 }
 
 #[derive(Default)]
@@ -56,29 +59,37 @@ struct Slot<'s> {
     seen: BTreeSet<(usize, Key)>,
 }
 
-impl<'s> Sessions<'s> {
+impl<'s> Invariants<'s> {
     pub(in crate::search) fn new(storage: &'s Storage<'s>, module: &Module) -> Self {
         let costly =
             (0..module.facts.len()).filter(|fact| enumerates_parts_of_state(module, *fact)).collect();
-        Self { storage, slots: BTreeMap::new(), costly, finiteness: Assumptions::new() }
+        Self {
+            storage,
+            slots: BTreeMap::new(),
+            costly,
+            tried: Tried::default(),
+            thorough: None,
+            partial: None,
+        }
     }
 
-    fn key(&self, target: &Target) -> (Key, Assumptions, Option<usize>) {
+    fn key(&self, prover: &Prover<'_>, target: &Target) -> (Key, Assumptions, Option<usize>) {
         (
             target.subject.key.clone(),
-            &target.assumptions - &self.finiteness,
+            // All samples are finite, so these need no session of their own.
+            &target.assumptions - prover.assumptions.finiteness(),
             self.costly.get(&target.subject.position.0).copied(),
         )
     }
 
-    fn slot(&mut self, target: &Target) -> &mut Slot<'s> {
-        let key = self.key(target);
+    fn slot(&mut self, prover: &Prover<'_>, target: &Target) -> &mut Slot<'s> {
+        let key = self.key(prover, target);
         let left_out = self.costly.iter().copied().filter(|fact| key.2 != Some(*fact)).collect();
         self.slots.entry(key).or_insert(Slot { left_out, ..Slot::default() })
     }
 
-    pub(in crate::search) fn get(&self, target: &Target) -> Option<&Session<'s>> {
-        self.slots.get(&self.key(target))?.session.as_ref()
+    pub(in crate::search) fn get(&self, prover: &Prover<'_>, target: &Target) -> Option<&Session<'s>> {
+        self.slots.get(&self.key(prover, target))?.session.as_ref()
     }
 }
 
@@ -91,85 +102,85 @@ fn enumerates_parts_of_state(module: &Module, fact: usize) -> bool {
         .is_some_and(|it| any_reachable(module, &it.invariants, has_such_binder))
 }
 
-impl<'s> Search<'_, 's> {
-    /// The target of inference for a goal, under the weak assumptions if it has no stronger ones.
-    fn inference_target(&mut self, goal: GoalId) -> Option<Target> {
-        let target = self.targets(goal, Origin::Inferred).into_iter().next()?;
-        Some(Target { assumptions: &target.assumptions | self.assumptions.granted(), ..target })
-    }
-
+impl<'s> Invariants<'s> {
     /// Whether there are samples for a goal.
-    pub(in crate::search) fn has_session(&mut self, goal: GoalId) -> bool {
-        self.inference_target(goal).is_some_and(|target| self.sessions.get(&target).is_some())
+    pub(in crate::search) fn has_session(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> bool {
+        inference_target(prover, goal).is_some_and(|target| self.get(prover, &target).is_some())
     }
 
-    fn new_session(&mut self, module: Module, mut protocol: Protocol) -> Option<Session<'s>> {
-        (self.settings.on_event)(Event::Phase(Phase::Strengthen));
-        let model = self.front.model.as_ref();
+    fn new_session(
+        &mut self,
+        prover: &mut Prover<'_>,
+        module: Module,
+        mut protocol: Protocol,
+    ) -> Option<Session<'s>> {
+        (prover.settings.on_event)(Event::Phase(Phase::Strengthen));
+        let model = prover.front.model.as_ref();
         crate::model::assumptions::drop_false_distinctness(&mut protocol, &module, model);
         let problem = Problem {
             configured: model.and_then(|model| model.similar_instance(&module)),
             module,
             protocol,
-            samples: std::sync::Arc::clone(&self.front.samples),
-            instance_names: self.front.instance_names(),
-            phrases: Vec::new(),
-            predicates_before: None,
+            samples: self.thorough.as_ref().map_or(&prover.front.samples, |it| it).clone(),
+            instance_names: prover.front.instance_names(),
         };
 
-        let options = infer::Options { time: self.share(SAMPLING_PERCENT), ..infer::Options::default() };
-        let (storage, sources) = (self.sessions.storage, &self.front.sources);
-        let session = crate::resources::timed(&mut self.times.search, || {
-            Session::new(storage, problem, sources, options, &self.stop)
+        let asked = prover.plan.sampling?;
+        let options =
+            if self.thorough.is_some() { asked } else { infer::Options { time: prover.plan.unit, ..asked } };
+        let (storage, sources) = (self.storage, &prover.front.sources);
+        let session = crate::resources::timed(&mut prover.times.search, || {
+            Session::new(storage, problem, sources, options, &prover.stop)
         });
         session.inspect_err(|error| tracing::debug!("no samples: {error:#}")).ok()
     }
 
     /// A session for the theorems of a target's specification, and for their conditions. One that replaces an
     /// earlier session starts from what is proved.
-    fn session_with_conditions(&mut self, target: &Target) -> Option<Session<'s>> {
-        let Slot { left_out, conditions, .. } = self.sessions.slot(target);
+    fn session_with_conditions(&mut self, prover: &mut Prover<'_>, target: &Target) -> Option<Session<'s>> {
+        let Slot { left_out, conditions, .. } = self.slot(prover, target);
         let (left_out, conditions) = (left_out.clone(), conditions.clone());
         if conditions.is_empty() {
-            let module = self.assumptions.module(&target.assumptions);
+            let module = prover.assumptions.module(&target.assumptions);
             let protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out)?;
-            return self.new_session(Module::clone(&module), protocol);
+            return self.new_session(prover, Module::clone(&module), protocol);
         }
 
-        let module = self.module_with_locals(&target.assumptions);
+        let module = prover.module_with_locals(&target.assumptions);
         let mut protocol = Protocol::of_theorem(&module, target.subject.position.0, &left_out)?;
-        let stated = self.theorem_conjuncts();
-        for (_, known) in self.proved_conjuncts(target).into_iter().filter(|(key, _)| !stated.contains(key)) {
+        let stated = prover.pool.theorem_conjuncts();
+        for (_, known) in prover.proved_conjuncts(target).into_iter().filter(|(key, _)| !stated.contains(key))
+        {
             protocol.add_lemma(known.raw, &BTreeSet::new());
         }
         for (condition, theorems) in conditions.into_values() {
             protocol.add_lemma(condition, &(&theorems - &left_out));
         }
-        self.new_session(module, protocol)
+        self.new_session(prover, module, protocol)
     }
 
     /// The conditions that the last derivation of a target's goal lacks, and that have not been considered.
-    fn unseen_conditions(&mut self, target: &Target) -> Result<Vec<Expr>> {
-        let Some(id) = self.pool.latest(target.goal).filter(|id| self.pool.status(*id) == Status::Open)
+    fn unseen_conditions(&mut self, prover: &mut Prover<'_>, target: &Target) -> Result<Vec<Expr>> {
+        let Some(id) = prover.pool.latest(target.goal).filter(|id| prover.pool.status(*id) == Status::Open)
         else {
             return Ok(Vec::new());
         };
-        let (mut conditions, mut keys) = (self.lacking_conditions(id)?, BTreeSet::new());
-        let (fact, seen) = (target.subject.position.0, &self.sessions.slot(target).seen);
+        let (mut conditions, mut keys) = (lacking_conditions(prover, id)?, BTreeSet::new());
+        let (fact, seen) = (target.subject.position.0, &self.slot(prover, target).seen);
         conditions.retain(|it| !seen.contains(&(fact, key(it))) && keys.insert(key(it)));
         Ok(conditions)
     }
 
     /// Makes the unseen conditions of a target claims of its session, if they are true in the samples.
-    fn add_conditions(&mut self, target: &Target) -> Result<()> {
-        let (conditions, fact) = (self.unseen_conditions(target)?, target.subject.position.0);
-        let truths = self.truths_in_samples(target.goal, &conditions);
-        let slot = self.sessions.slot(target);
+    fn add_conditions(&mut self, prover: &mut Prover<'_>, target: &Target) -> Result<()> {
+        let (conditions, fact) = (self.unseen_conditions(prover, target)?, target.subject.position.0);
+        let truths = truths_in_samples(prover, target.goal, &conditions);
+        let slot = self.slot(prover, target);
         for (condition, truth) in conditions.into_iter().zip(truths) {
             tracing::debug!(
                 ?truth,
                 "condition: {}",
-                vcgen::print::formula(&self.pool.decomposition.program, &condition)
+                vcgen::print::formula(&prover.pool.decomposition.program, &condition)
             );
             slot.seen.insert((fact, key(&condition)));
             if truth == Some(true) {
@@ -181,14 +192,14 @@ impl<'s> Search<'_, 's> {
     }
 
     /// Makes sure that a target has a session without a violation, unless that is impossible.
-    pub(in crate::search) fn open_session(&mut self, target: &Target) -> Result<()> {
-        while self.settings.learning.is_some() && self.settings.may_infer && !self.stop.is_set() {
+    pub(in crate::search) fn open_session(&mut self, prover: &mut Prover<'_>, target: &Target) -> Result<()> {
+        while prover.plan.sampling.is_some() && !prover.stop.is_set() {
             let is_violated = |it: &&crate::search::pool::Goal| {
                 it.violated.as_ref().is_some_and(|(_, satisfied)| target.assumptions.is_subset(satisfied))
             };
             let violated: BTreeSet<usize> =
-                self.pool.goals.iter().filter(is_violated).map(|it| it.fact).collect();
-            let slot = self.sessions.slot(target);
+                prover.pool.goals.iter().filter(is_violated).map(|it| it.fact).collect();
+            let slot = self.slot(prover, target);
             if slot.session.as_ref().is_some_and(|session| violated.iter().any(|fact| session.covers(*fact)))
             {
                 slot.session = None;
@@ -196,12 +207,12 @@ impl<'s> Search<'_, 's> {
             slot.left_out.extend(violated);
 
             if slot.session.is_none() && !slot.has_failed {
-                let session = self.session_with_conditions(target);
-                let slot = self.sessions.slot(target);
+                let session = self.session_with_conditions(prover, target);
+                let slot = self.slot(prover, target);
                 (slot.has_failed, slot.session) = (session.is_none(), session);
             }
 
-            let slot = self.sessions.slot(target);
+            let slot = self.slot(prover, target);
             let Some(violation) = slot.session.as_ref().and_then(Session::violation).cloned() else { break };
             // A violation of no theorem is one of a condition, if there are any.
             let has_lost_conditions =
@@ -214,69 +225,56 @@ impl<'s> Search<'_, 's> {
                 is_other_instance: false,
                 trace: violation.trace,
             };
-            for goal in
-                violation.theorems.iter().filter_map(|fact| self.pool.goal_of_fact(*fact)).collect::<Vec<_>>()
+            for goal in violation
+                .theorems
+                .iter()
+                .filter_map(|fact| prover.pool.goal_of_fact(*fact))
+                .collect::<Vec<_>>()
             {
-                if self.is_open(goal) {
-                    self.record_violation(goal, &trace)?;
+                if prover.pool.is_open(goal) {
+                    prover.record_violation(goal, &trace)?;
                 }
             }
-            if !self.is_open(target.goal) {
+            if !prover.pool.is_open(target.goal) {
                 break;
             }
         }
         Ok(())
     }
 
-    /// The conjuncts of a formula of inference.
-    fn import(&mut self, formula: &Formula) -> Option<Vec<Leaf>> {
-        let imported =
-            self.pool.decomposition.import(&formula.module, |importer| importer.formula(&formula.expr))?;
-        let conjuncts = self.pool.decomposition.conjuncts(&imported);
-        for leaf in conjuncts.iter().filter(|_| formula.is_source()) {
-            self.pool.readable.entry(key(&leaf.formula)).or_insert_with(|| formula.text.clone());
-        }
-        Some(conjuncts)
-    }
-
     /// The types that the properties state or that fit the samples; none without samples.
-    pub(in crate::search) fn sampled_types(&mut self, target: &Target) -> Result<Vec<Leaf>> {
-        self.open_session(target)?;
-        let types = self.sessions.get(target).map(Session::types).unwrap_or_default();
+    pub(in crate::search) fn sampled_types(
+        &mut self,
+        prover: &mut Prover<'_>,
+        target: &Target,
+    ) -> Result<Vec<Leaf>> {
+        self.open_session(prover, target)?;
+        let types = self.get(prover, target).map(Session::types).unwrap_or_default();
         let conjuncts: Vec<Leaf> =
-            types.iter().filter_map(|formula| self.import(formula)).flatten().collect();
-        Ok(conjuncts.into_iter().map(|leaf| self.with_stated_name(target, leaf)).collect())
-    }
-
-    /// Gives a conjunct the name that it has in a theorem, if one states it.
-    fn with_stated_name(&mut self, target: &Target, conjunct: Leaf) -> Leaf {
-        let (wanted, mut goals) = (key(&conjunct.formula), self.pool.goals.ids());
-        let stated = goals.find_map(|goal| {
-            let subject = self.pool.subjects(goal).into_iter().find(|it| it.key == target.subject.key)?;
-            subject.conjuncts.into_iter().find(|leaf| key(&leaf.formula) == wanted)
-        });
-        stated.unwrap_or(conjunct)
+            types.iter().filter_map(|formula| import(prover, formula)).flatten().collect();
+        Ok(conjuncts.into_iter().map(|leaf| with_stated_name(prover, target, leaf)).collect())
     }
 
     /// Searches for an invariant with which a goal is proved. If it `needs_counterexample`, a goal whose
     /// properties seem to be inductive is left to the solver.
     pub(in crate::search) fn infer(
         &mut self,
+        prover: &mut Prover<'_>,
         goal: GoalId,
         allowance: Duration,
         needs_counterexample: bool,
     ) -> Result<()> {
-        let Some(target) = self.inference_target(goal) else { return Ok(()) };
-        let (fact, budget) = (self.pool.goals[goal].fact, Budget::new(allowance));
+        let Some(target) = inference_target(prover, goal) else { return Ok(()) };
+        let (fact, budget) = (prover.pool.goals[goal].fact, Budget::new(allowance));
         loop {
             if !allowance.is_zero() {
-                self.add_conditions(&target)?;
+                self.add_conditions(prover, &target)?;
             }
             let allowance = budget.left();
-            self.open_session(&target)?;
-            let Some(mut session) = self.sessions.slot(&target).session.take_if(|it| it.covers(fact)) else {
-                if self.sessions.slot(&target).has_failed {
-                    self.pool.goals[goal].inference = Some(Inference::WithoutSamples);
+            self.open_session(prover, &target)?;
+            let Some(mut session) = self.slot(prover, &target).session.take_if(|it| it.covers(fact)) else {
+                if self.slot(prover, &target).has_failed {
+                    prover.pool.goals[goal].inference = Some(Inference::WithoutSamples);
                 }
                 return Ok(());
             };
@@ -288,14 +286,14 @@ impl<'s> Search<'_, 's> {
                 needs_counterexample,
             };
             let (end, n_candidates) =
-                (self.run_session(&mut session, &target, request), session.n_candidates());
-            self.sessions.slot(&target).session = Some(session);
+                (self.run_session(prover, &mut session, &target, request), session.n_candidates());
+            self.slot(prover, &target).session = Some(session);
 
             let end = end?;
             tracing::debug!(?end, "inference has ended");
             if !allowance.is_zero() {
                 // A later session, for a narrower family, may have had little budget.
-                let known = &mut self.pool.goals[goal].inference;
+                let known = &mut prover.pool.goals[goal].inference;
                 let earlier = if let Some(Inference::Searched { n_candidates, .. }) = *known {
                     n_candidates
                 } else {
@@ -304,248 +302,145 @@ impl<'s> Search<'_, 's> {
                 *known = Some(Inference::Searched { end, n_candidates: n_candidates.max(earlier) });
             }
             if needs_counterexample {
-                self.pool.goals[goal].is_not_inductive = end != SearchEnd::Inductive;
+                prover.pool.goals[goal].is_not_inductive = end != SearchEnd::Inductive;
             }
             if end == SearchEnd::Proved
                 || budget.is_exhausted()
-                || self.unseen_conditions(&target)?.is_empty()
+                || self.unseen_conditions(prover, &target)?.is_empty()
             {
-                return self.open_session(&target);
+                return self.open_session(prover, &target);
             }
         }
+    }
+
+    /// Derives a goal with all assumptions that are true of the configured model. They exclude degenerate
+    /// instances and make arithmetic linear, which leaves easy queries. Inference may do `allowance` more work.
+    pub(in crate::search) fn prove_for_narrowest_family(
+        &mut self,
+        prover: &mut Prover<'_>,
+        goal: GoalId,
+        allowance: Duration,
+    ) -> Result<()> {
+        let (own, all) = (prover.pool.goals[goal].assumptions.clone(), prover.offer(Strength::Values)?);
+        if all.is_subset(&own) {
+            return Ok(());
+        }
+
+        let all = &own | &all;
+        prover.pool.goals[goal].assumptions.clone_from(&all);
+        let premises = prover.pool.premises(goal, &all, true);
+        let is_new = prover.pool.latest(goal).is_none_or(|id| prover.may_gain(goal, id, &premises));
+        if let Some(id) = is_new.then(|| prover.derive(goal, premises)).flatten() {
+            prover.solve(&[id], Effort::until_failure(Round::Moderate))?;
+        }
+
+        prover.settle()?;
+        if prover.pool.is_open(goal) && !allowance.is_zero() {
+            self.infer(prover, goal, allowance, false)?;
+            prover.settle()?;
+        }
+        if prover.pool.goals[goal].proof.is_none() {
+            prover.pool.goals[goal].assumptions = own;
+        }
+        Ok(())
     }
 
     /// Searches for an invariant from which the premises of liveness proofs follow. Returns whether one is proved.
     pub(in crate::search) fn infer_for_premises(
         &mut self,
+        prover: &mut Prover<'_>,
         target: &Target,
         demand: &Demand,
         allowance: Duration,
     ) -> Result<bool> {
-        if self.settings.learning.is_none() || !self.settings.may_infer {
+        if prover.plan.sampling.is_none() {
             return Ok(false);
         }
-        let module = self.module_with_locals(&target.assumptions);
+        let module = prover.module_with_locals(&target.assumptions);
         let protocol = Protocol::of_demand(&module, demand);
-        let Some(mut session) = protocol.and_then(|protocol| self.new_session(module, protocol)) else {
+        let Some(mut session) = protocol.and_then(|protocol| self.new_session(prover, module, protocol))
+        else {
             return Ok(false);
         };
 
-        let n_groups = self.pool.groups.len();
-        let slice = self.pool.decomposition.program.module.variables.ids().collect();
+        let n_groups = prover.pool.groups.len();
+        let slice = prover.pool.decomposition.program.module.variables.ids().collect();
         self.run_session(
+            prover,
             &mut session,
             target,
             Request { theorem: None, slice: &slice, allowance, needs_counterexample: false },
         )?;
-        Ok(self.pool.groups.len() > n_groups)
+        Ok(prover.pool.groups.len() > n_groups)
+    }
+
+    /// Discards the sessions, once. The next ones sample in proportion to the time that the user has allowed.
+    pub(in crate::search) fn sample_thoroughly(&mut self, prover: &Prover<'_>) {
+        if self.thorough.is_none() {
+            self.thorough = prover.plan.sampling.map(|options| options.samples().into());
+            self.slots.values_mut().for_each(|slot| (slot.session, slot.has_failed) = (None, false));
+        }
+    }
+
+    /// Proves the inductive part of the candidates for a goal, so that the work of a failed search is not lost.
+    pub(in crate::search) fn prove_lemmas(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> Result<()> {
+        let Some(target) = inference_target(prover, goal).filter(|_| self.partial.is_none()) else {
+            return Ok(());
+        };
+        let session = self.slot(prover, &target).session.as_mut();
+        let Some(session) = session.filter(|it| it.covers(target.subject.position.0)) else { return Ok(()) };
+
+        let selected = session.selected();
+        self.partial = Some(session.partial_result());
+
+        let mut candidates: Vec<Leaf> =
+            selected.iter().filter_map(|it| import(prover, it)).flatten().collect();
+        candidates.extend(target.subject.conjuncts.clone());
+        prover.retain_new(&target, &mut candidates);
+        self.prove_candidates(prover, &target, candidates, &BTreeSet::new(), Round::Cheap).map(drop)
     }
 
     fn run_session(
         &mut self,
+        prover: &mut Prover<'_>,
         session: &mut Session<'_>,
         target: &Target,
         request: Request<'_>,
     ) -> Result<SearchEnd> {
-        let (before, start) = (self.times, std::time::Instant::now());
-        let mut judge = PoolJudge {
-            search: self,
-            target,
-            proved: None,
-            trial: None,
-            last: None,
-            used: BTreeSet::new(),
-            takes_conditions: request.theorem.is_some(),
-        };
+        let (before, start) = (prover.times, std::time::Instant::now());
+        let mut judge = PoolJudge::new(self, prover, target, request.theorem.is_some());
         let end = session.search(request, &mut judge);
 
         // The time of the judge is counted under its own stages.
-        self.times.search +=
-            start.elapsed().saturating_sub(self.times.total().saturating_sub(before.total()));
+        prover.times.search +=
+            start.elapsed().saturating_sub(prover.times.total().saturating_sub(before.total()));
         end
     }
 }
 
-/// Proves the proposals of a session as groups of the pool, and then the goal with them.
-struct PoolJudge<'j, 'a, 's> {
-    search: &'j mut Search<'a, 's>,
-    target: &'j Target,
-    /// The keys of the conjuncts that were proved when the search began.
-    proved: Option<BTreeSet<Key>>,
-    /// The last group that has failed.
-    trial: Option<Trial>,
-    /// The last derivation that has failed.
-    last: Option<DerivationId>,
-    used: BTreeSet<usize>,
-    /// Whether the caller adds the conditions that the theorem lacks to the session.
-    takes_conditions: bool,
+/// The target of inference for a goal, under the weak assumptions if it has no stronger ones.
+fn inference_target(prover: &mut Prover<'_>, goal: GoalId) -> Option<Target> {
+    let target = prover.targets(goal, Origin::Inferred).into_iter().next()?;
+    Some(Target { assumptions: &target.assumptions | prover.assumptions.granted(), ..target })
 }
 
-/// The formulas of a proposal that a conjunct is part of.
-#[derive(Default)]
-struct Owners {
-    claims: BTreeSet<usize>,
-    conjuncts: BTreeSet<usize>,
+/// The conjuncts of a formula of inference.
+fn import(prover: &mut Prover<'_>, formula: &Formula) -> Option<Vec<Leaf>> {
+    let imported =
+        prover.pool.decomposition.import(&formula.module, |importer| importer.formula(&formula.expr))?;
+    let conjuncts = prover.pool.decomposition.conjuncts(&imported);
+    if let ([leaf], true) = (&conjuncts[..], formula.is_source()) {
+        prover.pool.readable.entry(key(&leaf.formula)).or_insert_with(|| formula.text.clone());
+    }
+    Some(conjuncts)
 }
 
-impl Judge for PoolJudge<'_, '_, '_> {
-    fn is_proved(&mut self, formula: &Formula) -> bool {
-        let Self { search, target, proved, .. } = self;
-        let proved = proved.get_or_insert_with(|| search.proved_conjuncts(target).into_keys().collect());
-        !proved.is_empty()
-            && search
-                .import(formula)
-                .is_some_and(|all| all.iter().all(|it| proved.contains(&key(&it.formula))))
-    }
-
-    fn prove(&mut self, proposal: &Proposal<'_>, effort: infer::Effort) -> Result<Option<Gaps>> {
-        let round = match effort {
-            infer::Effort::Brief => Round::Cheap,
-            infer::Effort::Full => Round::Moderate,
-            infer::Effort::Unreduced => Round::Full,
-        };
-        let (conjuncts, owners) = match self.import_all(proposal) {
-            Ok(imported) => imported,
-            Err(gaps) => return Ok(Some(gaps)),
-        };
-
-        // The theorem's own induction proves its own conjuncts.
-        let own: BTreeSet<Key> = self.target.subject.conjuncts.iter().map(|it| key(&it.formula)).collect();
-        let is_own = |leaf: &Leaf| own.contains(&key(&leaf.formula));
-        let needs_group = !conjuncts.iter().all(is_own);
-        if needs_group && let Some(gaps) = self.prove_group(&conjuncts, &owners, round)? {
-            return Ok(Some(gaps));
-        }
-
-        let round = if needs_group { round.max(Round::Moderate) } else { round };
-        let Some(gaps) = self.prove_theorem(round)? else { return Ok(None) };
-
-        // No conjunct of this session would be meant for a new condition.
-        let lacks_conditions =
-            self.takes_conditions && !self.search.unseen_conditions(self.target)?.is_empty();
-        let is_hopeless = gaps.is_hopeless || lacks_conditions;
-        Ok(Some(Gaps { is_invariant_proved: needs_group || conjuncts.is_empty(), is_hopeless, ..gaps }))
-    }
-
-    fn counterexamples(&mut self) -> Vec<ProverCounterexample> {
-        let Some(id) = self.last else { return Vec::new() };
-        let mut found: Vec<ProverCounterexample> = Vec::new();
-        for idx in self.search.failed_obligations(id).into_iter().take(MAX_SUSPECTS) {
-            let is_initial =
-                self.search.pool.decomposition.tree.obligations[idx].kind == ObligationKind::Initiation;
-            let states = self.search.counterexample(id, idx, SearchEffort::Brief);
-            let new = states.filter(|states| found.iter().all(|it| it.states != *states));
-            found.extend(new.map(|states| ProverCounterexample { states, is_initial }));
-        }
-        found
-    }
-
-    fn used_conjuncts(&self) -> BTreeSet<usize> {
-        self.used.clone()
-    }
-}
-
-impl PoolJudge<'_, '_, '_> {
-    /// The conjuncts of a proposal that are not proved, with the formulas that each is part of. Types come first,
-    /// since a step may assume the earlier conjuncts after it.
-    fn import_all(&mut self, proposal: &Proposal<'_>) -> Result<(Vec<Leaf>, BTreeMap<Key, Owners>), Gaps> {
-        let (mut conjuncts, mut owners) = (Vec::new(), BTreeMap::<Key, Owners>::new());
-        for (position, formula) in proposal.claims.iter().chain(proposal.conjuncts).enumerate() {
-            let mut owner = Owners::default();
-            match position.checked_sub(proposal.claims.len()) {
-                Some(position) => owner.conjuncts.insert(position),
-                None => owner.claims.insert(position),
-            };
-            let Some(leaves) = self.search.import(formula) else {
-                let open = vec![format!("`{}` cannot be proved", formula.text)];
-                return Err(Gaps {
-                    claims: owner.claims,
-                    conjuncts: owner.conjuncts,
-                    open,
-                    ..Gaps::default()
-                });
-            };
-
-            for leaf in leaves {
-                let known = owners.entry(key(&leaf.formula)).or_default();
-                known.claims.extend(&owner.claims);
-                known.conjuncts.extend(&owner.conjuncts);
-                conjuncts.push(self.search.with_stated_name(self.target, leaf));
-            }
-        }
-        self.search.retain_new(self.target, &mut conjuncts);
-        Ok((conjuncts, owners))
-    }
-
-    fn prove_group(
-        &mut self,
-        conjuncts: &[Leaf],
-        owners: &BTreeMap<Key, Owners>,
-        round: Round,
-    ) -> Result<Option<Gaps>> {
-        let keys = |conjuncts: &[Leaf]| conjuncts.iter().map(|it| key(&it.formula)).collect::<Vec<_>>();
-        let same = self.trial.take().filter(|trial| keys(&trial.conjuncts) == keys(conjuncts));
-        let Some(trial) = same.or_else(|| self.search.derive_group(self.target, conjuncts)) else {
-            return Ok(Some(Gaps { is_hopeless: true, ..Gaps::default() }));
-        };
-        let Some(failed) = self.search.solve_group(self.target, &trial, round, false)? else {
-            self.used = owners.values().flat_map(|it| &it.conjuncts).copied().collect();
-            return Ok(None);
-        };
-
-        let mut gaps = self.gaps_of(trial.derivation, round);
-        for owner in failed.iter().map(|position| &owners[&key(&conjuncts[*position].formula)]) {
-            gaps.claims.extend(&owner.claims);
-            gaps.conjuncts.extend(&owner.conjuncts);
-        }
-
-        // If the theorem fails in an initial state, its own derivation has the counterexample.
-        let own = keys(&self.target.subject.conjuncts);
-        let is_own = failed.iter().any(|position| own.contains(&key(&conjuncts[*position].formula)));
-        gaps.is_hopeless = is_own
-            && self.has_failed_initiation(trial.derivation)
-            && self.prove_theorem(round)?.is_some_and(|it| it.is_hopeless);
-        (self.last, self.trial) = (Some(trial.derivation), Some(trial));
-        Ok(Some(gaps))
-    }
-
-    /// Derives the goal from everything that is proved.
-    fn prove_theorem(&mut self, round: Round) -> Result<Option<Gaps>> {
-        let (search, goal) = (&mut *self.search, self.target.goal);
-        let assumptions = &self.target.assumptions | search.assumptions.finiteness();
-        search.pool.goals[goal].assumptions.extend(&assumptions);
-        let premises = search.pool.premises(goal, &assumptions, true);
-        let is_same = |id: &DerivationId| {
-            let old = &search.pool.derivation(*id).premises;
-            old.statements.is_empty()
-                && search.pool.status(*id) == Status::Open
-                && search.pool.has_same_hypotheses(&premises, old)
-        };
-        let Some(id) =
-            search.pool.latest(goal).filter(is_same).or_else(|| search.derive(goal, premises, true))
-        else {
-            return Ok(Some(Gaps { is_hopeless: true, ..Gaps::default() }));
-        };
-
-        search.solve(&[id], Effort::until_failure(round))?;
-        Ok((search.pool.status(id) == Status::Open).then(|| self.gaps_of(id, round)))
-    }
-
-    fn has_failed_initiation(&self, id: DerivationId) -> bool {
-        let all = &self.search.pool.decomposition.tree.obligations;
-        self.search.failed_obligations(id).iter().any(|idx| all[*idx].kind == ObligationKind::Initiation)
-    }
-
-    fn gaps_of(&mut self, id: DerivationId, round: Round) -> Gaps {
-        self.last = Some(id);
-        let (pool, failed) = (&self.search.pool, self.search.failed_obligations(id));
-        let is_skipped = |idx: &&ObligationIdx| !pool.is_proved(**idx) && !failed.contains(idx);
-        Gaps {
-            n_skipped: self.search.required_obligations(id).iter().filter(is_skipped).count(),
-            open: failed.iter().map(|idx| pool.decomposition.tree.obligations[*idx].id.clone()).collect(),
-            is_hopeless: self.search.is_violated(id)
-                || (round > Round::Cheap && self.has_failed_initiation(id)),
-            ..Gaps::default()
-        }
-    }
+/// Gives a conjunct the name that it has in a theorem, if one states it.
+fn with_stated_name(prover: &mut Prover<'_>, target: &Target, conjunct: Leaf) -> Leaf {
+    let (wanted, mut goals) = (key(&conjunct.formula), prover.pool.goals.ids());
+    let stated = goals.find_map(|goal| {
+        let subject = prover.pool.subjects(goal).into_iter().find(|it| it.key == target.subject.key)?;
+        subject.conjuncts.into_iter().find(|leaf| key(&leaf.formula) == wanted)
+    });
+    stated.unwrap_or(conjunct)
 }

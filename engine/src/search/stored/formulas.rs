@@ -61,7 +61,7 @@ impl TypedFormulas {
 }
 
 /// Moves to the module's name what lies in a text that the run does not have, since reports quote sources.
-fn relocated(mut module: Module, front: &Front) -> Module {
+pub(crate) fn relocated(mut module: Module, front: &Front) -> Module {
     let place =
         |span: Span| if span.file.index() < front.sources.files.len() { span } else { front.ast.name.span };
     for id in module.operators.ids() {

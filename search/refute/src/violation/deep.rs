@@ -38,9 +38,11 @@ impl ViolationSearch<'_> {
             instance_with_fresh_ids(module, size, &|| self.is_over(own))
         });
 
-        let one_more = |it: &Instance| Instance { integers: *it.integers.start()..=it.integers.end() + 1, ..it.clone() };
+        let one_more =
+            |it: &Instance| Instance { integers: *it.integers.start()..=it.integers.end() + 1, ..it.clone() };
         let walked = [small, typical.cloned(), typical.map(one_more)];
-        let mut swarms: Vec<_> = walked.iter().flatten().map(|it| Swarm::with_novelty(self.task(it), 0)).collect();
+        let mut swarms: Vec<_> =
+            walked.iter().flatten().map(|it| Swarm::with_novelty(self.task(it), 0)).collect();
 
         let scopes = SIZES.iter().map(InstanceScope::Size).chain(typical.map(InstanceScope::Instance));
         let mut unrollings: Vec<_> = scopes.map(|scope| (scope, 0..=MAX_DEPTH)).collect();
@@ -54,7 +56,11 @@ impl ViolationSearch<'_> {
 
             let found = seeds
                 .find_map(|seed| self.walk_random_instance(seed.into(), part(short)))
-                .or_else(|| unrollings.iter_mut().find_map(|(scope, depths)| self.unroll(*scope, depths, part(long / 4))))
+                .or_else(|| {
+                    unrollings
+                        .iter_mut()
+                        .find_map(|(scope, depths)| self.unroll(*scope, depths, part(long / 4)))
+                })
                 .or_else(|| swarms.iter_mut().find_map(|swarm| self.walk(swarm, MAX_STATES, part(long))));
 
             unrollings.retain(|(_, depths)| !depths.is_empty() && !self.invariants().is_empty());
@@ -74,7 +80,12 @@ impl ViolationSearch<'_> {
     }
 
     /// Runs bounded model checking at some `depths`, and leaves those that more work could still decide.
-    fn unroll(&self, instances: InstanceScope<'_>, depths: &mut RangeInclusive<usize>, budget: Budget) -> Option<Violation> {
+    fn unroll(
+        &self,
+        instances: InstanceScope<'_>,
+        depths: &mut RangeInclusive<usize>,
+        budget: Budget,
+    ) -> Option<Violation> {
         if self.invariants().is_empty() || self.is_over(budget) {
             return None;
         }
@@ -84,10 +95,11 @@ impl ViolationSearch<'_> {
         let system = TransitionSystem { module, instances, init, next, claims };
 
         let mut found = None;
-        let unrolled = unroll_within(&system, depths.clone(), &|| StopCondition::new(self.stop, budget), &mut |run| {
-            found = self.confirm_states(&run.instance, run.states.clone(), Some(run.claim));
-            found.is_some()
-        });
+        let unrolled =
+            unroll_within(&system, depths.clone(), &|| StopCondition::new(self.stop, budget), &mut |run| {
+                found = self.confirm_states(&run.instance, run.states.clone(), Some(run.claim));
+                found.is_some()
+            });
 
         let next = unrolled.searched.map_or(*depths.start(), |searched| searched + 1);
         *depths = if unrolled.end == UnrollEnd::Stopped { next } else { usize::MAX }..=*depths.end();

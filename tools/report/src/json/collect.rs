@@ -78,6 +78,12 @@ fn theorems<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Theorem<'a>> {
             name: &plan.name,
             verdict: status_name(&verdict.status),
             scope: scopes.as_ref().and_then(|it| it.of_theorem(plan.fact)).map(|scope| scope.kind().name()),
+            model: run
+                .wider()
+                .iter()
+                .find(|it| it.theorems.contains(&plan.name))
+                .and_then(|it| it.run.model.as_ref())
+                .map(Into::into),
             confirmed: crate::kernel::is_confirmed(run, &plan.name),
             by: verdict.alternative.map(|idx| plan.alternatives[idx].name.as_str()),
             simulates: simulated_steps(proof, plan, verdict)

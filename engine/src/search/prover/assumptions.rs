@@ -1,4 +1,4 @@
-//! Proposes assumptions about constants: finiteness, and facts read off the configured model.
+//! Offers assumptions about constants: finiteness, and facts read off the configured model.
 //!
 //! The *family* is the set of models that a proof covers: the configured one, with some constants left free.
 //! Each assumption narrows it. A goal that fails is granted the weak ones. It gets a stronger one only if that
@@ -9,7 +9,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::Result;
 use eval::evaluate::{Bounds, Evaluator, Moment};
@@ -19,9 +18,9 @@ use solver::discharge::Round;
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
 
 use crate::model::assumptions::{Exclusion, Strength, add_model_assumptions};
-use crate::search::Search;
 use crate::search::pool::{Assumptions, Goal, GoalId, Status};
-use crate::search::solve::Effort;
+use crate::search::prover::Prover;
+use crate::search::prover::solve::Effort;
 
 /// The classes of assumptions that may be added, weakest first.
 pub(in crate::search) const STRENGTHS: [Strength; 3] =
@@ -154,9 +153,9 @@ impl Offer {
     }
 }
 
-impl Search<'_, '_> {
+impl Prover<'_> {
     fn may_assume(&self) -> bool {
-        !self.settings.is_strict && !self.selection.is_sharded()
+        self.plan.strongest > Strength::Basic
     }
 
     /// All assumptions up to a strength, unless they are contradictory.
@@ -211,7 +210,6 @@ impl Search<'_, '_> {
             let finite = self.offer_finiteness(sets);
             self.assumptions.finiteness.extend(&finite - &self.assumptions.granted);
             self.assumptions.granted.extend(finite);
-            self.sessions.finiteness.clone_from(&self.assumptions.finiteness);
         }
     }
 
@@ -257,6 +255,11 @@ impl Search<'_, '_> {
         added
     }
 
+    /// The module in which the formulas of obligations can be evaluated, with only these implicit assumptions.
+    pub(in crate::search) fn module_with_locals(&self, assumptions: &Assumptions) -> Module {
+        self.assumptions.restricted(self.pool.decomposition.program.module_with_locals(), assumptions)
+    }
+
     /// The position of the vacuity check of a set of assumptions.
     pub(in crate::search) fn consistency_check(&mut self, assumptions: &Assumptions) -> usize {
         let check = || self.pool.decomposition.check_consistency(assumptions);
@@ -296,14 +299,14 @@ impl Search<'_, '_> {
         let mut satisfied = None;
         for strength in STRENGTHS
             .into_iter()
-            .filter(|it| *it == Strength::Relations || self.settings.may_redecompose)
+            .filter(|it| *it == Strength::Relations || *it <= self.plan.strongest)
             .collect::<Vec<_>>()
         {
             let offered = self.offer(strength)?;
             if self.assumptions.excludes(&offered, instance) {
                 let known = &mut self.pool.goals[goal];
                 known.assumptions.extend(offered);
-                (known.next_task, known.is_not_inductive) = (1, false);
+                (known.next_task, known.is_not_inductive) = (0, false);
                 break;
             }
             satisfied = Some(offered);
@@ -315,7 +318,7 @@ impl Search<'_, '_> {
             let weak = self.offer(Strength::Bounds)?;
             let known = &mut self.pool.goals[goal];
             known.assumptions.extend(weak.into_iter().chain([condition]));
-            (known.next_task, known.is_not_inductive) = (1, false);
+            (known.next_task, known.is_not_inductive) = (0, false);
         }
 
         let known = &mut self.pool.goals[goal];
@@ -340,44 +343,13 @@ impl Search<'_, '_> {
 
     /// The weakest condition that is false in an instance.
     fn excluding_condition(&mut self, instance: &Instance) -> Option<usize> {
-        let model = self.front.model.as_ref().filter(|_| self.is_plain_model && self.may_assume())?;
+        let model = self.front.model.as_ref().filter(|_| self.plan.strongest == Strength::Conditions)?;
         if self.assumptions.conditions.is_empty() {
             let mut module = self.assumptions.module.clone();
             add_model_assumptions(&mut module, &model.stopped_by(&self.stop), Strength::Conditions);
             self.assumptions.conditions = self.adopt(module);
         }
         self.assumptions.weakest_excluding(&self.assumptions.conditions, instance)
-    }
-
-    /// Derives a goal with all assumptions that are true of the configured model. They exclude degenerate
-    /// instances and make arithmetic linear, which leaves easy queries. Inference may do `allowance` more work.
-    pub(in crate::search) fn prove_for_narrowest_family(
-        &mut self,
-        goal: GoalId,
-        allowance: Duration,
-    ) -> Result<()> {
-        let (own, all) = (self.pool.goals[goal].assumptions.clone(), self.offer(Strength::Values)?);
-        if all.is_subset(&own) {
-            return Ok(());
-        }
-
-        let all = &own | &all;
-        self.pool.goals[goal].assumptions.clone_from(&all);
-        let premises = self.pool.premises(goal, &all, true);
-        let is_new = self.pool.latest(goal).is_none_or(|id| self.may_gain(goal, id, &premises));
-        if let Some(id) = is_new.then(|| self.derive(goal, premises, true)).flatten() {
-            self.solve(&[id], Effort::until_failure(Round::Moderate))?;
-        }
-
-        self.settle()?;
-        if self.is_open(goal) && !allowance.is_zero() {
-            self.infer(goal, allowance, false)?;
-            self.settle()?;
-        }
-        if self.pool.goals[goal].proof.is_none() {
-            self.pool.goals[goal].assumptions = own;
-        }
-        Ok(())
     }
 
     /// Tries to drop each strong assumption that the proof of a goal uses, the strongest first, because an unsat
@@ -404,7 +376,7 @@ impl Search<'_, '_> {
             let position = self.pool.proofs.iter().position(|id| *id == proof).unwrap_or_default();
             let mut premises = self.pool.premises(goal, &weaker, true);
             premises.derivations.retain(|id| self.pool.proofs[..position].contains(id));
-            let Some(id) = self.derive(goal, premises, true) else { break };
+            let Some(id) = self.derive(goal, premises) else { break };
             self.solve(&[id], Effort::until_failure(Round::Cheap))?;
 
             if self.pool.status(id) == Status::Complete {

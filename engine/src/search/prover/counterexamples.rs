@@ -14,19 +14,18 @@ use vcgen::obligation::{Effort as Worth, ObligationIdx, ObligationKind};
 
 use crate::attempt::theorem_name;
 use crate::event::{Event, Phase};
-use crate::evidence::large_instances::find_violation;
 use crate::evidence::search::{Refuter, SearchEffort, SearchLimits, Searches};
 use crate::evidence::{Reachability, Refutation, ViolatingTrace};
 use crate::resources::timed;
-use crate::search::Search;
 use crate::search::pool::{GoalId, Status};
-use crate::search::solve::Effort;
+use crate::search::prover::Prover;
+use crate::search::prover::solve::Effort;
 
 /// The number of well-definedness obligations for which one search looks for counterexamples.
 const MAX_UNDEFINED: usize = 4;
 
-impl Search<'_, '_> {
-    fn search_limits(&self, time: Option<Duration>) -> Option<SearchLimits<'_>> {
+impl Prover<'_> {
+    pub(in crate::search) fn search_limits(&self, time: Option<Duration>) -> Option<SearchLimits<'_>> {
         Some(SearchLimits { time: time?, n_workers: self.settings.n_workers, stop: self.stop.flag() })
     }
 
@@ -101,12 +100,20 @@ impl Search<'_, '_> {
         idx: ObligationIdx,
         effort: SearchEffort,
     ) -> Option<Counterexample> {
+        if self.steps.as_mut().is_some_and(|steps| steps.was_searched(&self.pool, idx, effort)) {
+            return None;
+        }
+
         // The search for a liveness proof learns from them, and is never turned off.
         let of_liveness = (!self.pool.progress[&id].approach.liveness.is_empty()).then(|| self.share(100));
         let (time, mut found) = (self.settings.search.or(self.settings.learning).or(of_liveness), None);
         self.with_refuter(&[id], time, |refuter, searches| {
             found = refuter.counterexample(searches, idx, effort);
         });
+
+        if let Some(steps) = self.steps.as_mut().filter(|_| found.is_none() && !self.stop.is_set()) {
+            steps.record_search(&self.pool, idx, effort);
+        }
         found
     }
 
@@ -217,21 +224,6 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Searches for a violation that needs a larger model than the configured one.
-    pub(in crate::search) fn search_large_instances(&mut self, goal: GoalId) -> Result<()> {
-        let (fact, assumptions) = (self.pool.goals[goal].fact, self.pool.goals[goal].assumptions.clone());
-        let module = self.assumptions.module(&assumptions);
-        let (Some(model), Some(limits)) = (&self.front.model, self.search_limits(self.settings.search))
-        else {
-            return Ok(());
-        };
-
-        let mut spent = self.times.search;
-        let violation = timed(&mut spent, || find_violation(&module, model, fact, limits));
-        self.times.search = spent;
-        violation.map_or(Ok(()), |violation| self.record_violation(goal, &violation))
-    }
-
     /// Records a trace that violates an open goal as the counterexample to its last derivation.
     pub(in crate::search) fn record_violation(
         &mut self,
@@ -256,16 +248,21 @@ impl Search<'_, '_> {
     pub(in crate::search) fn heed_violation(&mut self, goal: GoalId) -> Result<()> {
         // A counterexample may violate an assumption that was ignored.
         let is_faithful = self.pool.decomposition.program.module.left_out.is_empty();
-        let Some(id) = self.pool.latest(goal).filter(|_| is_faithful && self.is_open(goal)) else {
+        let Some(id) = self.pool.latest(goal).filter(|_| is_faithful && self.pool.is_open(goal)) else {
             return Ok(());
         };
 
         let refutation = self.refutations(id).into_iter().map(|(_, it)| it).find(|it| it.refutes_theorem);
-        let instance = refutation.map(|refutation| match &refutation.reach {
-            Some(Reachability::Violated(run)) => run.instance.clone(),
-            _ => refutation.counterexample.instance.clone(),
-        });
-        instance.map_or(Ok(()), |instance| self.exclude_violation(goal, id, &instance))
+        let Some(Refutation { counterexample, reach, .. }) = refutation else { return Ok(()) };
+        let violation = if let Some(Reachability::Violated(run)) = reach {
+            ViolatingTrace::clone(run)
+        } else {
+            ViolatingTrace::of_initial_state(counterexample)
+        };
+
+        self.exclude_violation(goal, id, &violation.instance)?;
+        self.pool.goals[goal].trace = Some(violation);
+        Ok(())
     }
 }
 

@@ -11,33 +11,33 @@ use vcgen::decompose::{DerivationId, InvariantGroup, Leaf, Premises, Subject};
 use vcgen::expr;
 use vcgen::obligation::ObligationIdx;
 
-use super::Search;
-use super::inductive_subset::{self, Answer};
-use super::pool::{Assumptions, GoalId, Origin, Progress};
 use crate::event::{Event, Phase};
 use crate::resources::timed;
+use crate::search::inductive_subset::{self, Answer};
+use crate::search::pool::{Assumptions, GoalId, Origin, Progress};
+use crate::search::prover::Prover;
 
 /// The goal for which auxiliary invariants are proved.
 #[derive(Clone)]
-pub(super) struct Target {
-    pub(super) goal: GoalId,
-    pub(super) subject: Subject,
-    pub(super) assumptions: Assumptions,
-    pub(super) origin: Origin,
+pub(in crate::search) struct Target {
+    pub(in crate::search) goal: GoalId,
+    pub(in crate::search) subject: Subject,
+    pub(in crate::search) assumptions: Assumptions,
+    pub(in crate::search) origin: Origin,
     /// The name of the group, if it is to have a particular one.
-    pub(super) name: Option<String>,
+    pub(in crate::search) name: Option<String>,
 }
 
 /// The derivation of a group that may not be proved yet.
-pub(super) struct Trial {
-    pub(super) derivation: DerivationId,
+pub(in crate::search) struct Trial {
+    pub(in crate::search) derivation: DerivationId,
     name: String,
-    pub(super) conjuncts: Vec<Leaf>,
+    pub(in crate::search) conjuncts: Vec<Leaf>,
 }
 
-impl Search<'_, '_> {
+impl Prover<'_> {
     /// A target for each specification of a goal, under its current assumptions.
-    pub(super) fn targets(&mut self, goal: GoalId, origin: Origin) -> Vec<Target> {
+    pub(in crate::search) fn targets(&mut self, goal: GoalId, origin: Origin) -> Vec<Target> {
         let assumptions = self.pool.goals[goal].assumptions.clone();
         let target = |subject| Target { goal, subject, assumptions: assumptions.clone(), origin, name: None };
         self.pool.subjects(goal).into_iter().map(target).collect()
@@ -48,20 +48,20 @@ impl Search<'_, '_> {
     }
 
     /// The conjuncts that are proved, as far as a target may use them.
-    pub(super) fn proved_conjuncts(&mut self, target: &Target) -> BTreeMap<Key, Leaf> {
+    pub(in crate::search) fn proved_conjuncts(&mut self, target: &Target) -> BTreeMap<Key, Leaf> {
         let premises = self.group_premises(target);
         self.pool.known_conjuncts(&premises, &target.subject.key)
     }
 
     /// Removes the candidates that are proved, trivial or repeated.
-    pub(super) fn retain_new(&mut self, target: &Target, candidates: &mut Vec<Leaf>) {
+    pub(in crate::search) fn retain_new(&mut self, target: &Target, candidates: &mut Vec<Leaf>) {
         let mut seen: BTreeSet<Key> = self.proved_conjuncts(target).into_keys().collect();
         candidates.retain(|leaf| !expr::is_bool(&leaf.formula, true) && seen.insert(key(&leaf.formula)));
     }
 
     /// Derives that some conjuncts are inductive together. Returns `None` if the search is canceled.
-    pub(super) fn derive_group(&mut self, target: &Target, conjuncts: &[Leaf]) -> Option<Trial> {
-        if self.stop.is_set() {
+    pub(in crate::search) fn derive_group(&mut self, target: &Target, conjuncts: &[Leaf]) -> Option<Trial> {
+        if self.is_over() {
             return None;
         }
         (self.settings.on_event)(Event::Phase(Phase::Strengthen));
@@ -82,7 +82,7 @@ impl Search<'_, '_> {
     /// Solves the derivation of a group, and adds the group to the pool if that succeeds. Otherwise returns the
     /// positions of the conjuncts that have failed: all of them if it `is_thorough`, and else the first ones.
     /// Steps that earlier derivations have proved are attempted only if no other fails.
-    pub(super) fn solve_group(
+    pub(in crate::search) fn solve_group(
         &mut self,
         target: &Target,
         trial: &Trial,
@@ -133,7 +133,7 @@ impl Search<'_, '_> {
 
     /// Drops candidates until the rest is proved, unless one of the `required` ones is dropped. Returns those
     /// that were dropped.
-    pub(super) fn prove_inductive_subset(
+    pub(in crate::search) fn prove_inductive_subset(
         &mut self,
         target: &Target,
         mut candidates: Vec<Leaf>,
@@ -142,9 +142,13 @@ impl Search<'_, '_> {
     ) -> Result<Vec<Leaf>> {
         let ask_solver = |candidates: &[Leaf]| -> Result<Answer> {
             let Some(trial) = self.derive_group(target, candidates) else { return Ok(Answer::Unknown) };
-            Ok(self.solve_group(target, &trial, round, true)?.map_or(Answer::Inductive, Answer::Failed))
+            Ok(self.solve_group(target, &trial, round, true)?.map_or(Answer::Inductive, Answer::failed))
         };
         let is_required = |leaf: &Leaf| required.contains(&key(&leaf.formula));
-        Ok(inductive_subset::find(&mut candidates, is_required, ask_solver)?.dropped)
+        Ok(inductive_subset::find(&mut candidates, is_required, ask_solver)?
+            .dropped
+            .into_iter()
+            .map(|(leaf, ())| leaf)
+            .collect())
     }
 }

@@ -6,7 +6,6 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use anyhow::Result;
 use lang::ids::Id;
@@ -16,43 +15,42 @@ use vcgen::decompose::{DerivationId, Premises};
 use vcgen::lower::budget as rlimits;
 use vcgen::obligation::{Effort as Worth, Hypothesis, ObligationIdx, ObligationKind, Source};
 
-use super::Search;
-use super::alternatives::Alternatives;
-use super::pool::{GoalId, Progress, Status};
-use super::proposers::counterexamples::Triage;
 use crate::attempt::{Attempt, AttemptContext, Finding, Solving, Withdrawn, attempt};
 use crate::event::{Event, Phase};
 use crate::evidence::search::SearchEffort;
 use crate::imported;
 use crate::resources::timed;
+use crate::search::alternatives::Alternatives;
+use crate::search::pool::{GoalId, Progress, Status};
+use crate::search::prover::Prover;
+use crate::search::prover::counterexamples::Triage;
 use crate::select::Selection;
 use crate::vacuity::witness::taken_in_model;
 use crate::verdict;
 
 /// The number of obligations in the first batch, if a derivation is given up at its first failure.
 const FIRST_BATCH: usize = 8;
-/// The processor time of one solver call in each round of such a derivation. A matching loop is slow to use up
-/// resource units.
-const CALL_TIMES: [Duration; 3] = [Duration::from_secs(2), Duration::from_secs(4), Duration::from_secs(10)];
+/// The most obligations that are then lowered and solved before the budget is consulted again.
+const MAX_BATCH: usize = 128;
 
 /// How hard the solver tries.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Effort {
+pub(in crate::search) struct Effort {
     /// The last round.
-    pub(super) round: Round,
+    pub(in crate::search) round: Round,
     /// Whether an alternative is given up at its first unproved obligation.
-    pub(super) stops_at_failure: bool,
+    pub(in crate::search) stops_at_failure: bool,
 }
 
 impl Effort {
-    pub(super) fn until_failure(round: Round) -> Self {
+    pub(in crate::search) fn until_failure(round: Round) -> Self {
         Self { round, stops_at_failure: true }
     }
 }
 
 /// Other solver settings, for obligations that all rounds have left undecided.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Tactic {
+pub(in crate::search) enum Tactic {
     /// Leaves out the module's lemmas. They were written for the steps of a proof, and may cause matching loops.
     WithoutLemmas,
     /// Limits the depth of quantifier instantiation, against matching loops.
@@ -72,24 +70,19 @@ impl Tactic {
     }
 }
 
-impl Search<'_, '_> {
+impl Prover<'_> {
     /// The derivation of a goal from the theorems before it. It is created if there is none.
-    pub(super) fn derive_written(&mut self, goal: GoalId) -> Option<DerivationId> {
+    pub(in crate::search) fn derive_written(&mut self, goal: GoalId) -> Option<DerivationId> {
         if self.pool.goals[goal].written.is_none() {
             let premises = self.pool.written_premises(goal, self.assumptions.initial().clone());
-            self.pool.goals[goal].written = self.derive(goal, premises, false);
+            self.pool.goals[goal].written = self.derive(goal, premises);
         }
         self.pool.goals[goal].written
     }
 
     /// Adds a derivation of a goal. Returns `None` if the search is canceled.
-    pub(super) fn derive(
-        &mut self,
-        goal: GoalId,
-        premises: Premises,
-        is_independent: bool,
-    ) -> Option<DerivationId> {
-        if self.stop.is_set() {
+    pub(in crate::search) fn derive(&mut self, goal: GoalId, premises: Premises) -> Option<DerivationId> {
+        if self.is_over() {
             return None;
         }
         let (fact, approach) = (self.pool.goals[goal].fact, self.pool.goals[goal].approach.clone());
@@ -109,12 +102,12 @@ impl Search<'_, '_> {
         }
 
         self.pool.goals[goal].derivations.push(id);
-        self.pool.progress.insert(id, Progress { is_independent, approach, ..Progress::default() });
+        self.pool.progress.insert(id, Progress { approach, ..Progress::default() });
         Some(id)
     }
 
     /// Assigns the obligations of the written derivations to shards.
-    pub(super) fn assign_shards(&mut self) {
+    pub(in crate::search) fn assign_shards(&mut self) {
         if self.selection.is_sharded() {
             let plans = self.pool.goals.iter().filter_map(|goal| goal.written);
             self.pool.decomposition.tree.theorems =
@@ -132,19 +125,19 @@ impl Search<'_, '_> {
         if is_conjecture { Selection::everything() } else { &self.selection }
     }
 
-    pub(super) fn alternatives(&self, id: DerivationId) -> Alternatives<'_> {
+    pub(in crate::search) fn alternatives(&self, id: DerivationId) -> Alternatives<'_> {
         let (tree, plan) = (&self.pool.decomposition.tree, &self.pool.derivation(id).plan);
         Alternatives { tree, plan, selection: self.selection_for(id), attempts: &self.pool.attempts }
     }
 
     /// The selected obligations of the chosen alternative, without the helper lemmas that it only offers.
-    pub(super) fn required_obligations(&self, id: DerivationId) -> BTreeSet<ObligationIdx> {
+    pub(in crate::search) fn required_obligations(&self, id: DerivationId) -> BTreeSet<ObligationIdx> {
         let Alternatives { tree, plan, selection, .. } = self.alternatives(id);
         verdict::required_obligations(tree, selection, plan, &self.pool.progress[&id].choice)
     }
 
     /// The attempted obligations of the chosen alternative that are not proved.
-    pub(super) fn failed_obligations(&self, id: DerivationId) -> Vec<ObligationIdx> {
+    pub(in crate::search) fn failed_obligations(&self, id: DerivationId) -> Vec<ObligationIdx> {
         if self.pool.progress[&id].round.is_none() {
             return Vec::new();
         }
@@ -155,19 +148,20 @@ impl Search<'_, '_> {
     }
 
     /// Whether a derivation cannot show that a term is well defined.
-    pub(super) fn has_undefined_term(&self, id: DerivationId) -> bool {
+    pub(in crate::search) fn has_undefined_term(&self, id: DerivationId) -> bool {
         let all = &self.pool.decomposition.tree.obligations;
         self.failed_obligations(id).iter().any(|idx| all[*idx].undefined.is_some())
     }
 
     /// Solves derivations of theorems, as one batch.
-    pub(super) fn solve(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
+    pub(in crate::search) fn solve(&mut self, ids: &[DerivationId], effort: Effort) -> Result<()> {
         let mut active = Vec::new();
         for id in ids.iter().copied() {
             let choice = self.alternatives(id).first();
             let is_selected = !self.alternatives(id).obligations(&choice).is_empty();
             let progress = self.pool.progress.entry(id).or_default();
             progress.choice = choice;
+            progress.is_fully_attempted |= !effort.stops_at_failure;
             progress.round = progress.round.max(is_selected.then_some(effort.round));
             active.push(id);
         }
@@ -210,13 +204,13 @@ impl Search<'_, '_> {
     }
 
     /// Attempts what the proofs of some obligations use, and repeats the proofs that use a failed helper lemma.
-    pub(super) fn attempt_dependencies(
+    pub(in crate::search) fn attempt_dependencies(
         &mut self,
         roots: &BTreeSet<ObligationIdx>,
         round: Round,
         selection: &Selection,
     ) -> Result<()> {
-        while !self.stop.is_set() {
+        while !self.is_over() {
             let used = self.pool.dependencies(roots.iter().copied()).obligations;
             let is_due = |idx: &ObligationIdx| self.is_due(*idx, round) && self.is_selected(*idx, selection);
             let due: BTreeSet<ObligationIdx> = used.iter().copied().filter(is_due).collect();
@@ -240,14 +234,14 @@ impl Search<'_, '_> {
     }
 
     /// Whether an obligation has yet to get a round.
-    pub(super) fn is_due(&self, idx: ObligationIdx, round: Round) -> bool {
+    pub(in crate::search) fn is_due(&self, idx: ObligationIdx, round: Round) -> bool {
         !self.pool.attempts.contains_key(&idx)
             || self.pool.postponed.get(&idx).is_some_and(|last| *last < round)
     }
 
     /// Attempts obligations in batches of doubling size. Only one that the cheap round leaves open gets the later
     /// rounds. Once that fails too, no other obligation of the same `unit` is attempted. Returns these units.
-    pub(super) fn attempt_until_failure(
+    pub(in crate::search) fn attempt_until_failure(
         &mut self,
         id: DerivationId,
         required: &BTreeSet<ObligationIdx>,
@@ -276,7 +270,7 @@ impl Search<'_, '_> {
         // A budget that the user or the caller gives is small, or is meant for each obligation.
         let first_round = if self.settings.rlimit.is_some() { last_round } else { Round::Cheap };
         let (mut failed, mut batch_size, mut n_next) = (BTreeSet::new(), FIRST_BATCH, n_known.max(1));
-        while !open.is_empty() && !self.stop.is_set() {
+        while !open.is_empty() && !self.is_over() {
             let batch: BTreeSet<ObligationIdx> = open.drain(..n_next.min(open.len())).collect();
             self.attempt(&batch, first_round, AttemptOptions::HURRIED)?;
 
@@ -288,7 +282,7 @@ impl Search<'_, '_> {
             }
             open.retain(|idx| !failed.contains(&unit(*idx)));
             n_next = if failed.len() > n_failed { FIRST_BATCH } else { batch_size };
-            batch_size = 2 * n_next;
+            batch_size = MAX_BATCH.min(2 * n_next);
         }
 
         if failed.is_empty() {
@@ -301,7 +295,7 @@ impl Search<'_, '_> {
 
     /// Gives an obligation one round after another, with a search for a counterexample after each. Returns whether
     /// it is proved.
-    pub(super) fn escalate(
+    pub(in crate::search) fn escalate(
         &mut self,
         id: DerivationId,
         idx: ObligationIdx,
@@ -354,7 +348,7 @@ impl Search<'_, '_> {
     }
 
     /// Gives those of some obligations a round that have not had it.
-    pub(super) fn attempt(
+    pub(in crate::search) fn attempt(
         &mut self,
         wanted: &BTreeSet<ObligationIdx>,
         round: Round,
@@ -362,21 +356,22 @@ impl Search<'_, '_> {
     ) -> Result<()> {
         let (stop, due) = (self.stop.clone(), self.take_due(wanted, round));
         let mut solving = Solving { last_round: round, ..self.solving(&stop) };
-        if options.is_hurried && self.is_plain_model {
+        if let Some(times) = self.plan.call_times.filter(|_| options.is_hurried) {
             solving.limits =
-                Limits { timeout: solving.limits.timeout.min(CALL_TIMES[round as usize]), ..solving.limits };
+                Limits { timeout: solving.limits.timeout.min(times[round as usize]), ..solving.limits };
         }
 
-        let mut attempts = BTreeMap::new();
+        let (pool, mut attempts) = (&self.pool, BTreeMap::new());
         let context = AttemptContext { solving: &solving, triage: None, samples: Some(&self.front.samples) };
-        let result = attempt(
-            &self.pool.decomposition,
-            &due,
-            &self.pool.withdrawn,
-            context,
-            &mut attempts,
-            &mut self.times,
-        );
+        if let Some(steps) = &mut self.steps {
+            attempts = steps.recall(pool, &due, context, &mut self.times)?;
+        }
+        let result =
+            attempt(&pool.decomposition, &due, &pool.withdrawn, context, &mut attempts, &mut self.times);
+        if let Some(steps) = &mut self.steps {
+            steps.record(pool, &attempts, round);
+        }
+
         self.record(attempts, round);
         result
     }
@@ -403,13 +398,13 @@ impl Search<'_, '_> {
     }
 
     /// Attempts vacuity checks. A contradiction that needs a recursion counts only if that terminates.
-    pub(super) fn attempt_checks(&mut self, checks: &BTreeSet<ObligationIdx>) -> Result<()> {
+    pub(in crate::search) fn attempt_checks(&mut self, checks: &BTreeSet<ObligationIdx>) -> Result<()> {
         self.attempt(checks, Round::Full, AttemptOptions::default())?;
         self.attempt_dependencies(checks, Round::Full, &self.selection.clone())
     }
 
     /// The selected vacuity checks of a derivation.
-    pub(super) fn vacuity_checks(&self, id: DerivationId) -> Vec<ObligationIdx> {
+    pub(in crate::search) fn vacuity_checks(&self, id: DerivationId) -> Vec<ObligationIdx> {
         let tree = &self.pool.decomposition.tree;
         let is_taken = !self.selection.is_sharded() && self.alternatives(id).all().next().is_some();
         let checks =
@@ -418,7 +413,7 @@ impl Search<'_, '_> {
     }
 
     /// Updates the status of a derivation. Returns whether it needs no other alternative.
-    pub(super) fn judge(&mut self, id: DerivationId, round: Round) -> Result<bool> {
+    pub(in crate::search) fn judge(&mut self, id: DerivationId, round: Round) -> Result<bool> {
         let required = self.required_obligations(id);
         let derivation = self.pool.derivation(id);
         let has_rule = !derivation.plan.alternatives.is_empty() && !derivation.plan.omitted;
@@ -458,7 +453,7 @@ impl Search<'_, '_> {
     /// Moves a derivation that has failed to its next choice, or else to its best. Returns whether there is a next.
     fn advance(&mut self, id: DerivationId) -> bool {
         let (alternatives, progress) = (self.alternatives(id), &self.pool.progress[&id]);
-        let next = alternatives.next(&progress.choice).filter(|_| !self.stop.is_set());
+        let next = alternatives.next(&progress.choice).filter(|_| !self.is_over());
         let has_next = next.is_some();
         let choice = next.unwrap_or_else(|| alternatives.best(&progress.choice));
 
@@ -470,22 +465,18 @@ impl Search<'_, '_> {
     }
 
     /// Retries the undecided obligations of a goal's last derivation, one alternative after another.
-    pub(super) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
-        // A shard attempts a fixed set of queries, and a budget that the user gave is not raised.
-        let is_allowed = self.settings.may_retry
-            && !self.selection.is_sharded()
-            && (self.settings.rlimit.is_none() || tactic == Tactic::BreadthFirst);
-        let Some(id) = self.pool.latest(goal).filter(|_| is_allowed) else { return Ok(()) };
+    pub(in crate::search) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
+        let Some(id) = self.pool.latest(goal) else { return Ok(()) };
 
         while self.pool.progress[&id].round == Some(Round::Full) && self.pool.status(id) < Status::Complete {
             let lemmas =
                 if tactic == Tactic::WithoutLemmas { self.lemmas_for(goal) } else { BTreeSet::new() };
             let undecided = self.undecided(id, tactic, &lemmas);
-            if undecided.is_empty() || self.stop.is_set() {
+            if undecided.is_empty() || self.is_over() {
                 break;
             }
             if self.attempt_with(tactic, &undecided, lemmas)? {
-                self.solve(&[id], Effort { round: Round::Full, ..self.first_effort() })?;
+                self.solve(&[id], Effort { round: Round::Full, ..self.plan.first_effort })?;
             }
         }
         Ok(())
@@ -571,11 +562,11 @@ impl Search<'_, '_> {
 
 /// Optional settings of [`Search::attempt`].
 #[derive(Clone, Copy, Default)]
-pub(super) struct AttemptOptions {
+pub(in crate::search) struct AttemptOptions {
     /// Whether a slow solver call is ended early, if the run has a time limit.
     is_hurried: bool,
 }
 
 impl AttemptOptions {
-    pub(super) const HURRIED: Self = Self { is_hurried: true };
+    pub(in crate::search) const HURRIED: Self = Self { is_hurried: true };
 }

@@ -9,21 +9,19 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use engine::driver::{self, Front, Until};
-use engine::load::LoadedModule;
-use engine::resources::StageTimes;
+use crate::driver::{self, Front, Until};
+use crate::load::LoadedModule;
+use crate::resources::StageTimes;
 use infer::is_plain_name;
 use lang::ast::{Bound, Expr, ExprKind, OperatorDef, Pattern, Unit, UnitKind};
 use lang::parse;
-use lang::print_typed::expr as print;
-use lang::typed::{self, Module};
+use lang::typed::Module;
 
 /// The prefix of the names of synthetic definitions.
 const PREFIX: &str = "Unused_";
 
-/// Returns the module extended with the synthetic definitions that pass sort checking, and the bodies of
-/// those definitions.
-pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> (Module, Vec<typed::Expr>) {
+/// Returns the module extended with the synthetic definitions that pass sort checking.
+pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> Module {
     let mut used: Vec<Unit> = Vec::new();
     let mut best = typed.clone();
     for text in synthetic_uses(front, typed) {
@@ -44,14 +42,15 @@ pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> (Module, Vec
             used.extend(parsed.value.units);
         }
     }
-    let synthetic = best.operators.iter().filter(|operator| operator.name.starts_with(PREFIX));
-    let synthetic = synthetic.map(|operator| operator.body.clone()).collect();
-    (best, synthetic)
-}
 
-/// Whether a predicate is a synthetic definition.
-pub(crate) fn is_synthetic(module: &Module, predicate: &typed::Expr) -> bool {
-    print(module, predicate).starts_with(PREFIX)
+    let mut best = crate::search::stored::relocated(best, front);
+    for id in best.operators.ids() {
+        let is_new = typed.operators.iter().all(|it| it.name != best.operators[id].name);
+        if let Some(name) = best.operators[id].name.strip_prefix(PREFIX).filter(|_| is_new) {
+            best.operators[id].name = format!("{}{name}", infer::EXAMPLE_PREFIX);
+        }
+    }
+    best
 }
 
 fn has_same_sorts(one: &Module, other: &Module) -> bool {
@@ -75,11 +74,8 @@ fn synthetic_uses(front: &Front, typed: &Module) -> Vec<String> {
         };
         record_domains(body, &mut sets);
     }
-    let theorems = root.units.iter().filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
-    let here = theorems.filter(|unit| unit.span.file == root.span.file).map(|unit| unit.span.start);
-    // The inferred invariant is inserted before the theorem, so it can use only earlier definitions.
-    let end = here.min().unwrap_or(u32::MAX);
-    let unused = root.units.iter().filter(|unit| unit.span.start < end).filter_map(|unit| match &unit.kind {
+
+    let unused = root.units.iter().filter_map(|unit| match &unit.kind {
         UnitKind::Operator(def) if !def.params.is_empty() => Some(def),
         _ => None,
     });

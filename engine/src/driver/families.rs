@@ -1,0 +1,311 @@
+//! Proves each theorem of a TLC model for the widest family that it can.
+//!
+//! A family may leave out the *bounding overrides*, which only make infinite sets finite (`Nat <- SmallNat`), and may
+//! leave sets of names free (`Node = {"a", "b"}`). The proof without overrides comes first, because the finite sets
+//! often make a type invariant false at their upper end. Free names come last, because their proof is harder.
+//!
+//! Sound: each family has a pool of its own, and is judged with its own side checks. Only finished verdicts are
+//! combined, so no proof uses a fact of another family. A theorem without overrides says nothing about the configured
+//! model, so `prove` tries it only if the model check has explored all states of that model.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use anyhow::Result;
+use budget::clock::Stopwatch;
+use lang::diag::Severity;
+
+use super::{Front, Purpose, Run, Until, check_model, exit, prove_checked};
+use crate::attempt::Solving;
+use crate::conjuncts::Answer;
+use crate::exit::ExitStatus;
+use crate::load::LoadedModule;
+use crate::model::{CheckEnd, ConfiguredModel};
+use crate::options::DEFAULT_SEARCH;
+use crate::scope::Scopes;
+use crate::search::Request;
+use crate::search::stored::StoredProof;
+use crate::select::Selection;
+use crate::verdict::VacuityVerdict;
+
+/// The processor time after which a proof gives up, as a multiple of `--search`.
+const TIME_LIMIT_FACTOR: u32 = 4;
+/// The share of that time, in percent, that a further family gets however long the earlier ones have taken.
+const FURTHER_PERCENT: u32 = 25;
+/// The share after which the kernel stops too, unless all theorems are proved.
+const WITH_KERNEL_PERCENT: u32 = 115;
+
+/// The run for a wider family than that of the reported one.
+#[derive(Debug)]
+pub struct WiderProof {
+    /// The names of the theorems for which it is the widest that has a proof.
+    pub theorems: BTreeSet<String>,
+    /// Those of them that have no proof for the reported family.
+    pub only_here: BTreeSet<String>,
+    /// The run.
+    pub run: Run,
+}
+
+impl Run {
+    /// The proofs of some theorems for wider families.
+    pub fn wider(&self) -> &[WiderProof] {
+        self.proof.as_ref().map_or(&[], |proof| &proof.wider)
+    }
+
+    /// The fact index of the theorem with this name.
+    pub fn fact_of(&self, theorem: &str) -> Option<usize> {
+        self.front
+            .decomposition
+            .as_ref()?
+            .tree
+            .theorems
+            .iter()
+            .find(|plan| plan.name == theorem)
+            .map(|plan| plan.fact)
+    }
+
+    /// The run that has the widest proof of a theorem, or else this one.
+    pub fn widest_for(&self, theorem: &str) -> &Self {
+        self.wider().iter().find(|it| it.theorems.contains(theorem)).map_or(self, |it| &it.run)
+    }
+}
+
+/// The searches for one module.
+struct Families<'a> {
+    /// The module before any proof.
+    original: Front,
+    selection: &'a Selection,
+    solving: &'a Solving<'a>,
+    withhold: &'a dyn Fn(&mut Run),
+}
+
+/// Checks the configured model briefly, and proves its families. `withhold` applies the side checks of the implicit
+/// assumptions to each run, and `finish` the remaining ones to each that is reported.
+pub(super) fn prove(
+    front: Front,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    withhold: &dyn Fn(&mut Run),
+    finish: &dyn Fn(&mut Run),
+) -> Result<Run> {
+    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
+    let allowed =
+        if let Purpose::Infer(options) = &front.purpose { options.time } else { search * TIME_LIMIT_FACTOR };
+    let (stopwatch, further) = (Stopwatch::start(), allowed * FURTHER_PERCENT / 100);
+    let left = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
+
+    let configured = check_model(front, solving);
+    let families =
+        Families { original: configured.front.without_obligations(), selection, solving, withhold };
+    let mut runs = Vec::new();
+    if let Some(unbounded) = families.without_bounds(&configured) {
+        runs.extend(families.prove(unbounded, left(100 - FURTHER_PERCENT), further)?);
+    }
+    if !runs.last().is_some_and(|run| is_final(run) || solving.stop.is_set()) {
+        runs.extend(families.prove(configured, left(100).max(further), further)?);
+    }
+    let mut run = combine(runs, finish);
+
+    // A proof that has succeeded is worth the time to confirm it.
+    let is_limited = run.model.is_some() && exit(&run) != ExitStatus::Proved;
+    if let Some(proof) = run.proof.as_mut().filter(|_| is_limited) {
+        proof.time_left = Some(left(WITH_KERNEL_PERCENT));
+    }
+    Ok(run)
+}
+
+/// Whether the overrides would add nothing to the run without them. For `try`, they only refute that a formula is false.
+fn is_final(run: &Run) -> bool {
+    let answers = run.proof.as_ref().map(|proof| &proof.findings.answers).filter(|it| !it.is_empty());
+    exit(run) == ExitStatus::Proved
+        || (is_usable(run) && answers.is_some_and(|all| !all.values().any(Answer::is_false)))
+}
+
+impl Families<'_> {
+    /// The parts of the stored proof, one for each family.
+    fn stored(&self) -> impl Iterator<Item = &StoredProof> {
+        self.original.stored.iter().flat_map(|whole| [whole].into_iter().chain(&whole.wider))
+    }
+
+    /// Whether a stored proof says which families are proved.
+    fn is_prescribed(&self) -> bool {
+        self.original.stored.as_ref().is_some_and(|it| !it.is_outdated)
+    }
+
+    /// All shards must have the same obligations.
+    fn may_widen(&self) -> bool {
+        self.solving.may_redecompose && !self.selection.is_sharded() && !self.solving.stop.is_set()
+    }
+
+    /// The module without its bounding overrides, if it has any and may be proved so. The configured model does not
+    /// show that the assumptions can then be met, so they are evaluated again.
+    fn without_bounds(&self, configured: &Run) -> Option<Run> {
+        let (model, check) = (configured.front.model.as_ref()?, &configured.model.as_ref()?.check);
+        let is_checked = check.end == CheckEnd::Complete
+            || (check.has_passed() && matches!(self.original.purpose, Purpose::Judge(_)));
+        let is_wanted = !self.is_prescribed() || self.stored().any(|it| it.is_unbounded || it.is_empty());
+        let unbounded = model.without_bounds().filter(|_| is_checked && is_wanted && self.may_widen())?;
+
+        let tests = unbounded.test_assumptions();
+        let is_consistent =
+            tests.false_facts.is_empty() && tests.untested.is_subset(&model.test_assumptions().untested);
+        self.analyze(Some(unbounded).filter(|_| is_consistent)?)
+    }
+
+    /// The module for another family, unless it then has errors.
+    fn analyze(&self, model: ConfiguredModel) -> Option<Run> {
+        let Front { file, sources, ast, library, times, diagnostics, .. } = &self.original;
+        let loaded = LoadedModule::from_parsed(sources.clone(), ast.clone(), library.clone(), Some(model));
+        let mut front =
+            Some(super::front(file, loaded, *times, Until::Typed)).filter(|it| !it.has_errors())?;
+        (front.extras, front.purpose) = (self.original.extras, self.original.purpose.clone());
+
+        // Loading is not repeated, and neither are its warnings.
+        front.add_diagnostics(diagnostics.iter().filter(|it| it.severity != Severity::Error).cloned());
+        Some(check_model(front, self.solving))
+    }
+
+    /// Proves a family, and then what that has proved with free names. The wider run comes first.
+    fn prove(&self, checked: Run, time_limit: Duration, for_names: Duration) -> Result<Vec<Run>> {
+        let free = checked.front.model.as_ref().and_then(ConfiguredModel::with_free_names);
+        let stored = self.stored().position(|it| free.as_ref().is_some_and(|model| is_about(it, model)));
+        if let Some(wide) = free.clone().filter(|_| stored == Some(0)).and_then(|model| self.analyze(model)) {
+            let wide = self.search(wide, None, time_limit)?;
+            if exit(&wide) == ExitStatus::Proved || !self.may_widen() {
+                return Ok(vec![wide]);
+            }
+        }
+
+        let run = self.search(checked, None, time_limit)?;
+        let mut goals = proved(&run);
+        // `try` reports a scope only with a success.
+        let has_scope =
+            exit(&run) == ExitStatus::Proved || !matches!(self.original.purpose, Purpose::Judge(_));
+        let is_wanted =
+            has_scope && !goals.is_empty() && self.may_widen() && (stored.is_some() || !self.is_prescribed());
+        let Some(wide) = free.filter(|_| is_wanted).and_then(|model| self.analyze(model)) else {
+            return Ok(vec![run]);
+        };
+
+        let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+        goals
+            .extend(plans.map(|plan| plan.name.clone()).filter(|name| !self.selection.selects_theorem(name)));
+        Ok(vec![self.search(wide, Some(&goals), for_names)?, run])
+    }
+
+    fn search(
+        &self,
+        mut checked: Run,
+        goals: Option<&BTreeSet<String>>,
+        time_limit: Duration,
+    ) -> Result<Run> {
+        let model = checked.front.model.clone();
+        let part = self.stored().find(|it| model.as_ref().is_none_or(|model| is_about(it, model)));
+        let part = |whole: &StoredProof| StoredProof {
+            is_outdated: whole.is_outdated,
+            ..part.cloned().unwrap_or_default()
+        };
+        checked.front.stored = self.original.stored.as_ref().map(part);
+
+        // The failures of a second search for proved theorems are not reported.
+        let quiet = Solving { on_counterexample: &|_| {}, on_answer: &|_, _| {}, ..*self.solving };
+        let request = Request { selection: self.selection, goals, time_limit };
+        tracing::info!(kept = ?model.as_ref().map(|it| &it.family().kept), "task: family");
+        let mut run = prove_checked(checked, request, if goals.is_some() { &quiet } else { self.solving })?;
+
+        (self.withhold)(&mut run);
+        if let Some((proof, model)) = run.proof.as_mut().zip(model) {
+            proof.stored.is_unbounded = !model.family().dropped.is_empty();
+            proof.stored.has_free_names = model.family().has_free_names;
+        }
+        Ok(run)
+    }
+}
+
+fn is_about(stored: &StoredProof, model: &ConfiguredModel) -> bool {
+    stored.is_unbounded != model.family().dropped.is_empty()
+        && stored.has_free_names == model.family().has_free_names
+}
+
+fn has_free_names(run: &Run) -> bool {
+    run.front.model.as_ref().is_some_and(|model| model.family().has_free_names)
+}
+
+/// Whether a run has found nothing worse than theorems without a proof.
+fn is_usable(run: &Run) -> bool {
+    matches!(exit(run), ExitStatus::Proved | ExitStatus::Undecided)
+}
+
+/// The names of the theorems that a run has proved, with all vacuity checks.
+fn proved(run: &Run) -> BTreeSet<String> {
+    let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
+        return BTreeSet::new();
+    };
+    let is_checked = is_usable(run)
+        && !proof.verdicts.vacuity.iter().any(|it| matches!(it, VacuityVerdict::NotChecked(_)));
+    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+    theorems
+        .filter(|(_, verdict)| is_checked && verdict.status.has_proof())
+        .map(|(plan, _)| plan.name.clone())
+        .collect()
+}
+
+/// Whether the proof of a theorem with free names limits no parameter that the one with fixed names leaves general.
+fn loses_nothing(free: &Run, fixed: &Run, theorem: &str) -> bool {
+    let general = |run: &Run| Some(Scopes::of(run)?.general_parameters(run.fact_of(theorem)?));
+    general(fixed).zip(general(free)).is_some_and(|(fixed, free)| fixed.is_subset(&free))
+}
+
+/// Gives each theorem to the first run that proves it. The run that is reported is the last that has a theorem, and has
+/// attempted all; it holds the others.
+fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
+    let (mut owned, mut finished) = (Vec::<BTreeSet<String>>::new(), BTreeSet::new());
+    for position in 0..runs.len() {
+        let fixed = runs.get(position + 1).filter(|_| has_free_names(&runs[position]));
+        let mut theorems = proved(&runs[position]);
+        theorems.retain(|name| {
+            owned.iter().all(|it| !it.contains(name))
+                && fixed.is_none_or(|it| loses_nothing(&runs[position], it, name))
+        });
+        if !theorems.is_empty() && finished.insert(position) {
+            finish(&mut runs[position]);
+        }
+        owned.push(&theorems & &proved(&runs[position]));
+    }
+
+    let last = runs.len() - 1;
+    let position =
+        owned.iter().rposition(|it| !it.is_empty()).filter(|_| is_usable(&runs[last])).unwrap_or(last);
+    let is_incomplete = has_free_names(&runs[position]) && exit(&runs[position]) != ExitStatus::Proved;
+    // What `try` calls false without the overrides may hold with them.
+    let is_rejudged =
+        matches!(runs[last].front.purpose, Purpose::Judge(_)) && exit(&runs[position]) != ExitStatus::Proved;
+    let position = if is_rejudged { last } else { last.min(position + usize::from(is_incomplete)) };
+
+    let mut reported = runs.remove(position);
+    if finished.insert(position) {
+        finish(&mut reported);
+    }
+    for (run, theorems) in runs.into_iter().zip(owned).take(position) {
+        if !theorems.is_empty() && is_usable(&reported) {
+            attach(&mut reported, run, theorems);
+        }
+    }
+    reported
+}
+
+/// Adds the proofs of some theorems for a wider family to a run.
+fn attach(reported: &mut Run, run: Run, theorems: BTreeSet<String>) {
+    let (Some(proof), Some(decomposition)) = (&mut reported.proof, &reported.front.decomposition) else {
+        return;
+    };
+    let (Some(other), Some(of_other)) = (&run.proof, &run.front.decomposition) else { return };
+
+    let only_here = proof.verdicts.adopt(&decomposition.tree, (&other.verdicts, &of_other.tree), &theorems);
+    for plan in decomposition.tree.theorems.iter().filter(|plan| only_here.contains(&plan.name)) {
+        reported.model.iter_mut().for_each(|outcome| outcome.retract_failure(plan));
+    }
+    proof.limit.take_if(|_| proof.verdicts.is_verified());
+    proof.stored.wider.push(other.stored.clone());
+    proof.wider.push(WiderProof { theorems, only_here, run });
+}

@@ -1,0 +1,52 @@
+//! Names the theorems from which another is proved.
+
+use std::collections::BTreeSet;
+
+use vcgen::alpha::{Key, key};
+use vcgen::decompose::{DerivationId, FOUND, Leaf};
+
+use crate::attempt::Finding;
+use crate::conjuncts::Support;
+use crate::search::pool::GoalId;
+use crate::search::prover::Prover;
+
+/// The other theorems whose conjuncts the proof of a goal uses directly.
+pub(super) fn support(prover: &mut Prover<'_>, goal: GoalId, proof: DerivationId) -> Support {
+    let stated: Vec<(GoalId, Key)> = (prover.pool.goals.ids())
+        .flat_map(|other| {
+            prover
+                .pool
+                .subjects(other)
+                .into_iter()
+                .flat_map(|it| it.conjuncts)
+                .map(move |it| (other, key(&it.formula)))
+        })
+        .collect();
+    let owners = |leaf: &Leaf| {
+        let wanted = key(&leaf.formula);
+        stated.iter().filter(move |(_, it)| *it == wanted).map(|(other, _)| *other)
+    };
+
+    let mut obligations = prover.required_obligations(proof);
+    for group in &prover.pool.groups {
+        let plans =
+            prover.pool.derivation(group.derivation).plan.alternatives.iter().flat_map(|it| &it.conjuncts);
+        let own = group.conjuncts.iter().zip(plans).filter(|(leaf, _)| owners(leaf).any(|it| it == goal));
+        obligations.extend(own.flat_map(|(_, plan)| plan.obligations.iter().copied()));
+    }
+
+    let (mut used, mut is_inferred) = (BTreeSet::new(), false);
+    for attempt in obligations.iter().filter_map(|idx| prover.pool.attempts.get(idx)) {
+        let Finding::Proved { used: labels, .. } = &attempt.finding else { continue };
+        for label in labels.iter().map(|label| label.trim_end_matches('\'')) {
+            let (first, rest) = label.split_once('.').unwrap_or((label, ""));
+            let name = if first.starts_with(FOUND) { rest } else { label };
+            let leaves = prover.pool.groups.iter().flat_map(|it| &it.conjuncts).filter(|it| it.name == name);
+            is_inferred |= leaves.clone().any(|leaf| owners(leaf).next().is_none());
+            used.extend(leaves.flat_map(owners));
+            used.extend(prover.pool.goals.ids().filter(|other| prover.pool.name(*other) == first));
+        }
+    }
+    used.remove(&goal);
+    Support { names: used.into_iter().map(|other| prover.pool.name(other).to_owned()).collect(), is_inferred }
+}

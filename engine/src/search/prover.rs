@@ -1,0 +1,129 @@
+//! The prover of a search: the only part that adds derivations and results to the pool.
+
+pub(super) mod assumptions;
+mod counterexamples;
+pub(super) mod inductive;
+pub(super) mod solve;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Result;
+use budget::Budget;
+use vcgen::decompose::DerivationId;
+use vcgen::obligation::VacuitySubject;
+
+use super::earlier_proofs::EarlierProofs;
+use super::plan::{Plan, Task};
+use super::pool::{GoalId, Pool};
+use super::step_results::StepResults;
+use crate::attempt::Solving;
+use crate::driver::Front;
+use crate::resources::StageTimes;
+use crate::select::Selection;
+use crate::stop::Stop;
+
+/// A pool, with the means to derive and solve.
+pub(super) struct Prover<'a> {
+    pub(super) front: &'a Front,
+    pub(super) plan: &'a Plan,
+    pub(super) selection: Selection,
+    /// The solver settings, without the flag that cancels the search.
+    pub(super) settings: Solving<'a>,
+    pub(super) stop: Stop,
+    /// The work that the current task may do.
+    pub(super) budget: Budget,
+    pub(super) times: StageTimes,
+    pub(super) pool: Pool,
+    pub(super) assumptions: assumptions::Offer,
+    pub(super) earlier_proofs: EarlierProofs,
+    /// The results of earlier runs, if the plan keeps them.
+    pub(super) steps: Option<StepResults>,
+}
+
+impl<'a> Prover<'a> {
+    /// The solver settings, with the current flag.
+    pub(super) fn solving<'s>(&self, stop: &'s Stop) -> Solving<'s>
+    where
+        'a: 's,
+    {
+        Solving { stop, ..self.settings }
+    }
+
+    /// Replaces the flag, and forgets the attempts that the last one has interrupted.
+    pub(super) fn set_stop(&mut self, stop: &Stop) {
+        self.pool.attempts.retain(|_, attempt| !attempt.is_interrupted());
+        self.stop = stop.clone();
+        self.pool.decomposition.set_stop_flag(Arc::clone(stop.flag()));
+    }
+
+    /// Whether the current task must end.
+    pub(super) fn is_over(&self) -> bool {
+        self.stop.is_set() || self.budget.is_exhausted()
+    }
+
+    /// A percentage of `--search`.
+    pub(super) fn share(&self, percent: u32) -> Duration {
+        self.plan.unit * percent / 100
+    }
+
+    /// Proves what has become provable, and lets the goals that have had their last derivation have another.
+    pub(super) fn settle(&mut self) -> Result<()> {
+        loop {
+            let proved = self.pool.settle(self.assumptions.granted(), self.assumptions.conditions());
+            if proved.is_empty() {
+                return Ok(());
+            }
+
+            for goal in proved {
+                self.weaken_assumptions(goal)?;
+                self.announce_proof(goal)?;
+            }
+            let last_level = self.plan.start_of_last_level();
+            for goal in self.pool.goals.ids() {
+                let next_task = &mut self.pool.goals[goal].next_task;
+                *next_task = last_level.min(*next_task);
+            }
+        }
+    }
+
+    /// Tells the observer that a goal has a proof, unless its premises are contradictory.
+    pub(super) fn announce_proof(&mut self, goal: GoalId) -> Result<()> {
+        let is_whole = self.selection.is_everything()
+            && self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].root;
+        let Some(id) = self.pool.goals[goal].proof.filter(|_| is_whole) else { return Ok(()) };
+        self.attempt_checks(&self.vacuity_checks(id).into_iter().collect())?;
+
+        let checks = &self.pool.decomposition.tree.vacuity[self.pool.derivation(id).extent.vacuity.clone()];
+        let mut initial = checks.iter().filter(|it| matches!(it.subject, VacuitySubject::Initial { .. }));
+        let is_vacuous = initial.any(|check| self.pool.is_proved(check.obligation));
+        if !is_vacuous && !self.is_contradictory(&self.assumptions.initial().clone())? && !self.stop.is_set()
+        {
+            (self.settings.on_proof)(self.pool.name(goal));
+        }
+        Ok(())
+    }
+
+    /// Proves a configured property by the model check, if that has covered everything that the theorem states.
+    pub(super) fn prove_by_model_check(&mut self, goal: GoalId) -> Result<()> {
+        // A theorem that the prover rejects may not mean what the checker has checked.
+        let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
+        let (name, stop) = (self.pool.name(goal), self.stop.clone());
+        let is_settled = self.plan.has(Task::ModelCheck)
+            && self.selection.selects_theorem(name)
+            && self.pool.goals[goal].derivations.first().is_some_and(is_supported)
+            && self
+                .front
+                .model
+                .as_ref()
+                .is_some_and(|it| it.is_settled_by_search(name, &self.solving(&stop)));
+        if !is_settled {
+            return Ok(());
+        }
+
+        let id = self.pool.decomposition.derive_by_model_check(self.pool.goals[goal].fact);
+        self.pool.goals[goal].derivations.push(id);
+        self.pool.progress.entry(id).or_default();
+        self.solve(&[id], self.plan.first_effort)
+    }
+}
