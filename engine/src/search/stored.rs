@@ -204,7 +204,9 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
         replay_step(prover, goal, &step.method, assumptions, &formulas)?;
 
         if matches!(step.method, Method::Derived { .. }) && prover.pool.goals[goal].proof.is_none() {
-            tracing::info!(theorem = step.theorem, "the stored proof does not fit");
+            let failed = prover.pool.latest(goal).map(|id| prover.failed_obligations(id)).unwrap_or_default();
+let failed: Vec<_> = failed.iter().map(|idx| &prover.pool.decomposition.tree.obligations[*idx].id).collect();
+tracing::info!(theorem = step.theorem, ?failed, "the stored proof does not fit");
             return Ok(false);
         }
     }

@@ -4,13 +4,15 @@
 
 use std::fmt::Write as _;
 
+use anyhow::{Result, bail};
 use engine::conjuncts::import_choices;
 use engine::driver::{self, Front, Run, Until};
 use engine::load::{LoadedModule, add_standard};
 use engine::resources::StageTimes;
 use engine::search::auxiliary::AuxiliaryInvariant;
 use infer::{fresh_name, sum_definition, used_names};
-use lang::ast::UnitKind;
+use lang::ast::{self, UnitKind};
+use lang::diag::Severity;
 use lang::pluscal;
 use lang::typed::Module;
 
@@ -49,7 +51,7 @@ pub(crate) fn add(
     module: &Module,
     assumed: Option<&str>,
     run: Option<&Run>,
-) -> Option<(ModuleEdit, Front)> {
+) -> Result<(ModuleEdit, Front)> {
     let (body, invariant, theorems) = definitions(module, run);
     let text = &front.sources.files[front.ast.span.file].text;
     let edit_at = |start: u32, modules: &[&str]| {
@@ -71,13 +73,16 @@ pub(crate) fn add(
             theorems: theorems.clone(),
         };
         let edited = analyze(front, &edit, modules);
-        edited.typed.is_some().then_some((edit, edited))
+        let error = edited.diagnostics.iter().find(|it| it.severity == Severity::Error);
+if let Some(error) = error.filter(|_| edited.typed.is_none()) {
+bail!("the inferred invariant cannot be added to the module: {}\n{}", error.message, edit.text);
+}
+Ok((edit, edited))
     };
 
     let end = front.ast.span.end.saturating_sub(1);
-    let (modules, last) =
-        import_choices().into_iter().find_map(|modules| edit_at(end, &modules).map(|it| (modules, it)))?;
-    let declared = front
+    let modules = import_choices().into_iter().find(|modules| edit_at(end, modules).is_ok()).unwrap_or_default();
+let declared = front
         .ast
         .units
         .iter()
@@ -92,8 +97,7 @@ pub(crate) fn add(
     };
     declared
         .filter(|it| is_temporal(it.span.end))
-        .find_map(|it| edit_at(it.span.start, &modules))
-        .or(Some(last))
+        .find_map(|it| edit_at(it.span.start, &modules).ok()).map_or_else(|| edit_at(end, &modules), Ok)
 }
 
 /// The auxiliary invariants of a run, for all its families, the widest first.
@@ -141,21 +145,26 @@ fn analyze(front: &Front, edit: &ModuleEdit, modules: &[&str]) -> Front {
     let mut parsed = pluscal::parse_modules(sources.add(old.name.clone(), text.as_str()), &text);
     let position = parsed.value.iter().position(|it| it.name.text == front.ast.name.text).unwrap_or(0);
     let mut root = parsed.value.swap_remove(position);
-    // The properties of a configuration and of `--invariant` have no theorem in the text.
-    root.units.extend(
-        front
-            .ast
-            .units
-            .iter()
-            .filter(|it| matches!(it.kind, UnitKind::Theorem(_)) && it.span.file != front.ast.span.file)
-            .cloned(),
-    );
+    add_external_theorems(&front.ast, &mut root);
 
-    let loaded = LoadedModule {
+let loaded = LoadedModule {
         diagnostics: parsed.diagnostics,
         ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
     };
     driver::front(&front.file, loaded, StageTimes::default(), Until::Typed)
+}
+
+/// Copies the theorems of a configuration and of `--invariant`. Each has the very name of its definition.
+fn add_external_theorems(old: &ast::Module, new: &mut ast::Module) {
+    for mut unit in old.units.iter().filter(|it| it.span.file != old.span.file).cloned() {
+        let UnitKind::Theorem(ast::Theorem { name: Some(name), .. }) = &mut unit.kind else { continue };
+        for other in &new.units {
+            if let UnitKind::Operator(definition) = &other.kind && definition.name.text == name.text {
+                name.span = definition.name.span;
+            }
+        }
+        new.units.push(unit);
+    }
 }
 
 /// The start of the line with a position, or of the comment above it.

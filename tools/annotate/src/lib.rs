@@ -12,7 +12,7 @@ mod justify;
 
 use std::collections::BTreeSet;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use engine::attempt::Solving;
 use engine::driver::{self, Front, Purpose, Run, RunLimit};
 use engine::model::outcome::ModelOutcome;
@@ -95,7 +95,7 @@ pub fn infer(
     report_progress("proving the module");
     let distinct = distinctness_assumption(typed).filter(|_| front.model.is_none());
     let assumed = distinct.map(|formula| lang::print_typed::expr(typed, &formula));
-    let with_assumption = assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None));
+    let with_assumption = assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None).ok());
     let run = with_assumption.map(|(_, edited)| search(edited)).transpose()?;
     let (run, assumed) =
         match run.filter(|run| !edit::invariants(run).is_empty() || !are_proved(run, &targets)) {
@@ -123,7 +123,7 @@ pub fn infer(
 
     report_progress("proving the edited module");
     let (change, edited) = edit::add(front, typed, assumed.as_deref(), Some(&run))
-        .context("the inferred invariant cannot be written in this module")?;
+        ?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
     let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
 

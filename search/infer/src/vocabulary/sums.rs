@@ -12,13 +12,15 @@ use crate::expr::{fresh_name, global_names, local_expr};
 /// The name of the operator, unless the module uses that.
 pub const SUM_NAME: &str = "SumOver";
 
-/// The definition of the operator as TLA+.
+/// The definition of the operator as TLA+. It has no `LET`, so that it gives the same queries as the operator that
+/// inference builds.
 pub fn sum_definition(module: &Module, name: &str) -> String {
     let mut taken = global_names(module);
     let [f, set, x] = ["f", "S", "x"].map(|name| fresh_name(&mut taken, name));
-    format!(
+    let member = format!(r"CHOOSE {x} \in {set} : TRUE");
+format!(
         "RECURSIVE {name}(_, _)\n{name}({f}, {set}) ==\n  IF {set} = {{}} THEN 0\n  \
-         ELSE LET {x} == CHOOSE {x} \\in {set} : TRUE IN {f}[{x}] + {name}({f}, {set} \\ {{{x}}})\n\n"
+         ELSE {f}[{member}] + {name}({f}, {set} \\ {{{member}}})\n\n"
     )
 }
 
