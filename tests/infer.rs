@@ -295,10 +295,13 @@ fn the_tutorial_matches_the_inferred_edit() {
 /// Predicates that the module defines but never uses are available to candidate invariants.
 #[test]
 fn unused_predicates_are_available_to_candidates() {
-    let owns = "Owns(p) == pc[p] = \"critical\" /\\ lock\nMutex ==";
-    let answer = run_inference(&LOCK.replace("Mutex ==", owns), &Stop::default(), MINUTE);
-    assert!(answer.module.operators.iter().any(|operator| operator.name == "Owns"));
-    assert!(matches!(answer.outcome, InferenceOutcome::Invariant(_)));
+    let guarded = "Guarded(p) == pc[p] = \"critical\" => lock\nMutex ==";
+    let front = read("Example.tla", &LOCK.replace("Mutex ==", guarded), &[]);
+    let options = Options { n_literals: 1, ..Options::default() };
+    let answer = infer(&front, &local_solving(&Stop::default()), options, &|_| {}).expect("a property");
+
+    let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
+    assert!(invariant.change.text.contains("Guarded(p)"), "{}", invariant.change.text);
 }
 
 #[test]
@@ -432,7 +435,7 @@ fn a_protocol_with_rounds_gets_its_quorum_fact() {
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert!(texts.iter().any(|text| text.contains(r"VotedFor(a2, b, v) \/ maxBal[a2] =< b")), "{texts:?}");
-    assert!(invariant.change.text.contains("THEOREM AtMostOne"), "{}", invariant.change.text);
+    assert!(invariant.change.text.contains(r"\in chosen : x = y"), "{}", invariant.change.text);
     let broken = text.replace("/\\ maxBal[a] =< b\n", "/\\ TRUE\n");
     assert_eq!(summarize_inference("voting", &broken, &[], TIME_LIMIT).0, "violated");
 }

@@ -27,7 +27,7 @@ impl Backend for Recording {
 }
 
 #[test]
-fn a_false_obligation_and_the_theorems_it_blocks_get_small_budgets_only() {
+fn a_false_obligation_and_the_theorems_it_blocks_never_get_the_full_budget() {
     let largest = Arc::new(AtomicU32::new(0));
     let make_backend =
         |_: usize| -> Box<dyn Backend + Send> { Box::new(Recording(z3(), Arc::clone(&largest))) };
@@ -45,7 +45,8 @@ fn a_false_obligation_and_the_theorems_it_blocks_get_small_budgets_only() {
         render_run(&run)
     );
     assert_ne!(exit(&run), ExitStatus::Proved);
-    assert_eq!(largest.load(Ordering::Relaxed), CHEAP_BUDGET);
+    // The blocked theorem may have a proof of its own, and gets the moderate round for that.
+    assert_eq!(largest.load(Ordering::Relaxed), 5 * CHEAP_BUDGET);
 }
 
 /// Proves a module with two counters that start at 0.

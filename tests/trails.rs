@@ -137,6 +137,16 @@ struct EquationResults {
     wrong: Vec<String>,
 }
 
+/// Whether the goal has a set such as `{<<>>}`. The solver is not told that functions with the same values are members
+/// of the same sets.
+fn lists_functions(equation: &Obligation) -> bool {
+    let is_function = |item: &lang::typed::Expr| matches!(item.sort, lang::sort::Sort::Function(..));
+    vcgen::expr::any(
+        &equation.goal,
+        &mut |it| matches!(&it.kind, lang::typed::ExprKind::SetEnum(items) if items.iter().any(is_function)),
+    )
+}
+
 fn check_equations(
     with_trails: &Decomposition,
     equations: &[(String, Obligation)],
@@ -153,7 +163,9 @@ fn check_equations(
         match attempt_from_result(&job.vc, result).finding {
             Finding::Proved { .. } => outcome.n_proved += 1,
             // The solver receives only some axioms about cardinalities and out-of-domain values.
-            Finding::PossibleCounterexample { .. } if !is_complete_encoding(equation) => {
+            Finding::PossibleCounterexample { .. }
+                if !is_complete_encoding(equation) || lists_functions(equation) =>
+            {
                 outcome.n_undecided += 1;
             }
             Finding::PossibleCounterexample { model } => outcome.wrong.push(format!("{text}\n{model}")),

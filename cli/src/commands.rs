@@ -31,6 +31,7 @@ pub mod vacuity;
 pub mod worker;
 
 mod sanitize;
+mod stored_report;
 
 use std::io::{self, IsTerminal, Write};
 use std::path::Path;

@@ -213,8 +213,8 @@ pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
 
 /// Whether an id has the form of one that only judging creates.
 pub fn is_obstacle_id(id: &str) -> bool {
-    let first = id.split('.').next().unwrap_or(id);
-    is_conjunct_name(first) || first.strip_prefix(PASS).is_some_and(|number| number.parse::<u32>().is_ok())
+    let is_pass = |part: &str| part.strip_prefix(PASS).is_some_and(|number| number.parse::<u32>().is_ok());
+    id.split('.').any(|part| is_conjunct_name(part) || is_pass(part))
 }
 
 fn is_conjunct_name(name: &str) -> bool {

@@ -33,7 +33,7 @@ use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
 use crate::configuration;
 use crate::confirmation::Confirmation;
-use crate::conjuncts::Judging;
+use crate::conjuncts::{Answer, Judging};
 use crate::event::{Event, Phase};
 use crate::evidence::Evidence;
 use crate::evidence::cross_check::find_disagreements;
@@ -55,6 +55,7 @@ use crate::stop::Reason;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::vacuity::switched_off;
 use crate::verdict::{self, Verdicts};
+pub use cached_proof::last_proof_digest;
 use strict::prove_strictly;
 
 /// What a run is for. It chooses the plan of the search.
@@ -440,7 +441,14 @@ fn prove_checked(mut run: Run, request: Request<'_>, solving: &Solving<'_>) -> R
         run = prove_theorems(run.front, request, solving)?;
     }
     if let Some(proof) = &mut run.proof {
-        outcome.conclude(&mut run.front, proof, solving);
+        // A user who stops at a counterexample does not wait for the model checks of the theorems after it.
+        let has_stopped = matches!(&run.front.purpose, Purpose::Judge(it) if it.stops_at_counterexample)
+            && proof.findings.answers.values().any(Answer::is_counterexample);
+        outcome.conclude(
+            &mut run.front,
+            proof,
+            &Solving { search: solving.search.filter(|_| !has_stopped), ..*solving },
+        );
     }
     Ok(Run { model: Some(outcome), ..run })
 }

@@ -86,6 +86,13 @@ pub struct ViolatingTrace {
 pub enum Reachability {
     /// The evaluator confirmed a trace that violates the property.
     Violated(Box<ViolatingTrace>),
+    /// The evaluator confirmed that the counterexample's pre-state is reachable, so the property is false.
+    Reached {
+        /// The number of steps from an initial state.
+        n_steps: usize,
+        /// These steps and the counterexample's, up to symmetry.
+        run: Box<ViolatingTrace>,
+    },
     /// No reachable state violates it, with numbers restricted to those of the instance.
     Unreachable {
         /// The number of reachable states, up to symmetry.

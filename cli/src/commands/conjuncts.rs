@@ -11,13 +11,14 @@ use engine::driver::Front;
 use engine::event::Event;
 use engine::files::{self, InputKind};
 use engine::load::load_configured;
-use engine::options::Options;
+use engine::options::{Options, ProofRequest};
 use engine::select::Selection;
 use report::Request;
 use report::conjuncts::{Shown, render_json, render_rest};
 use report::text::Style;
 
 use super::Output;
+use super::stored_report::StoredReport;
 use crate::args::{AnswerFormat, Conjuncts, Try};
 use crate::emit;
 use crate::progress::ProgressWatcher;
@@ -40,13 +41,27 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         ..Options::default()
     };
     let session = session(supervisor, options, args.caching.open()?)?;
+
+    let (file, include, config) = (module_path(&args.file), args.include.clone(), args.config.clone());
+    let wanted = ProofRequest { files: vec![file.clone()], include, config, ..ProofRequest::default() };
+    let cache = session.cache().filter(|_| !args.write && style.detail <= 1);
+    let stored = cache.and_then(|cache| {
+        Some((StoredReport::new(wanted, format!("{args:?} {conjuncts:?} {style:?}"))?, cache))
+    });
+    if let Some(output) = stored.as_ref().and_then(|(stored, cache)| stored.load(cache)) {
+        return Ok(output);
+    }
+
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
 
-    let (is_human, shown) = (args.format == AnswerFormat::Human, Mutex::new(Shown::default()));
+    let (is_human, shown) =
+        (args.format == AnswerFormat::Human, Mutex::new((Shown::default(), String::new())));
     let on_answer = |front: &Front, judged: &Judged| {
         if is_human && style.detail > 0 {
-            let text = shown.lock().unwrap_or_else(PoisonError::into_inner).render(front, judged, style);
+            let (shown, printed) = &mut *shown.lock().unwrap_or_else(PoisonError::into_inner);
+            let text = shown.render(front, judged, style);
+            printed.push_str(&text);
             // If standard output is not writable, writing the report fails too, and says so.
             watcher.suspend(|| drop(super::write_stdout(&text)));
         }
@@ -56,7 +71,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     let only = Some(Selection::new(&args.only).context("invalid glob in `--only`")?)
         .filter(|it| !it.is_everything());
     let judging = Judging { stops_at_counterexample: is_human && !args.all && only.is_none(), only };
-    let judgment = judge_with(&module_path(&args.file), &loaded, &conjuncts, judging, &solving)?;
+    let judgment = judge_with(&file, &loaded, &conjuncts, judging, &solving)?;
     watcher.finish();
     if let Some(cache) = session.cache() {
         cache.finish_run();
@@ -67,17 +82,20 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
 
     let request =
         Request { include: args.include.clone(), config: args.config.clone(), ..Request::default() };
+    let (shown, printed) = shown.into_inner().unwrap_or_else(PoisonError::into_inner);
     let text = match args.format {
-        AnswerFormat::Human => render_rest(
-            &judgment,
-            shown.into_inner().unwrap_or_else(PoisonError::into_inner),
-            &request,
-            backup.as_deref(),
-            style,
-        ),
+        AnswerFormat::Human => render_rest(&judgment, shown, &request, backup.as_deref(), style),
         AnswerFormat::Json => render_json(&judgment, backup.as_deref())?,
     };
-    Ok(Output { text, status: judgment.exit().and(saved) })
+
+    // A run that has reached a limit gets further when it is repeated.
+    let status = judgment.exit().and(saved);
+    let is_finished =
+        !supervisor.has_stopped() && judgment.run.proof.iter().all(|proof| proof.limit.is_none());
+    if let Some((stored, cache)) = stored.filter(|_| is_finished) {
+        stored.store(cache, &[judgment.run], &Output { text: printed + &text, status });
+    }
+    Ok(Output { text, status })
 }
 
 /// The conjuncts of the command line, and then those of `--from`.

@@ -2,7 +2,6 @@
 
 mod folder;
 mod kernel;
-mod stored_report;
 mod stream;
 
 use std::io::{self, Write as _};
@@ -27,9 +26,9 @@ use report::text::Style;
 use report::{Request, json};
 
 use self::kernel::{KernelRun, write_certificate};
-use self::stored_report::StoredReport;
 use self::stream::ReportStream;
 use super::Output;
+use super::stored_report::StoredReport;
 use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
 use crate::bundle;
 use crate::emit;

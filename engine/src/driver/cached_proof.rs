@@ -1,5 +1,7 @@
 //! Keeps the last [`StoredProof`] of each module in the cache, so that a run after an edit starts from it.
 
+use std::path::Path;
+
 use serde::{Deserialize, Serialize};
 
 use super::{Front, Purpose};
@@ -47,5 +49,15 @@ pub(super) fn store(front: &Front, selection: &Selection, solving: &Solving<'_>,
     let cached = CachedProof { sources: hash_sources(&front.sources), proof: proof.clone() };
     if let Ok(text) = serde_json::to_string(&cached) {
         cache.store_report(&name, &text);
+        cache.store_report(&digest_name(&front.file), &blake3::hash(text.as_bytes()).to_hex());
     }
+}
+
+/// The digest of the last proof that was stored for a file, under any configuration.
+pub fn last_proof_digest(cache: &Cache, file: &Path) -> Option<String> {
+    cache.report(&digest_name(file))
+}
+
+fn digest_name(file: &Path) -> String {
+    format!("last proof {}", std::fs::canonicalize(file).unwrap_or_default().display())
 }

@@ -142,14 +142,15 @@ impl Tracer<'_> {
         };
         let SearchFinding::Refuted(refutation) = &mut entry.search.finding else { return };
         entry.n_states_traced = self.n_states;
-        if matches!(refutation.reach, Some(Reachability::Violated(_))) {
+        if matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. })) {
             return;
         }
 
         let theorem = &self.typed.facts[target.fact];
         let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
         refutation.reach = search.and_then(|it| self.reach(it, &refutation.counterexample, &entry.falsified));
-        let is_reachable = matches!(refutation.reach, Some(Reachability::Violated(_)));
+        let is_reachable =
+            matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. }));
         tracing::debug!(theorem = theorem.name, n_states = self.n_states, is_reachable, "trace search");
         refutation.refutes_theorem |= is_reachable;
     }
@@ -188,16 +189,19 @@ impl Tracer<'_> {
             Method::ToStep(self.n_states, [before.as_ref()?, after.as_ref()?])
         };
 
-        let first = search.find(instance, method, self.budget());
-        if first.is_ok() {
-            return Some(first.into());
-        }
+        let first = match (search.find(instance, method, self.budget()).into(), method) {
+            (Reachability::Violated(run), Method::ToStep(..)) => {
+                return Some(Reachability::Reached { n_steps: run.trace.labels.len() - 1, run });
+            }
+            (violated @ Reachability::Violated(_), _) => return Some(violated),
+            (other, _) => other,
+        };
 
         let other_step =
             matches!(method, Method::ToStep(..)).then(|| self.check(&search, instance)).flatten();
         let in_default =
             || Some(ViolatingTrace { is_other_instance: true, ..self.check(&search, (self.default)()?)? });
-        Some(other_step.or_else(in_default).map_or(first.into(), |run| Reachability::Violated(Box::new(run))))
+        Some(other_step.or_else(in_default).map_or(first, |run| Reachability::Violated(Box::new(run))))
     }
 
     fn check(&self, search: &ViolationSearch<'_>, instance: &Instance) -> Option<ViolatingTrace> {

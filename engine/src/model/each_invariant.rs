@@ -18,11 +18,11 @@ pub(super) fn check(
     stop: &Stop,
 ) -> (Vec<(Name, Diagnostic)>, ModelCheck) {
     let n_lines = |it: &Config| {
-let deadlock = usize::from(it.check_deadlock.is_some_and(|(is_checked, _)| is_checked));
-it.invariants.len() + it.properties.len() + it.postconditions.len() + it.possible.len() + deadlock
-};
-let n_configured = n_lines(config);
-let mut config = Config {
+        let deadlock = usize::from(it.check_deadlock.is_some_and(|(is_checked, _)| is_checked));
+        it.invariants.len() + it.properties.len() + it.postconditions.len() + it.possible.len() + deadlock
+    };
+    let n_configured = n_lines(config);
+    let mut config = Config {
         properties: Vec::new(),
         postconditions: Vec::new(),
         possible: Vec::new(),
@@ -47,7 +47,11 @@ let mut config = Config {
         else {
             // A state has not been checked against the properties that were left out.
             let mut rest = result_of(&model, &report);
-            rest.end = if rest.has_passed() && n_lines(&config) < n_configured { super::CheckEnd::Stopped } else { rest.end };
+            rest.end = if rest.has_passed() && n_lines(&config) < n_configured {
+                super::CheckEnd::Stopped
+            } else {
+                rest.end
+            };
             return (violated, rest);
         };
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use eval::specification::invariance_claim;
 use indexmap::IndexSet;
 use infer::{Protocol, is_type_constraint};
-use lang::typed::{Expr, FactKind, Module};
+use lang::typed::{Expr, ExprKind, FactKind, Module};
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, FOUND, Leaf};
 use vcgen::obligation::{Conjunct, ObligationIdx, Source};
@@ -205,9 +205,12 @@ fn predicates_note(pool: &Pool, goal: GoalId, used: &Usage) -> Option<String> {
     (!names.is_empty()).then(|| format!("`{}` holds because {} {predicate}", pool.name(goal), listed(&names)))
 }
 
-/// The assumptions of a proof that not every theorem may make.
+/// The assumptions of a proof that may narrow its scope.
 fn strong_assumptions(prover: &Prover<'_>, proof: DerivationId) -> Assumptions {
-    &prover.pool.progress[&proof].uses - prover.assumptions.granted()
+    let facts = &prover.pool.decomposition.program.module.facts;
+    let mut strong = &prover.pool.progress[&proof].uses - prover.assumptions.granted();
+    strong.retain(|fact| !matches!(facts[*fact].statement.kind, ExprKind::IsFinite(_)));
+    strong
 }
 
 /// The used conjuncts and theorems, in the order of their proofs.
@@ -216,24 +219,25 @@ fn items(prover: &Prover<'_>, used: &Usage, stated: &BTreeSet<Key>) -> Vec<Item>
     let mut items = Vec::new();
     for proof in pool.proofs.iter().copied() {
         let theorem = used.theorems.iter().find(|goal| pool.goals[**goal].proof == Some(proof));
-        items.extend(theorem.and_then(|goal| of_theorem(pool, *goal, proof)).into_iter().flatten());
-
-        for (group, leaf, _) in conjuncts(pool)
-            .filter(|(it, leaf, _)| it.derivation == proof && used.conjuncts.contains(&leaf.name))
+        if let Some((goal, subject)) =
+            theorem.and_then(|goal| Some((*goal, pool.goals[*goal].subjects.as_ref()?.first()?)))
         {
-            // A theorem stands for its conjuncts, if it needs no other assumptions than they do.
+            items.extend(
+                written_invariants(pool, goal)
+                    .into_iter()
+                    .map(|it| stated_item(pool, it, proof, &subject.key)),
+            );
+        }
+
+        let Some(group) = pool.groups.iter().find(|it| it.derivation == proof) else { continue };
+        let wholes = stated_wholes(prover, used, group);
+        for leaf in group.conjuncts.iter().filter(|it| used.conjuncts.contains(&it.name)) {
             let own = key(&leaf.formula);
-            let stands_for_it = |goal: &GoalId| {
-                pool.goals[*goal]
-                    .proof
-                    .is_some_and(|id| strong_assumptions(prover, id) == strong_assumptions(prover, proof))
-                    && pool.goals[*goal].subjects.iter().flatten().all(|it| it.key == group.specification)
-                    && own_conjuncts(pool, *goal).any(|it| key(&it.formula) == own)
-            };
-            if let Some(whole) =
-                pool.goals.ids().filter(stands_for_it).find_map(|goal| of_theorem(pool, goal, proof))
-            {
-                items.extend(whole);
+            let placed = wholes.iter().filter(|(_, names)| names.first() == Some(&leaf.name.as_str()));
+            items.extend(
+                placed.map(|(formula, _)| stated_item(pool, formula.clone(), proof, &group.specification)),
+            );
+            if wholes.iter().any(|(_, names)| names.contains(&leaf.name.as_str())) {
                 continue;
             }
 
@@ -264,6 +268,12 @@ fn items(prover: &Prover<'_>, used: &Usage, stated: &BTreeSet<Key>) -> Vec<Item>
     items
 }
 
+/// Whether a conjunct is one of the bounds or fields into which a stated type was split.
+fn is_part_of_type(part: &Leaf, whole: &Leaf) -> bool {
+    let is_named = whole.name.starts_with(char::is_alphabetic);
+    is_named && is_type_constraint(&whole.raw) && part.name.starts_with(&format!("{}.", whole.name))
+}
+
 /// Whether a conjunct is the whole body of the definition whose name it has.
 fn is_definition(module: &Module, leaf: &Leaf) -> bool {
     let mut named = module.operators.iter().filter(|it| it.name == leaf.name && it.params.is_empty());
@@ -271,20 +281,54 @@ fn is_definition(module: &Module, leaf: &Leaf) -> bool {
 }
 
 /// The invariants of a theorem as it writes them.
-fn of_theorem(pool: &Pool, goal: GoalId, proof: DerivationId) -> Option<Vec<Item>> {
-    let (program, goal) = (&pool.decomposition.program, &pool.goals[goal]);
-    let claim = invariance_claim(&program.module, &program.module.facts[goal.fact])?;
-    let specification = &goal.subjects.as_ref()?.first()?.key;
+fn written_invariants(pool: &Pool, goal: GoalId) -> Vec<Expr> {
+    let module = &pool.decomposition.program.module;
+    let claim = invariance_claim(module, &module.facts[pool.goals[goal].fact]);
+    claim.iter().flat_map(|it| &it.invariants).flat_map(vcgen::expr::conjuncts).collect()
+}
 
-    let item = |formula: Expr| Item {
-        text: source_formula(program, &formula),
+fn stated_item(pool: &Pool, formula: Expr, proof: DerivationId, specification: &Key) -> Item {
+    let text = source_formula(&pool.decomposition.program, &formula);
+    Item {
+        text,
         kind: ConjunctKind::Stated,
         formula,
         is_condition: false,
         proof,
         specification: specification.clone(),
+    }
+}
+
+/// The written invariants whose conjuncts are all used, each with the names of these and of their parts. It stands for
+/// them at the place of the first name: early if it has types, and otherwise after all that its proof may use.
+fn stated_wholes<'p>(prover: &'p Prover<'_>, used: &Usage, like: &Group) -> Vec<(Expr, Vec<&'p str>)> {
+    let pool = &prover.pool;
+    let assumptions = strong_assumptions(prover, like.derivation);
+    let is_alike = |it: &Group| {
+        it.specification == like.specification && strong_assumptions(prover, it.derivation) == assumptions
     };
-    Some(claim.invariants.iter().flat_map(vcgen::expr::conjuncts).map(item).collect())
+    let kept =
+        conjuncts(pool).filter(|(group, leaf, _)| used.conjuncts.contains(&leaf.name) && is_alike(group));
+    let kept: Vec<(Key, &Leaf)> = kept.map(|(_, leaf, _)| (key(&leaf.formula), leaf)).collect();
+
+    let mut wholes = Vec::new();
+    for formula in pool.goals.ids().flat_map(|goal| written_invariants(pool, goal)) {
+        let keys: BTreeSet<Key> =
+            pool.decomposition.conjuncts(&formula).iter().map(|it| key(&it.formula)).collect();
+        let mut own: Vec<&Leaf> =
+            kept.iter().filter(|(it, _)| keys.contains(it)).map(|(_, leaf)| *leaf).collect();
+        if own.len() != keys.len() {
+            continue;
+        }
+
+        if !own.iter().any(|it| is_type_constraint(&it.raw)) {
+            own.reverse();
+        }
+        let parts =
+            kept.iter().map(|(_, leaf)| leaf).filter(|leaf| own.iter().any(|it| is_part_of_type(leaf, it)));
+        wholes.push((formula, own.iter().chain(parts).map(|it| it.name.as_str()).collect()));
+    }
+    wholes
 }
 
 /// Removes the conditions of well-definedness that follow from the other conjuncts, as most do.

@@ -205,8 +205,9 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
 
         if matches!(step.method, Method::Derived { .. }) && prover.pool.goals[goal].proof.is_none() {
             let failed = prover.pool.latest(goal).map(|id| prover.failed_obligations(id)).unwrap_or_default();
-let failed: Vec<_> = failed.iter().map(|idx| &prover.pool.decomposition.tree.obligations[*idx].id).collect();
-tracing::info!(theorem = step.theorem, ?failed, "the stored proof does not fit");
+            let failed: Vec<_> =
+                failed.iter().map(|idx| &prover.pool.decomposition.tree.obligations[*idx].id).collect();
+            tracing::info!(theorem = step.theorem, ?failed, "the stored proof does not fit");
             return Ok(false);
         }
     }

@@ -265,7 +265,7 @@ impl Protocol {
     }
 
     /// The name of a property, or its formula if it has no name.
-    pub(crate) fn claim_text(&self, module: &Module, claim: usize) -> String {
+    pub fn claim_text(&self, module: &Module, claim: usize) -> String {
         let claim = &self.claims[claim];
         let is_named = module.operators.iter().any(|operator| operator.name == claim.name);
         if is_named { claim.name.clone() } else { print(module, &claim.formula) }

@@ -74,15 +74,16 @@ pub(crate) fn add(
         };
         let edited = analyze(front, &edit, modules);
         let error = edited.diagnostics.iter().find(|it| it.severity == Severity::Error);
-if let Some(error) = error.filter(|_| edited.typed.is_none()) {
-bail!("the inferred invariant cannot be added to the module: {}\n{}", error.message, edit.text);
-}
-Ok((edit, edited))
+        if let Some(error) = error.filter(|_| edited.typed.is_none()) {
+            bail!("the inferred invariant cannot be added to the module: {}\n{}", error.message, edit.text);
+        }
+        Ok((edit, edited))
     };
 
     let end = front.ast.span.end.saturating_sub(1);
-    let modules = import_choices().into_iter().find(|modules| edit_at(end, modules).is_ok()).unwrap_or_default();
-let declared = front
+    let modules =
+        import_choices().into_iter().find(|modules| edit_at(end, modules).is_ok()).unwrap_or_default();
+    let declared = front
         .ast
         .units
         .iter()
@@ -97,7 +98,8 @@ let declared = front
     };
     declared
         .filter(|it| is_temporal(it.span.end))
-        .find_map(|it| edit_at(it.span.start, &modules).ok()).map_or_else(|| edit_at(end, &modules), Ok)
+        .find_map(|it| edit_at(it.span.start, &modules).ok())
+        .map_or_else(|| edit_at(end, &modules), Ok)
 }
 
 /// The auxiliary invariants of a run, for all its families, the widest first.
@@ -147,7 +149,7 @@ fn analyze(front: &Front, edit: &ModuleEdit, modules: &[&str]) -> Front {
     let mut root = parsed.value.swap_remove(position);
     add_external_theorems(&front.ast, &mut root);
 
-let loaded = LoadedModule {
+    let loaded = LoadedModule {
         diagnostics: parsed.diagnostics,
         ..LoadedModule::from_parsed(sources, root, library, front.model.clone())
     };
@@ -159,7 +161,9 @@ fn add_external_theorems(old: &ast::Module, new: &mut ast::Module) {
     for mut unit in old.units.iter().filter(|it| it.span.file != old.span.file).cloned() {
         let UnitKind::Theorem(ast::Theorem { name: Some(name), .. }) = &mut unit.kind else { continue };
         for other in &new.units {
-            if let UnitKind::Operator(definition) = &other.kind && definition.name.text == name.text {
+            if let UnitKind::Operator(definition) = &other.kind
+                && definition.name.text == name.text
+            {
                 name.span = definition.name.span;
             }
         }

@@ -18,11 +18,14 @@ use engine::driver::{self, Front, Purpose, Run, RunLimit};
 use engine::model::outcome::ModelOutcome;
 use engine::search::stored::StoredProof;
 use engine::select::Selection;
-use engine::stop::Reason;
+use engine::stop::{Reason, Stop};
 use engine::verdict::{TheoremStatus, VacuityVerdict};
+use eval::evaluate::{Bounds, Evaluator, Moment};
+use eval::search::Predicate;
 use infer::result::{Conjunct, Lemmas, PartialResult, Violation};
 use infer::{Options, Protocol, distinctness_assumption};
 use lang::typed::{FactKind, Module};
+use refute::violation::ViolationSearch;
 use vcgen::obligation::VacuitySubject;
 
 use self::edit::ModuleEdit;
@@ -95,7 +98,8 @@ pub fn infer(
     report_progress("proving the module");
     let distinct = distinctness_assumption(typed).filter(|_| front.model.is_none());
     let assumed = distinct.map(|formula| lang::print_typed::expr(typed, &formula));
-    let with_assumption = assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None).ok());
+    let with_assumption =
+        assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None).ok());
     let run = with_assumption.map(|(_, edited)| search(edited)).transpose()?;
     let (run, assumed) =
         match run.filter(|run| !edit::invariants(run).is_empty() || !are_proved(run, &targets)) {
@@ -105,7 +109,7 @@ pub fn infer(
 
     let (module, model) = (run.front.typed.as_ref().unwrap_or(typed).clone(), run.model.clone());
     let result = |module, outcome, lemmas| Ok(InferenceResult { module, claims, outcome, lemmas, model });
-    if let Some(violation) = violation(&run, &targets) {
+    if let Some(violation) = violation(&run, &targets, solving.stop) {
         return result(module, InferenceOutcome::Violation(Box::new(violation)), None);
     }
 
@@ -122,8 +126,7 @@ pub fn infer(
     }
 
     report_progress("proving the edited module");
-    let (change, edited) = edit::add(front, typed, assumed.as_deref(), Some(&run))
-        ?;
+    let (change, edited) = edit::add(front, typed, assumed.as_deref(), Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
     let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
 
@@ -194,19 +197,28 @@ fn are_proved(run: &Run, theorems: &[String]) -> bool {
 }
 
 /// A trace that violates the first of these theorems that has one.
-fn violation(run: &Run, theorems: &[String]) -> Option<Violation> {
+fn violation(run: &Run, theorems: &[String], stop: &Stop) -> Option<Violation> {
     let (module, found) = (run.front.typed.as_ref()?, &run.proof.as_ref()?.findings.violations);
     let mut open = theorems.iter().filter(|name| !are_proved(run, std::slice::from_ref(name)));
     let (fact, violating) = open.find_map(|name| found.get_key_value(&run.fact_of(name)?))?;
 
-    let others = (0..module.facts.len()).filter(|other| other != fact).collect();
-    let claim = Protocol::of_theorem(module, *fact, &others)?.claim_texts(module).join(" /\\ ");
-    Some(Violation {
-        claim,
-        theorems: vec![*fact],
-        instance: violating.instance.clone(),
-        trace: violating.trace.clone(),
-    })
+    let search = ViolationSearch::of_theorem(module, &module.facts[*fact], stop.flag())?;
+    let (instance, trace) = (violating.instance.clone(), violating.trace.clone());
+    let found = search.shortened(refute::violation::Violation { instance, trace, invariant: None });
+
+    // Of a conjunction, the first conjunct that is false is named.
+    let protocol = Protocol::of_theorem(
+        module,
+        *fact,
+        &(0..module.facts.len()).filter(|other| other != fact).collect(),
+    )?;
+    let end = Moment { now: found.trace.states.last(), next: None };
+    let is_false = |it: &Predicate| {
+        Evaluator::new(module, &found.instance, Bounds::Bounded).formula(&it.formula, end) == Ok(false)
+    };
+    let claim = protocol.claims.iter().position(is_false).map(|claim| protocol.claim_text(module, claim));
+    let claim = claim.or_else(|| protocol.claim_texts(module).pop())?;
+    Some(Violation { claim, theorems: vec![*fact], instance: found.instance, trace: found.trace })
 }
 
 /// How far a run has come, without its lemmas.

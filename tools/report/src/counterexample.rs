@@ -454,6 +454,10 @@ fn describe_reachability(reach: &Reachability, integers: &RangeInclusive<i64>, i
                 if behaviour.is_other_instance { ", in a different finite instance" } else { "" }
             )
         }
+        Reachability::Reached { n_steps, .. } => format!(
+            "the counterexample is reachable: the state before this step is {} from an initial state",
+            counted(*n_steps, "step")
+        ),
         Reachability::Unreachable { n_states } => format!(
             "no violation is reachable in this finite instance ({}, {range}): strengthen the invariant to \
              exclude the state before the step, or try larger instances with `paxprove model-check`",

@@ -254,7 +254,7 @@ impl Prover<'_> {
 
         let refutation = self.refutations(id).into_iter().map(|(_, it)| it).find(|it| it.refutes_theorem);
         let Some(Refutation { counterexample, reach, .. }) = refutation else { return Ok(()) };
-        let violation = if let Some(Reachability::Violated(run)) = reach {
+        let violation = if let Some(Reachability::Violated(run) | Reachability::Reached { run, .. }) = reach {
             ViolatingTrace::clone(run)
         } else {
             ViolatingTrace::of_initial_state(counterexample)

@@ -18,7 +18,7 @@ pub fn sum_definition(module: &Module, name: &str) -> String {
     let mut taken = global_names(module);
     let [f, set, x] = ["f", "S", "x"].map(|name| fresh_name(&mut taken, name));
     let member = format!(r"CHOOSE {x} \in {set} : TRUE");
-format!(
+    format!(
         "RECURSIVE {name}(_, _)\n{name}({f}, {set}) ==\n  IF {set} = {{}} THEN 0\n  \
          ELSE {f}[{member}] + {name}({f}, {set} \\ {{{member}}})\n\n"
     )

@@ -9,11 +9,13 @@ use eval::instance::{Instance, N_FRESH_IDS, instance_with_fresh_ids, random_inst
 use eval::search::Swarm;
 use eval::successors::formulas;
 
-use super::{Violation, ViolationSearch};
+use super::{Method, Violation, ViolationSearch};
 use crate::sat::StopCondition;
 use crate::unroll::unroll_within;
 use crate::{InstanceScope, InstanceSize, TransitionSystem, UnrollEnd};
 
+/// The states of a first, breadth-first search. Walks examine only the steps that lead to a new state.
+const NEAR_STATES: usize = 1_000;
 /// The most states that walks visit in one instance.
 const MAX_STATES: usize = 100_000;
 /// The number of random instances in a round, and the work for each in the first round.
@@ -32,6 +34,13 @@ impl ViolationSearch<'_> {
     pub fn find_deep(&self, typical: Option<&Instance>, budget: Budget) -> Option<Violation> {
         let module = self.steps.module();
         let part = |work: Duration| Budget::new(work.min(budget.left()));
+        let near = |instance| {
+            self.find(instance, Method::BreadthFirst(NEAR_STATES), part(FIRST_WORK * N_RANDOM_INSTANCES)).ok()
+        };
+        if let Some(violation) = typical.and_then(near) {
+            return Some(violation);
+        }
+
         // If each step consumes an identifier, the usual instances have only short traces.
         let [small, larger @ ..] = [1, 3, 4].map(|size| {
             let own = part(FIRST_WORK * N_RANDOM_INSTANCES);

@@ -167,6 +167,7 @@ fn counterexample_of(
             evidence::Reachability::Violated(violation) => {
                 ("violated", None, Some(violation.trace.labels.len()))
             }
+            evidence::Reachability::Reached { n_steps, .. } => ("reached", None, Some(*n_steps)),
             evidence::Reachability::Unreachable { n_states } => ("never", Some(*n_states), None),
             evidence::Reachability::BudgetExhausted { n_states, depth } => {
                 ("not-met", Some(*n_states), Some(*depth))

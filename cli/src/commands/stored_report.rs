@@ -11,6 +11,7 @@ use engine::exit::ExitStatus;
 use engine::load;
 use engine::module_environment::hash_environment;
 use engine::module_files::{FileReads, ReadRecording};
+use engine::options::ProofRequest;
 use engine::saved::hash_sources;
 use engine::verdict::ObligationVerdict;
 use report::text::Style;
@@ -23,9 +24,10 @@ use crate::commands::Output;
 const FAILURES: [ExitStatus; 3] = [ExitStatus::Refuted, ExitStatus::Undecided, ExitStatus::Vacuous];
 
 /// The cache entry for the report of a command.
-pub(super) struct StoredReport<'a> {
-    args: &'a Prove,
-    style: Style,
+pub(super) struct StoredReport {
+    wanted: ProofRequest,
+    /// Everything else that the output depends on.
+    arguments: String,
     name: String,
     recording: ReadRecording,
 }
@@ -35,29 +37,42 @@ struct StoredOutput {
     exit_code: u8,
     text: String,
     reads: FileReads,
+    /// A proof that another command has found since may change the result.
+    proofs: Vec<Option<String>>,
 }
 
-impl<'a> StoredReport<'a> {
+impl StoredReport {
     /// The entry for a command whose only output is the ordinary human-readable report.
-    pub(super) fn of(args: &'a Prove, style: Style) -> Option<Self> {
+    pub(super) fn of(args: &Prove, style: Style) -> Option<Self> {
         let Prove { input, solving, output, save, kernel, .. } = args;
         let files = [save, &kernel.certificate, &output.counterexamples, &solving.dump_smt];
         let is_plain = output.reporting.format == ReportFormat::Human
             && style.detail == 1
             && output.reporting.emit.is_empty()
-            && files.iter().all(|file| file.is_none())
-            // A pipe can be read only once.
-            && input.files.iter().chain(&input.config).all(|file| file.is_file());
-        let name = is_plain.then(|| entry_name(args, style))??;
-        Some(Self { args, style, name, recording: ReadRecording::start() })
+            && files.iter().all(|file| file.is_none());
+        is_plain.then(|| Self::new(input.wanted(&[]), format!("{args:?} {style:?}")))?
+    }
+
+    /// The entry for the output about some modules.
+    pub(super) fn new(wanted: ProofRequest, arguments: String) -> Option<Self> {
+        // A pipe can be read only once.
+        let are_files = wanted.files.iter().chain(&wanted.config).all(|file| file.is_file());
+        let name = are_files.then(|| entry_name(&wanted, &arguments))??;
+        Some(Self { wanted, arguments, name, recording: ReadRecording::start() })
+    }
+
+    fn proofs(&self, cache: &Cache) -> Vec<Option<String>> {
+        self.wanted.files.iter().map(|file| driver::last_proof_digest(cache, file)).collect()
     }
 
     /// The stored output, if there is one.
     pub(super) fn load(&self, cache: &Cache) -> Option<Output> {
-        let StoredOutput { exit_code, text, reads } =
+        let StoredOutput { exit_code, text, reads, proofs } =
             serde_json::from_str(&cache.report(&self.name)?).ok()?;
         let status = FAILURES.into_iter().find(|status| status.code() == exit_code)?;
-        if self.args.input.files.iter().any(|module| reads.first_changed(module).is_some()) {
+        if proofs != self.proofs(cache)
+            || self.wanted.files.iter().any(|module| reads.first_changed(module).is_some())
+        {
             return None;
         }
 
@@ -77,12 +92,15 @@ impl<'a> StoredReport<'a> {
         if FAILURES.contains(&output.status)
             && runs.iter().flat_map(|run| &run.proof).flat_map(|it| it.verdicts.obligations.values()).all(is_repeatable)
             // A source may have been edited during the run.
-            && entry_name(self.args, self.style).as_ref() == Some(&self.name)
+            && entry_name(&self.wanted, &self.arguments).as_ref() == Some(&self.name)
         {
             let (exit_code, text) = (output.status.code(), output.text.clone());
-            if let Ok(stored) =
-                serde_json::to_string(&StoredOutput { exit_code, text, reads: self.recording.reads() })
-            {
+            if let Ok(stored) = serde_json::to_string(&StoredOutput {
+                exit_code,
+                text,
+                reads: self.recording.reads(),
+                proofs: self.proofs(cache),
+            }) {
                 cache.store_report(&self.name, &stored);
             }
         }
@@ -90,13 +108,13 @@ impl<'a> StoredReport<'a> {
 }
 
 /// Identifies the inputs that are known before a run: the executable, the arguments, the sources and the environment.
-fn entry_name(args: &Prove, style: Style) -> Option<String> {
+fn entry_name(wanted: &ProofRequest, arguments: &str) -> Option<String> {
     let program = std::env::current_exe().and_then(std::fs::metadata).ok()?;
-    let mut name = format!("report {} {:?} {args:?} {style:?}", program.len(), program.modified().ok()?);
-    let wanted = args.input.wanted(&[]);
+    let mut name = format!("report {} {:?} {arguments}", program.len(), program.modified().ok()?);
+
     for file in &wanted.files {
         let modules = load::load_all(file, &wanted.include).ok()?;
-        for loaded in modules.iter().chain([&driver::load_main(file, &wanted).ok()?]) {
+        for loaded in modules.iter().chain([&driver::load_main(file, wanted).ok()?]) {
             name.push_str(&hash_sources(&loaded.sources));
             name.push_str(&hash_environment(loaded.sources.files.iter().map(|file| &*file.text)));
             // Some diagnostics are about the files beside a module.
