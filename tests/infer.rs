@@ -435,7 +435,7 @@ fn a_protocol_with_rounds_gets_its_quorum_fact() {
     let InferenceOutcome::Invariant(invariant) = answer.outcome else { panic!("{:?}", answer.outcome) };
     let texts: Vec<&str> = invariant.conjuncts.iter().map(|conjunct| conjunct.text.as_str()).collect();
     assert!(texts.iter().any(|text| text.contains(r"VotedFor(a2, b, v) \/ maxBal[a2] =< b")), "{texts:?}");
-    assert!(invariant.change.text.contains(r"\in chosen : x = y"), "{}", invariant.change.text);
+    assert!(invariant.change.text.contains("THEOREM AtMostOne"), "{}", invariant.change.text);
     let broken = text.replace("/\\ maxBal[a] =< b\n", "/\\ TRUE\n");
     assert_eq!(summarize_inference("voting", &broken, &[], TIME_LIMIT).0, "violated");
 }

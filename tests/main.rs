@@ -37,5 +37,6 @@ mod untyped;
 mod vacuity;
 mod variants;
 mod verdicts;
+mod violations;
 
 use allocator as _;

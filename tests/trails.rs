@@ -140,10 +140,10 @@ struct EquationResults {
 /// Whether the goal has a set such as `{<<>>}`. The solver is not told that functions with the same values are members
 /// of the same sets.
 fn lists_functions(equation: &Obligation) -> bool {
-    let is_function = |item: &lang::typed::Expr| matches!(item.sort, lang::sort::Sort::Function(..));
-    vcgen::expr::any(
+    let is_function = |item: &Expr| matches!(item.sort, Sort::Function(..));
+    expr::any(
         &equation.goal,
-        &mut |it| matches!(&it.kind, lang::typed::ExprKind::SetEnum(items) if items.iter().any(is_function)),
+        &mut |it| matches!(&it.kind, ExprKind::SetEnum(items) if items.iter().any(is_function)),
     )
 }
 

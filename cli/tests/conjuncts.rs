@@ -103,3 +103,78 @@ fn every_report_can_show_the_invariant_of_an_earlier_run() {
         assert_eq!(cached(&["Tickets", "--format", format]).0, 0);
     }
 }
+
+#[test]
+fn a_counterexample_comes_first_and_postpones_the_proofs() {
+    let folder = tickets("postponed", TICKETS);
+    let (_, text) = run_in(&folder, &["try", "Tickets", "next >= 0"]);
+    assert!(
+        text.starts_with("Exclusive: not inductive") && text.matches("Exclusive:").count() == 1,
+        "{text}"
+    );
+    assert!(text.contains("`next >= 0`: inductive on small instances, not proved\n"), "{text}");
+
+    let (_, text) = run_in(&folder, &["try", "Tickets", "next >= 0", "--all"]);
+    assert!(text.contains("`next >= 0`: proved"), "{text}");
+}
+
+#[test]
+fn a_kept_result_does_not_outlive_the_conjunct_that_it_used() {
+    let folder = tickets("kept", TICKETS);
+    let cached = || {
+        run_in(
+            &folder,
+            &["try", "Tickets", "--from", "all", "--all", "--cache", "rw", "--cache-dir", "cache"],
+        )
+    };
+    assert_eq!((cached().0, cached().0), (0, 0));
+
+    // No small instance shows the difference, so the solver has the last word.
+    fs::write(folder.join("all"), CONJUNCTS.replace("= serving", r"= serving \/ serving > 1000")).unwrap();
+    let (code, text) = cached();
+    assert!(code == 3 && !text.contains("Exclusive: proved"), "{text}");
+    assert_eq!(cached(), (code, text));
+}
+
+/// Runs `try` or `explain` on a module that has these lines.
+fn run_on(name: &str, body: &str, config: &str, args: &[&str]) -> (i32, String) {
+    let module = format!("---- MODULE M ----\nEXTENDS Integers, Sequences\n{body}\n====\n");
+    run_in(&project(name, &[("M.tla", &module), ("M.cfg", config)]), args)
+}
+
+#[test]
+fn an_obstacle_is_shown_once_with_an_id_that_other_commands_accept() {
+    let body = "VARIABLES q, x, n Init == q = <<1>> /\\ x = 0 /\\ n = 1\n\
+                Next == \\/ n > 0 /\\ x' = Head(q) - Head(q) /\\ q' = Tail(q) /\\ n' = n - 1\n\
+                Low == x =< 0";
+    let run = |args: &[&str]| {
+        run_on("obstacle", body, "INIT Init NEXT Next INVARIANT Low", &[args, &["M", "x < 5"]].concat())
+    };
+    let (_, text) = run(&["try", "--all"]);
+    let ids: Vec<&str> = text.lines().filter_map(|line| line.strip_prefix("    id: ")).collect();
+    let [id] = ids[..] else { panic!("{text}") };
+    assert!(text.contains(", as for `Low`"), "{text}");
+
+    assert!(run(&["try", "--only", id]).1.contains(&format!("id: {id}\n")));
+    assert!(run(&["try", "--only", "absent"]).1.contains("no open obligation matches"));
+    let (code, text) = run(&["explain", id]);
+    assert!(code == 3 && text.contains(id), "{text}");
+}
+
+#[test]
+fn a_formula_that_cannot_be_enumerated_is_not_false() {
+    let body = "VARIABLE x Init == x = <<0>> Next == x' = x Typed == x \\in {<<n>> : n \\in Nat}";
+    assert_eq!(run_on("infinite", body, "INIT Init NEXT Next INVARIANT Typed", &["try", "M"]).0, 0);
+}
+
+#[test]
+fn written_steps_are_followed() {
+    let body = r"Even(n) == \E k \in Int : n = 2 * k
+THEOREM \A a, b \in Int : Even(a) => Even(a * b * b)
+<1> SUFFICES ASSUME NEW a \in Int, NEW b \in Int, Even(a) PROVE Even(a * b * b) OBVIOUS
+<1>1. PICK k \in Int : a = 2 * k BY DEF Even
+<1>2. PICK w \in Int : w = k * b * b OBVIOUS
+<1>3. a * b * b = 2 * w BY <1>1, <1>2
+<1> QED BY <1>3 DEF Even";
+    assert_eq!(run_on("steps", body, "", &["try", "M"]).0, 0);
+}

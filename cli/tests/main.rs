@@ -30,6 +30,7 @@ mod lsp;
 mod mcp;
 mod model_check;
 mod models;
+mod one_search;
 mod program;
 mod progress;
 mod readme;

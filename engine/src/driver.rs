@@ -144,11 +144,11 @@ impl Front {
 
         // `try` starts from the proof of the module without its conjuncts.
         let names = self.sources.files.iter().map(|file| file.name.as_str());
-        let files: Vec<String> =
+        let files: indexmap::IndexSet<String> =
             names.filter(|name| *name != crate::conjuncts::SOURCE).map(relative).collect();
         let family =
             self.model.as_ref().map(|model| (&model.family().dropped, model.family().has_free_names));
-        format!("{:?}", (&path, &self.ast.name.text, files, family, is_strict))
+        format!("{:?}", (&path, &self.ast.name.text, Vec::from_iter(files), family, is_strict))
     }
 
     fn add_diagnostics(&mut self, diagnostics: impl IntoIterator<Item = Diagnostic>) {
@@ -342,6 +342,7 @@ pub fn read_selected(
 
 /// Adds the assumptions up to `strength` that are true of the configured model, to this module and to those
 /// that are made from it with [`Front::model`]. Returns whether any is new.
+#[deprecated(since = "0.3.0", note = "every search adds the assumptions that it needs; remove the call")]
 pub fn assume_configured(front: &mut Front, strength: Strength) -> bool {
     let (Some(typed), Some(model)) = (&mut front.typed, &mut front.model) else { return false };
     model.strength = strength;
@@ -512,11 +513,11 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
         stored,
         exclusions,
         limit,
-        findings,
+        mut findings,
         warnings,
         mut times,
     } = search::prove(&front, &module, decomposition, start, request, solving)?;
-    cached_proof::store(&front, selection, solving, &stored);
+    cached_proof::store(&front, selection, solving, &stored, &mut findings);
     front.add_diagnostics(warnings);
 
     if let Some(model) = &front.model {

@@ -308,13 +308,6 @@ impl ConfiguredModel {
         self.is_original
     }
 
-    /// Adds the configuration's theorems to a new parse of the module, to which only definitions and theorems
-    /// were added.
-    pub fn add_theorems(&self, root: &mut ast::Module) {
-        let theorems = config::theorems(&self.configuration().config, root, &self.shared.spec.library);
-        root.units.extend(theorems.unwrap_or_default());
-    }
-
     /// Checks the model within a small budget, once.
     pub fn check(&self, solving: &Solving<'_>) -> ModelCheck {
         if !self.is_original {

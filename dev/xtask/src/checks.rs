@@ -29,6 +29,7 @@ const SLOW_TESTS: &[&str] = &[
     "liveness::random",
     "models::",
     "mutants::",
+    "one_search::",
     "picture::",
     "progress::",
     "quorums::",

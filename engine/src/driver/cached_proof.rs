@@ -8,6 +8,8 @@ use super::{Front, Purpose};
 use crate::attempt::Solving;
 use crate::cache::Cache;
 use crate::saved::hash_sources;
+use crate::search::Findings;
+use crate::search::auxiliary::AuxiliaryInvariant;
 use crate::search::stored::StoredProof;
 use crate::select::Selection;
 
@@ -16,6 +18,9 @@ struct CachedProof {
     /// The hash of the sources that it was found for.
     sources: String,
     proof: StoredProof,
+    /// Its invariants as the report has printed them. Which conjuncts a replay uses depends on the cached cores.
+    #[serde(default)]
+    printed: Vec<AuxiliaryInvariant>,
 }
 
 /// The cache with the name of a module's proof in it, if the run may depend on earlier ones.
@@ -30,23 +35,43 @@ fn place<'a>(front: &Front, selection: &Selection, solving: &Solving<'a>) -> Opt
     Some((cache, blake3::hash(identity.as_bytes()).to_hex().to_string()))
 }
 
+fn read(front: &Front, selection: &Selection, solving: &Solving<'_>) -> Option<CachedProof> {
+    let (cache, name) = place(front, selection, solving)?;
+    serde_json::from_str(&cache.report(&name)?).ok()
+}
+
 /// The proof that the caller has given, or else the one in the cache.
 pub(super) fn starting_point(front: &Front, selection: &Selection, solving: &Solving<'_>) -> StoredProof {
     let cached = || {
-        let (cache, name) = place(front, selection, solving)?;
-        let CachedProof { sources, proof } = serde_json::from_str(&cache.report(&name)?).ok()?;
+        let CachedProof { sources, proof, .. } = read(front, selection, solving)?;
         Some(StoredProof { is_outdated: sources != hash_sources(&front.sources), ..proof })
     };
     front.stored.clone().or_else(cached).unwrap_or_default()
 }
 
 /// Replaces the proof in the cache, unless the run was canceled, has found none, or has judged conjuncts that the
-/// module may lack.
-pub(super) fn store(front: &Front, selection: &Selection, solving: &Solving<'_>, proof: &StoredProof) {
+/// module may lack. If `infer` has only repeated that proof, it gets the invariants that were printed for it.
+pub(super) fn store(
+    front: &Front,
+    selection: &Selection,
+    solving: &Solving<'_>,
+    proof: &StoredProof,
+    findings: &mut Findings,
+) {
     let is_useful =
         !solving.stop.is_set() && !proof.is_empty() && !matches!(front.purpose, Purpose::Judge(_));
     let Some((cache, name)) = place(front, selection, solving).filter(|_| is_useful) else { return };
-    let cached = CachedProof { sources: hash_sources(&front.sources), proof: proof.clone() };
+
+    let sources = hash_sources(&front.sources);
+    if let (Purpose::Infer(_), None, Some(old)) =
+        (&front.purpose, &findings.partial, read(front, selection, solving))
+        && (&old.sources, old.proof.steps.len()) == (&sources, proof.steps.len())
+        && !old.printed.is_empty()
+    {
+        findings.invariants = old.printed;
+    }
+
+    let cached = CachedProof { sources, proof: proof.clone(), printed: findings.invariants.clone() };
     if let Ok(text) = serde_json::to_string(&cached) {
         cache.store_report(&name, &text);
         cache.store_report(&digest_name(&front.file), &blake3::hash(text.as_bytes()).to_hex());

@@ -23,8 +23,8 @@ use crate::load::LoadedModule;
 use crate::model::{CheckEnd, ConfiguredModel};
 use crate::options::DEFAULT_SEARCH;
 use crate::scope::Scopes;
-use crate::search::Request;
 use crate::search::stored::StoredProof;
+use crate::search::{INFERENCE, Request};
 use crate::select::Selection;
 use crate::verdict::VacuityVerdict;
 
@@ -62,11 +62,6 @@ impl Run {
             .iter()
             .find(|plan| plan.name == theorem)
             .map(|plan| plan.fact)
-    }
-
-    /// The run that has the widest proof of a theorem, or else this one.
-    pub fn widest_for(&self, theorem: &str) -> &Self {
-        self.wider().iter().find(|it| it.theorems.contains(theorem)).map_or(self, |it| &it.run)
     }
 }
 
@@ -296,7 +291,7 @@ fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
 
 /// Adds the proofs of some theorems for a wider family to a run.
 fn attach(reported: &mut Run, run: Run, theorems: BTreeSet<String>) {
-    let (Some(proof), Some(decomposition)) = (&mut reported.proof, &reported.front.decomposition) else {
+    let (Some(proof), Some(decomposition)) = (&mut reported.proof, &mut reported.front.decomposition) else {
         return;
     };
     let (Some(other), Some(of_other)) = (&run.proof, &run.front.decomposition) else { return };
@@ -305,6 +300,11 @@ fn attach(reported: &mut Run, run: Run, theorems: BTreeSet<String>) {
     for plan in decomposition.tree.theorems.iter().filter(|plan| only_here.contains(&plan.name)) {
         reported.model.iter_mut().for_each(|outcome| outcome.retract_failure(plan));
     }
+    let notes = &mut decomposition.tree.notes;
+    for note in of_other.tree.notes.iter().filter(|it| !only_here.is_empty() && !it.starts_with(INFERENCE)) {
+        notes.extend((!notes.contains(note)).then(|| note.clone()));
+    }
+
     proof.limit.take_if(|_| proof.verdicts.is_verified());
     proof.stored.wider.push(other.stored.clone());
     proof.wider.push(WiderProof { theorems, only_here, run });

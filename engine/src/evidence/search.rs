@@ -218,8 +218,6 @@ pub struct Refuter<'a> {
     pub limits: SearchLimits<'a>,
     /// Whether every goal gets the full effort, even if its theorem already has a counterexample.
     pub is_exhaustive: bool,
-    /// Whether each counterexample is followed by a search for a trace.
-    pub wants_traces: bool,
     /// The sources, for `on_counterexample`.
     pub front: &'a Front,
     /// Receives each new counterexample.
@@ -239,7 +237,7 @@ impl Refuter<'_> {
             self.search_all(searches, &batch, effort);
             let n_fruitless = batch.extract_if(.., |it| searches.refutation(it.claim).is_none()).count();
             *searches.n_fruitless.entry(effort).or_default() += n_fruitless;
-            batch.retain(|it| self.wants_traces && self.is_decisive(it));
+            batch.retain(|it| self.is_decisive(it));
             reachability::find_traces(self, searches, &batch, SearchEffort::Brief);
         }
     }

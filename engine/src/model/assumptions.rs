@@ -146,19 +146,6 @@ pub(crate) fn add_model_assumptions(
     has_new
 }
 
-/// Keeps inference from assuming that constants are distinct if the configuration says otherwise.
-pub fn drop_false_distinctness(
-    protocol: &mut infer::Protocol,
-    module: &Module,
-    model: Option<&ConfiguredModel>,
-) {
-    if let Some(model) = model.filter(|model| model.family().has_values()) {
-        let is_false =
-            |assumed: &mut Expr| model.evaluate(&[print_typed::expr(module, assumed)]) != [Some(true)];
-        protocol.implicit_assumption.take_if(is_false);
-    }
-}
-
 /// The candidates that are true of the model, without the coincidences that no counterexample needs.
 fn true_and_needed(module: &Module, model: &ConfiguredModel, candidates: Vec<Candidate>) -> Vec<Candidate> {
     // The evaluation knows none of the module's definitions.

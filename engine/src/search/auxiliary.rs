@@ -9,6 +9,7 @@ use eval::specification::invariance_claim;
 use indexmap::IndexSet;
 use infer::{Protocol, is_type_constraint};
 use lang::typed::{Expr, ExprKind, FactKind, Module};
+use serde::{Deserialize, Serialize};
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, FOUND, Leaf};
 use vcgen::obligation::{Conjunct, ObligationIdx, Source};
@@ -21,7 +22,7 @@ use crate::vacuity::solve::implies;
 use crate::wording::listed;
 
 /// Conjuncts that are inductive together, given the invariants before them.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct AuxiliaryInvariant {
     /// The specification as the module names it.
     pub specification: String,
@@ -30,7 +31,7 @@ pub struct AuxiliaryInvariant {
 }
 
 /// Where a conjunct of an auxiliary invariant comes from.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ConjunctKind {
     /// The module states or defines it.
     Stated,
@@ -162,6 +163,13 @@ fn usage<'p>(prover: &'p Prover<'_>, mut pending: Vec<ObligationIdx>, mut names:
                     plan.is_typing || !plan.supports.is_empty() || is_type_constraint(&leaf.raw)
                 });
                 names.extend(implicit.map(|(_, leaf, _)| leaf.name.as_str()));
+
+                // The invariant as a whole must be well defined, whichever conjuncts are used.
+                let mut common = prover.required_obligations(group.derivation);
+                for own in conjuncts(pool).flat_map(|(.., plan)| &plan.obligations) {
+                    common.remove(own);
+                }
+                pending.extend(common);
             }
             if tree.generated_invariants.iter().any(|it| it.whole == idx) {
                 continue;
@@ -241,13 +249,22 @@ fn items(prover: &Prover<'_>, used: &Usage, stated: &BTreeSet<Key>) -> Vec<Item>
                 continue;
             }
 
-            let is_condition = leaf.name.starts_with(CONDITION);
+            let is_condition = leaf.name.starts_with(CONDITION)
+                || vcgen::expr::any(&leaf.raw, &mut |it| matches!(it.kind, ExprKind::IsSequence(_)));
+            let named = prover
+                .front
+                .model
+                .as_ref()
+                .map(|it| simplify::with_set_names(&program.module, it.family(), &leaf.raw));
             let text = match pool.readable.get(&own) {
                 _ if is_condition => source_formula(program, &simplify::condition(&leaf.raw)),
                 Some(text) => text.clone(),
                 None if is_definition(&program.module, leaf) => leaf.name.clone(),
                 None => source_formula(program, &leaf.raw),
             };
+            let text = named
+                .filter(|it| !is_condition && key(it) != key(&leaf.raw))
+                .map_or(text, |it| source_formula(program, &it));
             let kind = match group.origin {
                 Origin::Inferred if !stated.contains(&own) && is_type_constraint(&leaf.raw) => {
                     ConjunctKind::Type

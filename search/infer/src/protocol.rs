@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use eval::search::{Predicate, conjuncts};
-use eval::specification::{self, InvarianceClaim, Refinement, SafetySpec};
+use eval::specification::{self, InvarianceClaim, SafetySpec};
 use eval::successors::{Reads, formulas};
 use lang::print_typed::expr as print;
 use lang::sort::Sort;
@@ -31,8 +31,6 @@ pub struct Protocol {
     /// The indices, among the module's facts (assumptions and theorems), of the theorems that state the
     /// properties.
     pub theorems: Vec<usize>,
-    /// The indices of the theorems that are false or not proved, and that the proof must not rely on.
-    pub abandoned: BTreeSet<usize>,
     /// The top-level conjuncts of the invariants, as written.
     pub written: Vec<Expr>,
     /// The invariants, unfolded and split until none is a conjunction.
@@ -46,14 +44,10 @@ pub struct Protocol {
     pub claims_of_theorems: Vec<(usize, Vec<usize>)>,
     /// The same for each refinement and its `step_claims`.
     pub steps_of_theorems: Vec<(usize, Vec<usize>)>,
-    /// The implicit assumption that model values are distinct, where the module does not state it.
-    pub implicit_assumption: Option<Expr>,
     /// The indices of the `claims` that no theorem states.
     pub(crate) unstated: BTreeSet<usize>,
     /// The module's state predicates without parameters.
     pub predicates: Vec<Expr>,
-    /// The refinements as the theorems state them.
-    pub refinements: Vec<Refinement>,
 }
 
 /// Formulas that an invariant should imply, although no theorem states them: the premises of the rules in
@@ -73,7 +67,6 @@ struct TheoremClaims {
     safety_spec: SafetySpec,
     invariants: Vec<Expr>,
     refined: Vec<(String, Expr)>,
-    refinement: Option<Refinement>,
 }
 
 impl TheoremClaims {
@@ -84,7 +77,7 @@ impl TheoremClaims {
         if let Some(InvarianceClaim { spec: safety_spec, invariants }) =
             specification::invariance_claim(module, fact)
         {
-            return Some(Self { safety_spec, invariants, refined: Vec::new(), refinement: None });
+            return Some(Self { safety_spec, invariants, refined: Vec::new() });
         }
         let refinement = specification::refinement(module, fact)?;
         let name = print(module, &refinement.conclusion);
@@ -97,7 +90,7 @@ impl TheoremClaims {
         });
         let refined = steps.collect();
         let safety_spec = refinement.spec.clone();
-        Some(Self { safety_spec, invariants: Vec::new(), refined, refinement: Some(refinement) })
+        Some(Self { safety_spec, invariants: Vec::new(), refined })
     }
 }
 
@@ -121,7 +114,7 @@ impl Protocol {
             stated.or_else(|| specification::parse_spec(module, premise_formula(module, fact)?))?;
         let is_wanted = |position| !refuted.contains(&position);
         let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_wanted);
-        protocol.abandon(module, refuted.clone());
+        protocol.abandon(module, refuted);
         Some(protocol)
     }
 
@@ -140,7 +133,7 @@ impl Protocol {
             is_invariant && !demand.unproved.contains(&position)
         };
         let mut protocol = protocol_of(module, safety_spec, premise(module, fact)?, &is_known);
-        protocol.abandon(module, demand.unproved.clone());
+        protocol.abandon(module, &demand.unproved);
         let step_claims =
             demand.premises.iter().map(|premise| (fact.name.clone(), premise.clone())).collect();
         Some(Self { next, step_claims, includes_stuttering: true, ..protocol })
@@ -162,17 +155,16 @@ fn protocol_of(
         safety_spec,
         name,
         theorems: Vec::new(),
-        abandoned: BTreeSet::new(),
+
         written: Vec::new(),
         claims: Vec::new(),
         step_claims: Vec::new(),
         includes_stuttering: false,
         claims_of_theorems: Vec::new(),
         steps_of_theorems: Vec::new(),
-        implicit_assumption: distinctness_assumption(module),
+
         unstated: BTreeSet::new(),
         predicates: state_predicates(module),
-        refinements: Vec::new(),
     };
     let mut known = BTreeMap::new();
     let text_of = |spec: &SafetySpec| <[Expr; 2]>::from(formulas(module, spec)).map(|it| print(module, &it));
@@ -186,7 +178,7 @@ fn protocol_of(
         let n_steps = found.step_claims.len();
         found.step_claims.extend(claimed.refined);
         found.steps_of_theorems.push((position, (n_steps..found.step_claims.len()).collect()));
-        found.refinements.extend(claimed.refinement);
+
         let mut own = Vec::new();
         for part in claimed.invariants.iter().flat_map(flatten_conjunction) {
             let range = known.entry(print(module, part)).or_insert_with(|| {
@@ -203,9 +195,9 @@ fn protocol_of(
 }
 
 impl Protocol {
-    /// Gives up on these theorems, and on the predicates that include one of their invariants. A type invariant with
+    /// Gives up on the predicates that include an invariant of these theorems. A type invariant with
     /// a bound such as `0..9` holds in all samples, and would otherwise be chosen as the type invariant again.
-    fn abandon(&mut self, module: &Module, theorems: BTreeSet<usize>) {
+    fn abandon(&mut self, module: &Module, theorems: &BTreeSet<usize>) {
         let parts = |formula: &Expr| -> BTreeSet<String> {
             conjuncts(module, "abandoned", formula).iter().map(|it| print(module, &it.formula)).collect()
         };
@@ -215,7 +207,6 @@ impl Protocol {
             let stated: BTreeSet<String> = claim.invariants.iter().flat_map(parts).collect();
             self.predicates.retain(|predicate| !stated.is_subset(&parts(predicate)));
         }
-        self.abandoned = theorems;
     }
 
     /// Adds a state predicate that the proofs of some theorems need, or that may help them.

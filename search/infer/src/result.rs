@@ -78,8 +78,6 @@ pub struct PartialResult {
     pub stopped: Option<budget::stop::Reason>,
     /// The number of reachable states that random walks visited.
     pub n_states: usize,
-    /// Whether the state space of the first instance was searched exhaustively for violations.
-    pub is_exhaustive: bool,
 }
 
 /// Invariants that are proved for all sizes, although they do not imply all properties.

@@ -16,6 +16,8 @@ use lang::diag::Severity;
 use lang::pluscal;
 use lang::typed::Module;
 
+use crate::premises::Premises;
+
 /// The line width at which conjuncts are wrapped.
 const WIDTH: usize = 78;
 
@@ -44,12 +46,12 @@ impl ModuleEdit {
     }
 }
 
-/// The edit that adds an assumption, and the auxiliary invariants of a run, with the edited module. It has the first
+/// The edit that adds some premises, and the auxiliary invariants of a run, with the edited module. It has the first
 /// place and the fewest standard modules with which that has no error.
 pub(crate) fn add(
     front: &Front,
     module: &Module,
-    assumed: Option<&str>,
+    Premises { assumed, lemmas }: &Premises,
     run: Option<&Run>,
 ) -> Result<(ModuleEdit, Front)> {
     let (body, invariant, theorems) = definitions(module, run);
@@ -58,12 +60,13 @@ pub(crate) fn add(
         let at = insertion_offset(text, start);
         let mut new = if text[..at].ends_with("\n\n") { "" } else { "\n" }.to_owned();
         new.extend(modules.iter().map(|name| format!("LOCAL INSTANCE {name}\n\n")));
-        new.extend(assumed.map(|formula| format!("ASSUME {formula}\n\n")));
+        new.extend(assumed.iter().map(|formula| format!("ASSUME {formula}\n\n")));
         new += &body;
+        new.extend(lemmas.iter().map(|(name, statement)| format!("THEOREM {name} == {statement}\n\n")));
         // A blank line follows only if a theorem does.
         new.truncate(new.len().saturating_sub(usize::from(start + 1 == front.ast.span.end)));
 
-        let (line, assumed) = (text[..at].matches('\n').count() + 1, assumed.map(str::to_owned));
+        let (line, assumed) = (text[..at].matches('\n').count() + 1, assumed.clone());
         let edit = ModuleEdit {
             at,
             line,
@@ -102,10 +105,17 @@ pub(crate) fn add(
         .map_or_else(|| edit_at(end, &modules), Ok)
 }
 
-/// The auxiliary invariants of a run, for all its families, the widest first.
+/// The auxiliary invariants of a run, after those of the wider families without which a theorem has no proof.
 pub(crate) fn invariants(run: &Run) -> Vec<&AuxiliaryInvariant> {
     let mut all: Vec<&AuxiliaryInvariant> = Vec::new();
-    for proof in run.wider().iter().map(|it| &it.run).chain([run]).flat_map(|it| &it.proof) {
+    for proof in run
+        .wider()
+        .iter()
+        .filter(|it| !it.only_here.is_empty())
+        .map(|it| &it.run)
+        .chain([run])
+        .flat_map(|it| &it.proof)
+    {
         for new in &proof.findings.invariants {
             let is_known =
                 all.iter().any(|it| it.specification == new.specification && it.conjuncts == new.conjuncts);

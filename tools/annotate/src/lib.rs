@@ -9,6 +9,7 @@
 pub mod conjuncts;
 pub mod edit;
 mod justify;
+mod premises;
 
 use std::collections::BTreeSet;
 
@@ -23,12 +24,13 @@ use engine::verdict::{TheoremStatus, VacuityVerdict};
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::search::Predicate;
 use infer::result::{Conjunct, Lemmas, PartialResult, Violation};
-use infer::{Options, Protocol, distinctness_assumption};
+use infer::{Options, Protocol};
 use lang::typed::{FactKind, Module};
 use refute::violation::ViolationSearch;
 use vcgen::obligation::VacuitySubject;
 
 use self::edit::ModuleEdit;
+use self::premises::Premises;
 
 /// The result of invariant inference on one module.
 #[derive(Debug)]
@@ -94,17 +96,15 @@ pub fn infer(
         )
     };
 
-    // A configuration says which constants are distinct. Without one, the edit does, if there is an edit.
+    // Premises are written only with an invariant, so a module that needs none is judged as it is.
     report_progress("proving the module");
-    let distinct = distinctness_assumption(typed).filter(|_| front.model.is_none());
-    let assumed = distinct.map(|formula| lang::print_typed::expr(typed, &formula));
-    let with_assumption =
-        assumed.as_deref().and_then(|formula| edit::add(front, typed, Some(formula), None).ok());
-    let run = with_assumption.map(|(_, edited)| search(edited)).transpose()?;
-    let (run, assumed) =
+    let premises = Premises::of(front, typed);
+    let extended = (premises != Premises::default()).then(|| edit::add(front, typed, &premises, None).ok());
+    let run = extended.flatten().map(|(_, edited)| search(edited)).transpose()?;
+    let (premises, run) =
         match run.filter(|run| !edit::invariants(run).is_empty() || !are_proved(run, &targets)) {
-            Some(run) => (run, assumed),
-            None => (search(front.without_obligations())?, None),
+            Some(run) => (premises.used_in(&run), run),
+            None => (Premises::default(), search(front.without_obligations())?),
         };
 
     let (module, model) = (run.front.typed.as_ref().unwrap_or(typed).clone(), run.model.clone());
@@ -126,7 +126,7 @@ pub fn infer(
     }
 
     report_progress("proving the edited module");
-    let (change, edited) = edit::add(front, typed, assumed.as_deref(), Some(&run))?;
+    let (change, edited) = edit::add(front, typed, &premises, Some(&run))?;
     let selection = if is_complete { Selection::default() } else { Selection::new(&change.theorems)? };
     let second = driver::prove(edited, &selection, &Solving { may_infer: false, ..solving })?;
 

@@ -203,12 +203,8 @@ fn format_trace(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String
 
 fn write_partial(out: &mut String, answer: &InferenceResult, found: &PartialResult) {
     let states = counted(found.n_states, "reachable state");
-    let all = if found.is_exhaustive { ", and a small finite instance has none" } else { "" };
-    let _ = writeln!(
-        out,
-        "random walks through {states} found no violation of {}{all}\n",
-        format_invariants(answer)
-    );
+    let _ =
+        writeln!(out, "random walks through {states} found no violation of {}\n", format_invariants(answer));
     if found.induction_failure.is_none() && found.open.is_empty() && found.dead_actions.is_empty() {
         let _ = writeln!(
             out,

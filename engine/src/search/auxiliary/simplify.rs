@@ -1,11 +1,30 @@
-//! Rewrites a condition of well-definedness to an equivalent formula that a user might write.
+//! Rewrites a conjunct to an equivalent formula that a user might write.
 #![allow(clippy::wildcard_enum_match_arm, reason = "a condition is a path of few connectives")]
 
-use lang::typed::{Expr, ExprKind as K, Quantifier};
-use vcgen::alpha::is_alpha_equivalent;
+use std::collections::BTreeSet;
+
+use lang::typed::{Expr, ExprKind as K, Module, Quantifier, Time};
+use vcgen::alpha::{is_alpha_equivalent, key};
 use vcgen::expr::{and, bool, conjuncts, for_all, implies, is_bool, is_in, local, map_children, not};
 
-/// The condition with one implication under its quantifiers, and without repeated or trivial parts.
+use crate::model::family::Family;
+
+/// Replaces each set that is the configured value of a constant by that constant, so that other configurations still fit.
+pub(super) fn with_set_names(module: &Module, family: &Family, formula: &Expr) -> Expr {
+    let members = |set: &Expr| {
+        if let K::SetEnum(items) = &set.kind { items.iter().map(key).collect() } else { BTreeSet::new() }
+    };
+    let own = members(formula);
+    let mut kept =
+        module.operators.iter_enumerated().filter(|(_, it)| it.params.is_empty() && family.keeps(&it.name));
+
+    match (!own.is_empty()).then(|| kept.find(|(_, it)| members(&it.body) == own)).flatten() {
+        Some((id, _)) => Expr::new(K::Apply(id, Vec::new(), Time::Now), formula.sort.clone(), formula.span),
+        None => map_children(formula, &mut |part| with_set_names(module, family, part)),
+    }
+}
+
+/// A condition of well-definedness with one implication under its quantifiers, and without repeated or trivial parts.
 pub(super) fn condition(formula: &Expr) -> Expr {
     let (mut binders, mut premises, mut body) = (Vec::new(), Vec::<Expr>::new(), without_constants(formula));
     loop {

@@ -112,11 +112,10 @@ impl<'s> Invariants<'s> {
         &mut self,
         prover: &mut Prover<'_>,
         module: Module,
-        mut protocol: Protocol,
+        protocol: Protocol,
     ) -> Option<Session<'s>> {
         (prover.settings.on_event)(Event::Phase(Phase::Strengthen));
         let model = prover.front.model.as_ref();
-        crate::model::assumptions::drop_false_distinctness(&mut protocol, &module, model);
         let problem = Problem {
             configured: model.and_then(|model| model.similar_instance(&module)),
             module,
@@ -321,7 +320,18 @@ impl<'s> Invariants<'s> {
         goal: GoalId,
         allowance: Duration,
     ) -> Result<()> {
-        let (own, all) = (prover.pool.goals[goal].assumptions.clone(), prover.offer(Strength::Values)?);
+        let (own, mut all) = (prover.pool.goals[goal].assumptions.clone(), prover.offer(Strength::Values)?);
+        let module = &prover.pool.decomposition.program.module;
+        let is_finiteness = |it: &Expr| matches!(it.kind, ExprKind::IsFinite(_));
+        if prover.front.model.is_some()
+            && any_reachable(module, [&module.facts[prover.pool.goals[goal].fact].statement], is_finiteness)
+        {
+            let sets = module
+                .constants
+                .iter_enumerated()
+                .filter(|(_, it)| matches!(it.sort, lang::sort::Sort::Set(_)));
+            all.extend(prover.offer_finiteness(&sets.map(|(id, _)| id).collect::<Vec<_>>()));
+        }
         if all.is_subset(&own) {
             return Ok(());
         }

@@ -51,7 +51,7 @@ impl Prover<'_> {
             limits: self.search_limits(time)?,
             // A user who selects obligations wants an answer for each.
             is_exhaustive: !self.selection.is_everything(),
-            wants_traces: true,
+
             front: self.front,
             on_counterexample: self.settings.on_counterexample,
         })

@@ -6,9 +6,10 @@ use lang::diag::Severity;
 use lang::ids::Id as _;
 use lang::parse;
 use lang::source::Span;
-use lang::typed::{Expr, Module};
+use lang::typed::{Expr, ExprKind, Module};
+use vcgen::alpha::is_alpha_equivalent;
 use vcgen::decompose::Decomposition;
-use vcgen::expr::map_children;
+use vcgen::expr::{map_children, sequence_formulas};
 
 use super::StoredProof;
 use crate::driver::{self, Front, Until};
@@ -43,7 +44,10 @@ impl TypedFormulas {
     fn of_module(module: Module, texts: &[&str]) -> Self {
         let body = |(position, text): (usize, &&str)| {
             let name = format!("{PREFIX}{position}");
-            Some(((*text).to_owned(), module.operators.iter().find(|it| it.name == name)?.body.clone()))
+            Some((
+                (*text).to_owned(),
+                module.operators.iter().find(|it| it.name == name).map(|it| with_sequences(&it.body))?,
+            ))
         };
         Self { by_text: texts.iter().enumerate().filter_map(body).collect(), module: Some(module) }
     }
@@ -74,6 +78,18 @@ pub(crate) fn relocated(mut module: Module, front: &Front) -> Module {
         module.locals[id].span = place(module.locals[id].span);
     }
     module
+}
+
+/// Restores the test that a function is a sequence, which has no notation and is printed as two conjuncts.
+fn with_sequences(e: &Expr) -> Expr {
+    if let ExprKind::And(items) = &e.kind
+        && let [ExprKind::In(length, _), _] = items.iter().map(|it| &it.kind).collect::<Vec<_>>()[..]
+        && let ExprKind::Len(function) = &length.kind
+        && sequence_formulas(function).iter().zip(items).all(|(one, other)| is_alpha_equivalent(one, other))
+    {
+        return Expr::new(ExprKind::IsSequence(function.clone()), e.sort.clone(), e.span);
+    }
+    map_children(e, &mut with_sequences)
 }
 
 fn with_spans(e: &Expr, place: &dyn Fn(Span) -> Span) -> Expr {

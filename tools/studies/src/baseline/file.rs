@@ -259,10 +259,15 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, BaselineS
 
 fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, BaselineSyntaxError> {
     let line = line.trim_start();
-    // An id may contain spaces after commas, in a list of operator arguments such as `Fold[+, F]`. The rest
-    // of the line has no commas.
-    let is_end = |&(at, character): &(usize, char)| character.is_whitespace() && !line[..at].ends_with(',');
-    let (id, rest) = line.split_at(line.char_indices().find(is_end).map_or(line.len(), |(at, _)| at));
+    // An id may contain spaces, as in `Fold[+, F]` or in the statement of an implicit assumption, so it ends before the
+    // last method and its digest.
+    let mut gaps = line
+        .match_indices(char::is_whitespace)
+        .map(|(at, _)| at)
+        .filter(|at| !line[..*at].ends_with(char::is_whitespace));
+    let is_method = |word| matches!(word, "frame" | "increment" | "rewriting" | "model-check" | "z3");
+    let end = gaps.clone().rfind(|at| line[*at..].split_whitespace().nth(1).is_some_and(is_method));
+    let (id, rest) = line.split_at(end.or_else(|| gaps.next()).unwrap_or(line.len()));
     let words: Vec<&str> = rest.split_whitespace().collect();
     let [digest, word, costs @ ..] = words.as_slice() else {
         return Err(syntax_error(number, "expected an obligation, a digest and a proof method"));
@@ -417,5 +422,11 @@ mod tests {
         for end in 0..text.len() - 1 {
             assert!(parse(&text[..end]).is_err(), "{end}");
         }
+    }
+
+    #[test]
+    fn an_id_may_be_a_formula() {
+        let entry = parse_entry(1, r"\E f \in S : f[1] - frame > 0.values.1  -        rewriting", "");
+        assert_eq!(entry.ok().map(|it| it.id).as_deref(), Some(r"\E f \in S : f[1] - frame > 0.values.1"));
     }
 }

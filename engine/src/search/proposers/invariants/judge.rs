@@ -4,14 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
 use infer::{Formula, Gaps, Judge, Proposal, ProverCounterexample};
-use lang::sort::Sort;
-use lang::typed::{Binder, Comparison, Expr, ExprKind};
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, Leaf};
-use vcgen::expr::{any_reachable, equal, for_all};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
-use vcgen::program::Program;
 
 use super::{Invariants, import, with_stated_name};
 use crate::evidence::search::SearchEffort;
@@ -76,9 +72,6 @@ impl Judge for PoolJudge<'_, '_, '_> {
         }
 
         let round = if needs_group { round.max(Round::Moderate) } else { round };
-        if needs_group {
-            self.prove_uniqueness(round)?;
-        }
         let Some(gaps) = self.prove_theorem(round)? else { return Ok(None) };
 
         // No conjunct of this session would be meant for a new condition.
@@ -180,19 +173,6 @@ impl<'j, 'a, 's> PoolJudge<'j, 'a, 's> {
         Ok(Some(gaps))
     }
 
-    /// Proves that any two members of a set are equal, for each open conjunct `Cardinality(S) =< 1` whose set is defined
-    /// with a quantifier. The solver fails to reason about its members and its size at once.
-    fn prove_uniqueness(&mut self, round: Round) -> Result<()> {
-        let mut open = self.target.subject.conjuncts.clone();
-        self.prover.retain_new(self.target, &mut open);
-
-        let decomposition = &self.prover.pool.decomposition;
-        let formulas = open.iter().filter_map(|it| uniqueness(&decomposition.program, &it.raw));
-        let mut lemmas = formulas.flat_map(|it| decomposition.conjuncts(&it)).collect();
-        self.prover.retain_new(self.target, &mut lemmas);
-        self.prover.prove_inductive_subset(self.target, lemmas, &BTreeSet::new(), round).map(drop)
-    }
-
     /// Derives the goal from everything that is proved.
     fn prove_theorem(&mut self, round: Round) -> Result<Option<Gaps>> {
         let (prover, goal) = (&mut *self.prover, self.target.goal);
@@ -231,15 +211,4 @@ impl<'j, 'a, 's> PoolJudge<'j, 'a, 's> {
             ..Gaps::default()
         }
     }
-}
-
-fn uniqueness(program: &Program, claim: &Expr) -> Option<Expr> {
-    let ExprKind::Compare(Comparison::LessEqual, size, bound) = &claim.kind else { return None };
-    let (ExprKind::Cardinality(set), ExprKind::Int(1)) = (&size.kind, &bound.kind) else { return None };
-    let Sort::Set(member) = &set.sort else { return None };
-    any_reachable(&program.module, [set], |it| matches!(it.kind, ExprKind::Quantifier(..))).then_some(())?;
-
-    let locals = ["x", "y"].map(|name| program.fresh(name, Sort::clone(member), claim.span));
-    let [x, y] = locals.map(|local| program.local_expr(local));
-    Some(for_all(&locals.map(|local| Binder { local, domain: Some(set.clone()) }), equal(&x, &y)))
 }

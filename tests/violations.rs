@@ -1,0 +1,61 @@
+//! The search for violations: each method finds a real one, and none that only bounded numbers produce.
+
+use std::sync::atomic::AtomicBool;
+use std::time::Duration;
+
+use budget::Budget;
+use eval::instance::{Instance, Sizes, instances};
+use eval::value::{State, Value};
+use refute::violation::{Method, NoViolation, ViolationSearch};
+use tests::read;
+
+/// Runs a check with the search for a property of a counter that starts at 0.
+fn with_search(next: &str, property: &str, check: impl FnOnce(&ViolationSearch<'_>, &Instance)) {
+    let text = format!(
+        "---- MODULE M ----\nEXTENDS Integers VARIABLE x\nTHEOREM x = 0 /\\ [][{next}]_x => {property}\n===="
+    );
+    let (module, stop) = (read("M.tla", &text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
+    let theorem = module.facts.last().expect("a theorem");
+    check(&ViolationSearch::of_theorem(&module, theorem, &stop).expect("a safety property"), &instance);
+}
+
+fn state(x: i64) -> State {
+    State::new([Value::Int(x)].into_iter().collect())
+}
+
+const PROPERTIES: [&str; 2] = ["[](x < 3)", r"x = 0 /\ [][x' < 3]_x"];
+
+#[test]
+fn each_method_finds_a_violation() {
+    for property in PROPERTIES {
+        with_search(r"x < 5 /\ x' = x + 1", property, |search, instance| {
+            let find = |method| search.find(instance, method, Budget::UNLIMITED);
+            let [two, three, seven] = [2, 3, 7].map(state);
+            for method in [Method::BreadthFirst(99), Method::Walks(99), Method::ToStep(99, [&two, &three])] {
+                assert_eq!(find(method).unwrap().trace.states, [0, 1, 2, 3].map(state), "{method:?}");
+            }
+            assert!(search.find_deep(None, Budget::UNLIMITED).is_some());
+
+            assert!(matches!(
+                find(Method::ToStep(99, [&seven, &three])),
+                Err(NoViolation::Exhausted { n_states: 6 })
+            ));
+            assert!(matches!(find(Method::BreadthFirst(1)), Err(NoViolation::Incomplete { .. })));
+        });
+    }
+}
+
+#[test]
+fn a_step_that_needs_finitely_many_numbers_is_no_violation() {
+    for property in PROPERTIES {
+        with_search(r"~(\E n \in Nat : n > x + 5) /\ x' = 3", property, |search, instance| {
+            for method in
+                [Method::BreadthFirst(99), Method::Walks(99), Method::ToStep(99, [&state(0), &state(3)])]
+            {
+                assert!(search.find(instance, method, Budget::UNLIMITED).is_err(), "{method:?}");
+            }
+            assert!(search.find_deep(Some(instance), Budget::new(Duration::from_millis(200))).is_none());
+        });
+    }
+}
