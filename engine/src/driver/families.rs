@@ -172,7 +172,12 @@ impl Families<'_> {
         }
 
         let run = self.search(checked, None, time_limit)?;
-        let mut goals = proved(&run);
+        let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+        let all = plans.map(|plan| plan.name.clone());
+        // An invariant that was written for free names may need more with fixed ones. Without inference, trying costs little.
+        let mut goals =
+            if self.solving.may_infer || !is_usable(&run) { proved(&run) } else { all.clone().collect() };
+
         // `try` reports a scope only with a success.
         let has_scope =
             exit(&run) == ExitStatus::Proved || !matches!(self.original.purpose, Purpose::Judge(_));
@@ -182,9 +187,7 @@ impl Families<'_> {
             return Ok(vec![run]);
         };
 
-        let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-        goals
-            .extend(plans.map(|plan| plan.name.clone()).filter(|name| !self.selection.selects_theorem(name)));
+        goals.extend(all.filter(|name| !self.selection.selects_theorem(name)));
         Ok(vec![self.search(wide, Some(&goals), for_names)?, run])
     }
 
