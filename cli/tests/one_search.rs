@@ -123,7 +123,10 @@ fn all_commands_agree_on_a_proved_model() {
 fn a_theorem_for_fixed_names_neither_narrows_nor_proves_one_for_any() {
     let folder = model("own-names", FERRY, CARS);
     for _ in 0..2 {
-        assert_eq!(Vec::from_iter(scopes(&folder, &["M"]).into_values()), ["all-sizes", "model", "model"]);
+        assert_eq!(
+            scopes(&folder, &["M"]).into_values().collect::<Vec<_>>(),
+            ["all-sizes", "model", "model"]
+        );
     }
 
     let (code, text) = run_in(&folder, &["M", "--certificate", "proof.json"]);
@@ -144,7 +147,7 @@ fn a_theorem_without_an_override_proves_none_with_it() {
         let folder = model(name, &body, &format!("{AMOUNTS} Short"));
         for _ in 0..2 {
             assert_eq!(
-                Vec::from_iter(scopes(&folder, &["M", "--no-infer"]).into_keys()),
+                scopes(&folder, &["M", "--no-infer"]).into_keys().collect::<Vec<_>>(),
                 ["Cheap", "Typed"],
                 "{name}"
             );

@@ -476,7 +476,9 @@ pub fn lower_all(
         budget::threads::map(n_threads, chunks.map(|it| (program.clone(), it)), |_, (program, chunk)| {
             let job = |obligation: &Cow<'_, Obligation>| {
                 let is_wanted = !solving.stop.is_set();
-                is_wanted.then(|| solver_job(&program, obligation, solving))
+                is_wanted
+                    .then(|| solver_job(&program, obligation, solving))
+                    .filter(|_| !solving.stop.is_set())
             };
             chunk.iter().map(job).collect::<Option<Vec<Job>>>()
         });

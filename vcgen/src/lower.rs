@@ -80,7 +80,7 @@ pub const EXTRA: u8 = 9;
 pub const GOAL: &str = "goal";
 
 /// Lowers an obligation to a VC that has its hypotheses, and its negated goal as the hypothesis [`GOAL`]. If
-/// that would be too large, the VC has no stages.
+/// that would be too large, or the work is canceled, the VC has no stages.
 pub fn lower(program: &Program, obligation: &Obligation) -> Vc {
     with_large_stack(|| {
         program.with_temporary_locals(|| condition(program, &ranking::prepare(program, obligation)))
@@ -102,6 +102,10 @@ fn condition(program: &Program, obligation: &Obligation) -> Vc {
     if !repeated.is_empty() {
         (lowering, labelled) = lower_formulas(program, &prepared, repeated);
     }
+    if program.budget().is_stopped() {
+        return Vc::default();
+    }
+
     let mut vc = lowering.vc;
     let Some((hypotheses, templates)) = clauses::clausify(&mut vc, labelled, instance_tier(&obligation.kind))
     else {
@@ -146,6 +150,9 @@ fn lower_formulas<'p>(
     lowering.flush(0, &mut labelled);
     let mut last_tier = 0;
     for (origin, label, tier, hypothesis) in levels::hypotheses_with_unfolding(program, obligation) {
+        if program.budget().is_stopped() {
+            break;
+        }
         if tier > last_tier {
             lowering.state_sizes(last_tier, &mut labelled);
             last_tier = tier;

@@ -61,7 +61,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
     ("engine", &["budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness"]),
     ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("search/infer", &["budget", "lang", "vcgen", "eval", "refute"]),
-    ("tools/annotate", &["lang", "vcgen", "solver", "eval", "engine", "infer"]),
+    ("tools/annotate", &["lang", "vcgen", "eval", "refute", "engine", "infer"]),
     (
         "tools/report",
         &[

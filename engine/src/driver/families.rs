@@ -199,6 +199,7 @@ impl Families<'_> {
     ) -> Result<Run> {
         let model = checked.front.model.clone();
         let part = self.stored().find(|it| model.as_ref().is_none_or(|model| is_about(it, model)));
+        let part = part.or(self.stored().next().filter(|_| !self.may_widen()));
         let part = |whole: &StoredProof| StoredProof {
             is_outdated: whole.is_outdated,
             ..part.cloned().unwrap_or_default()

@@ -11,7 +11,7 @@ use budget::Budget;
 use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, may_follow_steps};
 
-use super::plan::{Condition, FirstPass, Row, Task};
+use super::plan::{Condition, FirstPass, Limits, Row, Task};
 use super::pool::{GoalId, Status};
 use super::proposers::violations;
 use super::prover::Prover;
@@ -45,7 +45,14 @@ pub(super) fn first_pass(
     prover.assign_shards();
     tracing::info!(n_obligations = prover.pool.decomposition.tree.obligations.len(), "task: first pass");
 
-    prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
+    // The time may be over before the steps of a large specification are lowered, so lemmas do not wait for those.
+    let is_lemma =
+        |id: &DerivationId| !prover.pool.decomposition.is_temporal(prover.pool.derivation(*id).plan.fact);
+    let is_limited = prover.plan.limits == Limits::Everything;
+    let (lemmas, others): (Vec<_>, Vec<_>) = batch.into_iter().partition(|id| is_limited && is_lemma(id));
+    for batch in [lemmas, others] {
+        prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
+    }
     prover.settle()
 }
 

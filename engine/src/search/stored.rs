@@ -203,7 +203,11 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
         tracing::info!(theorem = step.theorem, "task: stored proof");
         replay_step(prover, goal, &step.method, assumptions, &formulas)?;
 
-        if matches!(step.method, Method::Derived { .. }) && prover.pool.goals[goal].proof.is_none() {
+        // A plan without a search has nothing better than the rest of the stored proof.
+        if prover.plan.varies_derivations
+            && matches!(step.method, Method::Derived { .. })
+            && prover.pool.goals[goal].proof.is_none()
+        {
             let failed = prover.pool.latest(goal).map(|id| prover.failed_obligations(id)).unwrap_or_default();
             let failed: Vec<_> =
                 failed.iter().map(|idx| &prover.pool.decomposition.tree.obligations[*idx].id).collect();
@@ -282,6 +286,7 @@ fn replay_step(
             for proved in prover.pool.settle(prover.assumptions.granted(), prover.assumptions.conditions()) {
                 prover.announce_proof(proved)?;
             }
+            prover.pool.goals[goal].approach.liveness.clear();
             Ok(())
         }
     }

@@ -164,17 +164,11 @@ fn violation(module: &Module, at: Span, fact: usize, run: &ViolatingTrace) -> Op
     let end = Counterexample { instance: instance.clone(), before: Some(before.clone()), after };
     let mut lines = vec!["trace, confirmed by the evaluator".to_owned()];
     push_block(&mut lines, "with", &format_constants(module, instance, &names));
-    let initial = module.variables.iter().zip(trace.states[0].iter());
-    let initial: Vec<String> =
-        initial.map(|(it, value)| format!("{} = {}", it.name, names.value(value))).collect();
-    push_block(&mut lines, "initial state", &initial);
-    let mut steps = vec![("Init".to_owned(), initial)];
-    for (number, (label, states)) in (1..).zip(trace.labels.iter().zip(trace.states.windows(2))) {
-        let (action, changes) =
-            (format_action(&names, label), state_changes(module, &names, &states[0], &states[1]));
+    let steps = crate::states::trace_steps(module, &names, trace);
+    push_block(&mut lines, "initial state", &steps[0].1);
+    for (number, (action, changes)) in steps.iter().enumerate().skip(1) {
         lines.push(format!("  {number}. {action}"));
         lines.extend(changes.iter().map(|it| format!("    {it}")));
-        steps.push((action, changes));
     }
     let (property, span) = if let Some((image, why)) = refinement_image(module, &names, fact, &end) {
         push_block(&mut lines, "abstract image of the last step", &image);

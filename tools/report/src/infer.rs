@@ -15,7 +15,7 @@ use lang::typed::Module;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use crate::states::{format_action, format_constants, state_changes};
+use crate::states::{format_action, format_constants, trace_steps};
 use crate::text::Style;
 
 /// The result of invariant inference, with the file that it concerns.
@@ -189,14 +189,11 @@ fn write_violation(out: &mut String, module: &Module, found: &Violation) {
 
 /// Formats a trace: the initial state, then each step with its changes.
 fn format_trace(module: &Module, names: &Names<'_>, trace: &Trace) -> Vec<String> {
-    let Some(first) = trace.states.first() else { return Vec::new() };
-    let mut lines = vec!["0. Init".to_owned()];
-    lines.extend(names.state(first).into_iter().map(|line| format!("     {line}")));
-    for (position, (label, pair)) in trace.labels.iter().zip(trace.states.windows(2)).enumerate() {
-        lines.push(format!("{}. {}", position + 1, format_action(names, label)));
-        lines.extend(
-            state_changes(module, names, &pair[0], &pair[1]).into_iter().map(|line| format!("     {line}")),
-        );
+    let mut lines = Vec::new();
+    for (number, (action, changes)) in trace_steps(module, names, trace).into_iter().enumerate() {
+        let bullet = if number == 0 { r"/\ " } else { "" };
+        lines.push(format!("{number}. {action}"));
+        lines.extend(changes.iter().map(|line| format!("     {bullet}{line}")));
     }
     lines
 }

@@ -148,3 +148,23 @@ fn diff_sets(names: &Names<'_>, path: &str, old: &[Value], new: &[Value], lines:
     lines.extend(added.map(|item| format!("{path}: + {}", names.value(item))));
     lines.extend(removed.map(|item| format!("{path}: - {}", names.value(item))));
 }
+
+/// A trace as the action and the changes of each step. The first entry has the initial state.
+pub(crate) fn trace_steps(
+    module: &Module,
+    names: &Names<'_>,
+    trace: &eval::search::Trace,
+) -> Vec<(String, Vec<String>)> {
+    let Some(first) = trace.states.first() else { return Vec::new() };
+    let initial = module
+        .variables
+        .iter()
+        .zip(first.iter())
+        .map(|(it, value)| format!("{} = {}", it.name, names.value(value)));
+
+    let mut steps = vec![("Init".to_owned(), initial.collect())];
+    for (label, states) in trace.labels.iter().zip(trace.states.windows(2)) {
+        steps.push((format_action(names, label), state_changes(module, names, &states[0], &states[1])));
+    }
+    steps
+}
