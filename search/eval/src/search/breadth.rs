@@ -9,6 +9,11 @@ use crate::evaluate::{Stuck, StuckReason};
 use crate::show::Names;
 use crate::successors::Stepper;
 
+/// The checker builds all successors of a state before it counts them. Memory in proportion to the limit on states
+/// ends a search in which one state has millions.
+const BYTES_PER_STATE: usize = 2 << 10;
+const MIN_BYTES: usize = 32 << 20;
+
 /// Searches all reachable states, and stops at the first that violates a predicate. The result does not
 /// depend on the number of threads.
 pub fn search(
@@ -18,7 +23,9 @@ pub fn search(
     n_threads: usize,
 ) -> SearchResult {
     let converter = Converter::new(Names::new(task.steps.module(), task.instance));
-    let bounds = checker::Limits { states: limits.states, depth: limits.depth, ..checker::Limits::default() };
+    let most = checker::Limits::default();
+    let memory = limits.states.saturating_mul(BYTES_PER_STATE).clamp(MIN_BYTES, most.memory);
+    let bounds = checker::Limits { states: limits.states, depth: limits.depth, memory, ..most };
     let options = checker::Options {
         limits: bounds,
         threads: n_threads,
