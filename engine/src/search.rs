@@ -125,15 +125,12 @@ pub(crate) fn prove(
     };
 
     let limit = (plan.limits != Limits::Nothing).then_some(request.time_limit);
-    let of_start = limit.filter(|_| plan.limits == Limits::Everything).map(|it| it * SEARCH_PERCENT / 100);
-    let mut stopwatch = Stopwatch::start();
-    if !search.within(stopwatch, of_start, |it| start(&mut it.prover, stored, request))?
-        && !solving.stop.is_set()
-    {
+    let (mut stopwatch, fits) = search.start(stored, request)?;
+    if !fits && !solving.stop.is_set() {
         // A stored proof that does not fit leaves nothing behind, not even the time that it took.
-        (stopwatch, search.is_out_of_time) = (Stopwatch::start(), false);
+        search.is_out_of_time = false;
         replace_pool(&mut search.prover, module.clone(), request);
-        search.within(stopwatch, of_start, |it| start(&mut it.prover, &StoredProof::default(), request))?;
+        (stopwatch, _) = search.start(&StoredProof::default(), request)?;
     }
 
     let extension = if plan.limits == Limits::Tasks { 2 * stopwatch.elapsed() } else { Duration::ZERO };
@@ -153,24 +150,12 @@ pub(crate) fn prove(
     conclusion::conclude(search)
 }
 
-/// Proves what is written, and repeats a stored proof. Returns whether that fits.
-fn start(prover: &mut Prover<'_>, stored: &StoredProof, request: Request<'_>) -> Result<bool> {
-    agenda::first_pass(prover, stored, &BTreeSet::new())?;
-    // Proof steps can change sorts, so a module with them needs a pool of its own.
-    if let Some((module, followed)) = written_proofs::module_with_steps(prover) {
-        replace_pool(prover, module, request);
-        agenda::first_pass(prover, stored, &followed)?;
-    }
-    stored::replay(prover, stored)
-}
-
 /// Gives the prover an empty pool for a module.
 fn replace_pool(prover: &mut Prover<'_>, module: Module, request: Request<'_>) {
     let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
     let mut decomposition =
         timed(&mut prover.times.decompose, || Decomposition::new(&module, limit, front.extras).value);
     decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
-    decomposition.set_stop_flag(Arc::clone(prover.stop.flag()));
 
     let imports = std::mem::take(&mut prover.pool.imports);
     (prover.assumptions, prover.earlier_proofs) =
@@ -180,6 +165,28 @@ fn replace_pool(prover: &mut Prover<'_>, module: Module, request: Request<'_>) {
 }
 
 impl Search<'_, '_> {
+    /// Proves what is written, and repeats a stored proof. Returns the age of the pool, and whether that proof fits.
+    fn start(&mut self, stored: &StoredProof, request: Request<'_>) -> Result<(Stopwatch, bool)> {
+        let limit = (self.prover.plan.limits == Limits::Everything)
+            .then(|| request.time_limit * SEARCH_PERCENT / 100);
+        let mut stopwatch = Stopwatch::start();
+        let with_steps = self.within(stopwatch, limit, |it| {
+            agenda::first_pass(&mut it.prover, stored, &BTreeSet::new())?;
+            anyhow::Ok(written_proofs::module_with_steps(&mut it.prover))
+        })?;
+
+        // Proof steps can change sorts, so they need a new pool, and the time to prove again what the first one had.
+        if let Some((module, followed)) = with_steps {
+            stopwatch = Stopwatch::start();
+            replace_pool(&mut self.prover, module, request);
+            self.within(stopwatch, limit, |it| agenda::first_pass(&mut it.prover, stored, &followed))?;
+        }
+
+        let fits = self.is_out_of_time
+            || self.within(stopwatch, limit, |it| stored::replay(&mut it.prover, stored))?;
+        Ok((stopwatch, fits))
+    }
+
     /// Runs a phase, and cancels it once the stopwatch reaches a limit.
     fn within<T>(
         &mut self,

@@ -3,13 +3,14 @@
 //! Within a level one goal is finished before the next is begun, and no goal reaches a level before all have finished
 //! the one below.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use budget::Budget;
 use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, may_follow_steps};
+use vcgen::expr::mentions_next;
 
 use super::plan::{Condition, FirstPass, Limits, Row, Task};
 use super::pool::{GoalId, Status};
@@ -20,40 +21,43 @@ use super::stored::StoredProof;
 use super::{Search, written_proofs};
 use crate::evidence::search::SearchEffort;
 
-/// Derives theorems as they are written, and solves them in one batch. Those that an earlier run has proved in another
+/// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
 /// way are left to its replay. The `followed` theorems have their proof steps.
 pub(super) fn first_pass(
     prover: &mut Prover<'_>,
     stored: &StoredProof,
     followed: &BTreeSet<String>,
 ) -> Result<()> {
-    let mut batch = Vec::new();
-    for goal in prover.pool.goals.ids() {
-        let (program, known) = (&prover.pool.decomposition.program, &prover.pool.goals[goal]);
-        let theorem = &program.module.facts[known.fact];
+    // The time may be over before the steps of a large specification are decomposed, so other lemmas go first.
+    let mut batches = BTreeMap::from([(false, Vec::new())]);
+    let decomposition = &prover.pool.decomposition;
+    for (goal, known) in prover.pool.goals.iter_enumerated().filter(|(_, it)| !it.is_skipped) {
+        let (program, theorem) = (&decomposition.program, &decomposition.program.module.facts[known.fact]);
         let is_included = match prover.plan.first_pass {
             FirstPass::All => true,
             FirstPass::WithProofs => {
                 may_follow_steps(program, theorem) || !prover.selection.selects_theorem(&theorem.name)
             }
         };
-        if is_included && !known.is_skipped {
+        let is_about_steps =
+            decomposition.is_temporal(known.fact) || mentions_next(program, &theorem.statement);
+        let is_late = is_about_steps && prover.plan.limits == Limits::Everything;
+        batches.entry(is_late).or_default().extend(is_included.then_some(goal));
+    }
+
+    for goals in batches.into_values() {
+        let mut batch = Vec::new();
+        for goal in goals {
             batch.extend(prover.derive_written(goal).filter(|_| !stored.replaces(prover.pool.name(goal))));
         }
-    }
-    written_proofs::reduce_budgets(prover, &batch, followed);
-    prover.assign_shards();
-    tracing::info!(n_obligations = prover.pool.decomposition.tree.obligations.len(), "task: first pass");
+        written_proofs::reduce_budgets(prover, &batch, followed);
+        prover.assign_shards();
+        tracing::info!(n_obligations = prover.pool.decomposition.tree.obligations.len(), "task: first pass");
 
-    // The time may be over before the steps of a large specification are lowered, so lemmas do not wait for those.
-    let is_lemma =
-        |id: &DerivationId| !prover.pool.decomposition.is_temporal(prover.pool.derivation(*id).plan.fact);
-    let is_limited = prover.plan.limits == Limits::Everything;
-    let (lemmas, others): (Vec<_>, Vec<_>) = batch.into_iter().partition(|id| is_limited && is_lemma(id));
-    for batch in [lemmas, others] {
         prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
+        prover.settle()?;
     }
-    prover.settle()
+    Ok(())
 }
 
 impl Search<'_, '_> {
