@@ -115,11 +115,20 @@ impl Scope {
 
     /// The scope as the end of a sentence: ``for all sizes of `Node` ``.
     pub fn text(&self) -> String {
+        self.text_as(self.kind())
+    }
+
+    /// Like [`Self::text`], for some theorems of a module. In a last line, "all sizes" is a claim about all of them.
+    pub fn partial_text(&self) -> String {
+        self.text_as(self.kind().max(ScopeKind::Bounded))
+    }
+
+    fn text_as(&self, kind: ScopeKind) -> String {
         let phrase = |parts: &[(&str, &[String])]| {
             let parts = parts.iter().filter(|(_, names)| !names.is_empty());
             parts.map(|(words, names)| format!("{words} {}", listed(names))).collect::<Vec<_>>().join(" and ")
         };
-        let general = match self.kind() {
+        let general = match kind {
             ScopeKind::Model => return "for this model".to_owned(),
             ScopeKind::AllSizes => phrase(&[("all sizes of", &self.unbounded), ("any", &self.free)]),
             ScopeKind::Bounded => {

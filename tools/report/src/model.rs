@@ -7,7 +7,7 @@ use engine::driver::Run;
 use engine::driver::families::WiderProof;
 use engine::model::CheckEnd;
 use engine::model::outcome::ModelOutcome;
-use engine::scope::Scopes;
+use engine::scope::{Scope, Scopes};
 use engine::wording::listed;
 use lang::diag::{Code, Diagnostic, Severity};
 use schemars::JsonSchema;
@@ -76,16 +76,19 @@ impl<'a> From<&'a ModelOutcome> for Model<'a> {
 /// The models that the proofs cover, as the end of a sentence: ``for all sizes of `Node`, with `Room = 2` ``. The
 /// theorems that are proved for a wider family follow with that.
 pub fn family_text(run: &Run) -> String {
-    let scope = Scopes::of(run).and_then(|scopes| scopes.of_module()).map(|scope| scope.text());
-    let conditions = run.model.iter().flat_map(ModelOutcome::conditions);
-    let own = scope.into_iter().chain(conditions).collect::<Vec<_>>().join(", ");
+    let describe = |run: &Run, text: fn(&Scope) -> String| {
+        let scope = Scopes::of(run).and_then(|scopes| scopes.of_module());
+        let conditions = run.model.iter().flat_map(ModelOutcome::conditions);
+        scope.iter().map(text).chain(conditions).collect::<Vec<_>>().join(", ")
+    };
 
-    let mut parts = vec![own];
+    let mut parts = vec![describe(run, Scope::text)];
     for WiderProof { theorems, only_here, run } in run.wider() {
         for (names, word) in [(theorems - only_here, "also"), (only_here.clone(), "instead")] {
             let names = Vec::from_iter(names);
             parts.extend(
-                (!names.is_empty()).then(|| format!("{} {word} {}", listed(&names), family_text(run))),
+                (!names.is_empty())
+                    .then(|| format!("{} {word} {}", listed(&names), describe(run, Scope::partial_text))),
             );
         }
     }
