@@ -9,8 +9,16 @@ mod find_z3;
 
 /// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
 /// relative to this crate.
-const STAGES: [&str; 7] =
-    ["../lang", "../checker", "../kernel", "../vcgen", "../solver", "../Cargo.lock", "src"];
+const STAGES: [&str; 8] = [
+    "../lang",
+    "../checker",
+    "../kernel",
+    "../search/untyped",
+    "../vcgen",
+    "../solver",
+    "../Cargo.lock",
+    "src",
+];
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");

@@ -5,6 +5,8 @@
 
 mod axioms;
 mod certificates;
+mod search;
+mod typing;
 
 use std::collections::BTreeSet;
 
@@ -21,17 +23,14 @@ use tests::{examples, expectations, files, read, read_file, root};
 ///
 /// A comment `\* step: NAME RULE FORMULA` adds a step before these. `BY` separates several formulas.
 fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
-    let step = |subject: &str, rule, formulas| Step {
-        subject: subject.to_owned(),
-        rule,
-        formulas,
-        liveness: Vec::new(),
-        hints: [].into(),
-    };
     let written = block.lines().filter_map(|line| line.strip_prefix("\\* step: ")).map(|line| {
         let words: Vec<&str> = line.splitn(3, ' ').collect();
         let rule = serde_json::from_value(words[1].into()).expect("the name of a rule");
-        step(words[0], rule, words[2..].iter().flat_map(|it| it.split(" BY ")).map(str::to_owned).collect())
+        Step::new(
+            words[0],
+            rule,
+            words[2..].iter().flat_map(|it| it.split(" BY ")).map(str::to_owned).collect(),
+        )
     });
     let written: Vec<Step> = written.collect();
     let formulas: Vec<String> = written.iter().flat_map(|step| step.formulas.clone()).collect();
@@ -52,7 +51,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
                 let mut succeeds =
                     |step: &Step| checker.step(step, &Everything).is_ok_and(|it| it.open.is_empty());
                 for (name, is_theorem) in inherited {
-                    succeeds(&step(
+                    succeeds(&Step::new(
                         &name,
                         if is_theorem { Rule::Instantiation } else { Rule::Deduction },
                         Vec::new(),
@@ -64,7 +63,7 @@ fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
                 for name in &theorems {
                     let _ = [Rule::Induction, Rule::Deduction]
                         .iter()
-                        .any(|rule| succeeds(&step(name, *rule, Vec::new())));
+                        .any(|rule| succeeds(&Step::new(name, *rule, Vec::new())));
                 }
             })
             .ok();
@@ -117,7 +116,8 @@ fn check_soundness_examples(stride: usize) {
     // An omitted theorem may be false, and vacuous theorems are true.
     let is_usable = |block: &String| !block.contains("OMITTED") && !block.contains("\\* vacuous");
     for block in blocks.filter(is_usable).step_by(stride) {
-        let found = confirmed(&example(&block), &block);
+        let front = example(&block);
+        let found = &confirmed(&front, &block) | &search::proved(&front, &search::usual_pool());
         let proved = expectations::parse_expectations(&block).proved;
         n_true += proved.len();
         n_confirmed += proved.iter().filter(|name| found.contains(*name)).count();
@@ -140,7 +140,9 @@ fn random_theorems_that_are_confirmed_have_no_counterexample() {
     for seed in 0..n_modules {
         let claim = if seed % 3 == 0 { random::system(seed) } else { random::constant_theorem(seed) };
         let front = example(&claim.text);
-        if confirmed(&front, "").contains("Goal") {
+        if confirmed(&front, "").contains("Goal")
+            || search::proved(&front, &search::usual_pool()).contains("Goal")
+        {
             n_confirmed += 1;
             let look = Untyped::new(&front.ast, &front.library).find_counterexample("Goal", 200, 4, seed);
             assert_eq!(look.refutation, None, "{}", claim.text);

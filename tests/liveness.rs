@@ -46,6 +46,7 @@ fn is_confirmed(run: &Run, name: &str) -> bool {
         rule,
         formulas,
         liveness: Vec::new(),
+        conjuncts: Vec::new(),
         hints: [].into(),
     };
     let steps =

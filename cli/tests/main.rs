@@ -44,4 +44,5 @@ mod slips;
 mod stop;
 mod tlc;
 mod translate;
+mod untyped;
 mod user_files;

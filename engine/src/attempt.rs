@@ -160,6 +160,8 @@ pub struct Solving<'a> {
     pub is_strict: bool,
     /// Whether invariants that are not inductive are strengthened by inference.
     pub may_infer: bool,
+    /// Whether the kernel may prove a theorem, which does not show that its terms are well defined.
+    pub may_prove_untyped: bool,
     /// The scale of the work that the search for invariants may do; `None` if none are learned from samples.
     pub learning: Option<Duration>,
     /// Whether an action that is never enabled is a warning instead of an error.
@@ -221,6 +223,7 @@ impl<'a> Solving<'a> {
             may_retry: true,
             is_strict: false,
             may_infer: true,
+            may_prove_untyped: true,
             learning: None,
             allows_dead_actions: false,
             dump_smt: None,
@@ -233,6 +236,12 @@ impl<'a> Solving<'a> {
             on_proof: &|_| {},
             on_answer: &|_, _| {},
         }
+    }
+
+    /// The same settings for a caller that needs the obligations of the sorted encoding, or what they show.
+    #[must_use]
+    pub fn sorted_only(self) -> Self {
+        Self { may_prove_untyped: false, ..self }
     }
 
     /// Discharges verification conditions, and reports progress.

@@ -1,9 +1,16 @@
 //! The kernel's result for a module, as reports show it.
 
-use lang::source::Span;
-use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
+use lang::source::Span;
+use lang::typed::FactKind;
+use serde::{Deserialize, Serialize};
+use vcgen::decompose::UNTYPED;
+
+use crate::assumptions::added_assumptions;
+use crate::driver::Run;
 use crate::exit::ExitStatus;
+use crate::verdict::TheoremStatus;
 use crate::wording::counted;
 
 /// Which theorems of a module the kernel confirmed.
@@ -31,7 +38,57 @@ pub struct TheoremConfirmation {
     pub outcome: Result<Vec<String>, String>,
 }
 
+impl Run {
+    /// The names of the theorems that only the kernel has proved.
+    pub fn untyped_theorems(&self) -> Vec<String> {
+        let plans = self.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
+        let verdicts = self.proof.iter().flat_map(|it| &it.verdicts.theorems);
+        let proved =
+            plans.zip(verdicts).filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(plan, _)| plan);
+        proved
+            .filter(|plan| plan.alternatives.iter().any(|it| it.name == UNTYPED))
+            .map(|it| it.name.clone())
+            .collect()
+    }
+
+    /// The kernel's own proofs, by theorem, as far as they assume no more than the report says.
+    pub fn confirmed_by_construction(&self) -> BTreeMap<&String, &untyped::Proof> {
+        let Some((proof, typed)) = self.proof.as_ref().zip(self.front.typed.as_ref()) else {
+            return BTreeMap::new();
+        };
+        let is_reported = |name: &String| {
+            let is_implicit = typed.implicit_assumptions.iter().any(|it| it.statement == *name);
+            let is_written =
+                !is_implicit && typed.facts.iter().any(|it| it.kind != FactKind::Theorem && it.name == *name);
+            is_written || added_assumptions(self).any(|it| it.statement == *name)
+        };
+
+        let reported = self.untyped_theorems();
+        let all = proof.findings.untyped.iter();
+        all.filter(|(name, it)| reported.contains(name) || it.assumptions.iter().all(is_reported)).collect()
+    }
+}
+
 impl Confirmation {
+    /// Records that the kernel has proved a theorem of a run.
+    pub fn add_untyped(&mut self, name: &str, proof: &untyped::Proof, run: &Run) {
+        match self.theorems.iter_mut().find(|it| it.name == name) {
+            Some(known) if known.outcome.is_ok() => return,
+            Some(known) => known.outcome = Ok(Vec::new()),
+            None => self.theorems.push(TheoremConfirmation {
+                name: name.to_owned(),
+                proved_at: None,
+                outcome: Ok(Vec::new()),
+            }),
+        }
+
+        self.n_goals += proof.goals.len();
+        for added in added_assumptions(run).filter(|it| proof.assumptions.contains(&it.statement)) {
+            let text = format!("ASSUME {}", added.statement);
+            self.assumptions.extend((!self.assumptions.contains(&text)).then_some(text));
+        }
+    }
+
     /// The names of the theorems that are not confirmed.
     pub fn unconfirmed(&self) -> Vec<&str> {
         self.theorems.iter().filter(|it| it.outcome.is_err()).map(|it| it.name.as_str()).collect()

@@ -132,8 +132,15 @@ fn prove_imported_module(
         Some(shorter) if has_same_sorts(&shorter, &imported_front) => imported_front = shorter,
         _ => omitted.clear(),
     }
-    let solving =
-        Solving { search: None, dump_smt: None, stops_at_failure: false, on_proof: &|_| {}, ..*solving };
+    // The theorems become hypotheses of the sorted encoding.
+    let solving = Solving {
+        search: None,
+        may_prove_untyped: false,
+        dump_smt: None,
+        stops_at_failure: false,
+        on_proof: &|_| {},
+        ..*solving
+    };
     let run = driver::prove_without_witnesses(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =
         (&run.proof, &run.front.typed, &run.front.decomposition)

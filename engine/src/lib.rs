@@ -20,6 +20,7 @@ pub mod folder;
 pub mod identity;
 pub mod imported;
 mod impossible_strings;
+pub mod kernel_source;
 pub mod load;
 pub mod model;
 pub mod model_check;

@@ -26,6 +26,7 @@ pub(crate) mod larger_models;
 pub(crate) mod lassos;
 mod neighbors;
 pub mod outcome;
+pub(crate) mod sampled_states;
 mod theorems;
 
 use std::collections::{BTreeMap, BTreeSet};

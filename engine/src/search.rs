@@ -46,6 +46,7 @@ use self::proposers::invariants::Invariants;
 use self::proposers::liveness::Liveness;
 use self::prover::Prover;
 use self::prover::assumptions::Offer;
+use self::prover::untyped::Untyped;
 use self::step_results::StepResults;
 use self::stored::StoredProof;
 use crate::attempt::Solving;
@@ -76,6 +77,9 @@ struct Search<'a, 's> {
     liveness: Liveness,
     answers: Answers,
     is_out_of_time: bool,
+    /// The work of the sorted prover's tasks, and of those among them that came after every goal had some proof.
+    work: Duration,
+    optional_work: Duration,
 }
 
 /// Whether some theorem has an obligation that is not proved, or depends on such a theorem.
@@ -113,6 +117,7 @@ pub(crate) fn prove(
         assumptions: Offer::new(module.clone(), &decomposition),
         pool: Pool::new(decomposition, request.goals),
         earlier_proofs: EarlierProofs::default(),
+        untyped: Untyped::default(),
         steps: plan.has(Task::JudgeTogether).then(|| StepResults::load(front, solving)),
     };
     let invariants = Invariants::new(&storage, module);
@@ -122,14 +127,15 @@ pub(crate) fn prove(
         liveness: Liveness::default(),
         answers: Answers::default(),
         is_out_of_time: false,
+        work: Duration::ZERO,
+        optional_work: Duration::ZERO,
     };
 
     let limit = (plan.limits != Limits::Nothing).then_some(request.time_limit);
     let (mut stopwatch, fits) = search.start(stored, request)?;
     if !fits && !solving.stop.is_set() {
         // A stored proof that does not fit leaves nothing behind, not even the time that it took.
-        search.is_out_of_time = false;
-        replace_pool(&mut search.prover, module.clone(), request);
+        search.replace_pool(module.clone(), request);
         (stopwatch, _) = search.start(&StoredProof::default(), request)?;
     }
 
@@ -150,20 +156,6 @@ pub(crate) fn prove(
     conclusion::conclude(search)
 }
 
-/// Gives the prover an empty pool for a module.
-fn replace_pool(prover: &mut Prover<'_>, module: Module, request: Request<'_>) {
-    let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
-    let mut decomposition =
-        timed(&mut prover.times.decompose, || Decomposition::new(&module, limit, front.extras).value);
-    decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
-
-    let imports = std::mem::take(&mut prover.pool.imports);
-    (prover.assumptions, prover.earlier_proofs) =
-        (Offer::new(module, &decomposition), EarlierProofs::default());
-    prover.pool = Pool::new(decomposition, request.goals);
-    prover.pool.imports = imports;
-}
-
 impl Search<'_, '_> {
     /// Proves what is written, and repeats a stored proof. Returns the age of the pool, and whether that proof fits.
     fn start(&mut self, stored: &StoredProof, request: Request<'_>) -> Result<(Stopwatch, bool)> {
@@ -171,20 +163,41 @@ impl Search<'_, '_> {
             .then(|| request.time_limit * SEARCH_PERCENT / 100);
         let mut stopwatch = Stopwatch::start();
         let with_steps = self.within(stopwatch, limit, |it| {
-            agenda::first_pass(&mut it.prover, stored, &BTreeSet::new())?;
+            it.first_pass(stored, &BTreeSet::new())?;
             anyhow::Ok(written_proofs::module_with_steps(&mut it.prover))
         })?;
 
         // Proof steps can change sorts, so they need a new pool, and the time to prove again what the first one had.
         if let Some((module, followed)) = with_steps {
             stopwatch = Stopwatch::start();
-            replace_pool(&mut self.prover, module, request);
-            self.within(stopwatch, limit, |it| agenda::first_pass(&mut it.prover, stored, &followed))?;
+            self.replace_pool(module, request);
+            self.within(stopwatch, limit, |it| it.first_pass(stored, &followed))?;
         }
 
         let fits = self.is_out_of_time
             || self.within(stopwatch, limit, |it| stored::replay(&mut it.prover, stored))?;
+        if stored.has_untyped_proof() {
+            // The run that has stored these proofs has done the optional work.
+            self.optional_work = Duration::MAX;
+        }
         Ok((stopwatch, fits))
+    }
+
+    /// Gives the prover an empty pool for a module.
+    fn replace_pool(&mut self, module: Module, request: Request<'_>) {
+        (self.is_out_of_time, self.optional_work) = (false, Duration::ZERO);
+        let prover = &mut self.prover;
+        let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
+        let mut decomposition =
+            timed(&mut prover.times.decompose, || Decomposition::new(&module, limit, front.extras).value);
+        decomposition.tree.notes.extend(crate::driver::origin_notes(&front.ast, &front.sources));
+
+        let imports = std::mem::take(&mut prover.pool.imports);
+        (prover.assumptions, prover.earlier_proofs) =
+            (Offer::new(module, &decomposition), EarlierProofs::default());
+        prover.pool = Pool::new(decomposition, request.goals);
+        prover.pool.imports = imports;
+        prover.untyped.forget_proofs();
     }
 
     /// Runs a phase, and cancels it once the stopwatch reaches a limit.

@@ -96,6 +96,7 @@ impl Session {
             may_retry: self.options.rlimit.is_none(),
             is_strict: self.options.is_strict,
             may_infer: self.options.may_infer,
+            may_prove_untyped: true,
             learning: self.options.search_time(),
             allows_dead_actions: self.options.allows_dead_actions,
             dump_smt: self.options.dump_smt.as_deref(),

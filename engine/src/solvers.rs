@@ -4,6 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 
 use solver::backend::{Backend, Check, Limits, SolverError};
+use solver::script::Script;
 use solver::worker::{Subprocess, WorkerCommand};
 use vcgen::vc::{Stage, Vc};
 
@@ -39,6 +40,10 @@ struct PooledProcess {
 impl Backend for PooledProcess {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         self.process.get_or_insert_with(|| self.solvers.new_process(&self.stop)).check(vc, stage, limits)
+    }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        self.process.get_or_insert_with(|| self.solvers.new_process(&self.stop)).check_script(script, limits)
     }
 }
 

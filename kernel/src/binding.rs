@@ -10,7 +10,7 @@ use crate::term::{Level, Op, Term};
 /// Rebuilds a term. `rule` gets each subterm with the number of binders above it, and may return its
 /// replacement.
 fn rewrite(term: &Term, rule: &dyn Fn(&Term, u32) -> Option<Term>) -> Term {
-    type Done = IndexMap<(Term, u32), Term>;
+    type Done = IndexMap<(Term, u32), Term, rustc_hash::FxBuildHasher>;
     fn visit(term: &Term, depth: u32, rule: &dyn Fn(&Term, u32) -> Option<Term>, done: &mut Done) -> Term {
         if let Some(result) = rule(term, depth).or_else(|| done.get(&(term.clone(), depth)).cloned()) {
             return result;
@@ -21,12 +21,18 @@ fn rewrite(term: &Term, rule: &dyn Fn(&Term, u32) -> Option<Term>) -> Term {
         done.insert((term.clone(), depth), result.clone());
         result
     }
-    visit(term, 0, rule, &mut Done::new())
+    visit(term, 0, rule, &mut Done::default())
 }
 
 /// Turns the constant `variable` into a bound variable of `body`.
 pub(crate) fn bind(variable: &Term, body: &Term) -> Term {
-    let body = rewrite(body, &|term, depth| (term == variable).then(|| Term::leaf(Op::Bound(depth))));
+    let body = rewrite(body, &|term, depth| {
+        if term == variable {
+            Some(Term::leaf(Op::Bound(depth)))
+        } else {
+            (!term.may_contain(variable)).then(|| term.clone())
+        }
+    });
     Term::new(Op::Bind(name_of(variable).into()), vec![body])
 }
 
@@ -52,7 +58,7 @@ fn instantiate(binder: &Term, value: &Term) -> Term {
 }
 
 /// Instantiates a binder with a fresh constant, and returns the constant and the body.
-pub(crate) fn open_fresh(binder: &Term) -> (Term, Term) {
+pub fn open_fresh(binder: &Term) -> (Term, Term) {
     let variable = Term::fresh(name_of(binder));
     let body = open(binder, &variable);
     (variable, body)
@@ -68,7 +74,13 @@ pub(crate) fn name_of(term: &Term) -> &str {
 
 /// Replaces constants or state variables by closed values, simultaneously.
 pub(crate) fn substitute(term: &Term, values: &IndexMap<Term, Term>) -> Term {
-    rewrite(term, &|term, _| values.get(term).cloned())
+    rewrite(term, &|term, _| {
+        if values.keys().any(|it| term.may_contain(it)) {
+            values.get(term).cloned()
+        } else {
+            Some(term.clone())
+        }
+    })
 }
 
 /// Replaces the operator `old` by `new`, with the same arguments.

@@ -49,9 +49,39 @@ pub struct Step {
     /// For each liveness conclusion and each case of its violation, tactics up to a [`TailRule::End`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub liveness: Vec<Tactic>,
+    /// The conjuncts of a [`Rule::JointInduction`].
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub conjuncts: Vec<Conjunct>,
     /// For each goal that needs the solver, how to query it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub hints: BTreeMap<String, Attempt>,
+}
+
+/// One conjunct of a theorem or of a formula.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Conjunct {
+    /// The name by which hints refer to it.
+    pub name: String,
+    /// What it is a conjunct of.
+    pub of: Origin,
+    /// Its position there, from 0.
+    pub position: usize,
+    /// Whether it follows from the inductive conjuncts in each state.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub implied: bool,
+}
+
+/// A source of conjuncts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Origin {
+    /// The conclusion of the theorem with this name.
+    Theorem(String),
+    /// This state predicate, as an invariant.
+    Conjunction(String),
+    /// The same as a single conjunct.
+    Formula(String),
 }
 
 /// The kernel's rules.
@@ -68,6 +98,8 @@ pub enum Rule {
     AuxiliaryInduction,
     /// The formulas are invariants of the theorem's specification that follow from earlier results.
     AuxiliaryDeduction,
+    /// The conjuncts together follow from the theorem's premises, for later steps to use.
+    JointInduction,
     /// Induction on a natural number. The formula is this measure, a function of the theorem's bound
     /// variables.
     WellFounded,
@@ -144,6 +176,12 @@ pub struct Attempt {
     /// Whether predicates with quantifiers are expanded, rather than kept as symbols with defining axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfold: bool,
+    /// Whether the goal is first simplified with the types among the hypotheses, and large values are written once.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub simplify: bool,
+    /// Whether large guards are left out, and a goal `[A]_v` is strengthened to `A`.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub focus: bool,
     /// Whether the query says which constructed sets and which subsets are finite.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub finiteness: bool,
@@ -211,13 +249,36 @@ impl ModuleProof {
     /// All formulas that the steps mention.
     pub fn formulas(&self) -> Vec<String> {
         let witnesses = self.steps.iter().flat_map(|step| step.hints.values()).flat_map(|it| &it.witness);
-        let of_steps = self.steps.iter().flat_map(|step| &step.formulas);
+        let of_steps = self.steps.iter().flat_map(|step| step.formulas.iter().chain(step.invariants()));
         let of_tactics = self.steps.iter().flat_map(|step| &step.liveness).flat_map(Tactic::formulas);
         of_steps
             .chain(witnesses.flat_map(|witness| witness.values.values()))
             .chain(of_tactics)
             .cloned()
             .collect()
+    }
+}
+
+impl Origin {
+    /// Its state predicate, unless it is a theorem.
+    pub fn text(&self) -> Option<&String> {
+        match self {
+            Self::Theorem(_) => None,
+            Self::Conjunction(text) | Self::Formula(text) => Some(text),
+        }
+    }
+}
+
+impl Step {
+    /// An application of a rule, without tactics, conjuncts or hints.
+    pub fn new(subject: &str, rule: Rule, formulas: Vec<String>) -> Self {
+        let (liveness, conjuncts, hints) = Default::default();
+        Self { subject: subject.to_owned(), rule, formulas, liveness, conjuncts, hints }
+    }
+
+    /// The state predicates that its conjuncts come from.
+    pub fn invariants(&self) -> impl Iterator<Item = &String> {
+        self.conjuncts.iter().filter_map(|it| it.of.text())
     }
 }
 

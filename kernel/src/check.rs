@@ -3,6 +3,8 @@
 //! Each step applies a proof rule, which reduces a theorem to goals for the solver. Invariant: later steps
 //! may use a statement only if the module assumes it, or if all goals of a step for it are proved.
 
+mod joint;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use lang::ids::Id;
@@ -19,7 +21,7 @@ use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth,
 use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
 use crate::smt::TriggerPolicy;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
-use crate::translate::Translator;
+use crate::translate::{Translator, reach};
 
 /// The kernel's result for a module.
 #[derive(Clone, Debug, Default)]
@@ -146,6 +148,8 @@ pub struct Checker<'a> {
     discharger: Discharger<'a>,
     /// Statements that are valid under the module's assumptions.
     known: Vec<Statement>,
+    /// The normal forms of the theorems that steps have been about, proved or not.
+    statements: BTreeMap<String, Statement>,
     outcomes: BTreeMap<Subject, Result<Vec<String>, String>>,
     n_goals: usize,
 }
@@ -186,8 +190,16 @@ impl<'a> Checker<'a> {
         known.extend(Statement::new("model values", &model_values(module)));
         let (checked, discharger) =
             (&kernel.checked, Discharger::new(kernel.solver, kernel.policy, axioms()));
-        let mut this =
-            Self { loaded, checked, translator, discharger, known, outcomes: BTreeMap::new(), n_goals: 0 };
+        let mut this = Self {
+            loaded,
+            checked,
+            translator,
+            discharger,
+            known,
+            statements: BTreeMap::new(),
+            outcomes: BTreeMap::new(),
+            n_goals: 0,
+        };
         if !loaded.assumptions.is_empty() && this.is_contradictory(Vec::new()) {
             return Err(LoadError::new("the certificate's assumptions contradict the module".to_owned()));
         }
@@ -210,7 +222,8 @@ impl<'a> Checker<'a> {
             }
             discharged
         });
-        let is_auxiliary = matches!(step.rule, Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction);
+        let is_auxiliary =
+            matches!(step.rule, Rule::AuxiliaryInduction | Rule::AuxiliaryDeduction | Rule::JointInduction);
         if let Some(subject) = subject.filter(|it| !is_auxiliary && !self.is_confirmed(*it)) {
             let outcome = result.clone().and_then(|discharged| match &discharged.open[..] {
                 [] => Ok(if step.rule == Rule::Deduction { step.formulas.clone() } else { Vec::new() }),
@@ -236,16 +249,17 @@ impl<'a> Checker<'a> {
         match step.rule {
             Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
             Rule::Postcondition => return self.postcondition(name, &step.formulas),
+            Rule::JointInduction => return self.joint_induction(step).map(|(goals, it)| (goals, vec![it])),
             Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
             _ => {}
         }
 
         let subject = subject.ok_or_else(|| format!("there is no theorem `{name}`"))?;
         let theorem = self.translator.closed(self.expr(subject))?;
-        let mut statement = Statement::new(name, &theorem)?;
-        if matches!(step.rule, Rule::Induction | Rule::Deduction) {
-            statement.require_stability();
-        }
+        let mut statement = match step.rule {
+            Rule::Induction | Rule::Deduction => self.statement(name)?,
+            _ => Statement::new(name, &theorem)?,
+        };
 
         let mut goals = match (step.rule, statement.is_temporal) {
             (Rule::Instantiation, _) => {
@@ -331,8 +345,8 @@ impl<'a> Checker<'a> {
     fn definition(&mut self, id: DefId) -> Result<Definition, String> {
         let Loaded { module, sources, .. } = self.loaded;
         // The rules treat other operators as given, so none of them may depend on this one.
-        let is_mutual = |it| it != id && module.defs[it].recursive && callees(module, it).contains(&id);
-        if callees(module, id).into_iter().any(is_mutual) {
+        let is_mutual = |it| it != id && module.defs[it].recursive && reach(module, it).0.contains(&id);
+        if reach(module, id).0.into_iter().any(is_mutual) {
             return Err("there is no rule for mutual recursion".to_owned());
         }
 
@@ -474,18 +488,6 @@ impl<'a> Checker<'a> {
     }
 }
 
-/// The definitions that a definition calls, directly or not.
-fn callees(module: &Module, id: DefId) -> BTreeSet<DefId> {
-    let (mut found, mut work) = (BTreeSet::new(), vec![&module.defs[id].body]);
-    while let Some(expr) = work.pop() {
-        if let resolved::ExprKind::Apply(callee, ..) = expr.kind {
-            work.extend(found.insert(callee).then_some(&module.defs[callee].body));
-        }
-        expr.kind.for_each_child(|child| work.push(child));
-    }
-    found
-}
-
 fn is_assumed(fact: &resolved::Fact) -> bool {
     fact.kind != FactKind::Theorem || matches!(fact.proof, Proof::Omitted(_))
 }
@@ -508,8 +510,8 @@ fn formula(
     translator.body(id, &args)
 }
 
-/// The axiom for the model values of a TLC configuration: they are distinct, and are not Booleans, numbers or
-/// strings.
+/// The axiom for the model values of a TLC configuration: they are distinct, and are not Booleans, numbers,
+/// strings or functions.
 fn model_values(module: &Module) -> Term {
     let symbol = |id| Op::Symbol(Symbol::Constant(Id::index(id)), module.constants[id].name.text[..].into());
     let mut others: Vec<Term> = [true, false].map(Op::Bool).map(Term::leaf).into();
@@ -517,6 +519,7 @@ fn model_values(module: &Module) -> Term {
     for value in module.model_values.iter().copied().map(symbol).map(Term::leaf) {
         facts.extend([SetOp::Int, SetOp::Strings].map(|set| not(&member(&value, &Term::leaf(Op::Set(set))))));
         facts.extend(others.iter().map(|other| not(&equal(&value, other))));
+        facts.push(not(&unary(Op::IsFunction, &value)));
         others.push(value);
     }
     and(facts)

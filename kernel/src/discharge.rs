@@ -7,12 +7,17 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Result;
 use crate::certificate::Attempt;
+use crate::logic::truth;
 use crate::rules::{Goal, Hypothesis, Role, with_witness};
+use crate::simplify::{Simplifier, relevant_parts};
 use crate::smt::{Encoder, Encoding, TriggerPolicy, script};
-use crate::term::Term;
+use crate::term::{Op, Term};
+use crate::translate::STUTTER;
 
 /// The maximum number of queries in memory at once.
 const BATCH: usize = 64;
+/// The size from which [`Attempt::focus`] leaves a guard out.
+const LARGE_GUARD: u32 = 150;
 
 /// A script of SMT-LIB declarations and assertions, with the solver's settings.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,17 +30,31 @@ pub struct Query {
     pub mbqi: bool,
     /// See [`Attempt::depth`].
     pub depth: [u32; 2],
+    /// The number of Boolean constants `h0`, `h1`, ... that the solver assumes. Each enables one hypothesis.
+    pub n_assumptions: usize,
+}
+
+/// The solver's answer to a [`Query`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Answer {
+    /// If the query is unsatisfiable, the numbers of some assumptions with which it is.
+    pub core: Option<Vec<usize>>,
+    /// The resource units that it took.
+    pub rlimit: u64,
 }
 
 /// An SMT solver. It is trusted.
 pub trait Solver: Sync {
-    /// For each query, whether its assertions are unsatisfiable.
-    fn are_unsat(&self, queries: &[Query]) -> Vec<bool>;
+    /// The answer to each query.
+    fn solve(&self, queries: &[Query]) -> Vec<Answer>;
 
     /// Whether it has given up, so that no further query needs to be encoded.
     fn is_exhausted(&self) -> bool {
         false
     }
+
+    /// Counts steps of simplification, for a solver with a budget.
+    fn count_steps(&self, _n_steps: usize) {}
 
     /// The stack size of the thread that encodes the queries, whose terms are deep.
     fn stack_bytes(&self) -> usize {
@@ -86,7 +105,7 @@ pub struct Discharged {
 /// Encodes goals and queries the solver.
 pub(crate) struct Discharger<'a> {
     solver: &'a dyn Solver,
-    axioms: Vec<Hypothesis>,
+    pub(crate) axioms: Vec<Hypothesis>,
     encoders: BTreeMap<Encoding, Encoder>,
     policy: &'a dyn TriggerPolicy,
 }
@@ -127,16 +146,17 @@ impl<'a> Discharger<'a> {
             for (name, goal, mut attempts) in pending.drain(..pending.len().min(BATCH)) {
                 match attempts.find_map(|attempt| Some((self.query(goal, &attempt, formula).ok()?, attempt)))
                 {
-                    Some((query, attempt)) => {
+                    Some((None, attempt)) => drop(result.hints.insert(name, attempt)),
+                    Some((Some(query), attempt)) => {
                         queries.push(query);
                         tried.push((name, goal, attempts, attempt));
                     }
                     None => result.open.push(goal.path.clone()),
                 }
             }
-            let answers = self.solver.are_unsat(&queries);
+            let answers = self.solver.solve(&queries);
             for (position, (name, goal, attempts, attempt)) in tried.into_iter().enumerate() {
-                if answers.get(position) == Some(&true) {
+                if answers.get(position).is_some_and(|it| it.core.is_some()) {
                     result.hints.insert(name, attempt);
                 } else {
                     pending.push((name, goal, attempts));
@@ -166,22 +186,124 @@ impl<'a> Discharger<'a> {
         goal: &Goal,
         attempt: &Attempt,
         formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
-    ) -> Result<Query> {
-        let is_used = |it: &&Hypothesis| it.role == Role::Premise || attempt.using.contains(&it.name);
-        let hypotheses: Vec<&Term> =
-            goal.hypotheses.iter().chain(&self.axioms).filter(is_used).map(|it| &it.formula).collect();
+    ) -> Result<Option<Query>> {
         let claim = match &attempt.witness {
             Some(witness) => with_witness(goal, witness, formula)?,
             None => goal.formula.clone(),
         };
-        let encoding =
-            Encoding { unfolds: attempt.unfold, has_laws: attempt.laws, has_finiteness: attempt.finiteness };
+        let claimed =
+            Claim { hypotheses: goal.hypotheses.iter().collect(), conjunct: &goal.path[2], formula: &claim };
+        Ok(self.prepare(&claimed, attempt, false)?.query)
+    }
+
+    /// Makes an attempt at each claim. Returns the answers, each with the names of the hypotheses that it has used.
+    pub(crate) fn cores(&mut self, attempts: &[(Claim<'_>, &Attempt)]) -> Vec<(Answer, Vec<String>)> {
+        let prepared: Vec<_> =
+            attempts.iter().map(|(claimed, attempt)| self.prepare(claimed, attempt, true).ok()).collect();
+        let queries: Vec<Query> = prepared.iter().flatten().filter_map(|it| it.query.clone()).collect();
+        let mut answers = self.solver.solve(&queries).into_iter();
+
+        let mut result = |Prepared { query, assumed, mut used }| {
+            let answer =
+                if query.is_some() { answers.next()? } else { Answer { core: Some(Vec::new()), rlimit: 0 } };
+            for number in answer.core.iter().flatten() {
+                used.insert(assumed.get(*number)?.clone());
+            }
+            Some((answer, Vec::from_iter(used)))
+        };
+        prepared.into_iter().map(|it| it.and_then(&mut result).unwrap_or_default()).collect()
+    }
+
+    /// If it `wants_core`, each selected hypothesis has an assumption in the query.
+    fn prepare(&mut self, claimed: &Claim<'_>, attempt: &Attempt, wants_core: bool) -> Result<Prepared> {
+        let using: BTreeSet<&String> = attempt.using.iter().collect();
+        let (guards, mut selected): (Vec<&Hypothesis>, Vec<&Hypothesis>) =
+            claimed.hypotheses.iter().partition(|it| it.role == Role::Premise);
+        selected.retain(|it| using.contains(&it.name));
+        let mut guards: Vec<Term> = guards.iter().map(|it| it.formula.clone()).collect();
+
+        let (mut claim, mut used) = (claimed.formula.clone(), BTreeSet::new());
+        if attempt.focus {
+            guards.retain(|it| it.size < Some(LARGE_GUARD));
+            if let (Op::Or, [action, stutter]) = (&claim.op, &claim.args[..])
+                && stutter.op == Op::Label(STUTTER.into())
+            {
+                claim = action.clone();
+            }
+        }
+        if attempt.simplify {
+            let mut simplifier = Simplifier::default();
+            selected.iter().for_each(|it| simplifier.assume(&it.formula));
+            for guard in &mut guards {
+                *guard = simplifier.simplified(guard);
+                simplifier.assume(guard);
+            }
+
+            let own = selected.iter().find(|it| claimed.conjunct.split('#').next() == Some(&it.name));
+            claim = simplifier.remainder(&claim, own.map(|it| &it.formula));
+            self.solver.count_steps(simplifier.n_steps);
+            used.extend(
+                selected.iter().filter(|it| simplifier.used.contains(&it.formula)).map(|it| it.name.clone()),
+            );
+            if claim == truth(true) {
+                return Ok(Prepared { query: None, assumed: Vec::new(), used });
+            }
+        }
+
+        selected.extend(self.axioms.iter().filter(|it| using.contains(&it.name)));
+        let formulas: Vec<&Term> = selected.iter().map(|it| &it.formula).collect();
+        let formulas = if attempt.simplify {
+            relevant_parts(&formulas, &[&guards, std::slice::from_ref(&claim)].concat())
+        } else {
+            formulas.into_iter().cloned().collect()
+        };
+        let stated = || {
+            formulas
+                .iter()
+                .zip(&selected)
+                .filter(|(formula, _)| !attempt.simplify || **formula != truth(true))
+        };
+        let numbered = stated().enumerate().map(|(number, (it, _))| (it, wants_core.then_some(number)));
+        let hypotheses: Vec<_> = guards.iter().map(|it| (it, None)).chain(numbered).collect();
+        let assumed: Vec<String> = stated().filter(|_| wants_core).map(|(_, it)| it.name.clone()).collect();
+
+        let Attempt { rlimit, mbqi, depth, unfold, laws, finiteness, simplify, .. } = *attempt;
+        let encoding = Encoding {
+            unfolds: unfold || simplify,
+            has_laws: laws,
+            has_finiteness: finiteness,
+            shares: simplify,
+        };
         let encoder = self.encoders.entry(encoding).or_insert_with(|| Encoder::new(encoding));
         let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;
-        Ok(Query { script, rlimit: attempt.rlimit, mbqi: attempt.mbqi, depth: attempt.depth })
+        // Reading a query takes about one resource unit for each byte.
+        let rlimit =
+            rlimit.saturating_add(if simplify { script.len().try_into().unwrap_or(u32::MAX) } else { 0 });
+        Ok(Prepared {
+            query: Some(Query { script, rlimit, mbqi, depth, n_assumptions: assumed.len() }),
+            assumed,
+            used,
+        })
     }
 }
 
-pub(crate) fn goal_name(path: &[String; 3]) -> String {
+/// A formula to prove, with the name of its conjunct and the hypotheses to choose from.
+pub(crate) struct Claim<'a> {
+    pub(crate) hypotheses: Vec<&'a Hypothesis>,
+    pub(crate) conjunct: &'a str,
+    pub(crate) formula: &'a Term,
+}
+
+/// An attempt before the solver has seen it.
+struct Prepared {
+    /// `None` if simplification has proved the goal.
+    query: Option<Query>,
+    /// The names of the hypotheses that the query's assumptions enable, and of those that simplification has used.
+    assumed: Vec<String>,
+    used: BTreeSet<String>,
+}
+
+/// The name of a goal with this [path](GoalView::path).
+pub fn goal_name(path: &[String; 3]) -> String {
     path.iter().filter(|it| !it.is_empty()).cloned().collect::<Vec<_>>().join(".")
 }

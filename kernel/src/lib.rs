@@ -19,13 +19,15 @@ mod discharge;
 mod load;
 mod logic;
 mod rules;
+mod simplify;
 pub mod smt;
 pub mod term;
 mod translate;
 
-pub use discharge::{Advisor, GoalView, Query, Solver};
+pub use binding::open_fresh;
+pub use discharge::{Advisor, Answer, GoalView, Query, Solver, goal_name};
 pub use load::Source;
-pub use rules::{Hypothesis, Role};
+pub use rules::{Case, CaseKind, GoalId, Hypothesis, Induction, Part, Role};
 
 /// The axioms for finite sets, sequences and integers, as a TLA+ module.
 pub const AXIOMS: &str = include_str!("Axioms.tla");

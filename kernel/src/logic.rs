@@ -25,6 +25,10 @@ pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
         Op::Label(_) => constant(&args[0]).map(truth),
         Op::Equal => simplify_equation(&args[0], &args[1]),
         Op::In if args[1].op == Op::Anything => Some(truth(true)),
+        // `s \in Seq({s[i] : i \in DOMAIN s})` says only that `s` is a sequence.
+        Op::In if args[1].op == Op::Set(SetOp::Sequences) && is_range_of(&args[1].args[0], &args[0]) => {
+            Some(member(&args[0], &unary(args[1].op.clone(), &Term::leaf(Op::Anything))))
+        }
         Op::If => constant(&args[0]).map(|value| args[if value { 1 } else { 2 }].clone()),
         Op::Apply => match &args[0].op {
             Op::Record(keys) => {
@@ -62,11 +66,36 @@ fn simplify_equation(left: &Term, right: &Term) -> Option<Term> {
         Some(truth(false))
     } else if matches!(left.op, Op::Record(_)) && left.op == right.op {
         Some(and(left.args.iter().zip(&right.args).map(|(a, b)| equal(a, b))))
+    } else if let Some(items) = counted_items(left, right) {
+        let pairs = items.iter().enumerate().flat_map(|(at, a)| items[..at].iter().map(move |b| (b, a)));
+        Some(and(pairs.map(|(a, b)| not(&equal(a, b)))))
     } else if is_conditional_literal(left) {
         Some(cases(&left.args[0], equal(&left.args[1], right), equal(&left.args[2], right)))
     } else {
         is_conditional_literal(right).then(|| equal(right, left))
     }
+}
+
+/// The items of `Cardinality({a, b, ...}) = n`, if there are `n`. The equation then says that they are distinct.
+fn counted_items(size: &Term, n: &Term) -> Option<Vec<Term>> {
+    let (Op::Cardinality, Op::Int(n)) = (&size.op, &n.op) else { return None };
+    listed(&size.args[0]).filter(|items| usize::try_from(*n) == Ok(items.len()))
+}
+
+/// The items of `{a, b, ...}`.
+pub(crate) fn listed(set: &Term) -> Option<Vec<Term>> {
+    match set.op {
+        Op::Set(SetOp::Singleton) => Some(set.args.clone()),
+        Op::Set(SetOp::Union) => Some([listed(&set.args[0])?, listed(&set.args[1])?].concat()),
+        _ => None,
+    }
+}
+
+fn is_range_of(set: &Term, function: &Term) -> bool {
+    set.op == Op::Set(SetOp::Image)
+        && function.n_loose == 0
+        && set.args[0] == domain(function)
+        && set.args[1].args[0] == apply(function, &Term::leaf(Op::Bound(0)))
 }
 
 /// The truth value of the formulas `TRUE` and `FALSE`.

@@ -3,6 +3,7 @@
 
 mod branches;
 mod folds;
+mod joint;
 mod liveness;
 mod recursion;
 mod selections;
@@ -20,10 +21,12 @@ use lang::typed::Time;
 
 pub(crate) use self::branches::enabled;
 pub(crate) use self::folds::fold_laws;
+pub use self::joint::{Case, CaseKind, GoalId, Induction};
 pub(crate) use self::liveness::liveness;
 pub(crate) use self::recursion::{recursion, well_founded};
 use self::sequent::Sequent;
-pub(crate) use self::statement::{Part, Statement, conjuncts};
+pub use self::statement::Part;
+pub(crate) use self::statement::{Statement, conjuncts};
 pub(crate) use self::type_premises::is_type_premise;
 pub(crate) use self::witness::with_witness;
 use crate::logic::{and, truth};

@@ -11,7 +11,7 @@ mod laws;
 mod script;
 mod tree;
 
-pub(crate) use definitions::instances;
+pub(crate) use definitions::{instances, open_all, tuple_length};
 pub(crate) use encode::{Encoder, Encoding};
 pub(crate) use script::script;
 pub use tree::{Smt, TRIGGER};

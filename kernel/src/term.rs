@@ -14,6 +14,7 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 use lang::typed::Time;
+use rustc_hash::FxBuildHasher;
 
 /// The operator at the root of a term. The comments give the operands.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
@@ -75,13 +76,16 @@ pub enum Op {
     /// `value`: equal to the value, but hides its structure from simplification.
     Opaque,
 
+    /// `value`: equal to the value, which is spelled out here, and which the encoding otherwise replaces with a constant.
+    Shared,
+
     // Binders.
     /// Binds one variable in its operand. The name has no logical meaning; certificates refer to the variable
     /// by it.
     Bind(Rc<str>),
     /// A bound variable, as a de Bruijn index.
     Bound(u32),
-    /// The domain of an unbounded quantifier or `CHOOSE`. It is not a value.
+    /// The domain of an unbounded quantifier or `CHOOSE`. It is not a value. Inside the set of a membership, it allows any value.
     Anything,
 }
 
@@ -130,12 +134,16 @@ pub struct Node {
     pub args: Vec<Term>,
     /// The number of enclosing binders that its de Bruijn indices reach; 0 if it is closed.
     pub(crate) n_loose: u32,
-    pub(crate) level: Level,
+    pub level: Level,
+    /// The number of its nodes as a tree, unless it mentions the variable of an SMT quantifier.
+    pub size: Option<u32>,
+    /// The greatest number of a [`Symbol::Fresh`] in it.
+    pub(crate) newest: u64,
 }
 
 /// The level of a term, as in TLA+.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Level {
+pub enum Level {
     Constant,
     State,
     Action,
@@ -146,7 +154,7 @@ pub(crate) enum Level {
 struct Interned(Term);
 
 thread_local! {
-    static TERMS: RefCell<IndexSet<Interned>> = RefCell::default();
+    static TERMS: RefCell<IndexSet<Interned, FxBuildHasher>> = RefCell::default();
     static N_FRESH: Cell<u64> = const { Cell::new(0) };
 }
 
@@ -165,7 +173,12 @@ impl Term {
             Op::Always | Op::Liveness(_) => Level::Temporal,
             _ => args.iter().map(|arg| arg.level).max().unwrap_or(Level::Constant),
         };
-        let term = Interned(Self(Rc::new(Node { op, args, n_loose, level })));
+        let size = args.iter().try_fold(1, |size: u32, arg| Some(size.saturating_add(arg.size?)));
+        let size = size.filter(|_| !matches!(op, Op::Symbol(Symbol::Level(_), _)));
+        let own = if let Op::Symbol(Symbol::Fresh(number), _) = op { number } else { 0 };
+        let newest = args.iter().map(|arg| arg.newest).fold(own, u64::max);
+
+        let term = Interned(Self(Rc::new(Node { op, args, n_loose, level, size, newest })));
         TERMS.with_borrow_mut(|terms| {
             let index = terms.insert_full(term).0;
             terms[index].0.clone()
@@ -204,14 +217,21 @@ impl Term {
         matches!(self.op, Op::Bool(_) | Op::Int(_) | Op::Str(_))
     }
 
+    /// Whether another term may occur in this one.
+    pub(crate) fn may_contain(&self, other: &Self) -> bool {
+        self.newest >= other.newest
+            && self.level >= other.level
+            && (self.size.is_none() || other.size.is_some())
+    }
+
     /// The term without any [`Op::Label`] at its root.
-    pub(crate) fn unlabeled(&self) -> &Self {
+    pub fn unlabeled(&self) -> &Self {
         if matches!(self.op, Op::Label(_)) { self.args[0].unlabeled() } else { self }
     }
 
     /// All distinct subterms, this one first, in an order that depends on the term alone.
-    pub fn subterms(&self) -> IndexSet<Self> {
-        let mut found = IndexSet::from([self.clone()]);
+    pub fn subterms(&self) -> IndexSet<Self, FxBuildHasher> {
+        let mut found = IndexSet::from_iter([self.clone()]);
         let mut next = 0;
         while let Some(term) = found.get_index(next).cloned() {
             found.extend(term.args.iter().cloned());

@@ -1,6 +1,7 @@
 //! Translates the syntax tree, after name resolution, to terms, and expands definitions. Unsupported
 //! constructs are errors.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use indexmap::IndexMap;
@@ -11,8 +12,8 @@ use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, TemporalOp, Ti
 use crate::Result;
 use crate::binding::{bind, prime};
 use crate::logic::{
-    and, apply, as_formula, as_value, binary, cases, enumeration, equal, eventually, iff, implies, int, make,
-    not, or, unary,
+    and, apply, as_formula, as_value, binary, cases, enumeration, equal, eventually, iff, implies, int,
+    listed, make, not, or, unary,
 };
 use crate::rules::enabled;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
@@ -75,11 +76,11 @@ impl<'a> Translator<'a> {
             if !is_state_function {
                 return Err(format!("the recursive definition `{}` is an action", def.name));
             }
-            // The operator is uninterpreted. All state variables are extra arguments, so that priming the
-            // call primes them.
+            // The operator is uninterpreted. The state variables that it reads are extra arguments, so that
+            // priming the call primes them.
             if def.body.level == resolved::Level::State {
                 args.extend(
-                    (0..self.module.variables.len()).map(|id| Term::leaf(Op::Variable(id, Time::Now))),
+                    reach(self.module, id).1.into_iter().map(|id| Term::leaf(Op::Variable(id, Time::Now))),
                 );
             }
             return Ok(Term::new(Op::Symbol(Symbol::Recursive(id.index()), def.name.as_str().into()), args));
@@ -329,13 +330,33 @@ impl<'a> Translator<'a> {
     }
 }
 
+/// The definitions that a definition calls and the state variables that it reads, directly or not.
+pub(crate) fn reach(module: &Module, id: DefId) -> (BTreeSet<DefId>, BTreeSet<usize>) {
+    let (mut callees, mut variables, mut work) =
+        (BTreeSet::new(), BTreeSet::new(), vec![&module.defs[id].body]);
+    while let Some(expr) = work.pop() {
+        match expr.kind {
+            ExprKind::Apply(callee, ..) => {
+                work.extend(callees.insert(callee).then_some(&module.defs[callee].body))
+            }
+            ExprKind::Variable(variable, _) => variables.extend([variable.index()]),
+            ExprKind::Unsupported(_) | ExprKind::Error => variables.extend(0..module.variables.len()),
+            _ => {}
+        }
+        expr.kind.for_each_child(|child| work.push(child));
+    }
+    (callees, variables)
+}
+
 /// The name of the second disjunct of `[A]_v`.
 pub(crate) const STUTTER: &str = "stutter";
 
 /// The domain of a bound variable. A pattern `<<x, y>> \in S` ranges over the pairs in `S` only.
 fn tuples_in(domain: Term, arity: Option<usize>, op: &Op) -> Result<Term> {
     let Some(keys) = arity.map(indices) else { return Ok(domain) };
-    if domain.op == Op::Set(SetOp::Records(keys.clone())) {
+    let lists_tuples =
+        listed(&domain).is_some_and(|all| all.iter().all(|it| it.op == Op::Record(keys.clone())));
+    if domain.op == Op::Set(SetOp::Records(keys.clone())) || (lists_tuples && *op == Op::Function) {
         return Ok(domain);
     }
     if *op == Op::Function || domain.op == Op::Anything {

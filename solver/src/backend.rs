@@ -12,6 +12,7 @@ use thiserror::Error;
 use vcgen::vc::{Stage, Vc};
 
 use crate::model::Model;
+use crate::script::Script;
 
 /// A solver that tries to refute the negated goal of a verification condition.
 pub trait Backend {
@@ -20,6 +21,12 @@ pub trait Backend {
     /// If the solver gives up, exhausts a limit or crashes, the result is [`Answer::Unknown`]. An error means
     /// that the query could not be submitted, so retrying is pointless.
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError>;
+
+    /// Checks the assertions of an SMT-LIB script. A backend without this ability leaves them undecided.
+    fn check_script(&mut self, _script: &Script, _limits: Limits) -> Result<Check, SolverError> {
+        let reason = UnknownReason::Incomplete("the backend reads no scripts".to_owned());
+        Ok(Check { answer: Answer::Unknown(reason), rlimit: 0, time: Duration::ZERO })
+    }
 }
 
 /// The default memory limit of a process, in megabytes.

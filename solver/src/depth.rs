@@ -14,6 +14,7 @@ use vcgen::vc::{Quant, Stage, Vc};
 use z3::set_global_param;
 
 use crate::backend::{Backend, Check, Limits, SolverError};
+use crate::script::Script;
 use crate::z3::Z3;
 
 /// Z3's default eager and lazy instantiation thresholds.
@@ -55,6 +56,10 @@ impl DepthBoundedZ3 {
 impl Backend for DepthBoundedZ3 {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         with_thresholds(stage.depth.map(thresholds), || self.0.check(vc, stage, limits))
+    }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        script.check(limits)
     }
 }
 

@@ -22,6 +22,8 @@ pub struct Script {
     pub mbqi: bool,
     /// The costs up to which quantifiers are instantiated at once, and at all.
     pub depth: [u32; 2],
+    /// The number of Boolean constants `h0`, `h1`, ... that are assumed. An unsat core lists their numbers.
+    pub n_assumptions: usize,
 }
 
 impl Script {
@@ -51,8 +53,15 @@ impl Script {
             return Err("the script has an error, or no assertion".to_owned());
         }
         // With an assumption, Z3 skips its preprocessing tactics.
-        let answer = match solver.check_assumptions(&[Bool::fresh_const("assumption")]) {
-            SatResult::Unsat => Answer::Unsat { core: Vec::new() },
+        let mut assumptions: Vec<Bool> =
+            (0..self.n_assumptions).map(|number| Bool::new_const(format!("h{number}"))).collect();
+        assumptions.push(Bool::fresh_const("assumption"));
+        let answer = match solver.check_assumptions(&assumptions) {
+            SatResult::Unsat => {
+                let core = solver.get_unsat_core();
+                let used = (0..self.n_assumptions).filter(|number| core.contains(&assumptions[*number]));
+                Answer::Unsat { core: used.map(|number| number.to_string()).collect() }
+            }
             SatResult::Sat | SatResult::Unknown => {
                 Answer::Unknown(UnknownReason::Incomplete(solver.get_reason_unknown().unwrap_or_default()))
             }

@@ -207,14 +207,13 @@ impl Backend for Subprocess {
     fn check(&mut self, vc: &Vc, stage: &Stage, limits: Limits) -> Result<Check, SolverError> {
         self.send(&Request::Condition(Cow::Borrowed(vc), stage.clone(), limits), limits)
     }
+
+    fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
+        self.send(&Request::Script(Cow::Borrowed(script), limits), limits)
+    }
 }
 
 impl Subprocess {
-    /// Checks the assertions of an SMT-LIB script.
-    pub fn check_script(&mut self, script: &Script, limits: Limits) -> Result<Check, SolverError> {
-        self.send(&Request::Script(Cow::Borrowed(script), limits), limits)
-    }
-
     fn send(&mut self, request: &Request<'_>, limits: Limits) -> Result<Check, SolverError> {
         let start = Instant::now();
         let bytes = postcard::to_stdvec(request)

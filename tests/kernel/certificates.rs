@@ -158,6 +158,7 @@ fn a_theorem_of_an_extended_module_is_reported_if_a_step_is_about_it() {
         rule,
         formulas: Vec::new(),
         liveness: Vec::new(),
+        conjuncts: Vec::new(),
         hints: [].into(),
     };
     let steps = vec![step("Small", Rule::Induction), step("Own", Rule::Deduction)];
@@ -325,6 +326,7 @@ fn a_type_premise_only_gives_shapes() {
             rule: Rule::Deduction,
             formulas: vec![premise.to_owned()],
             liveness: Vec::new(),
+            conjuncts: Vec::new(),
             hints: [("state.Same".to_owned(), attempt)].into(),
         };
         let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };

@@ -1,26 +1,21 @@
 //! A solver and an advisor with which tests run the kernel. An *advisor* is the untrusted code that proposes
 //! the hypotheses and settings of each solver query.
 
+use confirm::pool::Pool;
+use engine::stop::Stop;
 use kernel::certificate::{Attempt, Triggers};
-use kernel::{Advisor, GoalView, Query, Role, Solver};
-use solver::backend::Answer;
-use solver::script::Script;
+use kernel::{Advisor, Answer, GoalView, Query, Role, Solver};
 
 /// Z3 in this process.
 #[derive(Debug)]
 pub struct InProcess;
 
 impl Solver for InProcess {
-    fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
-        let is_unsat = |Query { script, rlimit, mbqi, depth }: &Query| {
-            let check = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth }
-                .check(crate::local_limits());
-            matches!(
-                check.unwrap_or_else(|error| panic!("{error} in\n{script}")).answer,
-                Answer::Unsat { .. }
-            )
-        };
-        queries.iter().map(is_unsat).collect()
+    fn solve(&self, queries: &[Query]) -> Vec<Answer> {
+        let pool = Pool::new([crate::z3()], crate::local_limits(), &Stop::default());
+        let answers = pool.solve(queries);
+        assert_eq!(pool.take_error().map(|it| it.to_string()), None, "in {queries:?}");
+        answers
     }
 }
 

@@ -40,6 +40,7 @@ use solver::discharge::CallCache;
 use studies::vacuity;
 
 /// Prover options for a test.
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Setup<'a> {
     /// `--only`.
     pub only: &'a [&'a str],
@@ -60,6 +61,8 @@ pub struct Setup<'a> {
     /// Whether strategies that decompose the module again are tried: Houdini (invariant inference) and
     /// written proofs.
     pub may_redecompose: bool,
+    /// Whether the kernel may prove what the sorted prover does not.
+    pub may_prove_untyped: bool,
     /// The time for invariant inference beyond its default; `None` turns it off.
     pub learning: Option<Duration>,
     /// The solver calls that several runs share, if any.
@@ -80,6 +83,7 @@ impl Default for Setup<'_> {
             search: None,
             may_retry: true,
             may_redecompose: true,
+            may_prove_untyped: false,
             learning: None,
             calls: None,
             cache: None,
@@ -174,6 +178,7 @@ fn solving<T>(setup: &Setup<'_>, work: impl FnOnce(&Selection, &Solving<'_>) -> 
         search: setup.search,
         may_retry: setup.may_retry,
         may_redecompose: setup.may_redecompose,
+        may_prove_untyped: setup.may_prove_untyped,
         learning: setup.learning,
         calls: setup.calls,
         cache: setup.cache,

@@ -39,6 +39,7 @@ mod theorem;
 mod tree_builder;
 mod type_checking;
 mod unfolding;
+mod untyped;
 mod vacuity;
 mod well_definedness;
 
@@ -70,6 +71,7 @@ pub use structured_proof::{BY_STEPS, may_follow_steps};
 pub use subject::{SpecPosition, Subject};
 
 pub(crate) use unfolding::match_recursive_equation;
+pub use untyped::{UNTYPED, UntypedProof};
 pub use vacuity::{add_definitions, branch_source_hypotheses};
 pub(crate) use well_definedness::is_error_branch;
 

@@ -444,6 +444,8 @@ pub enum ClosingMethod {
     Z3,
     /// The model checker has explored all states of a model without parameters.
     ModelCheck,
+    /// The kernel has proved it in its untyped encoding.
+    Kernel,
 }
 
 /// The kinds of obligation.

@@ -60,6 +60,7 @@ pub fn means(means: ClosingMethod) -> &'static str {
         ClosingMethod::Rewriting => "rewriting",
         ClosingMethod::ModelCheck => "model-check",
         ClosingMethod::Z3 => "Z3",
+        ClosingMethod::Kernel => "kernel",
     }
 }
 

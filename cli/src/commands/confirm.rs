@@ -10,6 +10,7 @@ use engine::exit::ExitStatus;
 use engine::files::{self, InputKind};
 use engine::model::ConfiguredModel;
 use engine::options::Options;
+use engine::solvers::{Backends, SolverPool};
 use engine::stop::Stop;
 use engine::wording::listed;
 use engine::{driver, load};
@@ -117,7 +118,8 @@ fn test_on_model(model: &ConfiguredModel, adds: &[String]) -> Result<Vec<String>
 }
 
 pub(super) fn pool(options: &Options, stop: &Stop) -> Result<Pool> {
-    Ok(Pool::new(&worker_command()?, options.n_workers(), options.limits(), stop))
+    let solvers = SolverPool::new(worker_command()?);
+    Ok(Pool::new((0..options.n_workers().max(1)).map(|it| solvers.backend(it, stop)), options.limits(), stop))
 }
 
 /// The kernel's report, for a run in which all theorems must be confirmed.

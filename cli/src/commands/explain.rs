@@ -21,7 +21,7 @@ use report::explanation::explain;
 use report::explanation::find::{LookupError, find_obligation};
 use report::explanation::text as explanation;
 use report::text::{Style, render_diagnostics};
-use vcgen::decompose::Decomposition;
+use vcgen::decompose::{Decomposition, UNTYPED};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use super::Output;
@@ -94,8 +94,11 @@ fn find_and_explain(
                 found = Some((front, Some(obligation_idx)));
                 break;
             }
-            // The premises of a liveness proof exist only once the proof has been found.
-            Err(_) if is_liveness_premise(decomposition, pattern) => {
+            // The premises of a liveness proof and the goals of the kernel exist only once the proof has been found.
+            Err(_)
+                if is_liveness_premise(decomposition, pattern)
+                    || pattern.contains(&format!(".{UNTYPED}.")) =>
+            {
                 found = Some((front, None));
                 break;
             }

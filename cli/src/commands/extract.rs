@@ -41,7 +41,10 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
         let mut watcher = ProgressWatcher::new(supervisor);
         watcher.start_phase(&format!("proving {}", file.display()));
         let on_event = |event: Event<'_>| watcher.on_event(event);
-        let run = session.prove(front, &Selection::new(&only)?, &supervisor.next_file_stop(), &on_event)?;
+        // The extracted code evaluates every term, so the proof must show that they are defined.
+        let stop = supervisor.next_file_stop();
+        let run =
+            driver::prove(front, &Selection::new(&only)?, &session.solving(&stop, &on_event).sorted_only())?;
         if let Some(cache) = session.cache() {
             cache.finish_run();
         }

@@ -31,7 +31,7 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
     let selection = Selection::new(&args.only).context("invalid glob in `--only`")?;
     let session = session(supervisor, options(args), None)?;
     session.warm_up();
-    let solving = session.solving(&supervisor.stop, &unwatched);
+    let solving = session.solving(&supervisor.stop, &unwatched).sorted_only();
     let judging = MutationOptions { solving, is_exhaustive: args.exhaustive };
     let mut notes = String::new();
     let (known, log) = open_logs(args, &mut notes)?;

@@ -31,7 +31,7 @@ pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output>
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = session.solving(&supervisor.stop, &on_event);
+    let solving = session.solving(&supervisor.stop, &on_event).sorted_only();
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

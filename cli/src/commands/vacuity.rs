@@ -23,7 +23,7 @@ pub fn run(args: &Vacuity, style: Style, supervisor: &Supervisor) -> Result<Outp
     session.warm_up();
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
-    let solving = session.solving(&supervisor.stop, &on_event);
+    let solving = session.solving(&supervisor.stop, &on_event).sorted_only();
     let mut modules = Vec::new();
     for file in &args.input.files {
         let wanted = &args.input.wanted(&[]);

@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 18] = [
+const GENERIC_CRATES: [&str; 19] = [
+    "search/untyped",
     "budget",
     "tools/annotate",
     "lang",
@@ -46,19 +47,26 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 24] = [
     ("budget", &[]),
     ("lang", &[]),
     ("vcgen", &["budget", "lang"]),
     ("solver", &["budget", "lang", "vcgen"]),
     ("kernel", &["lang"]),
-    ("tools/confirm", &["budget", "lang", "kernel", "vcgen", "solver", "engine"]),
+    ("search/untyped", &["budget", "lang", "checker", "kernel", "solver"]),
+    ("tools/confirm", &["budget", "lang", "kernel", "vcgen", "solver", "untyped", "engine"]),
     ("checker", &["budget", "lang"]),
     ("tools/conform", &["lang", "checker"]),
     ("search/eval", &["budget", "lang", "checker"]),
     ("search/refute", &["budget", "lang", "eval"]),
     ("search/liveness", &["budget", "lang", "vcgen", "eval"]),
-    ("engine", &["budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness"]),
+    (
+        "engine",
+        &[
+            "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness", "kernel",
+            "untyped",
+        ],
+    ),
     ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),
     ("search/infer", &["budget", "lang", "vcgen", "eval", "refute"]),
     ("tools/annotate", &["lang", "vcgen", "eval", "refute", "engine", "infer"]),
@@ -116,6 +124,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 23] = [
             "cli",
             "kernel",
             "confirm",
+            "untyped",
             "extract",
         ],
     ),
@@ -138,7 +147,7 @@ const FILE_WRITES: [&str; 8] = [
 ];
 
 /// The limit on the kernel's size in lines, including comments and axioms.
-const MAX_KERNEL_LINES: usize = 5_500;
+const MAX_KERNEL_LINES: usize = 7_500;
 /// The parts of `lang` that the kernel may use: the parser, the resolver, and the enums that the resolved
 /// tree shares with the typed tree.
 const KERNEL_MAY_USE: [&str; 15] = [

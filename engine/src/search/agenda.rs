@@ -3,7 +3,7 @@
 //! Within a level one goal is finished before the next is begun, and no goal reaches a level before all have finished
 //! the one below.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
@@ -17,59 +17,96 @@ use super::pool::{GoalId, Status};
 use super::proposers::violations;
 use super::prover::Prover;
 use super::prover::solve::Effort;
+
 use super::stored::StoredProof;
 use super::{Search, written_proofs};
+use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
 
-/// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
-/// way are left to its replay. The `followed` theorems have their proof steps.
-pub(super) fn first_pass(
-    prover: &mut Prover<'_>,
-    stored: &StoredProof,
-    followed: &BTreeSet<String>,
-) -> Result<()> {
-    // The time may be over before the steps of a large specification are decomposed, so other lemmas go first.
-    let mut batches = BTreeMap::from([(false, Vec::new())]);
-    let decomposition = &prover.pool.decomposition;
-    for (goal, known) in prover.pool.goals.iter_enumerated().filter(|(_, it)| !it.is_skipped) {
-        let (program, theorem) = (&decomposition.program, &decomposition.program.module.facts[known.fact]);
-        let is_included = match prover.plan.first_pass {
+impl Search<'_, '_> {
+    /// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
+    /// way are left to its replay. The `followed` theorems have their proof steps.
+    pub(super) fn first_pass(&mut self, stored: &StoredProof, followed: &BTreeSet<String>) -> Result<()> {
+        if stored.steps.is_empty() {
+            self.run_due_rows()?;
+        }
+
+        let prover = &mut self.prover;
+        let (decomposition, goals) = (&prover.pool.decomposition, &prover.pool.goals);
+        let (program, theorem) =
+            (&decomposition.program, |goal: &GoalId| &decomposition.program.module.facts[goals[*goal].fact]);
+        let is_included = |goal: &GoalId| match prover.plan.first_pass {
+            _ if goals[*goal].is_skipped => false,
             FirstPass::All => true,
             FirstPass::WithProofs => {
-                may_follow_steps(program, theorem) || !prover.selection.selects_theorem(&theorem.name)
+                may_follow_steps(program, theorem(goal))
+                    || !prover.selection.selects_theorem(&theorem(goal).name)
             }
         };
-        let is_about_steps =
-            decomposition.is_temporal(known.fact) || mentions_next(program, &theorem.statement);
-        let is_late = is_about_steps && prover.plan.limits == Limits::Everything;
-        batches.entry(is_late).or_default().extend(is_included.then_some(goal));
-    }
 
-    for goals in batches.into_values() {
-        let mut batch = Vec::new();
-        for goal in goals {
-            batch.extend(prover.derive_written(goal).filter(|_| !stored.replaces(prover.pool.name(goal))));
+        // The time may be over before the steps of a large specification are decomposed, so other lemmas go first.
+        let is_late = |goal: &GoalId| {
+            prover.plan.limits == Limits::Everything
+                && (decomposition.is_temporal(goals[*goal].fact)
+                    || mentions_next(program, &theorem(goal).statement))
+        };
+        let (late, early): (Vec<GoalId>, Vec<GoalId>) = goals.ids().filter(is_included).partition(is_late);
+
+        for goals in [early].into_iter().chain(Some(late).filter(|it| !it.is_empty())) {
+            let mut batch = Vec::new();
+            for goal in goals {
+                batch
+                    .extend(prover.derive_written(goal).filter(|_| !stored.replaces(prover.pool.name(goal))));
+            }
+            written_proofs::reduce_budgets(prover, &batch, followed);
+            prover.assign_shards();
+            tracing::info!(
+                n_obligations = prover.pool.decomposition.tree.obligations.len(),
+                "task: first pass"
+            );
+
+            prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
+            prover.settle()?;
         }
-        written_proofs::reduce_budgets(prover, &batch, followed);
-        prover.assign_shards();
-        tracing::info!(n_obligations = prover.pool.decomposition.tree.obligations.len(), "task: first pass");
-
-        prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
-        prover.settle()?;
+        Ok(())
     }
-    Ok(())
-}
 
-impl Search<'_, '_> {
     /// Runs tasks until every goal is proved or has had all.
     pub(super) fn work_through_agenda(&mut self) -> Result<()> {
-        while let Some((goal, row)) = self.next_row().filter(|_| !self.prover.stop.is_set()) {
+        loop {
+            self.run_due_rows()?;
+            let is_over = self.prover.stop.is_set() || self.optional_work_left() == Some(Duration::ZERO);
+            let Some((goal, row)) = self.next_row().filter(|_| !is_over) else { return Ok(()) };
+
             self.prover.pool.goals[goal].next_task += 1;
             if row.is_guaranteed || !self.work_left(row.level).is_zero() {
                 self.run(goal, row)?;
             }
         }
+    }
+
+    /// Runs the rows that have waited long enough, for the properties of a model.
+    fn run_due_rows(&mut self) -> Result<()> {
+        let Prover { plan, front, .. } = self.prover;
+        for row in &plan.rows {
+            let is_due = row.due_after.is_some_and(|share| self.work >= self.prover.share(share));
+            for goal in self.prover.pool.goals.ids().filter(|_| is_due) {
+                let is_property =
+                    front.model.as_ref().is_some_and(|it| it.is_configured(self.prover.pool.name(goal)));
+                if is_property && !self.prover.stop.is_set() {
+                    self.run(goal, *row)?;
+                }
+            }
+        }
         Ok(())
+    }
+
+    /// Once the kernel has proved all open goals, the work that sorted proofs of them may still take.
+    fn optional_work_left(&self) -> Option<Duration> {
+        let Prover { pool, plan, untyped, .. } = &self.prover;
+        let is_optional =
+            !untyped.proofs.is_empty() && !pool.goals.ids().any(|it| self.prover.lacks_any_proof(it));
+        is_optional.then(|| plan.optional_work.saturating_sub(self.optional_work))
     }
 
     /// Runs the tasks that an open goal gets even after the time limit.
@@ -88,7 +125,7 @@ impl Search<'_, '_> {
     /// because the other goals need it.
     fn next_row(&self) -> Option<(GoalId, Row)> {
         let Prover { pool, plan, .. } = &self.prover;
-        let open = pool.goals.ids().filter(|goal| pool.is_open(*goal));
+        let open = pool.goals.ids().filter(|goal| pool.is_open(*goal) || self.prover.lacks_any_proof(*goal));
         let due = open.filter_map(|goal| Some((goal, *plan.rows.get(pool.goals[goal].next_task)?)));
         let turn = |level, goal| if level == 1 && is_type_invariant(&self.prover, goal) { 0 } else { level };
         due.min_by_key(|(goal, row)| (turn(row.level, *goal), *goal))
@@ -107,12 +144,27 @@ impl Search<'_, '_> {
 
     /// Runs a row within its budget if its condition holds, and draws the consequences.
     fn run(&mut self, goal: GoalId, row: Row) -> Result<()> {
-        self.prover.budget = Budget::new(self.prover.plan.budget_of(row));
+        // The kernel has its own budget, and needs no rule of the sorted prover.
+        if matches!(row.task, Task::Untyped(_)) {
+            return if is_met(&mut self.prover, goal, row) { self.run_task(goal, row) } else { Ok(()) };
+        }
+        if !self.prover.pool.is_open(goal)
+            || (row.doubts_theorem() && self.prover.untyped.proofs.contains_key(&goal))
+        {
+            return Ok(());
+        }
+
+        let optional = self.optional_work_left();
+        self.prover.budget =
+            Budget::new(self.prover.plan.budget_of(row).min(optional.unwrap_or(Duration::MAX)));
         let (result, work) = budget::measure(|| {
             if is_met(&mut self.prover, goal, row) { self.run_task(goal, row) } else { Ok(()) }
         });
         self.prover.budget = Budget::UNLIMITED;
         result?;
+
+        self.work += work;
+        self.optional_work = self.optional_work.saturating_add(optional.map_or(Duration::ZERO, |_| work));
         if !work.is_zero() {
             tracing::info!(
                 theorem = self.prover.pool.name(goal),
@@ -134,7 +186,8 @@ impl Search<'_, '_> {
     fn run_task(&mut self, goal: GoalId, row: Row) -> Result<()> {
         let left = self.prover.share(row.share).min(self.work_left(row.level));
         let Self { prover, invariants, liveness, answers, .. } = self;
-        let allowance = if row.is_guaranteed { prover.share(row.share) } else { left };
+        let allowance =
+            if row.is_guaranteed { prover.share(row.share) } else { left }.min(prover.budget.left());
 
         match row.task {
             Task::Written => self.prove_as_written(goal),
@@ -145,15 +198,15 @@ impl Search<'_, '_> {
                 prover.refute_goal(goal, SearchEffort::Moderate);
                 Ok(())
             }
-            Task::LargeInstances | Task::DeepViolation => {
-                let start = Instant::now();
-                let found = if row.task == Task::LargeInstances {
-                    violations::in_large_instance(prover, goal)
-                } else {
-                    violations::deep(prover, goal, allowance)
-                };
-                prover.times.search += start.elapsed();
-                found.map_or(Ok(()), |trace| prover.record_violation(goal, &trace))
+            Task::LargeInstances => {
+                search_for_violation(prover, goal, |it| violations::in_large_instance(it, goal))
+            }
+            Task::DeepViolation => {
+                search_for_violation(prover, goal, |it| violations::deep(it, goal, allowance))
+            }
+            Task::Untyped(_) if answers.have_counterexample() => Ok(()),
+            Task::Untyped(effort) => {
+                prover.prove_untyped(goal, effort, allowance, &|it| invariants.conjectures(it))
             }
             Task::Types(round) => invariants.prove_types(prover, goal, round),
             Task::Predicates(round) => invariants.prove_predicates(prover, goal, round),
@@ -167,6 +220,7 @@ impl Search<'_, '_> {
                 invariants.infer(prover, goal, allowance, false)
             }
             Task::Lemmas => invariants.prove_lemmas(prover, goal),
+
             Task::NarrowestFamily => invariants.prove_for_narrowest_family(prover, goal, left),
             Task::Liveness => liveness.prove_liveness(prover, invariants, goal, prover.share(row.share)),
             Task::ModelCheck => prover.prove_by_model_check(goal),
@@ -224,8 +278,11 @@ impl Search<'_, '_> {
         }
 
         let derived = self.prover.derive(goal, premises);
-        let effort =
-            if is_independent { Effort::until_failure(Round::Cheap) } else { self.prover.plan.first_effort };
+        let effort = if is_independent || self.optional_work_left().is_some() {
+            Effort::until_failure(Round::Cheap)
+        } else {
+            self.prover.plan.first_effort
+        };
         self.prover.solve(derived.as_slice(), effort)
     }
 
@@ -238,6 +295,17 @@ impl Search<'_, '_> {
         }
         self.prover.solve(&[id], Effort::until_failure(round))
     }
+}
+
+fn search_for_violation(
+    prover: &mut Prover<'_>,
+    goal: GoalId,
+    search: impl FnOnce(&mut Prover<'_>) -> Option<ViolatingTrace>,
+) -> Result<()> {
+    let start = Instant::now();
+    let found = search(prover);
+    prover.times.search += start.elapsed();
+    found.map_or(Ok(()), |trace| prover.record_violation(goal, &trace))
 }
 
 /// Whether a goal meets the condition of a row.
@@ -254,6 +322,10 @@ fn is_met(prover: &mut Prover<'_>, goal: GoalId, row: Row) -> bool {
         Condition::Lemma => prover.pool.subjects(goal).is_empty(),
         Condition::Temporal => !prover.pool.subjects(goal).is_empty(),
         Condition::Safety => needs_safety,
+        Condition::Undecided => prover
+            .pool
+            .latest(goal)
+            .is_some_and(|id| prover.pool.status(id) == Status::Open && !prover.has_counterexample(id)),
         Condition::Ready => needs_safety && is_ready(prover),
         Condition::LacksInvariant => needs_safety && is_ready(prover) && lacks_invariant(prover, goal),
     }

@@ -2,6 +2,7 @@
 //! `paxprove infer` writes them.
 
 mod simplify;
+mod untyped;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,6 +69,24 @@ pub(super) fn describe(
     all: bool,
     notes: &mut Vec<String>,
 ) -> Vec<AuxiliaryInvariant> {
+    let mut invariants = describe_sorted(prover, all, notes);
+    invariants.extend(untyped::describe(prover, notes));
+    invariants
+}
+
+/// The note that lists the inferred conjuncts which the proofs of some theorems use.
+fn inferred_note<'t>(pool: &Pool, users: &[String], texts: impl Iterator<Item = &'t String>) -> String {
+    let lines: IndexSet<String> = texts.map(|text| format!("\n  /\\ {text}")).collect();
+    let is_open = |goal| pool.goals[goal].proof.is_none() && !pool.awaits_liveness(goal);
+    let partial = if pool.goals.ids().any(is_open) { " --partial" } else { "" };
+
+    let (users, lines) = (listed(users), String::from_iter(lines));
+    format!(
+        "the proof of {users} uses an inferred invariant; `paxprove infer --write{partial}` adds it:{lines}"
+    )
+}
+
+fn describe_sorted(prover: &mut Prover<'_>, all: bool, notes: &mut Vec<String>) -> Vec<AuxiliaryInvariant> {
     if prover.pool.groups.is_empty() {
         return Vec::new();
     }
@@ -98,17 +117,11 @@ pub(super) fn describe(
     drop_implied_conditions(prover, &mut items);
 
     let inferred = items.iter().filter(|it| it.kind != ConjunctKind::Stated);
-    let lines: IndexSet<String> = inferred.map(|it| format!("\n  /\\ {}", it.text)).collect();
-    if lines.is_empty() && !all {
+    if inferred.clone().next().is_none() && !all {
         return Vec::new();
     }
 
-    let is_open = |goal| pool.goals[goal].proof.is_none() && !pool.awaits_liveness(goal);
-    let partial = if pool.goals.ids().any(is_open) { " --partial" } else { "" };
-    let (users, lines) = (listed(&users), String::from_iter(lines));
-    notes.push(format!(
-        "the proof of {users} uses an inferred invariant; `paxprove infer --write{partial}` adds it:{lines}"
-    ));
+    notes.push(inferred_note(pool, &users, inferred.map(|it| &it.text)));
     invariants(prover, &items)
 }
 

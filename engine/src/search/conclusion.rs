@@ -63,6 +63,8 @@ pub struct Findings {
     pub invariants: Vec<AuxiliaryInvariant>,
     /// A trace that violates each of some unproved theorems, by its fact.
     pub violations: BTreeMap<usize, ViolatingTrace>,
+    /// The kernel's proofs, by the name of the theorem, whether or not they are the reported ones.
+    pub untyped: BTreeMap<String, untyped::Proof>,
     /// How far inference has come, if the run is for that and has failed.
     pub partial: Option<PartialResult>,
     /// The answer for each theorem, by its fact, if the run judges conjuncts.
@@ -104,13 +106,15 @@ impl Results {
         if !self.evidence.is_empty() {
             self.verdicts = verdicts(&self.evidence);
         }
+        self.verdicts.separate_encodings(&decomposition.tree);
     }
 }
 
 /// Reduces the pool to the reported derivations.
 pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
     let is_spent = search.is_out_of_time || search.has_spent_budget();
-    let Search { mut prover, invariants, liveness, answers, is_out_of_time } = search;
+    let Search { mut prover, invariants, liveness, answers, is_out_of_time, .. } = search;
+    prover.adopt_untyped_proofs()?;
 
     let (mut theorems, mut unattempted) = (Vec::new(), Vec::new());
     for goal in prover.pool.goals.ids() {
@@ -147,6 +151,10 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
     let (stored, mut notes) = (store(&mut prover, &reported), Vec::new());
     findings.invariants = auxiliary::describe(&mut prover, findings.partial.is_some(), &mut notes);
     notes.extend(inference_note(&prover));
+    notes.extend(prover.untyped_note(&theorems));
+    for (goal, (proof, _)) in std::mem::take(&mut prover.untyped.proofs) {
+        findings.untyped.insert(prover.pool.name(goal).to_owned(), proof);
+    }
 
     let limit = prover.stop.reason().map(RunLimit::Stopped).or(is_spent.then_some(RunLimit::Search));
     let limit = limit.filter(|_| prover.pool.goals.ids().any(|goal| prover.pool.is_open(goal)));

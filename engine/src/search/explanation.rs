@@ -22,8 +22,12 @@ const EFFORTS: [SearchEffort; 3] = [SearchEffort::Brief, SearchEffort::Moderate,
 pub(super) fn explain_failures(prover: &mut Prover<'_>, liveness: &Liveness) -> Result<()> {
     let Some(explanation) = prover.plan.explanation else { return Ok(()) };
     let mut failed = Vec::new();
-    for goal in
-        prover.pool.goals.ids().filter(|goal| prover.pool.goals[*goal].proof.is_none()).collect::<Vec<_>>()
+    for goal in prover
+        .pool
+        .goals
+        .ids()
+        .filter(|goal| prover.pool.goals[*goal].proof.is_none() && !prover.untyped.proofs.contains_key(goal))
+        .collect::<Vec<_>>()
     {
         if reported(prover, liveness, goal).is_none_or(|id| prover.pool.progress[&id].round.is_none()) {
             derive_for_report(prover, goal)?;

@@ -15,6 +15,7 @@ use eval::specification::SafetySpec;
 use eval::successors::formulas;
 use lang::typed::Expr;
 use solver::discharge::Round;
+use untyped::Effort::Thorough;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
@@ -22,6 +23,7 @@ use vcgen::obligation::{ObligationIdx, ObligationKind};
 use self::obstacles::obstacle;
 use self::support::support;
 use super::inductive_subset;
+use super::plan::{Task, UNTYPED_TRY};
 use super::pool::{GoalId, Origin, Status};
 use super::proposers::definedness::correct_remedies;
 use super::proposers::invariants::Invariants;
@@ -74,6 +76,7 @@ impl Answers {
         let panel = self.0.entry(specification(prover, goal)).or_default();
         let is_explained = panel.answers.contains_key(&goal) && panel.has_counterexample();
         if is_explained
+            || prover.untyped.proofs.contains_key(&goal)
             || panel.is_closed(prover)
             || is_refuted_goal(prover, goal)
             || is_liveness(prover, goal)
@@ -98,6 +101,10 @@ impl Answers {
         panel.record(prover, &[goal], &answer);
         panel.has_failed_alone = true;
         Ok(())
+    }
+
+    pub(super) fn have_counterexample(&self) -> bool {
+        self.0.values().any(Panel::has_counterexample)
     }
 
     /// The groups with an obligation that is an obstacle.
@@ -281,7 +288,13 @@ fn judge_conjuncts(
         panel.record(prover, &owners, &answer);
     }
 
-    if !panel.is_closed(prover) {
+    if prover.plan.is_large && prover.plan.has(Task::Untyped(Thorough)) && !panel.has_counterexample() {
+        prover.prove_untyped(target.goal, Thorough, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
+    }
+
+    let is_needed =
+        open.iter().any(|it| !prover.untyped.proofs.contains_key(it) && !is_liveness(prover, *it));
+    if is_needed && !panel.is_closed(prover) {
         for goal in open {
             invariants.prove_types(prover, goal, Round::Cheap)?;
         }

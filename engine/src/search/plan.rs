@@ -6,12 +6,14 @@ use std::time::Duration;
 
 use lang::typed::FactKind;
 use solver::discharge::Round::{self, Cheap, Full, Moderate};
+use untyped::Effort::{Proposed, Stated, Thorough};
 use vcgen::decompose::may_follow_steps;
 use vcgen::program::Program;
 
-use self::Condition::{Always, LacksInvariant, Lemma, Ready, Safety, Temporal};
+use self::Condition::{Always, LacksInvariant, Lemma, Ready, Safety, Temporal, Undecided};
 use super::prover::solve::{Effort, Tactic};
 use crate::attempt::Solving;
+use crate::cache::Cache;
 use crate::conjuncts::Judging;
 use crate::driver::{Front, Purpose};
 use crate::model::assumptions::Strength;
@@ -19,6 +21,7 @@ use crate::options::DEFAULT_SEARCH;
 use crate::select::Selection;
 
 /// Everything in which two searches differ.
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(super) struct Plan {
     pub(super) first_pass: FirstPass,
     /// The tasks, by level.
@@ -39,6 +42,13 @@ pub(super) struct Plan {
     /// Whether auxiliary invariants are proved, and with which options states are sampled for them.
     pub(super) adds_invariants: bool,
     pub(super) sampling: Option<infer::Options>,
+    /// Whether the kernel may prove goals, and whether its search proposes more than types.
+    pub(super) may_prove_untyped: bool,
+    pub(super) proposes_clauses: bool,
+    /// Whether the kernel goes first, because even one derivation of the module is costly.
+    pub(super) is_large: bool,
+    /// The work for sorted proofs, which also show that terms are well defined, once the kernel has proved all goals.
+    pub(super) optional_work: Duration,
     /// The options of the tasks that judge.
     pub(super) judging: Judging,
 }
@@ -79,6 +89,8 @@ pub(super) struct Row {
     pub(super) share: u32,
     /// Whether it runs however much work has been wasted.
     pub(super) is_guaranteed: bool,
+    /// For the properties of a model, the work in percent after which it runs ahead of its turn.
+    pub(super) due_after: Option<u32>,
 }
 
 /// A way to make progress on a goal.
@@ -102,6 +114,8 @@ pub(super) enum Task {
     Types(Round),
     /// Proves the inductive conjuncts of the module's predicates.
     Predicates(Round),
+    /// Has the kernel prove it, with all goals about its specification.
+    Untyped(untyped::Effort),
     /// Infers an invariant.
     Infer,
     /// The same, unless the goal seems to be inductive.
@@ -129,6 +143,8 @@ pub(super) enum Condition {
     /// It is about no specification, or about some.
     Lemma,
     Temporal,
+    /// Its last derivation has an open obligation, but no counterexample.
+    Undecided,
     /// It is selected as a whole, and more than a liveness property is open.
     Safety,
     /// Moreover it has a counterexample, or follows no goal that the solver may yet prove.
@@ -138,11 +154,15 @@ pub(super) enum Condition {
 }
 
 const fn guaranteed(level: u8, task: Task, condition: Condition, share: u32) -> Row {
-    Row { level, task, condition, share, is_guaranteed: true }
+    Row { level, task, condition, share, is_guaranteed: true, due_after: None }
 }
 
 const fn budgeted(level: u8, task: Task, condition: Condition, share: u32) -> Row {
     Row { is_guaranteed: false, ..guaranteed(level, task, condition, share) }
+}
+
+const fn untyped(level: u8, effort: untyped::Effort, share: u32, due_after: u32) -> Row {
+    Row { due_after: Some(due_after), ..guaranteed(level, Task::Untyped(effort), Always, share) }
 }
 
 /// Level 0 for the properties of a TLC model. They are seldom inductive, and false obligations use up any budget, so
@@ -162,6 +182,7 @@ const WRITTEN: &[Row] = &[
     guaranteed(0, Task::Retry(Tactic::WithoutLemmas), Always, 0),
     guaranteed(0, Task::Derive, Always, 0),
     guaranteed(0, Task::Retry(Tactic::WithoutLemmas), Always, 0),
+    guaranteed(0, Task::Untyped(Stated), Undecided, 50),
     guaranteed(0, Task::Refute, Always, 0),
     guaranteed(0, Task::Retry(Tactic::BreadthFirst), Always, 0),
     guaranteed(0, Task::LargeInstances, Ready, 0),
@@ -173,6 +194,7 @@ const WRITTEN: &[Row] = &[
 
 /// The levels that follow both. A new proof lets the other goals repeat the last.
 const SEARCH: &[Row] = &[
+    untyped(1, Stated, 50, 10),
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Solve(Moderate), Always, 0),
     budgeted(1, Task::Types(Moderate), Ready, 0),
@@ -180,10 +202,12 @@ const SEARCH: &[Row] = &[
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Infer, Ready, 25),
     guaranteed(1, Task::Liveness, Always, 50),
+    untyped(2, Proposed, 100, 50),
     guaranteed(2, Task::Derive, Always, 0),
     budgeted(2, Task::Solve(Full), Always, 0),
     budgeted(2, Task::Retry(Tactic::BreadthFirst), Always, 0),
     budgeted(2, Task::Infer, Safety, 90),
+    untyped(3, Thorough, 50, 150),
     guaranteed(3, Task::NarrowestFamily, Safety, 25),
     budgeted(3, Task::Liveness, Always, 200),
     guaranteed(REPEATED_LEVEL, Task::Derive, Always, 0),
@@ -211,7 +235,11 @@ const TRY: &[Row] = &[
     guaranteed(0, Task::JudgeAlone, Lemma, 0),
     guaranteed(1, Task::JudgeTogether, Temporal, 400),
     guaranteed(2, Task::JudgeAlone, Temporal, 0),
+    guaranteed(3, Task::Untyped(Thorough), Always, UNTYPED_TRY),
 ];
+
+/// The kernel's share in `try`.
+pub(super) const UNTYPED_TRY: u32 = 150;
 
 /// All of a shard, which attempts a fixed set of queries.
 const SHARD: &[Row] = &[
@@ -226,7 +254,17 @@ const BUDGET: u32 = 150;
 const RESERVE: u32 = 30;
 const RESERVED_LEVEL: u8 = 3;
 
+/// The share for [`Plan::optional_work`].
+const OPTIONAL: u32 = 10;
+/// The number of expression nodes from which a module is large.
+const LARGE: u32 = 1_000;
+
 impl Row {
+    /// Whether it is in vain for a theorem that the kernel has proved.
+    pub(super) fn doubts_theorem(&self) -> bool {
+        matches!(self.task, Task::Refute | Task::LargeInstances | Task::DeepViolation | Task::NarrowestFamily)
+    }
+
     /// Whether it also runs after the time limit, because it only collects what has been found.
     pub(super) fn is_last_resort(&self) -> bool {
         matches!(self.task, Task::ModelCheck | Task::Lemmas)
@@ -245,7 +283,7 @@ impl Plan {
         let has_proofs = theorems().any(|fact| may_follow_steps(program, fact));
         let is_searched = is_whole && solving.may_redecompose && solving.rlimit.is_none();
 
-        let written = Self::written(front, selection, solving);
+        let written = Self::written(front, selection, is_whole, solving);
         let is_judged = matches!(front.purpose, Purpose::Judge(_));
         let mut plan = if is_judged || (front.model.is_some() && is_searched && !has_proofs) {
             written.for_model()
@@ -257,7 +295,13 @@ impl Plan {
             Purpose::Prove if selection.is_sharded() => plan.rows = SHARD.to_vec(),
             Purpose::Prove => plan.rows.extend(PROVE),
             Purpose::Judge(judging) => {
-                plan = Self { rows: TRY.to_vec(), explanation: None, judging: judging.clone(), ..plan }
+                plan = Self {
+                    rows: TRY.to_vec(),
+                    explanation: None,
+                    judging: judging.clone(),
+                    proposes_clauses: false,
+                    ..plan
+                }
             }
             Purpose::Infer(options) => {
                 let scaled = |share: u32| {
@@ -271,12 +315,26 @@ impl Plan {
             }
         }
 
-        plan.rows.retain(|row| is_allowed(row.task, solving));
+        // `--recheck` and `certify` validate the sorted encoding.
+        plan.may_prove_untyped = solving.may_prove_untyped
+            && !solving.cache.is_some_and(Cache::is_enforced)
+            && (front.extras.trails || !front.extras.rechecks);
+        plan.rows.retain(|row| {
+            is_allowed(row.task, solving)
+                && ((plan.may_prove_untyped && is_searched) || !matches!(row.task, Task::Untyped(_)))
+        });
+
+        plan.is_large =
+            program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE;
+        for row in plan.rows.iter_mut().filter(|row| plan.is_large && row.task == Task::Untyped(Stated)) {
+            row.due_after = row.due_after.and(Some(0));
+        }
         plan
     }
 
-    fn written(front: &Front, selection: &Selection, solving: &Solving<'_>) -> Self {
-        let is_exact = !selection.is_everything() || solving.rlimit.is_some();
+    fn written(front: &Front, selection: &Selection, is_whole: bool, solving: &Solving<'_>) -> Self {
+        let is_exact = !is_whole || selection.is_sharded() || solving.rlimit.is_some();
+        let unit = solving.learning.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
         let may_assume = !solving.is_strict && !selection.is_sharded();
         Self {
             first_pass: FirstPass::All,
@@ -289,7 +347,7 @@ impl Plan {
                 (false, Some(_)) => Limits::Everything,
                 (false, None) => Limits::Tasks,
             },
-            unit: solving.learning.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into())),
+            unit,
             strongest: match (may_assume, solving.may_redecompose) {
                 (false, _) => Strength::Basic,
                 (true, false) => Strength::Relations,
@@ -298,6 +356,11 @@ impl Plan {
             varies_derivations: solving.may_redecompose && !selection.is_sharded(),
             adds_invariants: solving.may_infer,
             sampling: (solving.may_infer && solving.learning.is_some()).then(infer::Options::default),
+            proposes_clauses: solving.learning.is_some(),
+            is_large: false,
+            may_prove_untyped: false,
+            // The obligations of a baseline are those that it has recorded.
+            optional_work: if front.stored.is_some() { Duration::MAX } else { unit * OPTIONAL / 100 },
             judging: Judging::default(),
         }
     }
@@ -344,12 +407,14 @@ fn is_allowed(task: Task, solving: &Solving<'_>) -> bool {
         Task::Retry(tactic) => {
             solving.may_retry && (solving.rlimit.is_none() || tactic == Tactic::BreadthFirst)
         }
+
         Task::DeepViolation => {
             solving.may_redecompose && solving.may_infer && solving.search.and(solving.learning).is_some()
         }
         Task::LargeInstances
         | Task::Types(_)
         | Task::Predicates(_)
+        | Task::Untyped(_)
         | Task::Infer
         | Task::InferIfRefuted
         | Task::InferThoroughly

@@ -4,6 +4,7 @@ pub(super) mod assumptions;
 mod counterexamples;
 pub(super) mod inductive;
 pub(super) mod solve;
+pub(super) mod untyped;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -37,6 +38,7 @@ pub(super) struct Prover<'a> {
     pub(super) pool: Pool,
     pub(super) assumptions: assumptions::Offer,
     pub(super) earlier_proofs: EarlierProofs,
+    pub(super) untyped: untyped::Untyped,
     /// The results of earlier runs, if the plan keeps them.
     pub(super) steps: Option<StepResults>,
 }
@@ -87,9 +89,10 @@ impl<'a> Prover<'a> {
         }
     }
 
-    /// Tells the observer that a goal has a proof, unless its premises are contradictory.
+    /// Tells the observer that a goal has a proof, unless it knows that or the premises are contradictory.
     pub(super) fn announce_proof(&mut self, goal: GoalId) -> Result<()> {
-        let is_whole = self.selection.is_everything()
+        let is_whole = !self.untyped.proofs.contains_key(&goal)
+            && self.selection.is_everything()
             && self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].root;
         let Some(id) = self.pool.goals[goal].proof.filter(|_| is_whole) else { return Ok(()) };
         self.attempt_checks(&self.vacuity_checks(id).into_iter().collect())?;

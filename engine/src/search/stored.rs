@@ -9,11 +9,13 @@ mod rules;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Result;
 use lang::typed::ExprKind;
 use serde::{Deserialize, Serialize};
 use solver::discharge::Round;
+use untyped::Lemma;
 use vcgen::alpha::key;
 use vcgen::decompose::{BY_MODEL_CHECK, DerivationId, Leaf};
 use vcgen::expr::visit_reachable;
@@ -27,6 +29,7 @@ use super::pool::{Assumptions, GoalId, Origin};
 use super::prover::Prover;
 use super::prover::inductive::Target;
 use super::prover::solve::Effort;
+use super::prover::untyped::Pass;
 use crate::model::assumptions::Strength;
 
 /// The derivations that have proved the theorems of a module, in order. It is empty if all are proved as written.
@@ -81,6 +84,11 @@ pub enum Method {
     },
     /// The theorem, by a complete model check.
     ModelCheck,
+    /// The theorem, by the kernel.
+    Untyped {
+        /// The conjuncts of its induction that no earlier step lists.
+        lemmas: Vec<Lemma>,
+    },
     /// Auxiliary invariants.
     Invariants {
         /// The path segment of their obligations.
@@ -105,7 +113,25 @@ impl StoredProof {
 
     /// Whether a theorem was not proved as written.
     pub(super) fn replaces(&self, theorem: &str) -> bool {
-        self.steps.iter().any(|step| step.theorem == theorem && matches!(step.method, Method::Derived { .. }))
+        self.steps.iter().any(|step| {
+            step.theorem == theorem && matches!(step.method, Method::Derived { .. } | Method::Untyped { .. })
+        })
+    }
+
+    pub(super) fn has_untyped_proof(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step.method, Method::Untyped { .. }))
+    }
+
+    /// The conjuncts of all untyped proofs.
+    fn lemmas(&self) -> impl Iterator<Item = &Lemma> {
+        self.steps
+            .iter()
+            .flat_map(|step| if let Method::Untyped { lemmas } = &step.method { &lemmas[..] } else { &[] })
+    }
+
+    /// The strongest assumptions that a replay may make.
+    fn strongest(&self) -> Strength {
+        if self.is_outdated { Strength::Relations } else { Strength::Values }
     }
 
     /// The texts of all formulas.
@@ -113,7 +139,7 @@ impl StoredProof {
         let mut texts = Vec::new();
         for step in &self.steps {
             match &step.method {
-                Method::Written | Method::ModelCheck => {}
+                Method::Written | Method::ModelCheck | Method::Untyped { .. } => {}
                 Method::Derived { liveness, .. } => texts.extend(liveness.iter().map(|it| it.terms.as_str())),
                 Method::Invariants { conjuncts, .. } => {
                     texts.extend(conjuncts.iter().map(|(_, text)| text.as_str()));
@@ -128,7 +154,13 @@ impl StoredProof {
 pub(super) fn store(prover: &mut Prover<'_>, reported: &BTreeSet<DerivationId>) -> StoredProof {
     let mut stored = StoredProof::default();
     for id in prover.pool.proofs.clone().into_iter().filter(|id| reported.contains(id)) {
-        let Some(method) = method(prover, id, &mut stored.sums) else { continue };
+        let goal = prover.pool.goals.ids().find(|it| prover.pool.goals[*it].proof == Some(id));
+        let untyped = goal.and_then(|it| prover.adopted(it)).map(|proof| {
+            let new = proof.lemmas.iter().filter(|lemma| stored.lemmas().all(|it| it != *lemma));
+            Method::Untyped { lemmas: new.cloned().collect() }
+        });
+        let Some(method) = untyped.or_else(|| method(prover, id, &mut stored.sums)) else { continue };
+
         let derivation = prover.pool.derivation(id);
         let assumptions = prover.assumptions.statements(&derivation.premises.assumptions);
         stored.steps.push(Step { theorem: derivation.plan.name.clone(), assumptions, method });
@@ -198,8 +230,8 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
     for step in &stored.steps {
         let goal = prover.pool.goals.ids().find(|goal| prover.pool.name(*goal) == step.theorem);
         let Some(goal) = goal.filter(|goal| !prover.pool.goals[*goal].is_skipped) else { continue };
-        let strongest = if stored.is_outdated { Strength::Relations } else { Strength::Values };
-        let Some(assumptions) = prover.offer_named(&step.assumptions, strongest)? else { continue };
+
+        let Some(assumptions) = prover.offer_named(&step.assumptions, stored.strongest())? else { continue };
         tracing::info!(theorem = step.theorem, "task: stored proof");
         replay_step(prover, goal, &step.method, assumptions, &formulas)?;
 
@@ -215,7 +247,41 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
             return Ok(false);
         }
     }
-    Ok(true)
+    replay_untyped(prover, stored)
+}
+
+/// Repeats the untyped proofs, those about one specification together. Returns whether all succeed.
+fn replay_untyped(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bool> {
+    let mut pending: BTreeMap<(Vec<GoalId>, Assumptions), (Vec<GoalId>, Assumptions)> = BTreeMap::new();
+    for step in stored.steps.iter().filter(|it| matches!(it.method, Method::Untyped { .. })) {
+        let goal = prover.pool.goals.ids().find(|goal| prover.pool.name(*goal) == step.theorem);
+        let Some(goal) = goal.filter(|it| prover.plan.may_prove_untyped && prover.lacks_any_proof(*it))
+        else {
+            continue;
+        };
+        let Some(assumptions) = prover.offer_named(&step.assumptions, stored.strongest())? else {
+            return Ok(false);
+        };
+
+        let (goals, offered) = pending
+            .entry((prover.related_goals(goal), &assumptions - prover.assumptions.granted()))
+            .or_default();
+        goals.push(goal);
+        offered.extend(assumptions);
+    }
+
+    let lemmas: Vec<Lemma> = stored.lemmas().cloned().collect();
+    let pass = Pass {
+        effort: untyped::Effort::Thorough,
+        allowance: Duration::MAX,
+        conjectures: &[],
+        lemmas: &lemmas,
+    };
+    for (goals, offered) in pending.values() {
+        prover.search_untyped(goals, offered, pass)?;
+    }
+    Ok(!prover.plan.varies_derivations
+        || pending.values().flat_map(|it| &it.0).all(|it| !prover.lacks_any_proof(*it)))
 }
 
 /// Gives the last derivation of a goal all that it may have had when it succeeded.
@@ -257,6 +323,7 @@ fn replay_step(
             prover.prove_inductive_subset(&target, candidates, &BTreeSet::new(), Round::Full).map(drop)
         }
         _ if prover.pool.goals[goal].proof.is_some() => Ok(()),
+        Method::Untyped { .. } => Ok(()),
         Method::ModelCheck => {
             prover.derive_written(goal);
             prover.prove_by_model_check(goal)?;

@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 
 use lang::diag::Diagnostic;
+use vcgen::decompose::UNTYPED;
 use vcgen::obligation::{ProofTree, VacuitySubject};
 
 use super::{ObligationVerdict, TheoremStatus, VacuityVerdict, Verdicts};
@@ -43,6 +44,8 @@ pub enum CheckKind {
     Counterexample,
     /// With larger constants the assumptions hold, a state exists, and nothing is violated.
     LargerSizes,
+    /// No sorted proof assumes a theorem that has only an untyped one.
+    Encodings,
 }
 
 /// The result of a side check.
@@ -97,6 +100,7 @@ impl CheckKind {
             Self::Fairness => "fairness",
             Self::Counterexample => "counterexample",
             Self::LargerSizes => "larger-sizes",
+            Self::Encodings => "encodings",
         }
     }
 }
@@ -148,6 +152,22 @@ impl Failure {
 }
 
 impl Verdicts {
+    /// Blocks the theorems that use one with an untyped proof. Its sorted reading is true only if it is well defined.
+    pub(crate) fn separate_encodings(&mut self, tree: &ProofTree) {
+        for untyped in
+            tree.theorems.iter().filter(|plan| plan.alternatives.iter().any(|it| it.name == UNTYPED))
+        {
+            let users = tree
+                .theorems
+                .iter()
+                .zip(&self.theorems)
+                .filter(|(_, it)| it.status.has_proof() && it.uses.contains(&untyped.name));
+            let failure = Failure::DependsOn(format!("the well-definedness of {}", untyped.name));
+            let check = SideCheck::new(CheckKind::Encodings, users.map(|(plan, _)| plan.fact), failure);
+            self.record(tree, [check]);
+        }
+    }
+
     /// Records side checks, and applies the failed ones to the verdicts. A check of no theorem is left out.
     pub(crate) fn record(&mut self, tree: &ProofTree, checks: impl IntoIterator<Item = SideCheck>) {
         for check in checks.into_iter().filter(|check| !check.theorems.is_empty()) {

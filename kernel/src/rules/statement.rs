@@ -12,7 +12,7 @@ const MAX_CASES: usize = 8;
 
 /// A conjunct of the premises or of the conclusions.
 #[derive(Clone, Debug)]
-pub(crate) struct Part {
+pub struct Part {
     /// The innermost definition around it, and its position there: `Inv.2`.
     pub(crate) name: String,
     /// Whether it is the operand of `[]`. If so and it is an action, it has the form `[A]_v`, so it allows
@@ -108,6 +108,16 @@ impl Statement {
 }
 
 impl Part {
+    /// The innermost definition around it, and its position there.
+    pub fn name(&self) -> &str {
+        &self.name
+    }
+
+    /// Its formula, and whether that is the operand of `[]`.
+    pub fn formula(&self) -> (&Term, bool) {
+        (&self.formula, self.is_always)
+    }
+
     pub(crate) fn primed(&self) -> Self {
         Self { name: format!("{}'", self.name), is_always: self.is_always, formula: prime(&self.formula) }
     }

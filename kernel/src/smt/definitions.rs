@@ -3,11 +3,13 @@
 
 use std::rc::Rc;
 
+use indexmap::IndexSet;
+
 use super::{Encoding, laws};
 use crate::binding::{name_of, open};
 use crate::logic::{
     and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_integer,
-    is_natural, make, member, not, or, triggered, truth, unary,
+    is_natural, listed, make, member, not, or, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Symbol, Term};
 
@@ -103,6 +105,7 @@ pub(super) fn axiom(term: &Term, encoding: Encoding) -> Term {
     let is_function = |over: &Term| and([unary(Op::IsFunction, named), equal(&domain(named), over)]);
     let definition = match &term.op {
         Op::Call(_) => return predicate_axiom(term),
+        Op::Shared => return equal(&args[0], term),
         Op::Set(_) => {
             let direction = |from: &Term, to: &Term| {
                 binder(Op::Forall, anything, |x| {
@@ -116,7 +119,10 @@ pub(super) fn axiom(term: &Term, encoding: Encoding) -> Term {
                 direction(term, named),
                 and(elements),
                 binary(Op::Subset, named, named),
-                and(encoding.has_finiteness.then(|| laws::finiteness(term, named))),
+                and(encoding.has_finiteness.then(|| match strings(term).filter(|_| encoding.shares) {
+                    Some(all) => laws::size_on_demand(named, all.len()),
+                    None => laws::finiteness(term, named),
+                })),
             ])
         }
         Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
@@ -179,7 +185,7 @@ fn predicate_axiom(predicate: &Term) -> Term {
 
 /// Instantiates the nested binders of a predicate with the values that `value` gives for each binder and its
 /// position. Returns those values and the body.
-pub(super) fn open_all(predicate: &Term, value: impl Fn(&Term, usize) -> Term) -> (Vec<Term>, Term) {
+pub(crate) fn open_all(predicate: &Term, value: impl Fn(&Term, usize) -> Term) -> (Vec<Term>, Term) {
     let (mut values, mut body) = (Vec::new(), predicate.clone());
     while matches!(body.op, Op::Bind(_)) {
         values.push(value(&body, values.len()));
@@ -210,8 +216,13 @@ fn is_power(set: &Term) -> bool {
     }
 }
 
+/// The members of a set that lists only strings, such as the domain of a record.
+pub(super) fn strings(set: &Term) -> Option<IndexSet<Term>> {
+    listed(set).filter(|all| all.iter().all(|it| matches!(it.op, Op::Str(_)))).map(IndexSet::from_iter)
+}
+
 /// The length of a tuple with these keys; `None` for the field names of a record.
-fn tuple_length(keys: &Rc<[Term]>) -> Option<Term> {
+pub(crate) fn tuple_length(keys: &Rc<[Term]>) -> Option<Term> {
     keys.last().map_or(Some(int(0)), |last| matches!(last.op, Op::Int(_)).then(|| last.clone()))
 }
 

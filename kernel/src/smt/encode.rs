@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use indexmap::{IndexMap, IndexSet};
 
-use super::definitions::{axiom, instances, membership, open_all};
+use super::definitions::{axiom, instances, membership, open_all, strings};
 use super::tree::{Smt, TRIGGER};
 use crate::Result;
 use crate::binding::open;
@@ -16,6 +16,8 @@ use crate::term::{Op, SetOp, Symbol, Term};
 
 /// The limit on the size of one encoded formula.
 const MAX_NODES: usize = 400_000;
+/// The size from which a value may be shared.
+const SHARED_SIZE: u32 = 10;
 
 /// An encoded formula, with the terms that it replaces with symbols and that therefore need defining axioms.
 #[derive(Debug)]
@@ -26,11 +28,14 @@ pub(crate) struct Encoded {
 
 /// The settings of an [`crate::certificate::Attempt`] that choose among equivalent encodings.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(crate) struct Encoding {
     /// Whether an [`Op::Call`] is expanded, rather than encoded as a predicate symbol.
     pub(crate) unfolds: bool,
     pub(crate) has_laws: bool,
     pub(crate) has_finiteness: bool,
+    /// Whether a large value is written once, and is a constant elsewhere.
+    pub(crate) shares: bool,
 }
 
 /// Encodes formulas, and caches the results.
@@ -189,6 +194,7 @@ impl Walk<'_> {
             && is_positive
             && part != whole
             && !matches!(whole.op, Op::Set(SetOp::Nat | SetOp::Int))
+            && !(self.encoder.encoding.shares && whole.subterms().iter().any(|it| it.op == Op::Anything))
         {
             // This follows from the inclusion.
             let [whole, part] = [whole, part].map(|set| unary(Op::IsFinite, set));
@@ -254,10 +260,21 @@ impl Walk<'_> {
     }
 
     fn value(&mut self, term: &Term) -> Result<Smt> {
+        let is_large = term.size >= Some(SHARED_SIZE) && !matches!(term.op, Op::Opaque | Op::Shared);
+        if !(is_large && self.encoder.encoding.shares) {
+            return self.spelled_out(term);
+        }
+        let constant = Term::new(Op::Shared, vec![term.clone()]);
+        self.named.insert(constant.clone());
+        Ok(Smt::Symbol(constant, [].into()))
+    }
+
+    fn spelled_out(&mut self, term: &Term) -> Result<Smt> {
         self.count()?;
         let name = match &term.op {
             Op::Symbol(Symbol::Level(level), _) => return Ok(Smt::Var(*level)),
             Op::Opaque => return self.value(&term.args[0]),
+            Op::Shared => return self.spelled_out(&term.args[0]),
             Op::Bool(true) => "tt",
             Op::Bool(false) => "ff",
             Op::Apply => "app",
@@ -285,6 +302,10 @@ impl Walk<'_> {
                     .map(|(at, arg)| if stays(arg) { arg.clone() } else { variable(at) });
                 self.named.insert(Term::new(term.op.clone(), general.collect()));
                 return self.symbol(term);
+            }
+            Op::Set(_) if self.encoder.encoding.shares && strings(term).is_some() => {
+                self.named.insert(term.clone());
+                return Ok(Smt::Symbol(term.clone(), [].into()));
             }
             Op::Set(_) => {
                 self.named.insert(term.clone());

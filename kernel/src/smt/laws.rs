@@ -6,7 +6,8 @@ use indexmap::IndexMap;
 
 use crate::binding::{open, open_fresh, substitute};
 use crate::logic::{
-    and, binary, binder, cases, equal, implies, int, is_integer, make, member, not, or, truth, unary,
+    and, binary, binder, cases, equal, implies, int, is_integer, make, member, not, or, triggered, truth,
+    unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -29,6 +30,18 @@ pub(super) fn finiteness(set: &Term, named: &Term) -> Term {
         matches!(kind, SetOp::Image).then(|| binary(Op::LessEqual, &size(named), &size(&args[0])));
     let change = matches!(kind, SetOp::Filter).then(|| change_at_key(set, named)).flatten();
     implies(&condition, and([is_finite(named)].into_iter().chain(is_smaller).chain(change)))
+}
+
+/// That a set is finite and has a size. The triggers keep it out of the axioms that compare all counted sets.
+pub(super) fn size_on_demand(set: &Term, size: usize) -> Term {
+    let fact =
+        |x: &Term| and([unary(Op::IsFinite, x), equal(&unary(Op::Cardinality, x), &int(size as i128))]);
+    let on = |op: Op, fact: &dyn Fn(&Term) -> Term| {
+        binder(Op::Forall, &Term::leaf(Op::Anything), |x| {
+            triggered(&unary(op, x), implies(&equal(x, set), fact(x)))
+        })
+    };
+    and([on(Op::Cardinality, &fact), on(Op::IsFinite, &|x| unary(Op::IsFinite, x))])
 }
 
 /// For a finite filter that mentions `[f EXCEPT ![k] = v]`: if it agrees with the same filter of `f` on all members

@@ -6,7 +6,7 @@
 
 use std::fmt::Write as _;
 
-use indexmap::IndexSet;
+use indexmap::{IndexMap, IndexSet};
 
 use super::encode::Encoder;
 use super::tree::{Smt, TRIGGER};
@@ -24,18 +24,25 @@ const SUCCESSORS: &str =
 /// The limit on the axioms of one query.
 const MAX_AXIOMS: usize = 20_000;
 
-/// The query that is unsatisfiable only if the hypotheses imply the goal.
+/// The query that is unsatisfiable only if the hypotheses imply the goal. A hypothesis with a number `n` is
+/// asserted only under the assumption `hn`.
 pub(crate) fn script(
     encoder: &mut Encoder,
-    hypotheses: &[&Term],
+    hypotheses: &[(&Term, Option<usize>)],
     goal: &Term,
     attempt: &Attempt,
     policy: &dyn TriggerPolicy,
 ) -> Result<String> {
     let mut formulas = vec![encoder.encode(goal, true)?];
-    // A hypothesis that cannot be encoded is left out, which can only lose proofs.
-    formulas.extend(hypotheses.iter().filter_map(|hypothesis| encoder.encode(hypothesis, false).ok()));
-    let stated: IndexSet<Smt> = formulas[1..].iter().map(|it| it.formula.clone()).collect();
+    let mut stated: IndexMap<Smt, Option<usize>> = IndexMap::new();
+    for (hypothesis, assumption) in hypotheses {
+        // A hypothesis that cannot be encoded is left out, which can only lose proofs.
+        if let Ok(encoded) = encoder.encode(hypothesis, false) {
+            stated.entry(encoded.formula.clone()).or_insert(*assumption);
+            formulas.push(encoded);
+        }
+    }
+
     let (mut axioms, mut next) = (IndexSet::new(), 0);
     while let Some(formula) = formulas.get(next).cloned().filter(|_| next < MAX_AXIOMS) {
         for named in &formula.named {
@@ -49,9 +56,15 @@ pub(crate) fn script(
     let (text, triggers) = (String::new(), attempt.triggers);
     let mut printer = Printer { text, symbols: IndexSet::new(), policy, triggers, is_hypothesis: false };
     for formula in formulas.iter().rev().map(|it| &it.formula).collect::<IndexSet<_>>() {
-        printer.is_hypothesis = stated.contains(formula);
-        printer.text += "(assert ";
-        printer.print(formula);
+        let assumption = stated.get(formula);
+        printer.is_hypothesis = assumption.is_some();
+        if let Some(Some(number)) = assumption {
+            let _ = write!(printer.text, "(declare-const h{number} Bool)(assert ");
+            printer.application(&format!("=> h{number}"), std::slice::from_ref(formula));
+        } else {
+            printer.text += "(assert ";
+            printer.print(formula);
+        }
         printer.text += ")\n";
     }
     let successors = if attempt.successors { SUCCESSORS } else { "" };

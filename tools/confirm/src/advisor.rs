@@ -8,9 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
+use untyped::symbols::{is_typing, symbols};
 
 use crate::outline::Core;
-use crate::symbols::{is_typing, symbols};
 
 /// Proposes queries from the unsat cores and refinement witnesses of the prover's run.
 #[derive(Clone, Copy)]
@@ -21,6 +21,29 @@ pub(crate) struct Portfolio<'a> {
     pub(crate) labels: &'a BTreeMap<String, String>,
     /// Whether to propose only the cheapest queries, because the proof step is speculative and may well fail.
     pub(crate) is_brief: bool,
+}
+
+/// Repeats the attempts of an untyped proof. A hypothesis outside a core may have provided terms for triggers, and
+/// the added assumptions now have other names, so it offers more than the cores.
+pub(crate) struct Repetition<'a>(pub(crate) &'a BTreeMap<String, Attempt>);
+
+impl Advisor for Repetition<'_> {
+    fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
+        let Some(hint) = self.0.get(goal.name) else { return Vec::new() };
+        let attempt = |triggers, is_added: &dyn Fn(&Hypothesis) -> bool| {
+            let is_used = |it: &&&Hypothesis| {
+                it.role == Role::Constant || hint.using.contains(&it.name) || is_added(it)
+            };
+            let using: BTreeSet<String> =
+                goal.hypotheses.iter().filter(is_used).map(|it| it.name.clone()).collect();
+            Attempt { using: Vec::from_iter(using), triggers, rlimit: 4 * hint.rlimit, ..hint.clone() }
+        };
+        vec![
+            attempt(hint.triggers, &|_| false),
+            attempt(Triggers::Bounds, &|it| it.role == Role::Fact && is_typing(&it.formula)),
+            attempt(hint.triggers, &|it| it.role != Role::Premise),
+        ]
+    }
 }
 
 /// A premise selection. Each but `Slice` includes the hypotheses of those before it.
@@ -122,6 +145,8 @@ impl Advisor for Portfolio<'_> {
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
                     laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
                     unfold: tactic == Tactic::Unfolded,
+                    simplify: false,
+                    focus: false,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,

@@ -17,7 +17,7 @@ use lang::source::Span;
 use lang::typed::walk::any_reachable;
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
 use vcgen::alpha::Key;
-use vcgen::decompose::{Decomposition, Postcondition};
+use vcgen::decompose::{Decomposition, Postcondition, UNTYPED};
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 use vcgen::program::{Equation, Recursion};
 
@@ -44,6 +44,13 @@ pub struct Outline {
     pub(crate) labels: BTreeMap<String, String>,
 }
 
+impl Outline {
+    /// Leaves out the theorems that only the kernel has proved. No other proof uses them.
+    pub fn skip_untyped(&mut self) {
+        self.theorems.retain(|it| it.method != UNTYPED);
+    }
+}
+
 /// How one theorem was proved.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct TheoremOutline {
@@ -65,6 +72,8 @@ pub(crate) struct TheoremOutline {
     pub(crate) witnesses: Vec<(String, Witness)>,
     /// The proof of its liveness properties.
     pub(crate) tactics: Vec<Tactic>,
+    /// The steps of its untyped proof, if it has one.
+    pub(crate) untyped: Vec<kernel::certificate::Step>,
 }
 
 /// An unsat core: the labels of the hypotheses that the proof of one obligation used.
@@ -102,7 +111,13 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
                     None,
                 );
                 let other = driver::front(&front.file, loaded, StageTimes::default(), Until::Typed);
-                let quiet = Solving { search: None, dump_smt: None, on_proof: &|_| {}, ..*solving };
+                let quiet = Solving {
+                    search: None,
+                    may_prove_untyped: false,
+                    dump_smt: None,
+                    on_proof: &|_| {},
+                    ..*solving
+                };
                 collect(
                     &driver::prove_without_witnesses(other, &Selection::default(), &quiet)?,
                     solving,
@@ -260,6 +275,13 @@ impl Reader<'_> {
             uses_instance: is_inherited
                 || !engine::imported::used_theorems(self.decomposition, &attempts.collect()).is_empty(),
             uses: verdict.uses.clone(),
+            untyped: self
+                .proof
+                .findings
+                .untyped
+                .get(&plan.name)
+                .map(|it| it.steps.clone())
+                .unwrap_or_default(),
             inferred: self.auxiliary_invariants(plan),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),

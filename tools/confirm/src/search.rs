@@ -9,10 +9,10 @@ use engine::search::inductive_subset::{self, Answer};
 use indexmap::IndexSet;
 use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
-use kernel::{Solver, Source};
+use kernel::{Advisor, Solver, Source};
 use vcgen::alpha::Key;
 
-use crate::advisor::Portfolio;
+use crate::advisor::{Portfolio, Repetition};
 use crate::outline::{Outline, TheoremOutline};
 use crate::triggers::Selective;
 
@@ -81,6 +81,7 @@ fn formulas(outline: &Outline) -> Vec<String> {
     all.extend(outline.postconditions.iter().flat_map(|(_, formulas)| formulas));
     for theorem in &outline.theorems {
         all.extend(theorem.inferred.iter().flatten().chain(&theorem.measures));
+        all.extend(theorem.untyped.iter().flat_map(|it| it.formulas.iter().chain(it.invariants())));
         all.extend(theorem.tactics.iter().flat_map(Tactic::formulas));
         all.extend(theorem.witnesses.iter().flat_map(|(_, witness)| witness.values.values()));
     }
@@ -134,6 +135,9 @@ impl Search<'_, '_> {
             let is_brief = !theorem.uses.is_disjoint(&unconfirmed);
             let portfolio =
                 Portfolio { cores: &theorem.cores, witnesses: &theorem.witnesses, is_brief, ..brief };
+            if self.repeat(theorem, portfolio) {
+                continue;
+            }
             if theorem.is_temporal {
                 self.temporal(theorem, portfolio);
             } else {
@@ -248,14 +252,26 @@ impl Search<'_, '_> {
         let is_main = matches!(rule, Rule::Induction | Rule::Deduction);
         let theorem = self.outline.theorems.iter().find(|it| is_main && it.name == subject);
         let liveness = theorem.map(|it| it.tactics.clone()).unwrap_or_default();
-        let step = Step {
-            subject: subject.to_owned(),
-            rule,
-            formulas: formulas.to_vec(),
-            liveness,
-            hints: [].into(),
-        };
-        let discharged = self.checker.step(&step, &portfolio).map_err(|_| Open::new())?;
+        self.apply(Step { liveness, ..Step::new(subject, rule, formulas.to_vec()) }, &portfolio)
+    }
+
+    /// Repeats the untyped proof of a theorem. Returns whether that succeeds.
+    fn repeat(&mut self, theorem: &TheoremOutline, portfolio: Portfolio<'_>) -> bool {
+        for step in &theorem.untyped {
+            let is_known = |it: &Step| {
+                (it.rule, &it.subject, &it.formulas) == (step.rule, &step.subject, &step.formulas)
+            };
+            if !self.steps.iter().any(is_known) && self.apply(step.clone(), &Repetition(&step.hints)).is_err()
+            {
+                return false;
+            }
+        }
+        !theorem.untyped.is_empty() && self.step(&theorem.name, Rule::Deduction, &[], portfolio).is_ok()
+    }
+
+    fn apply(&mut self, step: Step, advisor: &dyn Advisor) -> Result<(), Open> {
+        let Step { subject, rule, .. } = &step;
+        let discharged = self.checker.step(&step, advisor).map_err(|_| Open::new())?;
         tracing::debug!(subject, ?rule, n_goals = discharged.n_goals, open = ?discharged.open, "kernel step");
         if !discharged.open.is_empty() {
             return Err(discharged.open.into_iter().map(|[_, _, conjunct]| conjunct).collect());

@@ -24,6 +24,7 @@ pub(crate) fn suffix(run: &Run, status: ExitStatus) -> String {
     let mut out = String::new();
     if status == ExitStatus::Proved {
         out += &crate::kernel::suffix(run);
+        out.extend(undefined_terms(run).map(|(_, clause)| format!("; {clause}")));
         out += &model_check_suffix(run);
         out.extend(never_taken(run, MAX_ACTIONS).map(|clause| format!("; {clause}")));
     }
@@ -45,7 +46,24 @@ pub(crate) fn notes(run: &Run) -> Vec<String> {
             CheckResult::Passed | CheckResult::Failed(_) => {}
         }
     }
-    notes.into_iter().chain(never_taken(run, usize::MAX)).collect()
+    let untyped = undefined_terms(run).map(|(theorems, clause)| {
+        format!("the kernel has proved {theorems} whatever the values of undefined terms are; {clause}")
+    });
+    notes.into_iter().chain(untyped).chain(never_taken(run, usize::MAX)).collect()
+}
+
+/// The theorems whose proofs do not show that all terms are well defined, and what that leaves open.
+fn undefined_terms(run: &Run) -> Option<(String, &'static str)> {
+    let runs = [run].into_iter().chain(run.wider().iter().map(|it| &it.run));
+    let theorems = Vec::from_iter(runs.flat_map(Run::untyped_theorems).collect::<IndexSet<_>>());
+
+    let is_checked = run.model.as_ref().is_some_and(|it| it.check.end == CheckEnd::Complete);
+    let clause = if is_checked {
+        "evaluation errors outside the configured model are not excluded"
+    } else {
+        "evaluation errors are not excluded"
+    };
+    (!theorems.is_empty()).then(|| (listed(&theorems), clause))
 }
 
 fn checks(run: &Run) -> impl Iterator<Item = &SideCheck> {

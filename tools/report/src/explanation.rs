@@ -194,7 +194,9 @@ pub fn explain(
     let (verdict, description) =
         explain_verdict(obligation, attempt, proof.verdicts.obligations.get(&obligation_idx));
     let [kind, ..] = obligation.kind.descriptions();
-    let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
+    let is_untyped = obligation.closed.as_ref().is_some_and(|it| it.means == ClosingMethod::Kernel);
+    let theorem = obligation.id.split('.').next().filter(|_| is_untyped);
+    let reproduce = request.reproduce_command(&run.front.file, theorem.unwrap_or(&obligation.id));
     let came_about = trail.map(|trail| Derivation {
         written: spelling.text(&trail.written),
         steps: derivation::derivation_steps(decomposition, obligation, trail, &mut spelling),
@@ -209,7 +211,12 @@ pub fn explain(
         path: path(&run.front.sources, decomposition, obligation_idx),
         claim: obligation.original.as_ref().map(|claim| written_statement(decomposition, claim)),
         hypotheses,
-        goal: spelling.text(&obligation.goal),
+        // The kernel has its own formulas. The node has the name or the text of the conjunct.
+        goal: if is_untyped {
+            tree.nodes[obligation.node].title.clone()
+        } else {
+            spelling.text(&obligation.goal)
+        },
         came_about,
         closing,
         without: needed
@@ -387,6 +394,10 @@ fn describe_method(means: Option<ClosingMethod>, attempt: &Attempt, trail: Optio
         None if attempt.n_stages == 0 => "not proved: the solver was not called",
         None => "not proved: the solver found no proof",
         Some(ClosingMethod::Z3) => "Z3: the hypotheses and the negated goal are unsatisfiable",
+        Some(ClosingMethod::Kernel) if attempt.rlimit == 0 => {
+            "kernel: it simplifies to TRUE, given the types among its hypotheses"
+        }
+        Some(ClosingMethod::Kernel) => "kernel: Z3 has proved it in untyped TLA+",
         Some(ClosingMethod::ModelCheck) => {
             "model check: the model has no parameters, and all its states were explored"
         }

@@ -87,6 +87,9 @@ pub fn describe_proof_rule(name: &str) -> &'static str {
         "set induction" | "strong set induction" | "recursion induction" => {
             "a statement about all finite sets is proved by induction"
         }
+        "untyped" => {
+            "the kernel proves the theorem in untyped TLA+, whatever the values of undefined terms are"
+        }
         "composed" => "refinement is transitive",
         _ => "the theorem is proved directly from the available facts",
     }

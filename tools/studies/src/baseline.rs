@@ -102,6 +102,8 @@ pub enum ProofMethod {
     Rewriting,
     /// A complete search of a model without parameters.
     ModelCheck,
+    /// The kernel.
+    Kernel,
     /// The solver, at this cost.
     Z3(Cost),
     /// Not discharged. Such an obligation is never written to a file.
@@ -127,6 +129,7 @@ impl ProofMethod {
             Self::Increment => "increment",
             Self::Rewriting => "rewriting",
             Self::ModelCheck => "model-check",
+            Self::Kernel => "kernel",
             Self::Z3(_) => "z3",
             Self::NotProved => "nothing",
         }
@@ -136,7 +139,12 @@ impl ProofMethod {
     pub fn cost(&self) -> Option<&Cost> {
         match self {
             Self::Z3(cost) => Some(cost),
-            Self::Frame | Self::Increment | Self::Rewriting | Self::ModelCheck | Self::NotProved => None,
+            Self::Frame
+            | Self::Increment
+            | Self::Rewriting
+            | Self::ModelCheck
+            | Self::Kernel
+            | Self::NotProved => None,
         }
     }
 }
@@ -211,6 +219,7 @@ fn proof_method(means: ClosingMethod, cost: Option<Cost>) -> ProofMethod {
         (ClosingMethod::Increment, _) => ProofMethod::Increment,
         (ClosingMethod::Rewriting, _) => ProofMethod::Rewriting,
         (ClosingMethod::ModelCheck, _) => ProofMethod::ModelCheck,
+        (ClosingMethod::Kernel, _) => ProofMethod::Kernel,
         (ClosingMethod::Z3, Some(cost)) => ProofMethod::Z3(cost),
         (ClosingMethod::Z3, None) => ProofMethod::NotProved,
     }

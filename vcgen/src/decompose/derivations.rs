@@ -19,7 +19,8 @@ use super::goal::Leaf;
 use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::well_definedness::{AssumptionConditions, DefinedCone, DefinedGuards};
 use super::{
-    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, vacuity,
+    Decomposition, Extras, auxiliary, liveness, missing_always, recheck, recursion, theorem, tier, untyped,
+    vacuity,
 };
 use crate::expr;
 use crate::obligation::{
@@ -241,6 +242,24 @@ impl Decomposition {
             BY_MODEL_CHECK,
             Some(Closed { means: ClosingMethod::ModelCheck, used: Vec::new() }),
         )
+    }
+
+    /// Adds a derivation of a theorem that the kernel has proved. No other derivation can take anything from it. Returns
+    /// `None` if decomposition was canceled.
+    pub fn derive_untyped(
+        &mut self,
+        fact: usize,
+        premises: Premises,
+        proof: &untyped::UntypedProof,
+    ) -> Option<DerivationId> {
+        let id = self.derive(fact, true, premises, |program, out, library| {
+            Some(untyped::plan(program, out, library, fact, proof))
+        })?;
+
+        // The sources are added last, because the kernel does not need the assumptions to be well defined.
+        let whole = *self.decomposer.derivations[id].plan.alternatives[0].obligations.last()?;
+        self.tree.obligations[whole].dependencies.clone_from(&proof.sources);
+        Some(id)
     }
 
     fn derive_whole(&mut self, fact: usize, method: &'static str, closed: Option<Closed>) -> DerivationId {

@@ -1,6 +1,7 @@
 //! Runs the kernel on the result of a proof: without limits for `--kernel`, and otherwise within a budget and with
 //! the cache.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -11,7 +12,7 @@ use ::kernel::certificate::Certificate;
 use anyhow::{Context, Result, anyhow, bail};
 use budget::clock::Stopwatch;
 use confirm::budget::default_budget;
-use confirm::outline::outlines;
+use confirm::outline::{Outline, outlines};
 use engine::confirmation::{Confirmation, TheoremConfirmation};
 use engine::driver::families::WiderProof;
 use engine::driver::{Proof, Run};
@@ -100,13 +101,21 @@ impl<'a> KernelRun<'a> {
             });
             (None, Confirmation { theorems: theorems.collect(), ..Confirmation::default() })
         };
-        let (certificate, mut confirmation) = match self.search(run) {
+        // Unless a certificate is required, a proof that the kernel has found needs no second look.
+        let found = if self.is_required { BTreeMap::new() } else { run.confirmed_by_construction() };
+        let is_complete =
+            !found.is_empty() && proved.iter().all(|plan| plan.root && found.contains_key(&plan.name));
+        let searched = if is_complete { Ok(Err(String::new())) } else { self.search(run) };
+        let (certificate, mut confirmation) = match searched {
             Ok(Ok(found)) => found,
             Ok(Err(reason)) => unconfirmed(reason),
             Err(error) if self.is_required => return Err(error),
             Err(error) => unconfirmed(format!("{error:#}")),
         };
 
+        for (name, proof) in found {
+            confirmation.add_untyped(name, proof, run);
+        }
         confirmation.is_required = self.is_required;
         for theorem in &mut confirmation.theorems {
             theorem.proved_at = proved.iter().find(|plan| plan.name == theorem.name).map(|plan| plan.span);
@@ -133,7 +142,8 @@ impl<'a> KernelRun<'a> {
         let pool = Arc::new(pool.with_results(&cache.and_then(|it| it.report(&entry)).unwrap_or_default()));
 
         // The kernel cannot be interrupted while it builds terms, so its thread is left behind if necessary.
-        let outlines = outlines(run, &self.session.solving(self.stop, &unwatched))?;
+        let mut outlines = outlines(run, &self.session.solving(self.stop, &unwatched))?;
+        outlines.iter_mut().filter(|_| !self.is_required).for_each(Outline::skip_untyped);
         let (source, solver) = (confirm::source(&run.front), Arc::clone(&pool));
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use indexmap::IndexSet;
+use untyped::Lemma;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, FOUND, Leaf};
 
@@ -12,6 +14,17 @@ use crate::search::prover::Prover;
 
 /// The other theorems whose conjuncts the proof of a goal uses directly.
 pub(super) fn support(prover: &mut Prover<'_>, goal: GoalId, proof: DerivationId) -> Support {
+    if let Some(proof) = prover.adopted(goal) {
+        let name = prover.pool.name(goal);
+        let own = || proof.lemmas.iter().filter(|it| it.theorem().is_some_and(|it| it == name));
+        let used = || proof.lemmas.iter().filter(|it| own().any(|own| own.uses.contains(&it.name)));
+        let names: IndexSet<&String> = used().filter_map(Lemma::theorem).filter(|it| *it != name).collect();
+        return Support {
+            names: names.into_iter().cloned().collect(),
+            is_inferred: used().any(|it| it.inferred().is_some()),
+        };
+    }
+
     let stated: Vec<(GoalId, Key)> = (prover.pool.goals.ids())
         .flat_map(|other| {
             prover

@@ -384,6 +384,18 @@ impl<'s> Invariants<'s> {
         Ok(prover.pool.groups.len() > n_groups)
     }
 
+    /// The texts of the auxiliary invariants that are proved, and of those that inference has selected.
+    pub(in crate::search) fn conjectures(&self, prover: &Prover<'_>) -> Vec<String> {
+        let (groups, program) = (prover.pool.groups.iter(), &prover.pool.decomposition.program);
+        let proved =
+            groups.flat_map(|it| &it.conjuncts).map(|it| vcgen::print::source_formula(program, &it.raw));
+        let selected = self.slots.values().flat_map(|it| &it.session).flat_map(Session::selected);
+        proved
+            .chain(selected.filter(Formula::is_source).map(|it| it.text))
+            .map(|it| it.replace('\n', " "))
+            .collect()
+    }
+
     /// Discards the sessions, once. The next ones sample in proportion to the time that the user has allowed.
     pub(in crate::search) fn sample_thoroughly(&mut self, prover: &Prover<'_>) {
         if self.thorough.is_none() {

@@ -92,6 +92,14 @@ impl Prover<'_> {
         let id =
             timed(&mut self.times.decompose, || decomposition.derive_theorem(fact, premises, &approach))?;
 
+        self.settle_taken_actions(goal, id);
+        self.pool.goals[goal].derivations.push(id);
+        self.pool.progress.insert(id, Progress { approach, ..Progress::default() });
+        Some(id)
+    }
+
+    /// Passes the vacuity checks of the actions that the model check has taken.
+    pub(super) fn settle_taken_actions(&mut self, goal: GoalId, id: DerivationId) {
         if let Some(model) = &self.front.model
             && model.is_configured(self.pool.name(goal))
         {
@@ -100,10 +108,6 @@ impl Prover<'_> {
             let enabled = taken_in_model(checks, &model.check(&self.settings).actions.taken);
             self.pool.attempts.extend(enabled.into_iter().map(|idx| (idx, Attempt::satisfied())));
         }
-
-        self.pool.goals[goal].derivations.push(id);
-        self.pool.progress.insert(id, Progress { approach, ..Progress::default() });
-        Some(id)
     }
 
     /// Assigns the obligations of the written derivations to shards.

@@ -106,7 +106,7 @@ fn obligation_to_query(
         (ClosingMethod::Rewriting | ClosingMethod::Frame | ClosingMethod::Increment, Some(whole)) => {
             whole.obligation(tree)
         }
-        (ClosingMethod::Z3 | ClosingMethod::ModelCheck, _)
+        (ClosingMethod::Z3 | ClosingMethod::ModelCheck | ClosingMethod::Kernel, _)
         | (ClosingMethod::Rewriting | ClosingMethod::Frame | ClosingMethod::Increment, None) => {
             without_withdrawn(tree, obligation_idx, withdrawn).into_owned()
         }

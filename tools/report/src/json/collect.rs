@@ -130,9 +130,10 @@ fn obligations<'a>(run: &'a Run, proof: &'a Proof) -> Vec<Obligation<'a>> {
             reason: reason_word(verdict),
             detail,
             means: match &attempt.finding {
-                // Schema 1 has no word for a model check. The theorem's method names it.
+                // Schema 1 has no word for a model check or the kernel. The theorem's method names them.
                 Finding::Proved { means, .. } => {
-                    (*means != ClosingMethod::ModelCheck).then(|| print::means(*means))
+                    (!matches!(means, ClosingMethod::ModelCheck | ClosingMethod::Kernel))
+                        .then(|| print::means(*means))
                 }
                 Finding::PossibleCounterexample { .. } | Finding::Unknown(_) | Finding::Failed(_) => None,
             },

@@ -203,7 +203,7 @@ fn count_uses(
     for from in used.filter(|from| *from != to) {
         let (by_solver, by_rewriting) = counts.entry((from, to)).or_default();
         match means {
-            ClosingMethod::Z3 | ClosingMethod::ModelCheck => *by_solver += 1,
+            ClosingMethod::Z3 | ClosingMethod::ModelCheck | ClosingMethod::Kernel => *by_solver += 1,
             ClosingMethod::Frame | ClosingMethod::Increment | ClosingMethod::Rewriting => *by_rewriting += 1,
         }
     }

@@ -24,6 +24,8 @@ pub enum Mark {
     Z3,
     /// Proved by a complete search of a model without parameters.
     ModelCheck,
+    /// Proved by the kernel.
+    Kernel,
     /// A vacuity check that found no contradiction.
     Consistent,
     /// A vacuity check that was not run.
@@ -44,12 +46,13 @@ pub enum Mark {
 
 impl Mark {
     /// All marks.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 14] = [
         Self::Frame,
         Self::Increment,
         Self::Rewriting,
         Self::Z3,
         Self::ModelCheck,
+        Self::Kernel,
         Self::Consistent,
         Self::NotChecked,
         Self::Blocked,
@@ -68,6 +71,7 @@ impl Mark {
             Self::Rewriting => "R",
             Self::Z3 => "Z",
             Self::ModelCheck => "M",
+            Self::Kernel => "K",
             Self::Consistent => "\u{2713}",
             Self::NotChecked => "\u{2013}",
             Self::Blocked => "B",
@@ -85,6 +89,7 @@ impl Mark {
             Self::Rewriting => "rewriting",
             Self::Z3 => "Z3",
             Self::ModelCheck => "model check",
+            Self::Kernel => "kernel",
             Self::Consistent => "no contradiction found",
             Self::NotChecked => "not checked",
             Self::Blocked => "blocked",
@@ -106,6 +111,7 @@ impl Mark {
             Self::Rewriting => "proved by rewriting",
             Self::Z3 => "proved by the solver",
             Self::ModelCheck => "proved by a complete search of the model",
+            Self::Kernel => "proved by the kernel, in untyped TLA+",
             Self::Consistent => "a vacuity check that found no contradiction",
             Self::NotChecked => "a vacuity check that was not run",
             Self::Blocked => "its proof depends on an unproved fact",
@@ -125,6 +131,7 @@ impl Mark {
             | Self::Rewriting
             | Self::Z3
             | Self::ModelCheck
+            | Self::Kernel
             | Self::Consistent => "good",
             Self::NotChecked
             | Self::Blocked
@@ -144,6 +151,7 @@ impl From<ClosingMethod> for Mark {
             ClosingMethod::Rewriting => Self::Rewriting,
             ClosingMethod::Z3 => Self::Z3,
             ClosingMethod::ModelCheck => Self::ModelCheck,
+            ClosingMethod::Kernel => Self::Kernel,
         }
     }
 }

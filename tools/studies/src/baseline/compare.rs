@@ -361,7 +361,11 @@ fn describe_method(entry: &Entry) -> String {
             format!("closed by z3 at cost {}", cost.median.unwrap_or(cost.default_seed_cost))
         }
         ProofMethod::NotProved => "not proved".to_owned(),
-        ProofMethod::Frame | ProofMethod::Increment | ProofMethod::Rewriting | ProofMethod::ModelCheck => {
+        ProofMethod::Frame
+        | ProofMethod::Increment
+        | ProofMethod::Rewriting
+        | ProofMethod::ModelCheck
+        | ProofMethod::Kernel => {
             format!("closed by {}", entry.method.keyword())
         }
     }

@@ -284,6 +284,7 @@ fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, Ba
         ("increment", []) => ProofMethod::Increment,
         ("rewriting", []) => ProofMethod::Rewriting,
         ("model-check", []) => ProofMethod::ModelCheck,
+        ("kernel", []) => ProofMethod::Kernel,
         ("z3", [key, usual, median]) => {
             check_hexadecimal(number, key, KEY_DIGITS)?;
             let (usual, median) = (parse_number(number, usual)?, parse_number(number, median)?);

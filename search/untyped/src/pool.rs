@@ -6,23 +6,23 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use engine::stop::Stop;
-use kernel::{Query, Solver};
-use solver::backend::{Answer, Limits, SolverError};
+use budget::stop::Stop;
+use kernel::{Answer, Query, Solver};
+use solver::backend::{self, Backend, Limits, SolverError};
 use solver::script::Script;
-use solver::worker::{Subprocess, WorkerCommand};
 
 /// The resource units that take as long as starting a query.
 pub const QUERY_COST: u64 = 10_000;
 /// The bytes of a query that take as long to encode and parse as one resource unit.
 const BYTES_PER_UNIT: u64 = 2;
+/// The resource units that take as long as a step of simplification.
+const STEP_COST: u64 = 5;
 
 /// Worker processes, with the results of the queries that they have answered.
-#[derive(Debug)]
 pub struct Pool {
-    workers: Vec<Mutex<Subprocess>>,
+    workers: Vec<Mutex<Box<dyn Backend + Send>>>,
     limits: Limits,
     stop: Stop,
     budget: u64,
@@ -34,19 +34,22 @@ pub struct Pool {
     error: Mutex<Option<SolverError>>,
 }
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 struct QueryResult {
-    is_unsat: bool,
-    /// In resource units.
+    answer: Answer,
+    /// In resource units, with the overhead of the query.
     cost: u64,
 }
 
 impl Pool {
-    /// Workers start on first use. After `stop` is set, no query is unsat.
-    pub fn new(command: &WorkerCommand, n_workers: usize, limits: Limits, stop: &Stop) -> Self {
-        let worker = |_| Mutex::new(Subprocess::new(command.clone(), Arc::clone(stop.flag())));
+    /// A query needs a worker. After `stop` is set, no query is unsat.
+    pub fn new(
+        workers: impl IntoIterator<Item = Box<dyn Backend + Send>>,
+        limits: Limits,
+        stop: &Stop,
+    ) -> Self {
         Self {
-            workers: (0..n_workers.max(1)).map(worker).collect(),
+            workers: workers.into_iter().map(Mutex::new).collect(),
             limits,
             stop: stop.clone(),
             budget: u64::MAX,
@@ -67,17 +70,33 @@ impl Pool {
     #[must_use]
     pub fn with_results(self, exported: &str) -> Self {
         let parse = |line: &str| {
-            let [key, answer, cost] = line.split(' ').collect::<Vec<_>>()[..] else { return None };
-            Some((key.to_owned(), QueryResult { is_unsat: answer.parse().ok()?, cost: cost.parse().ok()? }))
+            let [key, is_unsat, ref numbers @ ..] = line.split(' ').collect::<Vec<_>>()[..] else {
+                return None;
+            };
+            let (cost, rlimit) =
+                (numbers.first()?.parse().ok()?, numbers.get(1).unwrap_or(&"0").parse().ok()?);
+            let core = numbers.iter().skip(2).map(|it| it.parse().ok()).collect::<Option<_>>()?;
+            let answer = Answer { core: is_unsat.parse::<bool>().ok()?.then_some(core), rlimit };
+            Some((key.to_owned(), QueryResult { answer, cost }))
         };
         Self { cached: exported.lines().filter_map(parse).collect(), ..self }
+    }
+
+    /// Continues another pool, whose queries are not charged again.
+    #[must_use]
+    pub fn after(self, earlier: Self) -> Self {
+        Self { cached: earlier.cached, results: earlier.results, ..self }
     }
 
     /// The results of this run, one on each line.
     pub fn export(&self) -> String {
         let mut text = String::new();
-        for (key, QueryResult { is_unsat, cost }) in lock(&self.results).iter() {
-            let _ = writeln!(text, "{key} {is_unsat} {cost}");
+        for (key, QueryResult { answer: Answer { core, rlimit }, cost }) in lock(&self.results).iter() {
+            let _ = write!(text, "{key} {} {cost} {rlimit}", core.is_some());
+            for number in core.iter().flatten() {
+                let _ = write!(text, " {number}");
+            }
+            text.push('\n');
         }
         text
     }
@@ -100,24 +119,32 @@ impl Pool {
                 return None;
             }
 
-            let cached = self.cached.get(*key).copied();
-            let result = cached.or_else(|| self.solve(&mut lock(&self.workers[worker]), query))?;
+            let cached = self.cached.get(*key).cloned();
+            let result = cached.or_else(|| self.check(lock(&self.workers[worker]).as_mut(), query))?;
             spent.fetch_add(result.cost, Ordering::Relaxed);
             Some(((*key).clone(), result))
         });
         solved.into_iter().flatten().collect()
     }
 
-    fn solve(&self, worker: &mut Subprocess, query: &Query) -> Option<QueryResult> {
-        let Query { script, rlimit, mbqi, depth } = query;
+    fn check(&self, worker: &mut dyn Backend, query: &Query) -> Option<QueryResult> {
+        let Query { ref script, rlimit, mbqi, depth, n_assumptions } = *query;
         let overhead = QUERY_COST + script.len() as u64 / BYTES_PER_UNIT;
-        let script = Script { text: script.clone(), rlimit: *rlimit, mbqi: *mbqi, depth: *depth };
+        let script = Script { text: script.clone(), rlimit, mbqi, depth, n_assumptions };
         match worker.check_script(&script, self.limits) {
             Ok(_) if self.stop.is_set() => None,
             Ok(check) => {
-                let is_unsat = matches!(check.answer, Answer::Unsat { .. });
-                tracing::debug!(is_unsat, check.rlimit, overhead, ?check.time, "kernel query");
-                Some(QueryResult { is_unsat, cost: check.rlimit + overhead })
+                let core: Option<Vec<usize>> = match check.answer {
+                    backend::Answer::Unsat { core } => {
+                        core.iter().map(|number| number.parse().ok()).collect()
+                    }
+                    backend::Answer::Sat(_) | backend::Answer::Unknown(_) => None,
+                };
+                tracing::debug!(is_unsat = core.is_some(), check.rlimit, overhead, ?check.time, "kernel query");
+                Some(QueryResult {
+                    answer: Answer { core, rlimit: check.rlimit },
+                    cost: check.rlimit + overhead,
+                })
             }
             Err(error) => {
                 lock(&self.error).get_or_insert(error);
@@ -132,8 +159,8 @@ impl Solver for Pool {
         *budget::threads::STACK_BYTES
     }
 
-    fn are_unsat(&self, queries: &[Query]) -> Vec<bool> {
-        let key = |Query { script, rlimit, mbqi, depth }: &Query| {
+    fn solve(&self, queries: &[Query]) -> Vec<Answer> {
+        let key = |Query { script, rlimit, mbqi, depth, .. }: &Query| {
             blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).to_hex().to_string()
         };
         let keys: Vec<String> = queries.iter().map(key).collect();
@@ -149,10 +176,16 @@ impl Solver for Pool {
         for (key, _) in new {
             if let Some(result) = solved.get(key).filter(|_| self.spent() < self.budget) {
                 self.spent.fetch_add(result.cost, Ordering::Relaxed);
-                results.insert(key.clone(), *result);
+                results.insert(key.clone(), result.clone());
             }
         }
-        keys.iter().map(|key| results.get(key).is_some_and(|result| result.is_unsat)).collect()
+        keys.iter()
+            .map(|key| results.get(key).map(|result| result.answer.clone()).unwrap_or_default())
+            .collect()
+    }
+
+    fn count_steps(&self, n_steps: usize) {
+        self.spent.fetch_add(STEP_COST * n_steps as u64, Ordering::Relaxed);
     }
 
     fn is_exhausted(&self) -> bool {

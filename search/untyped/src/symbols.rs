@@ -1,4 +1,4 @@
-//! Summaries of the kernel's formulas, by which the advisor selects hypotheses.
+//! Summaries of the kernel's formulas, by which hypotheses are selected.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few operators matter for the selection")]
 
 use std::cell::RefCell;
@@ -15,7 +15,7 @@ thread_local! {
 }
 
 /// The variables and constants that a formula mentions, and the operators that have axioms or lemmas.
-pub(crate) fn symbols(formula: &Term) -> Rc<BTreeSet<String>> {
+pub fn symbols(formula: &Term) -> Rc<BTreeSet<String>> {
     let names = || Rc::new(formula.subterms().iter().filter_map(symbol_name).collect());
     SYMBOLS.with_borrow_mut(|known| Rc::clone(known.entry(formula.clone()).or_insert_with(names)))
 }
@@ -26,6 +26,7 @@ fn symbol_name(term: &Term) -> Option<String> {
         Op::Symbol(Symbol::Constant(_), name) => format!("constant {name}"),
         Op::Symbol(Symbol::Recursive(_), name) => format!("recursive {name}"),
         Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
+        Op::Str(text) => format!("string {text}"),
         Op::Set(SetOp::Sequences) => "Len".to_owned(),
         Op::Arithmetic("^") => "^".to_owned(),
         Op::Arithmetic("mod") if !matches!(term.args[1].op, Op::Int(_)) => "%".to_owned(),
@@ -34,10 +35,16 @@ fn symbol_name(term: &Term) -> Option<String> {
 }
 
 /// Whether a formula only states membership, inclusion or finiteness, as a type invariant does.
-pub(crate) fn is_typing(formula: &Term) -> bool {
+pub fn is_typing(formula: &Term) -> bool {
     match &formula.op {
         Op::In | Op::Subset | Op::IsFinite => true,
         Op::Forall => is_typing(&formula.args[1].args[0]),
         _ => false,
     }
+}
+
+/// The indices of the state variables that a formula mentions, primed or not.
+pub(crate) fn variables(formula: &Term) -> BTreeSet<usize> {
+    let index = |symbol: &String| symbol.strip_prefix("variable ")?.trim_end_matches('\'').parse().ok();
+    symbols(formula).iter().filter_map(index).collect()
 }

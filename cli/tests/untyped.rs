@@ -1,0 +1,128 @@
+//! Tests of proofs that the kernel finds: their reports, their stored forms, and their separation from sorted proofs.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use serde_json::Value;
+
+use crate::program::{project, run_in};
+use crate::schema::Schema;
+
+/// `Rate[visits]` is undefined beyond the constraint, so the sorted prover has no proof. `Counted` needs the type
+/// of `visits`, and `Alone` needs clauses about the lock.
+const BATH: &str = r#"CONSTANT Guest VARIABLES pc, lock, visits
+Rate == [n \in 0..9 |-> n]
+Init == pc = [g \in Guest |-> "out"] /\ lock = FALSE /\ visits = 0
+Go(g, from, to) == pc[g] = from /\ pc' = [pc EXCEPT ![g] = to]
+Lock(g) == Go(g, "out", "door") /\ ~lock /\ lock' = TRUE /\ UNCHANGED visits
+Enter(g) == Go(g, "door", "in") /\ Rate[visits] < 99 /\ visits' = visits + 1 /\ UNCHANGED lock
+Leave(g) == Go(g, "in", "out") /\ lock' = FALSE /\ UNCHANGED visits
+Next == \E g \in Guest : Lock(g) \/ Enter(g) \/ Leave(g)
+Early == visits < 4
+Counted == visits >= 0
+Alone == \A g, h \in Guest : pc[g] = "in" /\ pc[h] = "in" => g = h"#;
+
+fn bath(name: &str, body: &str, invariants: &str) -> PathBuf {
+    let module = format!("---- MODULE M ----\nEXTENDS Integers\n{body}\n====\n");
+    let config =
+        format!("INIT Init NEXT Next CONSTANT Guest = {{a, b}} CONSTRAINT Early INVARIANTS {invariants}");
+    project(&format!("untyped-{name}"), &[("M.tla", &module), ("M.cfg", &config)])
+}
+
+fn succeeds(folder: &Path, args: &[&str]) -> String {
+    let (code, text) = run_in(folder, args);
+    assert_eq!(code, 0, "{args:?}: {text}");
+    text
+}
+
+#[test]
+fn a_proof_says_what_it_leaves_open_and_is_found_again() {
+    let folder = bath("rerun", BATH, "Counted Alone");
+    for _ in 0..2 {
+        let text = succeeds(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache"]);
+        let last = text.lines().last().unwrap_or_default();
+        assert!(
+            last.starts_with(
+                "PROVED: 2 theorems for all sizes of `Guest`; confirmed by the kernel; evaluation errors"
+            ),
+            "{text}"
+        );
+        assert!(text.contains(r"/\ visits \in Nat"), "{text}");
+    }
+
+    // The stored proof does not carry over to a lock that three guests can pass.
+    let text = fs::read_to_string(folder.join("M.tla")).expect("the module");
+    let broken = text.replace("~lock", r"(~lock \/ \E h, k \in Guest \ {g} : h # k)");
+    fs::write(folder.join("M.tla"), broken).expect("a writable folder");
+    let (code, text) = run_in(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache"]);
+    assert!(code != 0 && text.contains("Counted: proved") && !text.contains("Alone: proved"), "{text}");
+}
+
+#[test]
+fn a_proof_has_obligations_a_baseline_and_a_certificate() {
+    let folder = bath("stored", BATH, "Counted");
+    let report: Value =
+        serde_json::from_str(&succeeds(&folder, &["M.tla", "--format", "json"])).expect("JSON");
+    Schema::strict("json").assert_valid("untyped", &report);
+    assert_eq!(report["modules"][0]["theorems"][0]["by"], "untyped");
+
+    let text = succeeds(&folder, &["explain", "Counted.untyped.step.Enter.Counted", "M.tla"]);
+    assert!(text.contains("kernel: Z3 has proved it") && text.contains("inferred_"), "{text}");
+
+    succeeds(&folder, &["baseline", "write", "M.tla"]);
+    assert!(succeeds(&folder, &["baseline", "check", "M.tla"]).contains("AS RECORDED"));
+    succeeds(&folder, &["M.tla", "--certificate", "proof.json"]);
+    succeeds(&folder, &["confirm", "M.tla", "--certificate", "proof.json"]);
+}
+
+#[test]
+fn the_invariant_can_be_written_and_tried() {
+    let folder = bath("written", BATH, "Alone");
+    succeeds(&folder, &["infer", "M.tla", "--write"]);
+    succeeds(&folder, &["M.tla", "--no-infer"]);
+    succeeds(&folder, &["try", "M.tla"]);
+}
+
+#[test]
+fn a_dead_action_is_still_an_error() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers
+VARIABLE x
+Count == <<1>>[x] > 0 /\ x' = x + 1
+Dead == x < 0 /\ x' = 0
+THEOREM Natural == x = 1 /\ [][Count \/ Dead]_x => [](x \in Nat)
+====";
+    let (code, text) = run_in(&project("untyped-dead", &[("M.tla", module)]), &["M.tla"]);
+    assert!(code != 0 && text.contains("untyped") && text.contains("error[dead-action]"), "{text}");
+}
+
+/// Only the kernel proves `Apart`, whose second conjunct is not well defined. `Ends` needs the first.
+#[test]
+fn a_sorted_proof_does_not_assume_an_untyped_one() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers
+VARIABLE x
+Spec == x = 5 /\ [][x # 0 /\ x' = x - 1]_x
+THEOREM Apart == Spec => [](x \in Nat /\ (<<1>>[x] > 0 \/ ~(<<1>>[x] > 0)))
+RECURSIVE Same(_)
+Same(n) == IF n < 0 THEN 0 ELSE IF n = 0 THEN 1 ELSE IF Same(n - 1) = 1 THEN 1 ELSE 2
+THEOREM Ends == Spec => [](Same(x) # 0 \/ x = -5)
+====";
+    let (code, text) = run_in(&project("untyped-separate", &[("M.tla", module)]), &["M.tla", "--no-infer"]);
+    assert!(
+        code == 3 && text.contains("Apart: proved") && text.contains("the well-definedness of Apart"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_example_of_the_manual_is_proved_and_its_twin_is_not() {
+    let page = include_str!("../../docs/untyped-proofs.md");
+    let module = page.split("```").nth(1).and_then(|it| it.strip_prefix("pax\n")).expect("an example");
+    let text = succeeds(&project("untyped-manual", &[("Example.tla", module)]), &["Example.tla"]);
+    assert!(text.contains("; evaluation errors are not excluded"), "{text}");
+
+    let twin = module.replace("visits >= 0", r"fee \in Nat");
+    let (code, text) = run_in(&project("untyped-manual-twin", &[("Example.tla", &twin)]), &["Example.tla"]);
+    assert!(code == 3 && text.contains("no-value"), "{text}");
+}

@@ -1,0 +1,119 @@
+//! Reachable states of the configured model, from random walks that ignore its constraints.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use budget::Budget;
+use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
+use lang::config::Config;
+use untyped::Samples;
+
+use super::neighbors::resize::resized;
+use super::neighbors::{Values, with_values};
+use super::{ConfiguredModel, ParsedSpec};
+use crate::load::import_core_modules;
+use crate::model_check::{self, Prepared};
+use crate::stop::Stop;
+
+/// The most walks, the length of each, and the most states and work of all.
+const MAX_WALKS: usize = 2_000;
+const WALK_LENGTH: usize = 12;
+const MAX_STATES: usize = 4_000;
+const WALKING: Duration = Duration::from_millis(500);
+/// The work after which a predicate is not evaluated in further states.
+const EVALUATING: Duration = Duration::from_millis(20);
+
+/// Distinct states, each with the values of the variables in the order of their declarations.
+pub(crate) struct SampledStates {
+    spec: ParsedSpec,
+    config: Config,
+    stop: Stop,
+    states: Vec<Vec<Value>>,
+}
+
+impl SampledStates {
+    /// Returns `None` if the model checker finds no state.
+    pub(crate) fn of(model: &ConfiguredModel, stop: &Stop) -> Option<Self> {
+        // A set with one member would make any two of its members equal.
+        let is_single = |value: &Value| matches!(value, Value::Set(members) if members.len() == 1);
+        let values = &model.family().values;
+        let are_independent = !values.values().any(|it| matches!(it, Value::Function(_)));
+        let singles = values.iter().filter(|(_, value)| are_independent && is_single(value));
+        let larger: Values = singles.filter_map(|(name, it)| Some((name.clone(), resized(it, 2)?))).collect();
+
+        let (mut spec, config) = with_values(&model.shared.spec, &model.configuration().config, &larger);
+        import_core_modules(&mut spec.sources, &mut spec.root, &mut spec.library);
+        let mut this = Self { spec, config, stop: stop.clone(), states: Vec::new() };
+
+        this.walk();
+        Some(this).filter(|it| !it.states.is_empty())
+    }
+
+    /// Each walk continues from a state that some action has reached. The actions take turns, so rare ones get their share.
+    fn walk(&mut self) {
+        let Some((mut stepper, _)) = self.stepper(&[]) else { return };
+        let (budget, mut seen, mut seed) = (Budget::new(WALKING), BTreeSet::new(), 0);
+        let mut reached: BTreeMap<usize, Vec<Vec<Handle>>> = BTreeMap::new();
+
+        for number in 0..MAX_WALKS {
+            if self.stop.is_set() || budget.is_exhausted() || self.states.len() >= MAX_STATES {
+                break;
+            }
+
+            let starts = reached.values().nth(number % (reached.len() + 1));
+            let mut state = starts.map(|all| all[number * number % all.len()].clone());
+            for _ in 0..WALK_LENGTH {
+                seed += 1;
+                let successors = stepper.successors(state.as_deref(), Order::Random { seed, limit: 1 });
+                let Some(next) = successors.into_iter().flatten().next() else { break };
+                if seen.insert(stepper.fingerprint(&next.state, false)) {
+                    self.states.push(next.state.iter().map(|it| stepper.export(*it)).collect());
+                    reached.entry(next.action).or_default().push(next.state.clone());
+                }
+                state = Some(next.state);
+            }
+        }
+    }
+
+    /// A stepper with the predicates that can be compiled, and the position of each among its invariants.
+    fn stepper(&self, predicates: &[String]) -> Option<(Stepper, Vec<Option<usize>>)> {
+        let ParsedSpec { sources, root, library } = &self.spec;
+        let (Prepared { mut module, settings }, formulas) =
+            model_check::prepare_with(&mut sources.clone(), root, library, &self.config, predicates).ok()?;
+        let behavior = Task::configured(&mut module, &self.config, &settings).ok()?.behavior;
+
+        let (mut task, mut positions) = (Task { behavior, ..Task::default() }, Vec::new());
+        for formula in formulas {
+            positions.push(formula.is_ok().then_some(task.invariants.len()));
+            task.invariants.extend(formula.map(|formula| Named { name: String::new(), formula }));
+        }
+        Some((Stepper::new(Arc::new(Model::new(module, task, &settings))), positions))
+    }
+}
+
+impl Samples for SampledStates {
+    fn truths(&self, predicates: &[String]) -> Vec<Option<bool>> {
+        let Some((mut stepper, positions)) = self.stepper(predicates) else { return Vec::new() };
+        let states: Vec<Vec<Handle>> =
+            self.states.iter().map(|state| state.iter().map(|it| stepper.import(it)).collect()).collect();
+
+        let truth = |position: Option<usize>| {
+            let (position, budget) = (position?, Budget::new(EVALUATING));
+            let states = states.iter().take_while(|_| !self.stop.is_set() && !budget.is_exhausted());
+            states
+                .map(|state| stepper.holds(position, state))
+                .find(|it| *it != Some(true))
+                .unwrap_or(Some(true))
+        };
+        positions.into_iter().map(truth).collect()
+    }
+
+    fn states(&self) -> &[Vec<Value>] {
+        &self.states
+    }
+
+    fn values(&self, constants: &[String]) -> Vec<Option<Value>> {
+        super::backend::evaluate(&self.spec, &self.config, constants)
+    }
+}

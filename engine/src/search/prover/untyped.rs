@@ -1,0 +1,230 @@
+//! Has the kernel search for proofs of all goals about one specification at once (the crate `untyped`).
+//!
+//! Sound: the kernel proves a theorem from the source and from assumptions alone. Such a proof does not show that terms
+//! are well defined, which a hypothesis of the sorted encoding must be. So it stays outside the pool's proofs until the
+//! search is over, and the sorted prover may still find its own. Only formulas pass between the two, as candidates.
+
+mod adoption;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use anyhow::Result;
+use budget::Work;
+use lang::typed::{FactKind, ImplicitAssumptionKind};
+use solver::backend::Limits;
+use untyped::pool::Pool;
+use untyped::{Effort, Failure, Lemma, Proof, Request, Samples};
+
+use crate::model::assumptions::Strength;
+use crate::model::sampled_states::SampledStates;
+use crate::resources::timed;
+use crate::search::pool::{Assumptions, GoalId};
+use crate::search::prover::Prover;
+
+/// The processor time of one query. A matching loop is slow to use up resource units.
+const CALL_TIME: Duration = Duration::from_secs(3);
+
+/// What the kernel's searches have found.
+#[derive(Default)]
+pub(in crate::search) struct Untyped {
+    /// Each proof, with the implicit assumptions that it uses.
+    pub(in crate::search) proofs: BTreeMap<GoalId, (Proof, Assumptions)>,
+    failures: BTreeMap<GoalId, Failure>,
+    /// The greatest effort that a goal has had under some assumptions.
+    efforts: BTreeMap<(GoalId, Assumptions), Effort>,
+    source: Option<kernel::Source>,
+    /// The queries so far, which later searches need not pay for.
+    queries: Option<Pool>,
+}
+
+impl Untyped {
+    /// Forgets all that refers to the goals and assumptions of a pool.
+    pub(in crate::search) fn forget_proofs(&mut self) {
+        *self = Self { source: self.source.take(), queries: self.queries.take(), ..Self::default() };
+    }
+}
+
+/// The candidates and limits of one search.
+#[derive(Clone, Copy)]
+pub(in crate::search) struct Pass<'a> {
+    pub(in crate::search) effort: Effort,
+    pub(in crate::search) allowance: Duration,
+    pub(in crate::search) conjectures: &'a [String],
+    /// The conjuncts of a stored proof. If there are any, nothing else is proposed.
+    pub(in crate::search) lemmas: &'a [Lemma],
+}
+
+impl Prover<'_> {
+    /// Whether a goal has no proof in either encoding, and may have one.
+    pub(in crate::search) fn lacks_any_proof(&self, goal: GoalId) -> bool {
+        let known = &self.pool.goals[goal];
+        let theorem = &self.pool.decomposition.program.module.facts[known.fact];
+        known.proof.is_none()
+            && !self.untyped.proofs.contains_key(&goal)
+            && !(known.is_false
+                || known.is_skipped
+                || matches!(theorem.proof, lang::typed::Proof::Omitted(_)))
+            && self.selection.selects_theorem(&theorem.name)
+    }
+
+    /// Searches for proofs of a goal and of the others with its specification, unless it has had such a search.
+    pub(in crate::search) fn prove_untyped(
+        &mut self,
+        goal: GoalId,
+        effort: Effort,
+        allowance: Duration,
+        conjectures: &dyn Fn(&Self) -> Vec<String>,
+    ) -> Result<()> {
+        let excluding = self.pool.goals[goal].excluding.clone();
+        let is_due = |this: &Self, other: GoalId| {
+            this.lacks_any_proof(other)
+                && this.pool.goals[other].excluding == excluding
+                && this.untyped.efforts.get(&(other, excluding.clone())) < Some(&effort)
+        };
+        if !is_due(self, goal)
+            || !excluding.is_disjoint(self.assumptions.conditions())
+            || !self.states_safety(goal)
+        {
+            return Ok(());
+        }
+
+        let goals: Vec<GoalId> =
+            self.related_goals(goal).into_iter().filter(|it| is_due(self, *it)).collect();
+        self.untyped.efforts.extend(goals.iter().map(|it| ((*it, excluding.clone()), effort)));
+        self.offer(Strength::Relations)?;
+
+        let conjectures = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
+        let pass = Pass { effort, allowance, conjectures: &conjectures, lemmas: &[] };
+        self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)
+    }
+
+    fn states_safety(&mut self, goal: GoalId) -> bool {
+        self.pool.subjects(goal).iter().all(|it| !it.conjuncts.is_empty() || it.has_step_property)
+    }
+
+    /// A goal, and the other safety properties of its specification.
+    pub(in crate::search) fn related_goals(&mut self, goal: GoalId) -> Vec<GoalId> {
+        let specification = |this: &mut Self, it| this.pool.subjects(it).into_iter().next().map(|it| it.key);
+        let (own, all) = (specification(self, goal), self.pool.goals.ids());
+        let is_related = |it: &GoalId| {
+            *it == goal || (own.is_some() && specification(self, *it) == own && self.states_safety(*it))
+        };
+        all.filter(is_related).collect()
+    }
+
+    /// Searches for proofs of some related goals under some implicit assumptions.
+    pub(in crate::search) fn search_untyped(
+        &mut self,
+        goals: &[GoalId],
+        offered: &Assumptions,
+        pass: Pass<'_>,
+    ) -> Result<()> {
+        let mut related = self.related_goals(goals[0]);
+        related.retain(|it| !self.pool.goals[*it].is_skipped && !self.pool.goals[*it].is_false);
+        let names = |all: &[GoalId]| all.iter().map(|it| self.pool.name(*it).to_owned()).collect::<Vec<_>>();
+        let (theorems, related, facts, assumptions) =
+            (names(goals), names(&related), self.written_assumptions(goals[0]), self.implicit_texts(offered));
+
+        let may_propose = self.plan.adds_invariants && pass.lemmas.is_empty();
+        let wants_samples = may_propose && pass.effort > Effort::Stated && self.plan.proposes_clauses;
+        let model = self.front.model.as_ref().filter(|it| wants_samples && it.is_original());
+        let samples = timed(&mut self.times.search, || SampledStates::of(model?, &self.stop));
+
+        let queries = self.queries(pass.allowance);
+        let request = Request {
+            source: self.untyped.source.get_or_insert_with(|| crate::kernel_source::source(self.front)),
+            theorems: &theorems,
+            related: &related,
+            facts: &facts,
+            assumptions: &assumptions,
+            conjectures: pass.conjectures,
+            lemmas: pass.lemmas,
+            may_propose,
+            samples: samples.as_ref().map(|it| it as &dyn Samples),
+            effort: pass.effort,
+        };
+        let outcome = timed(&mut self.times.solve, || untyped::prove(&request, &queries));
+        let mut outcome = outcome
+            .inspect_err(|reason| tracing::info!("the kernel has no proof: {reason}"))
+            .unwrap_or_default();
+        tracing::info!(
+            n_proved = outcome.proofs.len(),
+            n_goals = goals.len(),
+            cost = queries.spent(),
+            "task: untyped {:?}",
+            pass.effort
+        );
+        self.keep_queries(queries);
+
+        for (goal, name) in goals.iter().zip(&theorems) {
+            self.untyped.failures.extend(outcome.failures.remove(name).map(|it| (*goal, it)));
+            if let Some(proof) = outcome.proofs.swap_remove(name) {
+                let facts = &self.pool.decomposition.program.module.facts;
+                let used = offered
+                    .iter()
+                    .copied()
+                    .filter(|it| proof.assumptions.contains(&facts[*it].name))
+                    .collect();
+                self.untyped.proofs.insert(*goal, (proof, used));
+                self.announce_untyped(*goal)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// The kernel has checked that its premises are not plainly contradictory.
+    fn announce_untyped(&mut self, goal: GoalId) -> Result<()> {
+        let is_root = self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].root;
+        if is_root
+            && self.selection.is_everything()
+            && !self.is_contradictory(&self.assumptions.initial().clone())?
+        {
+            (self.settings.on_proof)(self.pool.name(goal));
+        }
+        Ok(())
+    }
+
+    /// The names of the module's assumptions and axioms before a goal.
+    fn written_assumptions(&self, goal: GoalId) -> BTreeSet<String> {
+        let before = &self.pool.decomposition.program.module.facts[..self.pool.goals[goal].fact];
+        before.iter().filter(|it| it.kind != FactKind::Theorem).map(|it| it.name.clone()).collect()
+    }
+
+    /// The statements of some implicit assumptions, and of those about the sorts of constants.
+    fn implicit_texts(&self, offered: &Assumptions) -> Vec<String> {
+        let module = &self.pool.decomposition.program.module;
+        let of_sorts =
+            module.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Constant);
+        let texts = offered.iter().map(|it| &module.facts[*it].name).chain(of_sorts.map(|it| &it.statement));
+        Vec::from_iter(texts.cloned().collect::<indexmap::IndexSet<_>>())
+    }
+
+    fn queries(&mut self, allowance: Duration) -> Pool {
+        let workers =
+            (0..self.settings.n_workers.max(1)).map(|it| self.settings.backends.backend(it, &self.stop));
+        let limits = Limits { timeout: self.settings.limits.timeout.min(CALL_TIME), ..self.settings.limits };
+        let budget =
+            u64::try_from(allowance.as_nanos() / Work::ResourceUnit.times(1).as_nanos()).unwrap_or(u64::MAX);
+
+        let pool = Pool::new(workers, limits, &self.stop).with_budget(budget);
+        match self.untyped.queries.take() {
+            Some(earlier) => pool.after(earlier),
+            None => pool.with_results(
+                &self.settings.cache.and_then(|it| it.report(&self.cache_entry())).unwrap_or_default(),
+            ),
+        }
+    }
+
+    /// Keeps the results of the queries, and returns their workers.
+    fn keep_queries(&mut self, queries: Pool) {
+        if let Some(cache) = self.settings.cache {
+            cache.store_report(&self.cache_entry(), &queries.export());
+        }
+        self.untyped.queries = Some(Pool::new([], self.settings.limits, &self.stop).after(queries));
+    }
+
+    fn cache_entry(&self) -> String {
+        format!("untyped {} {}", crate::identity::z3_version(), self.front.identity(self.settings.is_strict))
+    }
+}

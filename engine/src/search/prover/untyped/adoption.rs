@@ -1,0 +1,163 @@
+//! Reports the kernel's proofs of the goals that the sorted prover has left open, at the end of a search.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use anyhow::Result;
+use indexmap::IndexMap;
+use lang::typed::{FactKind, ImplicitAssumptionKind};
+use solver::discharge::Round;
+use untyped::{Proof, ProvedGoal};
+use vcgen::decompose::{DerivationId, Premises, UNTYPED, UntypedProof};
+use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
+
+use crate::attempt::{Attempt, Finding};
+use crate::search::pool::{GoalId, Progress};
+use crate::search::prover::Prover;
+use crate::wording::listed;
+
+impl Prover<'_> {
+    /// Gives each goal that only the kernel has proved its derivation. No goal is settled after that.
+    pub(in crate::search) fn adopt_untyped_proofs(&mut self) -> Result<()> {
+        // A trace that violates a theorem overrules any proof.
+        self.untyped.proofs.retain(|goal, (_, used)| {
+            self.pool.goals[*goal].violated.as_ref().is_none_or(|(_, satisfied)| !used.is_subset(satisfied))
+        });
+
+        let (mut recorded, mut checked) = (BTreeMap::new(), BTreeSet::new());
+        for (goal, (proof, used)) in self.untyped.proofs.clone() {
+            if self.pool.goals[goal].proof.is_some() {
+                continue;
+            }
+            let (old, new): (Vec<_>, Vec<_>) = proof.goals.iter().partition(|it| recorded.contains_key(*it));
+            let related = self.related_goals(goal);
+
+            let mut described = self.describe(&related, &proof);
+            described.goals = new.iter().map(|it| it.path.clone()).collect();
+            described.sources.extend(used.iter().copied().map(Source::Fact));
+            described.sources.extend(old.into_iter().map(|it| Source::Obligation(recorded[it])));
+            described.checks_actions = checked.insert(related) && self.may_have_dead_action(goal);
+
+            let premises =
+                Premises { assumptions: &used | self.assumptions.initial(), ..Premises::default() };
+            let decomposition = &mut self.pool.decomposition;
+            decomposition.program.module.may_disable_actions =
+                self.assumptions.may_disable_actions(&premises.assumptions);
+            let Some(id) = decomposition.derive_untyped(self.pool.goals[goal].fact, premises, &described)
+            else {
+                break;
+            };
+
+            let obligations = self.record_attempts(goal, id, &new);
+            recorded.extend(new.into_iter().cloned().zip(obligations));
+            if self.judge(id, Round::Full)? {
+                self.pool.record_proof(id);
+                self.pool.goals[goal].proof = Some(id);
+                self.depend_on_sorts(goal, &proof);
+            }
+        }
+        Ok(())
+    }
+
+    /// The conjuncts of a proof, and the written assumptions that it uses.
+    fn describe(&mut self, related: &[GoalId], proof: &Proof) -> UntypedProof {
+        let proved = related.iter().filter(|it| self.untyped.proofs.contains_key(it));
+        let subjects = proved.flat_map(|it| self.pool.subjects(*it));
+        let conjuncts: IndexMap<_, _> =
+            subjects.flat_map(|it| it.conjuncts).map(|it| (it.name.clone(), it)).collect();
+
+        let facts = &self.pool.decomposition.program.module.facts;
+        let is_used =
+            |it: &usize| facts[*it].kind != FactKind::Theorem && proof.assumptions.contains(&facts[*it].name);
+        UntypedProof {
+            sources: (0..self.pool.decomposition.implicit_facts().start)
+                .filter(is_used)
+                .map(Source::Fact)
+                .collect(),
+            conjuncts: conjuncts.into_values().collect(),
+            texts: proof
+                .lemmas
+                .iter()
+                .filter_map(|it| Some((it.name.clone(), it.inferred()?.clone())))
+                .collect(),
+            ..UntypedProof::default()
+        }
+    }
+
+    fn may_have_dead_action(&self, goal: GoalId) -> bool {
+        let model = self.front.model.as_ref().filter(|it| it.is_configured(self.pool.name(goal)));
+        let check = model.map(|it| it.check(&self.settings));
+        check.is_none_or(|it| it.actions.taken.is_empty() || !it.actions.never_taken.is_empty())
+    }
+
+    /// Records the results of the obligations of a derivation, which has one for each goal and then one for the whole.
+    fn record_attempts(
+        &mut self,
+        goal: GoalId,
+        id: DerivationId,
+        goals: &[&ProvedGoal],
+    ) -> Vec<ObligationIdx> {
+        let obligations = self.pool.derivation(id).plan.alternatives[0].obligations.clone();
+        for (position, idx) in obligations.iter().enumerate() {
+            let (core, rlimit) =
+                goals.get(position).map(|it| (it.core.clone(), it.rlimit)).unwrap_or_default();
+            let finding = Finding::Proved { means: ClosingMethod::Kernel, core, used: Vec::new() };
+            self.pool
+                .attempts
+                .insert(*idx, Attempt { finding, rlimit, time: Duration::ZERO, n_stages: 0, tier: None });
+        }
+
+        self.settle_taken_actions(goal, id);
+        self.pool.goals[goal].derivations.push(id);
+        self.pool.progress.insert(id, Progress { round: Some(Round::Full), ..Progress::default() });
+        obligations
+    }
+
+    /// An assumption about a sort is no fact, but lists the theorems that depend on it.
+    fn depend_on_sorts(&mut self, goal: GoalId, proof: &Proof) {
+        let fact = self.pool.goals[goal].fact;
+        for assumption in &mut self.pool.decomposition.program.module.implicit_assumptions {
+            if matches!(assumption.about, ImplicitAssumptionKind::Constant | ImplicitAssumptionKind::Variable)
+            {
+                assumption.theorems.retain(|it| *it != fact);
+                assumption.theorems.extend(proof.assumptions.contains(&assumption.statement).then_some(fact));
+            }
+        }
+    }
+
+    /// The kernel's proof of a goal, if that is the one that is reported.
+    pub(in crate::search) fn adopted(&self, goal: GoalId) -> Option<&Proof> {
+        let alternatives = &self.pool.derivation(self.pool.goals[goal].proof?).plan.alternatives;
+        self.untyped
+            .proofs
+            .get(&goal)
+            .map(|it| &it.0)
+            .filter(|_| alternatives.iter().any(|it| it.name == UNTYPED))
+    }
+
+    /// Says where the kernel's search has stopped for the goals whose reports show no counterexample.
+    pub(in crate::search) fn untyped_note(&self, reported: &[DerivationId]) -> Option<String> {
+        let mut by_step: IndexMap<String, Vec<String>> = IndexMap::new();
+        for (goal, id) in self.pool.goals.ids().zip(reported) {
+            let is_unexplained = self.lacks_any_proof(goal)
+                && !self.has_counterexample(*id)
+                && (self.has_undefined_term(*id) || self.pool.progress[id].round.is_none());
+            let Some([kind, branch, conjunct]) = self.untyped.failures.get(&goal).map(|it| &it.path) else {
+                continue;
+            };
+            if is_unexplained && kind == "step" {
+                let conjunct = conjunct.split('#').next().unwrap_or_default();
+                let step = format!(
+                    "`{}` may not preserve `{conjunct}`",
+                    if branch.is_empty() { "Next" } else { branch }
+                );
+                by_step.entry(step).or_default().push(self.pool.name(goal).to_owned());
+            }
+        }
+
+        let lines: Vec<String> =
+            by_step.iter().map(|(step, names)| format!("\n  {}: {step}", listed(names))).collect();
+        (!lines.is_empty())
+            .then(|| format!("a proof without well-definedness stops at these steps:{}", lines.concat()))
+    }
+}

@@ -1,0 +1,123 @@
+//! The conjuncts of an induction, with where each comes from and whether it is still believed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use indexmap::IndexMap;
+use kernel::certificate::Origin;
+use kernel::check::Checker;
+use kernel::term::Term;
+use kernel::{GoalId, Induction};
+
+use crate::Lemma;
+use crate::proposals::Class;
+use crate::symbols::{is_typing, variables};
+
+/// A conjunct of a theorem or of a proposal.
+pub(crate) struct Candidate {
+    pub(crate) name: String,
+    pub(crate) origin: Origin,
+    /// Its position among the conjuncts of its origin.
+    pub(crate) position: usize,
+    pub(crate) class: Class,
+    pub(crate) formula: Term,
+    pub(crate) variables: BTreeSet<usize>,
+    pub(crate) is_typing: bool,
+    /// See [`crate::proposals::Proposal::words`].
+    pub(crate) words: BTreeSet<String>,
+    /// The conjuncts that its goals have used in an earlier proof.
+    pub(crate) support: Option<BTreeSet<usize>>,
+    /// The goal because of which it is dropped.
+    pub(crate) failure: Option<GoalId>,
+}
+
+/// The candidates, at the positions that they have in the induction.
+#[derive(Default)]
+pub(crate) struct Candidates {
+    pub(crate) all: Vec<Candidate>,
+    positions: IndexMap<(Term, bool), usize>,
+    /// The conjuncts of the type of each variable.
+    types: BTreeMap<usize, Vec<usize>>,
+}
+
+impl Candidates {
+    /// Adds the new conjuncts of a theorem or formula, and returns the positions of all.
+    pub(crate) fn add(
+        &mut self,
+        checker: &mut Checker<'_>,
+        induction: &mut Induction,
+        origin: &Origin,
+        class: Class,
+        words: &BTreeSet<String>,
+    ) -> Result<Vec<usize>, String> {
+        let mut added = Vec::new();
+        for (position, part) in checker.conjuncts(origin)?.iter().enumerate() {
+            let (formula, is_always) = part.formula();
+            let key = (formula.clone(), is_always);
+            if !self.positions.contains_key(&key) {
+                let name = unique_name(induction, part.name(), origin);
+                self.positions.insert(key.clone(), induction.add(&name, part)?);
+                self.all.push(Candidate {
+                    name,
+                    origin: origin.clone(),
+                    position,
+                    class,
+                    formula: formula.clone(),
+                    variables: variables(formula),
+                    is_typing: is_typing(formula) || matches!(class, Class::Type(_) | Class::Component(_)),
+                    words: words.clone(),
+                    support: None,
+                    failure: None,
+                });
+            }
+            added.push(self.positions[&key]);
+        }
+
+        if let Class::Type(variable) = class {
+            self.types.insert(variable, added.clone());
+        }
+        Ok(added)
+    }
+
+    /// Restores what an earlier proof has recorded of a conjunct. One that has had several proofs gets all their hypotheses.
+    pub(crate) fn restore(&mut self, induction: &mut Induction, lemma: &Lemma) {
+        let Some(position) = induction.position(&lemma.name) else { return };
+        let candidate = &mut self.all[position];
+
+        induction.set_implied(
+            position,
+            lemma.is_implied && (candidate.support.is_none() || induction.is_implied(position)),
+        );
+        candidate
+            .support
+            .get_or_insert_default()
+            .extend(lemma.uses.iter().filter_map(|it| induction.position(it)));
+        candidate.is_typing = lemma.is_type;
+    }
+
+    pub(crate) fn is_dropped(&self, position: usize) -> bool {
+        self.all[position].failure.is_some()
+    }
+
+    /// Whether a candidate is among the hypotheses to choose from.
+    pub(crate) fn is_offered(&self, position: usize) -> bool {
+        let is_subsumed = match self.all[position].class {
+            Class::Component(variable) => {
+                self.types.get(&variable).is_some_and(|whole| whole.iter().all(|it| !self.is_dropped(*it)))
+            }
+            _ => false,
+        };
+        !is_subsumed && !self.is_dropped(position)
+    }
+}
+
+/// An inferred conjunct is named by a digest of its text, so that other candidates do not change that.
+fn unique_name(induction: &Induction, path: &str, origin: &Origin) -> String {
+    let name = match origin {
+        Origin::Formula(text) => format!("inferred_{}", &blake3::hash(text.as_bytes()).to_hex()[..6]),
+        Origin::Theorem(_) | Origin::Conjunction(_) => path.to_owned(),
+    };
+
+    let mut names =
+        [name.clone()].into_iter().chain((2..usize::MAX).map(|number| format!("{name}_{number}")));
+    names.find(|it| induction.position(it).is_none()).unwrap_or_default()
+}

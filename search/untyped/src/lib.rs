@@ -1,0 +1,91 @@
+//! `untyped`: searches for inductive proofs in the kernel's untyped encoding, which needs neither sorts nor
+//! well-definedness.
+//!
+//! ```text
+//! source ─types, clauses→ formulas ─samples→ candidates ─search, kernel→ proofs, or open goals
+//! ```
+//!
+//! Only [`pool`], which passes queries to the solver, and `outcome`, which copies the kernel's results, are trusted.
+//! The rest proposes conjuncts and attempts.
+#![allow(clippy::wildcard_enum_match_arm, reason = "a term without a rule has an unknown type and no text")]
+
+mod candidates;
+mod clauses;
+mod names;
+mod outcome;
+pub mod pool;
+mod proposals;
+mod search;
+mod selection;
+pub mod symbols;
+pub mod triggers;
+mod types;
+
+use std::collections::BTreeSet;
+
+use kernel::Source;
+use kernel::check::{Checker, Kernel};
+
+pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
+use self::pool::Pool;
+pub use self::proposals::Samples;
+pub use self::selection::Effort;
+use self::triggers::Selective;
+
+/// What a search is to prove, and from what.
+pub struct Request<'a> {
+    /// The module.
+    pub source: &'a Source,
+    /// The names of the theorems. Those with the premises of the first are proved together; the others are ignored.
+    pub theorems: &'a [String],
+    /// The theorems whose conjuncts are candidates, in their order.
+    pub related: &'a [String],
+    /// The names of the module's assumptions that a proof may use.
+    pub facts: &'a BTreeSet<String>,
+    /// Further assumptions about constants.
+    pub assumptions: &'a [String],
+    /// State predicates that may be invariants.
+    pub conjectures: &'a [String],
+    /// The conjuncts of earlier proofs. The goals of each get the hypotheses that they have used.
+    pub lemmas: &'a [Lemma],
+    /// Whether the search proposes invariants itself.
+    pub may_propose: bool,
+    /// Reachable states, without which only types are proposed.
+    pub samples: Option<&'a dyn Samples>,
+    /// The last pass.
+    pub effort: Effort,
+}
+
+/// Proves as many of the theorems as the pool's budget allows. An error says why the kernel cannot read the module.
+pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
+    let proposals = proposals::propose(request, pool)?;
+    let formulas = proposals.iter().map(|it| it.text.clone()).collect();
+    with_checker(request.source, request.assumptions.to_vec(), formulas, pool, &|checker| {
+        search::run(checker, request, &proposals, pool)
+    })
+}
+
+/// Runs the kernel on the module with some assumptions and formulas, except those that have errors.
+fn with_checker<T: Send>(
+    source: &Source,
+    mut assumptions: Vec<String>,
+    mut formulas: Vec<String>,
+    pool: &Pool,
+    run: &(dyn Fn(&mut Checker<'_>) -> Result<T, String> + Sync),
+) -> Result<T, String> {
+    let module = &source.root.name.text;
+    loop {
+        let mut result = None;
+        let mut kernel =
+            Kernel::new(source, [(module.clone(), assumptions.clone())].into(), pool, &Selective);
+        match kernel.module(module, &formulas, &mut |checker| result = Some(run(checker))) {
+            Ok(_) => return result.expect("a module that is loaded is checked"),
+            Err(error) if error.formulas.is_empty() => return Err(error.message),
+            Err(error) => {
+                tracing::debug!("left out: {}", error.message);
+                assumptions.retain(|it| !error.formulas.contains(it));
+                formulas.retain(|it| !error.formulas.contains(it));
+            }
+        }
+    }
+}

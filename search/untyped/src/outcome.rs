@@ -1,0 +1,138 @@
+//! The result of a search: for each theorem, a proof that the kernel has accepted, or the goal that stays open.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use indexmap::IndexMap;
+use kernel::certificate::{Conjunct, Origin, Rule, Step};
+use serde::{Deserialize, Serialize};
+
+use crate::search::Search;
+
+/// The results by the name of the theorem. One that the budget has not reached is in neither list.
+#[derive(Debug, Default)]
+pub struct Outcome {
+    /// In the order in which they were found.
+    pub proofs: IndexMap<String, Proof>,
+    /// The theorems with a conjunct that has failed.
+    pub failures: BTreeMap<String, Failure>,
+}
+
+/// The proof of a theorem.
+#[derive(Clone, Debug)]
+pub struct Proof {
+    /// Its steps in a certificate. The last is the joint induction.
+    pub steps: Vec<Step>,
+    /// The conjuncts of that induction, from which a later search can repeat it.
+    pub lemmas: Vec<Lemma>,
+    /// Their goals.
+    pub goals: Vec<ProvedGoal>,
+    /// The assumptions that it uses: the names of the module's, and the texts of the added ones.
+    pub assumptions: BTreeSet<String>,
+}
+
+/// A conjunct of a proof.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lemma {
+    /// Its name.
+    pub name: String,
+    /// What it is a conjunct of.
+    pub of: Origin,
+    /// Whether it states a type.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_type: bool,
+    /// Whether it follows from the others in each state.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_implied: bool,
+    /// The names of the conjuncts that its goals use.
+    pub uses: BTreeSet<String>,
+}
+
+impl Lemma {
+    /// Its text, if the module does not state it.
+    pub fn inferred(&self) -> Option<&String> {
+        if let Origin::Formula(text) = &self.of { Some(text) } else { None }
+    }
+
+    /// The theorem that states it, if there is one.
+    pub fn theorem(&self) -> Option<&String> {
+        if let Origin::Theorem(name) = &self.of { Some(name) } else { None }
+    }
+}
+
+/// A goal that the kernel has proved.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct ProvedGoal {
+    /// `init`, `step` or `state`; the branch; the conjunct.
+    pub path: [String; 3],
+    /// The hypotheses in its unsat core.
+    pub core: Vec<String>,
+    /// Its cost in resource units.
+    pub rlimit: u64,
+}
+
+/// A goal that no attempt has proved.
+#[derive(Clone, Debug)]
+pub struct Failure {
+    /// As in [`ProvedGoal::path`].
+    pub path: [String; 3],
+}
+
+/// Records the result for a theorem with these conjuncts.
+pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[usize], outcome: &mut Outcome) {
+    if let Some(proof) = proof(search, theorem) {
+        tracing::debug!(n_goals = proof.goals.len(), "proved {theorem}");
+        outcome.failures.remove(theorem);
+        outcome.proofs.insert(theorem.to_owned(), proof);
+    } else if let Some(goal) = conjuncts.iter().find_map(|it| search.candidates.all[*it].failure) {
+        outcome.failures.insert(theorem.to_owned(), Failure { path: search.induction.path(goal) });
+    }
+}
+
+fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
+    let Search { checker, induction, candidates, laws, costs, .. } = search;
+    let needed = checker.conclude(induction, theorem)?;
+    let assumed: Vec<(&str, &str)> =
+        checker.assumed().map(|(name, text)| (name, text.unwrap_or(name))).collect();
+    let shown =
+        |name: &String| assumed.iter().find(|it| it.0 == name).map_or(name.as_str(), |it| it.1).to_owned();
+
+    let (mut step, mut goals) = (Step::new(theorem, Rule::JointInduction, Vec::new()), Vec::new());
+    let mut lemmas = Vec::new();
+    for conjunct in needed {
+        let candidate = &candidates.all[conjunct];
+        step.conjuncts.push(Conjunct {
+            name: candidate.name.clone(),
+            of: candidate.origin.clone(),
+            position: candidate.position,
+            implied: induction.is_implied(conjunct),
+        });
+
+        let mut uses = BTreeSet::new();
+        for goal in induction.goals(conjunct) {
+            let (path, (attempt, used)) = (induction.path(goal), induction.proof(goal)?);
+            uses.extend(used.into_iter().map(|it| candidates.all[it].name.clone()));
+            step.hints.insert(kernel::goal_name(&path), attempt.clone());
+            goals.push(ProvedGoal {
+                path,
+                core: attempt.using.iter().map(shown).collect(),
+                rlimit: costs[&goal],
+            });
+        }
+
+        let (name, of) = (candidate.name.clone(), candidate.origin.clone());
+        lemmas.push(Lemma {
+            name,
+            of,
+            is_type: candidate.is_typing,
+            is_implied: induction.is_implied(conjunct),
+            uses,
+        });
+    }
+
+    let steps: Vec<Step> = laws.iter().cloned().chain([step]).collect();
+    let of_laws = laws.iter().flat_map(|it| it.hints.values()).flat_map(|it| &it.using).map(shown);
+    let used: BTreeSet<String> = goals.iter().flat_map(|it| it.core.clone()).chain(of_laws).collect();
+    let assumptions = assumed.iter().map(|it| it.1.to_owned()).filter(|it| used.contains(it)).collect();
+    Some(Proof { steps, lemmas, goals, assumptions })
+}

@@ -1,0 +1,138 @@
+//! Proposes invariants as text: types, the module's own predicates, and the caller's conjectures.
+
+use std::collections::BTreeSet;
+
+use checker::Value;
+use kernel::Role;
+use kernel::check::Checker;
+use kernel::term::{Level, Op, Symbol};
+use lang::typed::Time;
+
+use crate::clauses::{self, Roles, Vocabulary};
+use crate::names::{self, Names};
+use crate::pool::Pool;
+use crate::types::formulas::has_type;
+use crate::types::{self, places};
+use crate::{Effort, Request, with_checker};
+
+/// Reachable states of one instance of the specification.
+pub trait Samples: Sync {
+    /// For each state predicate, whether it is true in all states; `None` if it cannot be evaluated.
+    fn truths(&self, predicates: &[String]) -> Vec<Option<bool>>;
+
+    /// The states, each with the values of the variables in the order of their declarations.
+    fn states(&self) -> &[Vec<Value>];
+
+    /// The value of each constant expression, if it has one.
+    fn values(&self, constants: &[String]) -> Vec<Option<Value>>;
+}
+
+/// A state predicate that may be an invariant.
+pub(crate) struct Proposal {
+    pub(crate) text: String,
+    pub(crate) class: Class,
+    /// The fields and strings that a goal must mention for it to be relevant.
+    pub(crate) words: BTreeSet<String>,
+}
+
+impl Proposal {
+    fn new(text: String, class: Class) -> Self {
+        Self { text, class, words: BTreeSet::new() }
+    }
+}
+
+/// Where a candidate comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Class {
+    Property,
+    /// The type of the variable with this index.
+    Type(usize),
+    /// The type of a component of this variable, which is offered once that of the whole has failed.
+    Component(usize),
+    Conjecture,
+    Predicate,
+    /// That a component of a variable is a finite set.
+    Finiteness,
+    Clause,
+}
+
+pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<Vec<Proposal>, String> {
+    let earlier = request.lemmas.iter().filter_map(|it| {
+        let class = if it.inferred().is_some() { Class::Conjecture } else { Class::Predicate };
+        Some(Proposal::new(it.of.text()?.clone(), class))
+    });
+    let conjectures =
+        request.conjectures.iter().map(|it| Proposal::new(it.clone(), Class::Conjecture)).chain(earlier);
+    if !request.may_propose {
+        return Ok(conjectures.collect());
+    }
+
+    let declared = names::declared(request.source);
+    let (mut proposals, vocabulary) =
+        with_checker(request.source, Vec::new(), declared.clone(), pool, &|checker| {
+            let names = Names::new(request.source, &declared, checker);
+            from_text(checker, request, &names)
+        })?;
+
+    // Most modules need only the first pass, so that takes no samples.
+    let samples = request.samples.filter(|_| request.effort > Effort::Stated);
+    let texts: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
+    let mut truths = samples.map(|it| it.truths(&texts)).unwrap_or_default().into_iter();
+    proposals.retain(|Proposal { text, class, .. }| {
+        let truth = truths.next().flatten();
+        tracing::debug!(?class, ?truth, "proposal: {text}");
+        truth.unwrap_or(*class != Class::Predicate)
+    });
+
+    proposals.extend(conjectures);
+    proposals.extend(samples.into_iter().flat_map(|it| clauses::propose(&vocabulary, it)));
+    Ok(proposals)
+}
+
+fn from_text(
+    checker: &mut Checker<'_>,
+    request: &Request<'_>,
+    names: &Names,
+) -> Result<(Vec<Proposal>, Vocabulary), String> {
+    let induction = checker.induction(&request.theorems[0])?;
+    let types = types::infer(induction.cases(), names, checker);
+    let mut vocabulary = Vocabulary { bound: [1, 2, 3].map(|it| names.bound(it)), ..Vocabulary::default() };
+    if request.samples.is_some() {
+        let stated = names.of_terms.keys().filter(|it| it.level == Level::State);
+        let guards = induction
+            .cases()
+            .iter()
+            .flat_map(|it| &it.hypotheses)
+            .filter(|it| it.role == Role::Premise)
+            .map(|it| &it.formula);
+        vocabulary.roles =
+            Roles::new(stated.chain(guards), induction.cases().iter().flat_map(|it| &it.values));
+    }
+
+    let mut proposals = Vec::new();
+    for (term, name) in &names.of_terms {
+        if let Op::Variable(index, Time::Now) = term.op
+            && let Some(of) = types.variables.get(&index)
+        {
+            proposals
+                .extend(has_type(name, of, names, 0).map(|text| Proposal::new(text, Class::Type(index))));
+            for place in places::of(name, of, names) {
+                proposals
+                    .extend(place.outlines(names).map(|text| Proposal::new(text, Class::Component(index))));
+                proposals.extend(place.finiteness().map(|text| Proposal::new(text, Class::Finiteness)));
+            }
+            vocabulary.variables.push((index, name.clone(), of.clone()));
+        } else if let Op::Symbol(Symbol::Constant(_), _) = term.op {
+            vocabulary.declared.push(name.clone());
+        } else if term.is_formula() && term.level == Level::State {
+            proposals.push(Proposal::new(name.clone(), Class::Predicate));
+        }
+    }
+
+    let guards =
+        induction.cases().iter().flat_map(|it| &it.hypotheses).filter(|it| it.formula.op == Op::Equal);
+    for term in guards.flat_map(|it| &it.formula.args).filter(|it| it.op == Op::Apply) {
+        vocabulary.keys.extend(names.of_terms.get(&term.args[0]).cloned().zip(names.constant(&term.args[1])));
+    }
+    Ok((proposals, vocabulary))
+}

@@ -1,0 +1,247 @@
+//! The stages of a goal: which hypotheses each attempt selects, and with which settings it queries the solver.
+
+use std::collections::BTreeSet;
+
+use kernel::certificate::{Attempt, Triggers};
+use kernel::term::{Op, SetOp, Term};
+use kernel::{CaseKind, GoalId, Hypothesis, Induction, Role};
+
+use crate::candidates::{Candidate, Candidates};
+use crate::proposals::Class;
+use crate::symbols::{symbols, variables};
+
+/// The most clauses in one query.
+const MAX_CLAUSES: usize = 100;
+
+/// A pass over all theorems. Each gives a goal the stages of those before it, and its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Effort {
+    /// The properties, the types and the caller's conjectures.
+    Stated,
+    /// Also the other proposals.
+    Proposed,
+    /// Also larger budgets.
+    Thorough,
+}
+
+/// The candidates that an attempt selects, besides the goal's own conjunct and the types of its variables.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Selection {
+    Types,
+    /// The properties and conjectures that share a variable with the goal or its guards.
+    Stated,
+    /// The clauses that mention nothing else than these do.
+    Clauses,
+    /// Both, and the module's other predicates.
+    All,
+}
+
+/// One attempt at a goal.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stage {
+    effort: Effort,
+    selection: Selection,
+    triggers: Triggers,
+    simplifies: bool,
+    depth: [u32; 2],
+    rlimit: u32,
+}
+
+const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
+    Stage { effort, selection, triggers: Triggers::Members, simplifies: true, depth: [12, 24], rlimit }
+}
+
+const OF_STATED: &[Stage] = &[
+    usual(Effort::Stated, Selection::Types, 60_000),
+    usual(Effort::Stated, Selection::Stated, 150_000),
+    usual(Effort::Proposed, Selection::Clauses, 200_000),
+    Stage { triggers: Triggers::Bounds, ..usual(Effort::Proposed, Selection::All, 300_000) },
+    Stage {
+        triggers: Triggers::Bounds,
+        depth: [8, 40],
+        ..usual(Effort::Thorough, Selection::Types, 1_000_000)
+    },
+    Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) },
+];
+const OF_IMPLIED: &[Stage] = &[OF_STATED[1], OF_STATED[3], OF_STATED[5]];
+const OF_TYPES: &[Stage] = &[OF_STATED[0], OF_STATED[2], OF_STATED[3], OF_STATED[4]];
+const OF_CLAUSES: &[Stage] = &[
+    usual(Effort::Proposed, Selection::Types, 50_000),
+    usual(Effort::Proposed, Selection::Clauses, 150_000),
+];
+
+impl Stage {
+    /// The stage of a goal that has failed so often, if a pass has one.
+    pub(crate) fn after(n_failures: usize, class: Class, case: CaseKind, effort: Effort) -> Option<Self> {
+        let stages = match class {
+            _ if case == CaseKind::State => OF_IMPLIED,
+            Class::Property | Class::Conjecture | Class::Predicate => OF_STATED,
+            Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
+            Class::Clause => OF_CLAUSES,
+        };
+        stages.get(n_failures).copied().filter(|it| it.effort <= effort)
+    }
+}
+
+/// Everything that an attempt chooses from.
+pub(crate) struct Selector<'a> {
+    pub(crate) induction: &'a Induction,
+    pub(crate) candidates: &'a Candidates,
+    pub(crate) axioms: &'a [Hypothesis],
+    /// The names of the assumptions that no proof may use.
+    pub(crate) withheld: &'a BTreeSet<String>,
+}
+
+impl Selector<'_> {
+    pub(crate) fn attempt(&self, goal: GoalId, stage: Stage) -> Attempt {
+        let context = &self.induction.cases()[goal.case].hypotheses;
+        let guards = context.iter().filter(|it| it.role == Role::Premise).map(|it| &it.formula);
+        let own: Vec<_> = guards.chain([self.induction.formula(goal)]).collect();
+        let read: BTreeSet<usize> = own.iter().flat_map(|it| variables(it)).collect();
+
+        let mut conjuncts = self.conjuncts(goal, &read, stage.selection);
+        if matches!(stage.selection, Selection::Clauses | Selection::All) {
+            conjuncts.extend(self.clauses(goal, &read, &own));
+        }
+
+        // Counts and sums have costly laws. The first stages leave them uninterpreted unless the goal has them.
+        let formulas = own.iter().copied().chain(conjuncts.iter().map(|it| &it.formula));
+        let mut mentioned: BTreeSet<String> = formulas.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
+        let in_goal = symbols(self.induction.formula(goal));
+        mentioned.retain(|it| match stage.selection {
+            _ if in_goal.contains(it) || stage.effort == Effort::Thorough => true,
+            Selection::Types | Selection::Clauses => !is_count(it),
+            Selection::Stated => !it.starts_with("recursive "),
+            Selection::All => true,
+        });
+        if mentioned.iter().any(|it| is_count(it) || it == "Choose") {
+            let finite = self
+                .offered(goal)
+                .filter(|(_, it)| it.class == Class::Finiteness && it.variables.is_subset(&read));
+            conjuncts.extend(finite.map(|(_, it)| it));
+        }
+
+        let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
+
+        let is_relevant = |fact: &&Hypothesis| {
+            let own = symbols(&fact.formula);
+            let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
+            fact.role != Role::Premise
+                && !self.withheld.contains(&fact.name)
+                && recursive.all(|it| mentioned.contains(it))
+        };
+        let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
+            "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+            "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize"
+                if !matches!(stage.selection, Selection::Stated | Selection::All) =>
+            {
+                false
+            }
+            _ => !symbols(&axiom.formula).is_disjoint(&mentioned),
+        };
+        let facts = context.iter().filter(is_relevant).chain(self.axioms.iter().filter(is_needed));
+
+        Attempt {
+            using: facts.map(|it| &it.name).chain(conjuncts.iter().map(|it| &it.name)).cloned().collect(),
+            finiteness: mentions(&["IsFinite", "Cardinality", "Choose"]),
+            laws: mentions(&["Choose", "%"]),
+            simplify: stage.simplifies,
+            focus: stage.selection == Selection::Types && stage.effort < Effort::Thorough,
+            triggers: stage.triggers,
+            depth: stage.depth,
+            rlimit: stage.rlimit,
+            ..Attempt::default()
+        }
+    }
+
+    /// The simplest clauses that mention nothing but what the goal and its guards do. Whatever follows from a chain of
+    /// clauses is itself among them.
+    fn clauses(&self, goal: GoalId, read: &BTreeSet<usize>, own: &[&Term]) -> Vec<&Candidate> {
+        let mentioned: Vec<_> = own.iter().map(|it| symbols(it)).collect();
+        let mut words: BTreeSet<String> = mentioned
+            .iter()
+            .flat_map(|it| it.iter())
+            .filter_map(|it| it.strip_prefix("string "))
+            .map(str::to_owned)
+            .collect();
+        for term in self.induction.formula(goal).subterms() {
+            if let Op::Set(SetOp::Records(keys)) = &term.op {
+                words.extend(
+                    keys.iter().filter_map(|it| {
+                        if let Op::Str(name) = &it.op { Some(name.to_string()) } else { None }
+                    }),
+                );
+            }
+        }
+
+        let is_relevant = |it: &&Candidate| {
+            it.class == Class::Clause && it.variables.is_subset(read) && it.words.is_subset(&words)
+        };
+        let mut clauses: Vec<&Candidate> = self.offered(goal).map(|(_, it)| it).filter(is_relevant).collect();
+
+        let in_goal = variables(self.induction.formula(goal));
+        clauses.sort_by_key(|it| it.variables.is_disjoint(&in_goal));
+        clauses.truncate(MAX_CLAUSES);
+        clauses
+    }
+
+    fn offered(&self, goal: GoalId) -> impl Iterator<Item = (usize, &Candidate)> {
+        let all = self.candidates.all.iter().enumerate();
+        all.filter(move |(at, _)| {
+            self.candidates.is_offered(*at) && self.induction.may_assume(goal.case, *at)
+        })
+    }
+
+    fn conjuncts(&self, goal: GoalId, read: &BTreeSet<usize>, selection: Selection) -> Vec<&Candidate> {
+        let offered = || self.offered(goal);
+        if let Some(support) = &self.candidates.all[goal.conjunct].support {
+            let is_used = |at: &usize, it: &Candidate| {
+                *at == goal.conjunct
+                    || support.contains(at) && (it.is_typing || selection != Selection::Types)
+            };
+            return offered().filter(|(at, it)| is_used(at, it)).map(|(_, it)| it).collect();
+        }
+
+        let is_related = |candidate: &Candidate| {
+            let is_selected = match candidate.class {
+                Class::Property | Class::Conjecture => {
+                    matches!(selection, Selection::Stated | Selection::All)
+                }
+                Class::Type(_) | Class::Component(_) => selection != Selection::Types,
+                Class::Predicate => selection == Selection::All,
+                Class::Clause | Class::Finiteness => false,
+            };
+            is_selected && !candidate.variables.is_disjoint(read)
+        };
+
+        let mut typed = read.clone();
+        typed.extend(offered().filter(|(_, it)| is_related(it)).flat_map(|(_, it)| &it.variables));
+        let stated = offered().filter(|(_, it)| it.class == Class::Property && is_whole_type(&it.formula));
+        let stated: BTreeSet<usize> = stated.flat_map(|(_, it)| &it.variables).copied().collect();
+
+        let is_type = |candidate: &Candidate| match candidate.class {
+            Class::Type(variable) | Class::Component(variable) => {
+                typed.contains(&variable) && !stated.contains(&variable)
+            }
+            class => {
+                class <= Class::Conjecture
+                    && candidate.is_typing
+                    && candidate.variables.is_subset(&typed)
+                    && (is_whole_type(&candidate.formula)
+                        || !symbols(&candidate.formula).iter().any(|it| is_count(it)))
+            }
+        };
+        offered()
+            .filter(|(at, it)| *at == goal.conjunct || is_related(it) || is_type(it))
+            .map(|(_, it)| it)
+            .collect()
+    }
+}
+
+fn is_count(symbol: &str) -> bool {
+    matches!(symbol, "Cardinality" | "IsFinite") || symbol.starts_with("recursive ")
+}
+
+fn is_whole_type(formula: &Term) -> bool {
+    matches!(formula.op, Op::In | Op::Subset) && matches!(formula.args[0].op, Op::Variable(..))
+}

@@ -1,0 +1,131 @@
+//! Writes types as TLA+ formulas.
+
+use super::shape::{Type, Variant};
+use crate::names::Names;
+
+/// The formula that a value has a type, unless that is unknown. Bound variables are numbered from `n_bound + 1`.
+pub(crate) fn has_type(value: &str, of: &Type, names: &Names, n_bound: usize) -> Option<String> {
+    if let Some(set) = as_set(of) {
+        return Some(match of.only_variant() {
+            Some(Variant::Set) => {
+                format!(r"{value} \subseteq {}", bare(&as_set(&of.variants()[&Variant::Set][0])?))
+            }
+            _ => format!(r"{value} \in {}", bare(&set)),
+        });
+    }
+
+    let sets = of.filter(|it| variant_as_set(it, &of.variants()[it]).is_some());
+    let mut cases = Vec::from_iter(has_type(value, &sets, names, n_bound).filter(|_| !sets.is_empty()));
+    for (variant, components) in of.variants().iter().filter(|(it, _)| !sets.variants().contains_key(it)) {
+        cases.push(has_variant(value, variant, components, names, n_bound)?);
+    }
+    Some(joined(&cases, r" \/ "))
+}
+
+/// The formula that a value has a type, whatever its components are.
+pub(crate) fn has_outline(value: &str, of: &Type, names: &Names, n_bound: usize) -> Option<String> {
+    let outline = of
+        .flat_map(|variant, components| Type::new(variant.clone(), vec![Type::unknown(); components.len()]));
+    has_type(value, &outline, names, n_bound)
+}
+
+fn has_variant(
+    value: &str,
+    variant: &Variant,
+    components: &[Type],
+    names: &Names,
+    n_bound: usize,
+) -> Option<String> {
+    let key = names.bound(n_bound + 1);
+    let item = format!("{value}[{key}]");
+    let each = |domain: &str, part: &str, of: &Type| {
+        Some(format!(r"\A {key} \in {domain} : {}", has_type(part, of, names, n_bound + 1)?))
+    };
+    let function = |domain: &str, values: &Type| {
+        vec![Some(format!(r"{value} = [{key} \in {domain} |-> {item}]")), each(domain, &item, values)]
+    };
+    let product = |whole: String, parts: Vec<String>| {
+        let typed = parts.iter().zip(components).map(|(part, of)| has_type(part, of, names, n_bound));
+        [Some(format!("{value} = {whole}"))].into_iter().chain(typed).collect()
+    };
+
+    let conjuncts: Vec<Option<String>> = match variant {
+        Variant::Set => vec![each(value, &key, &components[0])],
+        Variant::Function(domain) => function(domain, &components[0]),
+        Variant::Sequence => {
+            vec![
+                Some(format!(r"{value} \in Seq({{{item} : {key} \in DOMAIN {value}}})")),
+                each(&format!("1..Len({value})"), &item, &components[0]),
+            ]
+        }
+        Variant::Map => {
+            let domain = format!("DOMAIN {value}");
+            [function(&domain, &components[1]), vec![each(&domain, &key, &components[0])]].concat()
+        }
+        Variant::Tuple(length) => {
+            let parts: Vec<String> = (1..=*length).map(|at| format!("{value}[{at}]")).collect();
+            product(format!("<<{}>>", parts.join(", ")), parts)
+        }
+        Variant::Record(fields) => {
+            let whole: Vec<String> = fields.iter().map(|it| format!("{it} |-> {value}.{it}")).collect();
+            product(
+                format!("[{}]", whole.join(", ")),
+                fields.iter().map(|it| format!("{value}.{it}")).collect(),
+            )
+        }
+        _ => Vec::new(),
+    };
+    let conjuncts: Vec<String> = conjuncts.into_iter().flatten().collect();
+    (!conjuncts.is_empty()).then(|| joined(&conjuncts, r" /\ "))
+}
+
+/// The set of all values of a type, as an operand of any operator.
+pub(crate) fn as_set(of: &Type) -> Option<String> {
+    let listed: Vec<String> = of.variants().keys().filter_map(Variant::value).collect();
+    let others = of.variants().iter().filter(|(it, _)| it.value().is_none());
+    let mut sets: Vec<String> =
+        others.map(|(it, components)| variant_as_set(it, components)).collect::<Option<_>>()?;
+
+    if listed == ["FALSE", "TRUE"] {
+        sets.push("BOOLEAN".to_owned());
+    } else if !listed.is_empty() || sets.is_empty() {
+        sets.push(format!("{{{}}}", listed.join(", ")));
+    }
+    Some(if sets.len() == 1 { sets.concat() } else { format!("({})", sets.join(r" \cup ")) })
+}
+
+fn variant_as_set(variant: &Variant, components: &[Type]) -> Option<String> {
+    let sets: Vec<String> = components.iter().map(as_set).collect::<Option<_>>()?;
+    Some(match variant {
+        Variant::Unknown | Variant::Map => return None,
+        Variant::Atom(_) | Variant::Number(_) => format!("{{{}}}", variant.value()?),
+        Variant::Member(set) | Variant::Range(set) => set.clone(),
+        Variant::Integer(None) => "Int".to_owned(),
+        Variant::Integer(Some(0)) => "Nat".to_owned(),
+        Variant::Integer(Some(_)) => r"(Nat \ {0})".to_owned(),
+        Variant::Set => format!("(SUBSET {})", sets[0]),
+        Variant::Sequence => format!("Seq({})", bare(&sets[0])),
+        Variant::Function(domain) => format!("[{} -> {}]", bare(domain), bare(&sets[0])),
+        Variant::Tuple(0) => "{<<>>}".to_owned(),
+        Variant::Tuple(1) => return None,
+        Variant::Tuple(_) => format!("({})", sets.join(r" \X ")),
+        Variant::Record(fields) => {
+            let fields: Vec<String> =
+                fields.iter().zip(&sets).map(|(name, set)| format!("{name} : {}", bare(set))).collect();
+            format!("[{}]", fields.join(", "))
+        }
+    })
+}
+
+fn joined(formulas: &[String], operator: &str) -> String {
+    if formulas.len() == 1 {
+        formulas.concat()
+    } else {
+        format!("({})", formulas.join(&format!("){operator}(")))
+    }
+}
+
+/// An operand without the parentheses that enclose it. Only an application, which ends in `]`, has others at its start.
+fn bare(operand: &str) -> &str {
+    operand.strip_prefix('(').and_then(|it| it.strip_suffix(')')).unwrap_or(operand)
+}

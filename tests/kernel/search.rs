@@ -1,0 +1,100 @@
+//! The kernel as a prover: joint induction with inferred types, on true theorems and false twins.
+
+use std::collections::BTreeSet;
+
+use engine::driver::Front;
+use engine::stop::Stop;
+use kernel::certificate::{Conjunct, Origin, Rule, Step};
+use kernel::check::Kernel;
+use lang::ast::UnitKind;
+use lang::resolve::{UnparsedNames, resolve};
+use lang::typed::FactKind;
+use tests::confirmation::{Everything, InProcess};
+use tests::expectations::parse_expectations;
+use tests::{examples, local_limits, read_file, root, z3};
+use untyped::pool::Pool;
+use untyped::triggers::Selective;
+use untyped::{Effort, Request};
+
+use super::example;
+
+pub(super) fn usual_pool() -> Pool {
+    Pool::new([z3()], local_limits(), &Stop::default())
+}
+
+/// The named theorems of a module that the search proves.
+pub(super) fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
+    let theorems = front.ast.units.iter().filter_map(|unit| {
+        let UnitKind::Theorem(theorem) = &unit.kind else { return None };
+        theorem.name.as_ref().map(|name| name.text.clone())
+    });
+    let (related, source): (Vec<String>, _) = (theorems.collect(), confirm::source(front));
+    let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
+    let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
+
+    let is_proved = |name: &&String| {
+        let request = Request {
+            source: &source,
+            theorems: std::slice::from_ref(name),
+            related: &related,
+            facts: &facts,
+            assumptions: &[],
+            conjectures: &[],
+            lemmas: &[],
+            may_propose: true,
+            samples: None,
+            effort: Effort::Stated,
+        };
+        untyped::prove(&request, pool).is_ok_and(|it| it.proofs.contains_key(*name))
+    };
+    related.iter().filter(is_proved).cloned().collect()
+}
+
+#[test]
+fn the_search_proves_true_theorems_and_not_their_false_twins() {
+    for block in examples(&read_file(&root().join("tests/kernel/search.md"))) {
+        let front = example(&block);
+        assert_eq!(
+            proved(&front, &usual_pool()),
+            BTreeSet::from_iter(parse_expectations(&block).proved),
+            "in\n{block}"
+        );
+    }
+}
+
+#[test]
+fn the_search_proves_no_false_twin_of_the_other_rules() {
+    for block in examples(&read_file(&root().join("tests/kernel/rules.md"))) {
+        let false_ones = BTreeSet::from_iter(parse_expectations(&block).not_proved);
+        assert_eq!(&proved(&example(&block), &usual_pool()) & &false_ones, BTreeSet::new(), "in\n{block}");
+    }
+}
+
+#[test]
+fn conjuncts_of_a_certificate_cannot_imply_each_other() {
+    let front = example("VARIABLE x\nTHEOREM Goal == x = 0 /\\ [][x' = x + 1]_x => [](x \\in Int)\n");
+    let (source, formulas) =
+        (confirm::source(&front), ["x = 0", "0 = x", r"x \in Nat", r"x \in Int"].map(str::to_owned));
+    let is_accepted = |conjuncts: [(usize, bool); 2]| {
+        let conjunct = |(at, implied): (usize, bool)| Conjunct {
+            name: format!("c{at}"),
+            of: Origin::Formula(formulas[at].clone()),
+            position: 0,
+            implied,
+        };
+        let step = Step {
+            conjuncts: conjuncts.map(conjunct).into(),
+            ..Step::new("Goal", Rule::JointInduction, Vec::new())
+        };
+
+        let (mut kernel, mut open) = (Kernel::new(&source, [].into(), &InProcess, &Selective), Vec::new());
+        kernel
+            .module("Example", &formulas, &mut |it| open = it.step(&step, &Everything).expect("a rule").open)
+            .expect("a module");
+        open.is_empty()
+    };
+
+    assert!(is_accepted([(2, false), (3, true)]));
+    assert!(!is_accepted([(0, true), (1, true)]));
+    assert!(!is_accepted([(0, false), (1, true)]));
+}

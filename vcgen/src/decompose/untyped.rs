@@ -1,0 +1,112 @@
+//! Records a proof that the kernel has found as obligations, so that reports treat it like any other.
+//!
+//! Nothing is proved here. The only open obligations are the vacuity checks.
+
+use std::collections::BTreeMap;
+
+use lang::typed::Expr;
+
+use super::consecution::for_each_initial_branch;
+use super::facts::FactLibrary;
+use super::goal::Leaf;
+use super::step_context::{branch_context, tier};
+use super::subject::specification_at;
+use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::{theorem, vacuity};
+use crate::action::branches;
+use crate::expr;
+use crate::obligation::{
+    Alternative, Closed, ClosingMethod, Hypothesis, ObligationIdx, ObligationKind, Source, TheoremPlan,
+};
+use crate::program::Program;
+
+/// The name of the method of such a proof.
+pub const UNTYPED: &str = "untyped";
+
+/// A proof that the kernel has accepted.
+#[derive(Debug, Default)]
+pub struct UntypedProof {
+    /// Its goals that have no obligation yet: `init`, `step` or `state`; the branch; the conjunct.
+    pub goals: Vec<[String; 3]>,
+    /// The assumptions that it uses, and the obligations of its other goals.
+    pub sources: Vec<Source>,
+    /// The conjuncts of the theorems about its specification that the kernel has proved.
+    pub conjuncts: Vec<Leaf>,
+    /// The text of each other conjunct, by name.
+    pub texts: BTreeMap<String, String>,
+    /// Whether the actions get vacuity checks.
+    pub checks_actions: bool,
+}
+
+/// Adds an obligation for each goal, in order, and a last one for the whole theorem, which depends on the sources.
+pub(super) fn plan(
+    program: &Program,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
+    fact: usize,
+    proof: &UntypedProof,
+) -> TheoremPlan {
+    let mut plan = theorem::empty_plan(program, out, fact);
+    let draft = |kind, goal: Expr, span| DraftObligation {
+        kind,
+        hypotheses: Vec::new(),
+        goal,
+        dependencies: Vec::new(),
+        closed: Some(Closed { means: ClosingMethod::Kernel, used: Vec::new() }),
+        span,
+        action: None,
+        original: None,
+    };
+
+    let node = out.child(plan.node, UNTYPED, "untyped proof", plan.span);
+    let mut obligations: Vec<ObligationIdx> = Vec::new();
+    for [kind, branch, conjunct] in &proof.goals {
+        let segments: Vec<&str> =
+            [kind, branch, conjunct].into_iter().map(String::as_str).filter(|it| !it.is_empty()).collect();
+        let name = conjunct.split('#').next().unwrap_or_default();
+        let span = proof.conjuncts.iter().find(|it| it.name == name).map_or(plan.span, |it| it.span);
+        let kind = match kind.as_str() {
+            "step" => ObligationKind::Consecution { branch: branch.clone() },
+            "init" if specification_at(program, (fact, 0)).is_some() => ObligationKind::Initiation,
+            _ => ObligationKind::Implication,
+        };
+
+        let idx = out.add_obligation(
+            node,
+            &segments.join("."),
+            "untyped proof",
+            draft(kind, expr::bool(true, span), span),
+        );
+        out.tree.nodes[out.tree.obligations[idx].node].title =
+            proof.texts.get(name).map_or(name, String::as_str).to_owned();
+        obligations.push(idx);
+    }
+    let whole = draft(ObligationKind::Implication, expr::bool(true, plan.span), plan.span);
+    obligations.push(out.add_obligation(node, "whole", "the whole theorem", whole));
+    plan.alternatives.push(Alternative::of(UNTYPED, node, obligations));
+
+    add_vacuity_checks(program, out, library, &plan, proof);
+    plan
+}
+
+fn add_vacuity_checks(
+    program: &Program,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
+    plan: &TheoremPlan,
+    proof: &UntypedProof,
+) {
+    let Some(specification) = specification_at(program, (plan.fact, 0)) else { return };
+    for_each_initial_branch(program, out, library, plan.fact, plan.node, &specification, &mut |_, _, _| {});
+
+    let known = |it: &Leaf| Hypothesis::local(it.name.clone(), it.formula.clone());
+    let invariants: Vec<Hypothesis> = proof.conjuncts.iter().map(known).collect();
+    let constants = library.constant_facts(program, |_| tier::FACTS);
+    for (action, _) in specification.next.iter().filter(|_| proof.checks_actions) {
+        for branch in branches(program, action) {
+            let (_, guards, _) = branch_context(program, &branch, &invariants);
+            let hypotheses = [guards, invariants.clone(), constants.clone()].concat();
+            vacuity::check_action(program, out, &plan.name, &branch, hypotheses, plan.node);
+        }
+    }
+}
