@@ -38,7 +38,7 @@ pub(crate) fn bind(variable: &Term, body: &Term) -> Term {
 
 /// Instantiates a binder: returns the body of an [`Op::Bind`] with `value` for its variable. Both must be
 /// closed, that is, without loose de Bruijn indices.
-pub(crate) fn open(binder: &Term, value: &Term) -> Term {
+pub fn open(binder: &Term, value: &Term) -> Term {
     assert!(matches!(binder.op, Op::Bind(_)) && binder.n_loose == 0 && value.n_loose == 0);
     instantiate(binder, value)
 }
@@ -73,7 +73,7 @@ pub(crate) fn name_of(term: &Term) -> &str {
 }
 
 /// Replaces constants or state variables by closed values, simultaneously.
-pub(crate) fn substitute(term: &Term, values: &IndexMap<Term, Term>) -> Term {
+pub fn substitute(term: &Term, values: &IndexMap<Term, Term>) -> Term {
     rewrite(term, &|term, _| {
         if values.keys().any(|it| term.may_contain(it)) {
             values.get(term).cloned()

@@ -107,6 +107,9 @@ pub enum Rule {
     Recursion,
     /// The first formula, which is about the recursive definition, holds by induction on the second, a measure.
     Postcondition,
+    /// The recursive definition has a signature. The formulas are a precondition on its parameters, a postcondition on its
+    /// value, and a measure; they take their arguments by position. `F#2` is the second definition with the name `F`.
+    Signature,
     /// The recursive definitions with this name are sums or selections, and have the laws of those.
     Sum,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.

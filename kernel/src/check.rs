@@ -4,6 +4,7 @@
 //! may use a statement only if the module assumes it, or if all goals of a step for it are proved.
 
 mod joint;
+mod recursion;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,6 +13,7 @@ use lang::resolved::{self, DefId, Expr, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
 
+pub use self::recursion::Definition;
 use crate::binding::name_of;
 use crate::certificate::{Attempt, Certificate, FORMAT, Rule, Step};
 pub use crate::discharge::Discharged;
@@ -21,7 +23,7 @@ use crate::logic::{and, as_formula, as_value, equal, forall, member, not, truth,
 use crate::rules::{self, Goal, Hypothesis, Part, Role, Statement, conjuncts};
 use crate::smt::TriggerPolicy;
 use crate::term::{Level, Op, SetOp, Symbol, Term};
-use crate::translate::{Translator, reach};
+use crate::translate::Translator;
 
 /// The kernel's result for a module.
 #[derive(Clone, Debug, Default)]
@@ -142,6 +144,9 @@ impl<'a> Kernel<'a> {
 
 /// Applies steps to one module.
 pub struct Checker<'a> {
+    source: &'a Source,
+    /// The formulas that were added after loading.
+    added: BTreeMap<String, Term>,
     loaded: &'a Loaded,
     checked: &'a BTreeMap<String, Exports>,
     translator: Translator<'a>,
@@ -159,15 +164,6 @@ pub struct Checker<'a> {
 enum Subject {
     Fact(usize),
     Inherited(usize),
-}
-
-/// A recursive definition `call == body`.
-struct Definition {
-    call: Term,
-    params: Vec<Term>,
-    body: Term,
-    /// Whether it is written `f[x \in S] == e`.
-    is_function: bool,
 }
 
 impl<'a> Checker<'a> {
@@ -191,6 +187,8 @@ impl<'a> Checker<'a> {
         let (checked, discharger) =
             (&kernel.checked, Discharger::new(kernel.solver, kernel.policy, axioms()));
         let mut this = Self {
+            source: kernel.source,
+            added: BTreeMap::new(),
             loaded,
             checked,
             translator,
@@ -208,9 +206,9 @@ impl<'a> Checker<'a> {
 
     /// Applies a step. It has succeeded if [`Discharged::open`] is empty.
     pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
-        let subject = self
-            .subject(&step.subject)
-            .filter(|_| !matches!(step.rule, Rule::Recursion | Rule::Postcondition | Rule::Sum));
+        let subject = self.subject(&step.subject).filter(|_| {
+            !matches!(step.rule, Rule::Recursion | Rule::Postcondition | Rule::Sum | Rule::Signature)
+        });
         let result = self.reduce(step, subject).map(|(goals, statements)| {
             let Self { loaded, translator, discharger, .. } = self;
             let discharged = discharger.discharge(&goals, advisor, &mut |text, scope| {
@@ -250,6 +248,7 @@ impl<'a> Checker<'a> {
             Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
             Rule::Postcondition => return self.postcondition(name, &step.formulas),
             Rule::JointInduction => return self.joint_induction(step).map(|(goals, it)| (goals, vec![it])),
+            Rule::Signature => return self.signature(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
             Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
             _ => {}
         }
@@ -298,64 +297,6 @@ impl<'a> Checker<'a> {
         let translate = &mut |text: &str, scope: &[Term]| formula(loaded, &mut self.translator, text, scope);
         goals.extend(rules::liveness(&statement, &self.known, &step.liveness, translate)?);
         Ok((goals, vec![statement]))
-    }
-
-    /// Reduces a step with [`Rule::Recursion`] to the goals that the definition `name` terminates, and its
-    /// equation.
-    fn recursion(&mut self, name: &str, measure: &str) -> Result<(Vec<Goal>, Statement), String> {
-        let id =
-            self.recursive_definitions(name).next().ok_or_else(|| format!("`{name}` is not recursive"))?;
-        let Definition { call, params, body, is_function } = self.definition(id)?;
-        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
-        let [termination, equation] = rules::recursion(&call, &params, &body, is_function, measure)?;
-        Ok((rules::deduction(&termination, &self.known), equation))
-    }
-
-    /// Reduces a step with [`Rule::Postcondition`] to the goals of its induction.
-    fn postcondition(
-        &mut self,
-        name: &str,
-        formulas: &[String],
-    ) -> Result<(Vec<Goal>, Vec<Statement>), String> {
-        let [claim, measure] = formulas else { return Err("the rule takes two formulas".to_owned()) };
-        let claim = as_formula(formula(self.loaded, &mut self.translator, claim, &[])?);
-        let measure = &mut |scope: &[Term]| formula(self.loaded, &mut self.translator, measure, scope);
-
-        let name = format!("postcondition {} of {name}", self.known.len());
-        let goals = rules::deduction(&rules::well_founded(&name, &claim, measure)?, &self.known);
-        Ok((goals, vec![Statement::new(&name, &claim)?]))
-    }
-
-    /// The laws of a step with [`Rule::Sum`].
-    fn folds(&mut self, name: &str) -> Result<Vec<Statement>, String> {
-        let mut laws = Vec::new();
-        for id in self.recursive_definitions(name) {
-            let Definition { call, params, body, is_function } = self.definition(id)?;
-            laws.extend(rules::fold_laws(&call, &params, &body, is_function));
-        }
-        if laws.is_empty() { Err(format!("`{name}` is neither a sum nor a selection")) } else { Ok(laws) }
-    }
-
-    fn recursive_definitions<'n>(&self, name: &'n str) -> impl Iterator<Item = DefId> + use<'a, 'n> {
-        let defs = &self.loaded.module.defs;
-        defs.ids().filter(move |id| defs[*id].recursive && defs[*id].name == name)
-    }
-
-    /// Translates a recursive definition.
-    fn definition(&mut self, id: DefId) -> Result<Definition, String> {
-        let Loaded { module, sources, .. } = self.loaded;
-        // The rules treat other operators as given, so none of them may depend on this one.
-        let is_mutual = |it| it != id && module.defs[it].recursive && reach(module, it).0.contains(&id);
-        if reach(module, id).0.into_iter().any(is_mutual) {
-            return Err("there is no rule for mutual recursion".to_owned());
-        }
-
-        let span = module.defs[id].span;
-        let after_name = sources.files[span.file].text.get(span.end as usize..).unwrap_or_default();
-        let params = self.translator.parameters(id);
-        let (call, body) =
-            (self.translator.call(id, params.clone())?, as_value(self.translator.body(id, &params)?));
-        Ok(Definition { call, params, body, is_function: after_name.trim_start().starts_with('[') })
     }
 
     /// Checks a step with [`Rule::Instantiation`]. A theorem that is valid in its module stays valid under a

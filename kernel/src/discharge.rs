@@ -214,8 +214,8 @@ impl<'a> Discharger<'a> {
         prepared.into_iter().map(|it| it.and_then(&mut result).unwrap_or_default()).collect()
     }
 
-    /// If it `wants_core`, each selected hypothesis has an assumption in the query.
-    fn prepare(&mut self, claimed: &Claim<'_>, attempt: &Attempt, wants_core: bool) -> Result<Prepared> {
+    /// Selects the hypotheses of an attempt, and focuses and simplifies the claim if it says so.
+    pub(crate) fn reduce<'c>(&self, claimed: &Claim<'c>, attempt: &Attempt) -> Reduced<'c> {
         let using: BTreeSet<&String> = attempt.using.iter().collect();
         let (guards, mut selected): (Vec<&Hypothesis>, Vec<&Hypothesis>) =
             claimed.hypotheses.iter().partition(|it| it.role == Role::Premise);
@@ -233,7 +233,9 @@ impl<'a> Discharger<'a> {
         }
         if attempt.simplify {
             let mut simplifier = Simplifier::default();
-            selected.iter().for_each(|it| simplifier.assume(&it.formula));
+            for it in &selected {
+                simplifier.assume(&it.formula);
+            }
             for guard in &mut guards {
                 *guard = simplifier.simplified(guard);
                 simplifier.assume(guard);
@@ -245,12 +247,18 @@ impl<'a> Discharger<'a> {
             used.extend(
                 selected.iter().filter(|it| simplifier.used.contains(&it.formula)).map(|it| it.name.clone()),
             );
-            if claim == truth(true) {
-                return Ok(Prepared { query: None, assumed: Vec::new(), used });
-            }
+        }
+        Reduced { guards, selected, claim, used }
+    }
+
+    /// If it `wants_core`, each selected hypothesis has an assumption in the query.
+    fn prepare(&mut self, claimed: &Claim<'_>, attempt: &Attempt, wants_core: bool) -> Result<Prepared> {
+        let Reduced { guards, mut selected, claim, used } = self.reduce(claimed, attempt);
+        if attempt.simplify && claim == truth(true) {
+            return Ok(Prepared { query: None, assumed: Vec::new(), used });
         }
 
-        selected.extend(self.axioms.iter().filter(|it| using.contains(&it.name)));
+        selected.extend(self.axioms.iter().filter(|it| attempt.using.contains(&it.name)));
         let formulas: Vec<&Term> = selected.iter().map(|it| &it.formula).collect();
         let formulas = if attempt.simplify {
             relevant_parts(&formulas, &[&guards, std::slice::from_ref(&claim)].concat())
@@ -292,6 +300,14 @@ pub(crate) struct Claim<'a> {
     pub(crate) hypotheses: Vec<&'a Hypothesis>,
     pub(crate) conjunct: &'a str,
     pub(crate) formula: &'a Term,
+}
+
+/// A formula that implies a [`Claim`], given its guards and the `used` ones of the selected hypotheses.
+pub(crate) struct Reduced<'a> {
+    pub(crate) guards: Vec<Term>,
+    selected: Vec<&'a Hypothesis>,
+    pub(crate) claim: Term,
+    used: BTreeSet<String>,
 }
 
 /// An attempt before the solver has seen it.

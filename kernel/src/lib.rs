@@ -24,9 +24,10 @@ pub mod smt;
 pub mod term;
 mod translate;
 
-pub use binding::open_fresh;
+pub use binding::{open, open_fresh, substitute};
 pub use discharge::{Advisor, Answer, GoalView, Query, Solver, goal_name};
 pub use load::Source;
+pub use logic::{make, not, truth};
 pub use rules::{Case, CaseKind, GoalId, Hypothesis, Induction, Part, Role};
 
 /// The axioms for finite sets, sequences and integers, as a TLA+ module.

@@ -9,7 +9,7 @@ use crate::binding::{bind, is_false_of};
 use crate::term::{Op, SetOp, Term};
 
 /// Builds `op(args)`, or a simpler term that is equal to it in TLA+.
-pub(crate) fn make(op: Op, mut args: Vec<Term>) -> Term {
+pub fn make(op: Op, mut args: Vec<Term>) -> Term {
     let simplified = match &op {
         Op::And | Op::Or => {
             let (neutral, absorbing) = (truth(op == Op::And), truth(op == Op::Or));
@@ -104,7 +104,7 @@ fn constant(formula: &Term) -> Option<bool> {
 }
 
 /// The formula `TRUE` or `FALSE`.
-pub(crate) fn truth(value: bool) -> Term {
+pub fn truth(value: bool) -> Term {
     Term::leaf(if value { Op::And } else { Op::Or })
 }
 
@@ -131,7 +131,8 @@ pub(crate) fn or(items: impl IntoIterator<Item = Term>) -> Term {
     make(Op::Or, items.into_iter().collect())
 }
 
-pub(crate) fn not(formula: &Term) -> Term {
+/// The negation of a formula.
+pub fn not(formula: &Term) -> Term {
     unary(Op::Not, formula)
 }
 

@@ -49,7 +49,7 @@ impl Simplifier {
             match (&next.op, &next.args[..]) {
                 (Op::And, items) => pending.extend_from_slice(items),
                 (Op::Not, [inner]) if inner.unlabeled().op == Op::Or => {
-                    pending.extend(inner.unlabeled().args.iter().map(not))
+                    pending.extend(inner.unlabeled().args.iter().map(not));
                 }
                 _ if self.literals.contains_key(next) => {}
                 _ => {

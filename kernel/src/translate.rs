@@ -337,7 +337,7 @@ pub(crate) fn reach(module: &Module, id: DefId) -> (BTreeSet<DefId>, BTreeSet<us
     while let Some(expr) = work.pop() {
         match expr.kind {
             ExprKind::Apply(callee, ..) => {
-                work.extend(callees.insert(callee).then_some(&module.defs[callee].body))
+                work.extend(callees.insert(callee).then_some(&module.defs[callee].body));
             }
             ExprKind::Variable(variable, _) => variables.extend([variable.index()]),
             ExprKind::Unsupported(_) | ExprKind::Error => variables.extend(0..module.variables.len()),

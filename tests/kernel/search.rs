@@ -98,3 +98,28 @@ fn conjuncts_of_a_certificate_cannot_imply_each_other() {
     assert!(!is_accepted([(0, true), (1, true)]));
     assert!(!is_accepted([(0, false), (1, true)]));
 }
+
+#[test]
+fn a_signature_cannot_assume_itself() {
+    let front =
+        example("RECURSIVE Half(_)\nHalf(n) == IF n < 2 THEN 0 ELSE Half(n - 2) + 1\nTHEOREM Goal == TRUE\n");
+    let source = confirm::source(&front);
+    let is_accepted = |formulas: [&str; 3]| {
+        let formulas = formulas.map(|it| format!("LAMBDA k : {it}"));
+        let step = Step::new("Half#1", Rule::Signature, formulas.to_vec());
+
+        let (mut kernel, mut is_proved) = (Kernel::new(&source, [].into(), &InProcess, &Selective), false);
+        kernel
+            .module("Example", &formulas, &mut |it| {
+                is_proved = it.step(&step, &Everything).is_ok_and(|it| it.open.is_empty());
+            })
+            .expect("a module");
+        is_proved
+    };
+
+    assert!(is_accepted([r"k \in Nat", r"k \in Nat", "k"]));
+    assert!(!is_accepted([r"k \in Nat", "k = 0", "k"]));
+    assert!(!is_accepted([r"k \in Nat /\ k > 1", "FALSE", "k"]));
+    assert!(!is_accepted([r"k \in Nat", r"k \in Nat", "0 - k"]));
+    assert!(!is_accepted(["TRUE", r"k \in Nat", "k"]));
+}

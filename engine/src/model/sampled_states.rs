@@ -53,7 +53,7 @@ impl SampledStates {
     /// Each walk continues from a state that some action has reached. The actions take turns, so rare ones get their share.
     fn walk(&mut self) {
         let Some((mut stepper, _)) = self.stepper(&[]) else { return };
-        let (budget, mut seen, mut seed) = (Budget::new(WALKING), BTreeSet::new(), 0);
+        let (budget, mut visited, mut seed) = (Budget::new(WALKING), BTreeSet::new(), 0);
         let mut reached: BTreeMap<usize, Vec<Vec<Handle>>> = BTreeMap::new();
 
         for number in 0..MAX_WALKS {
@@ -67,7 +67,7 @@ impl SampledStates {
                 seed += 1;
                 let successors = stepper.successors(state.as_deref(), Order::Random { seed, limit: 1 });
                 let Some(next) = successors.into_iter().flatten().next() else { break };
-                if seen.insert(stepper.fingerprint(&next.state, false)) {
+                if visited.insert(stepper.fingerprint(&next.state, false)) {
                     self.states.push(next.state.iter().map(|it| stepper.export(*it)).collect());
                     reached.entry(next.action).or_default().push(next.state.clone());
                 }
@@ -93,20 +93,29 @@ impl SampledStates {
 }
 
 impl Samples for SampledStates {
-    fn truths(&self, predicates: &[String]) -> Vec<Option<bool>> {
-        let Some((mut stepper, positions)) = self.stepper(predicates) else { return Vec::new() };
-        let states: Vec<Vec<Handle>> =
-            self.states.iter().map(|state| state.iter().map(|it| stepper.import(it)).collect()).collect();
+    fn truths(&self, predicates: &[String]) -> Box<dyn FnMut(usize) -> Option<bool> + '_> {
+        let Some((mut stepper, positions)) = self.stepper(predicates) else { return Box::new(|_| None) };
+        let mut states: Vec<(usize, Option<Vec<Handle>>)> =
+            (0..self.states.len()).map(|it| (it, None)).collect();
+        // The budget may end an evaluation early, so the first states should differ much.
+        states.sort_by_key(|(number, _)| number.reverse_bits());
 
-        let truth = |position: Option<usize>| {
-            let (position, budget) = (position?, Budget::new(EVALUATING));
-            let states = states.iter().take_while(|_| !self.stop.is_set() && !budget.is_exhausted());
-            states
-                .map(|state| stepper.holds(position, state))
-                .find(|it| *it != Some(true))
-                .unwrap_or(Some(true))
-        };
-        positions.into_iter().map(truth).collect()
+        Box::new(move |number| {
+            let (position, budget) = (positions[number]?, Budget::new(EVALUATING));
+            for at in (0..states.len()).take_while(|_| !self.stop.is_set() && !budget.is_exhausted()) {
+                let (number, imported) = &mut states[at];
+                let state = imported.get_or_insert_with(|| {
+                    self.states[*number].iter().map(|it| stepper.import(it)).collect()
+                });
+                let truth = stepper.holds(position, state);
+                if truth != Some(true) {
+                    // It is likely to refute the next predicate too.
+                    states[..=at].rotate_right(1);
+                    return truth;
+                }
+            }
+            Some(true)
+        })
     }
 
     fn states(&self) -> &[Vec<Value>] {

@@ -205,9 +205,9 @@ impl Search<'_, '_> {
                 search_for_violation(prover, goal, |it| violations::deep(it, goal, allowance))
             }
             Task::Untyped(_) if answers.have_counterexample() => Ok(()),
-            Task::Untyped(effort) => {
-                prover.prove_untyped(goal, effort, allowance, &|it| invariants.conjectures(it))
-            }
+            Task::Untyped(effort) => prover.prove_untyped(goal, effort, allowance, &|it| {
+                invariants.conjectures(it, effort == untyped::Effort::Thorough)
+            }),
             Task::Types(round) => invariants.prove_types(prover, goal, round),
             Task::Predicates(round) => invariants.prove_predicates(prover, goal, round),
             Task::InferIfRefuted => {

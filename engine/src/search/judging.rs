@@ -288,7 +288,7 @@ fn judge_conjuncts(
         panel.record(prover, &owners, &answer);
     }
 
-    if prover.plan.is_large && prover.plan.has(Task::Untyped(Thorough)) && !panel.has_counterexample() {
+    if prover.plan.is_costly && prover.plan.has(Task::Untyped(Thorough)) && !panel.has_counterexample() {
         prover.prove_untyped(target.goal, Thorough, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
     }
 

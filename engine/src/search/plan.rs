@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lang::typed::FactKind;
 use solver::discharge::Round::{self, Cheap, Full, Moderate};
-use untyped::Effort::{Proposed, Stated, Thorough};
+use untyped::Effort::{Stated, Strengthened, Thorough};
 use vcgen::decompose::may_follow_steps;
 use vcgen::program::Program;
 
@@ -46,7 +46,7 @@ pub(super) struct Plan {
     pub(super) may_prove_untyped: bool,
     pub(super) proposes_clauses: bool,
     /// Whether the kernel goes first, because even one derivation of the module is costly.
-    pub(super) is_large: bool,
+    pub(super) is_costly: bool,
     /// The work for sorted proofs, which also show that terms are well defined, once the kernel has proved all goals.
     pub(super) optional_work: Duration,
     /// The options of the tasks that judge.
@@ -202,7 +202,7 @@ const SEARCH: &[Row] = &[
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Infer, Ready, 25),
     guaranteed(1, Task::Liveness, Always, 50),
-    untyped(2, Proposed, 100, 50),
+    untyped(2, Strengthened, 100, 50),
     guaranteed(2, Task::Derive, Always, 0),
     budgeted(2, Task::Solve(Full), Always, 0),
     budgeted(2, Task::Retry(Tactic::BreadthFirst), Always, 0),
@@ -324,9 +324,10 @@ impl Plan {
                 && ((plan.may_prove_untyped && is_searched) || !matches!(row.task, Task::Untyped(_)))
         });
 
-        plan.is_large =
-            program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE;
-        for row in plan.rows.iter_mut().filter(|row| plan.is_large && row.task == Task::Untyped(Stated)) {
+        plan.is_costly =
+            program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE
+                || program.recursive().next().is_some();
+        for row in plan.rows.iter_mut().filter(|row| plan.is_costly && row.task == Task::Untyped(Stated)) {
             row.due_after = row.due_after.and(Some(0));
         }
         plan
@@ -357,7 +358,7 @@ impl Plan {
             adds_invariants: solving.may_infer,
             sampling: (solving.may_infer && solving.learning.is_some()).then(infer::Options::default),
             proposes_clauses: solving.learning.is_some(),
-            is_large: false,
+            is_costly: false,
             may_prove_untyped: false,
             // The obligations of a baseline are those that it has recorded.
             optional_work: if front.stored.is_some() { Duration::MAX } else { unit * OPTIONAL / 100 },

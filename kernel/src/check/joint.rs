@@ -2,16 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use lang::ids::Id;
-use lang::resolved::DefId;
-
 use super::{Checker, formula};
 use crate::Result;
 use crate::certificate::{Attempt, Origin, Step};
 use crate::discharge::Answer;
+use crate::load::load;
 use crate::logic::as_formula;
 use crate::rules::{Goal, GoalId, Hypothesis, Induction, Part, Statement, conjuncts};
-use crate::term::{Level, Term};
+use crate::term::{Level, Op, Symbol, Term};
+use crate::translate::Translator;
 
 impl Checker<'_> {
     /// An induction under the premises of a theorem.
@@ -69,14 +68,31 @@ impl Checker<'_> {
         induction.closure(&self.statement(theorem).ok()?)
     }
 
-    /// The translation of a formula with which the module was loaded.
+    /// The translation of a formula with which the module was loaded, or which was added.
     pub fn term(&mut self, text: &str) -> Result<Term> {
-        formula(self.loaded, &mut self.translator, text, &[])
+        self.added
+            .get(text)
+            .cloned()
+            .map_or_else(|| formula(self.loaded, &mut self.translator, text, &[]), Ok)
     }
 
-    /// The parameters and the body of the definition of a [`crate::term::Symbol::Recursive`].
-    pub fn unfolded(&mut self, index: usize) -> Result<(Vec<Term>, Term)> {
-        self.definition(DefId::from_index(index)).map(|it| (it.params, it.body))
+    /// Adds formulas to the main module, except those that refer to a definition by its index, which may now differ.
+    pub fn add_formulas(&mut self, texts: &[String]) {
+        let Ok(loaded) = load(self.source, &self.source.root.name.text, &[].into(), texts) else { return };
+        let mut translator = Translator::new(&loaded.module);
+        let has_index = |it: &Term| matches!(it.op, Op::Call(_) | Op::Symbol(Symbol::Recursive(_), _));
+
+        for text in texts {
+            let term = formula(&loaded, &mut translator, text, &[]).ok();
+            self.added
+                .extend(term.filter(|it| !it.subterms().iter().any(has_index)).map(|it| (text.clone(), it)));
+        }
+    }
+
+    /// The guards of a goal and what remains of it, after the simplification of an attempt.
+    pub fn remainder(&self, induction: &Induction, goal: GoalId, attempt: &Attempt) -> (Vec<Term>, Term) {
+        let reduced = self.discharger.reduce(&induction.claim(goal), attempt);
+        (reduced.guards, reduced.claim)
     }
 
     /// The definitions of [`crate::AXIOMS`].

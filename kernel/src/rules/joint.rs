@@ -127,6 +127,16 @@ impl Induction {
         Self { statement, cases: all, conjuncts: IndexMap::new(), proofs: BTreeMap::new() }
     }
 
+    /// An induction whose only conjunct is the conclusion of a formula without temporal operators.
+    pub(crate) fn of_formula(formula: &Term, known: &[Statement]) -> Result<Self> {
+        let statement = Statement::new("", formula)?;
+        let formula = and(statement.conclusions.iter().map(|it| it.formula.clone()));
+
+        let mut this = Self::new(statement, known);
+        this.add("", &Part { name: String::new(), is_always: false, formula })?;
+        Ok(this)
+    }
+
     /// Adds a conjunct under a new name, and returns its position.
     pub fn add(&mut self, name: &str, part: &Part) -> Result<usize> {
         let is_fit = if part.is_always {

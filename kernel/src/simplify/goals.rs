@@ -54,21 +54,20 @@ impl Simplifier {
         let set = self.simplified(set);
         let is_split = set.level > Level::Constant
             || matches!(set.op, Op::Set(SetOp::Empty | SetOp::Singleton | SetOp::Image));
-        match instances(&set, &|x| open(body, x)).filter(|_| is_split) {
-            Some(instances) => self.sufficient(&instances),
-            None => {
-                // The key of an update is a case of its own.
-                let (key, x) = (self.updated_key(&set, body), Term::fresh(name_of(body)));
-                let at_key =
-                    key.as_ref().map(|key| self.given(&member(key, &set), |it| it.instance(&set, body, key)));
-                let is_other = and(key.map(|key| not(&equal(&x, &key))));
-                let others =
-                    self.under(&member(&x, &set), |it| it.given(&is_other, |it| it.instance(&set, body, &x)));
-                and(at_key
-                    .into_iter()
-                    .chain((others != truth(true)).then(|| binary(Op::Forall, &set, &bind(&x, &others)))))
-            }
+        if let Some(instances) = instances(&set, &|x| open(body, x)).filter(|_| is_split) {
+            return self.sufficient(&instances);
         }
+
+        // The key of an update is a case of its own.
+        let (key, x) = (self.updated_key(&set, body), Term::fresh(name_of(body)));
+        let at_key =
+            key.as_ref().map(|key| self.given(&member(key, &set), |it| it.instance(&set, body, key)));
+        let is_other = and(key.map(|key| not(&equal(&x, &key))));
+        let others =
+            self.under(&member(&x, &set), |it| it.given(&is_other, |it| it.instance(&set, body, &x)));
+        and(at_key
+            .into_iter()
+            .chain((others != truth(true)).then(|| binary(Op::Forall, &set, &bind(&x, &others)))))
     }
 
     /// A value with which the simplified body of a quantifier compares its variable in a conditional.

@@ -39,17 +39,22 @@ impl Typing {
         };
         let guarded = |body: &Term, premise: Term| {
             let mut all = Self::stated_by(body, source);
-            all.iter_mut().for_each(|it| it.premises.push(premise.clone()));
+            for it in &mut all {
+                it.premises.push(premise.clone());
+            }
             all
         };
 
         match (&formula.op, &formula.args[..]) {
             (Op::And, items) => items.iter().flat_map(|it| Self::stated_by(it, source)).collect(),
+            (Op::Trigger, [body, ..]) => Self::stated_by(body, source),
             (Op::Or, [unless, body]) => guarded(body, not(unless)),
             (Op::Forall, [set, binder]) => {
                 let (x, body) = open_fresh(binder);
                 let mut all = guarded(&body, member(&x, set));
-                all.iter_mut().for_each(|it| it.variables.push(x.clone()));
+                for it in &mut all {
+                    it.variables.push(x.clone());
+                }
                 all
             }
             _ => as_membership(formula).map(fact).into_iter().collect(),
@@ -123,7 +128,9 @@ impl Simplifier {
             let wider: Vec<Term> = sets.iter().flat_map(|it| variants(&self.superset(it))).collect();
             bounds.extend((wider != sets).then_some(Bound { condition, sets: wider }));
         }
-        bounds.iter_mut().for_each(|it| it.sets.retain(|set| !self.is_outside(value, set)));
+        for it in &mut bounds {
+            it.sets.retain(|set| !self.is_outside(value, set));
+        }
         bounds
     }
 

@@ -34,6 +34,8 @@ pub(crate) struct Candidate {
 #[derive(Default)]
 pub(crate) struct Candidates {
     pub(crate) all: Vec<Candidate>,
+    /// How often a goal has got preconditions, and the last ones.
+    pub(crate) preconditions: BTreeMap<GoalId, (u8, Vec<usize>)>,
     positions: IndexMap<(Term, bool), usize>,
     /// The conjuncts of the type of each variable.
     types: BTreeMap<usize, Vec<usize>>,
@@ -70,6 +72,12 @@ impl Candidates {
                 });
             }
             added.push(self.positions[&key]);
+
+            // A clause that a goal lacks gets the further stages of a precondition.
+            let known = &mut self.all[self.positions[&key]];
+            if known.class == Class::Clause && matches!(class, Class::Precondition(_)) {
+                (known.class, known.failure) = (class, None);
+            }
         }
 
         if let Class::Type(variable) = class {

@@ -77,9 +77,9 @@ fn clauses_of(scope: &Scope, values: &Values) -> Vec<(usize, Proposal)> {
         // The literals about the same terms make one conclusion, without those that another implies.
         for group in implied.chunk_by(|a, b| a.terms == b.terms) {
             let is_weaker = |at: usize| {
-                let implies = |a: usize, b: usize| group[a].is_true.is_subset(&group[b].is_true);
+                let entails = |a: usize, b: usize| group[a].is_true.is_subset(&group[b].is_true);
                 (0..group.len())
-                    .any(|other| group[other].is_strong && !group[at].is_strong && implies(other, at))
+                    .any(|other| group[other].is_strong && !group[at].is_strong && entails(other, at))
             };
             let (excluded, rest): (Vec<&Literal>, Vec<&Literal>) = (0..group.len())
                 .filter(|at| !is_weaker(*at))

@@ -14,10 +14,13 @@ mod clauses;
 mod names;
 mod outcome;
 pub mod pool;
+mod preconditions;
 mod proposals;
+mod recursion;
 mod search;
 mod selection;
 pub mod symbols;
+mod text;
 pub mod triggers;
 mod types;
 
@@ -58,10 +61,15 @@ pub struct Request<'a> {
 
 /// Proves as many of the theorems as the pool's budget allows. An error says why the kernel cannot read the module.
 pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
-    let proposals = proposals::propose(request, pool)?;
-    let formulas = proposals.iter().map(|it| it.text.clone()).collect();
+    let (proposals, laws) = proposals::propose(request, pool)?;
+    let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
+    formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
+    if request.samples.is_some() {
+        formulas.extend(names::declared(request.source));
+    }
+
     with_checker(request.source, request.assumptions.to_vec(), formulas, pool, &|checker| {
-        search::run(checker, request, &proposals, pool)
+        search::run(checker, request, &proposals, &laws, pool)
     })
 }
 

@@ -6,8 +6,10 @@ use std::collections::BTreeSet;
 use indexmap::{IndexMap, IndexSet};
 use kernel::Source;
 use kernel::check::Checker;
-use kernel::term::{Level, Op, SetOp, Term};
+use kernel::term::{Level, Term};
 use lang::ast::UnitKind;
+
+use crate::text::{literal, operation};
 
 /// The constants, variables and definitions without parameters of a module and of the user's modules that it extends.
 pub(crate) fn declared(source: &Source) -> Vec<String> {
@@ -23,7 +25,7 @@ pub(crate) fn declared(source: &Source) -> Vec<String> {
             match &unit.kind {
                 UnitKind::Variables(names) => declarations.extend(names.iter().map(|it| &it.text)),
                 UnitKind::Constants(all) => {
-                    declarations.extend(all.iter().filter(|it| it.arity == 0).map(|it| &it.name.text))
+                    declarations.extend(all.iter().filter(|it| it.arity == 0).map(|it| &it.name.text));
                 }
                 UnitKind::Operator(it) if it.params.is_empty() => definitions.push(&it.name.text),
                 _ => {}
@@ -85,35 +87,6 @@ impl Names {
 
     fn compound(&self, term: &Term) -> Option<String> {
         let args: Vec<String> = term.args.iter().map(|it| self.constant(it)).collect::<Option<_>>()?;
-        let infix = |operator: &str| format!("({})", args.join(operator));
-        Some(match &term.op {
-            Op::Set(SetOp::Empty | SetOp::Singleton) => format!("{{{}}}", args.concat()),
-            Op::Set(SetOp::Nat) => "Nat".to_owned(),
-            Op::Set(SetOp::Int) => "Int".to_owned(),
-            Op::Set(SetOp::Strings) => "STRING".to_owned(),
-            Op::Set(SetOp::Union) => infix(r" \cup "),
-            Op::Set(SetOp::Intersection) => infix(r" \cap "),
-            Op::Set(SetOp::Difference) => infix(r" \ "),
-            Op::Set(SetOp::Range) => infix(".."),
-            Op::Set(SetOp::Powerset) => format!("(SUBSET {})", args[0]),
-            Op::Set(SetOp::BigUnion) => format!("(UNION {})", args[0]),
-            Op::Set(SetOp::Records(keys)) if matches!(keys.first()?.op, Op::Int(_)) => infix(r" \X "),
-            Op::Arithmetic(name @ ("+" | "-" | "*" | "^")) => infix(&format!(" {name} ")),
-            Op::Domain => format!("(DOMAIN {})", args[0]),
-            Op::Apply => format!("{}[{}]", args[0], args[1]),
-            Op::Len => format!("Len({})", args[0]),
-            Op::Cardinality => format!("Cardinality({})", args[0]),
-            _ => return None,
-        })
+        operation(&term.op, &args)
     }
-}
-
-fn literal(term: &Term) -> Option<String> {
-    Some(match &term.op {
-        Op::Bool(value) => value.to_string().to_uppercase(),
-        Op::Int(value @ ..0) => format!("({value})"),
-        Op::Int(value) => value.to_string(),
-        Op::Str(text) => format!("{text:?}"),
-        _ => return None,
-    })
 }

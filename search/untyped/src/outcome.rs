@@ -110,8 +110,8 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
 
         let mut uses = BTreeSet::new();
         for goal in induction.goals(conjunct) {
-            let (path, (attempt, used)) = (induction.path(goal), induction.proof(goal)?);
-            uses.extend(used.into_iter().map(|it| candidates.all[it].name.clone()));
+            let (path, (attempt, core)) = (induction.path(goal), induction.proof(goal)?);
+            uses.extend(core.into_iter().map(|it| candidates.all[it].name.clone()));
             step.hints.insert(kernel::goal_name(&path), attempt.clone());
             goals.push(ProvedGoal {
                 path,
@@ -130,8 +130,18 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
         });
     }
 
-    let steps: Vec<Step> = laws.iter().cloned().chain([step]).collect();
-    let of_laws = laws.iter().flat_map(|it| it.hints.values()).flat_map(|it| &it.using).map(shown);
+    // A signature that no goal uses would only add assumptions.
+    let mut cited: BTreeSet<&String> = step.hints.values().flat_map(|it| &it.using).collect();
+    let mut used_laws = Vec::new();
+    for law in laws.iter().rev() {
+        if law.rule == Rule::Sum || cited.contains(&format!("signature of {}", law.subject)) {
+            cited.extend(law.hints.values().flat_map(|it| &it.using));
+            used_laws.insert(0, law.clone());
+        }
+    }
+
+    let steps: Vec<Step> = used_laws.iter().cloned().chain([step]).collect();
+    let of_laws = used_laws.iter().flat_map(|it| it.hints.values()).flat_map(|it| &it.using).map(shown);
     let used: BTreeSet<String> = goals.iter().flat_map(|it| it.core.clone()).chain(of_laws).collect();
     let assumptions = assumed.iter().map(|it| it.1.to_owned()).filter(|it| used.contains(it)).collect();
     Some(Proof { steps, lemmas, goals, assumptions })

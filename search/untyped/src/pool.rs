@@ -106,6 +106,12 @@ impl Pool {
         self.spent.load(Ordering::Relaxed)
     }
 
+    /// Charges other work to the budget.
+    pub(crate) fn charge(&self, work: std::time::Duration) {
+        let units = work.as_nanos() / budget::Work::ResourceUnit.times(1).as_nanos();
+        self.spent.fetch_add(u32::try_from(units).unwrap_or(u32::MAX).into(), Ordering::Relaxed);
+    }
+
     /// The first solver error, if there was one.
     pub fn take_error(&self) -> Option<SolverError> {
         lock(&self.error).take()

@@ -3,22 +3,22 @@
 use std::collections::BTreeSet;
 
 use checker::Value;
-use kernel::Role;
-use kernel::check::Checker;
+use kernel::certificate::Step;
 use kernel::term::{Level, Op, Symbol};
+use kernel::{Induction, Role};
 use lang::typed::Time;
 
 use crate::clauses::{self, Roles, Vocabulary};
 use crate::names::{self, Names};
 use crate::pool::Pool;
 use crate::types::formulas::has_type;
-use crate::types::{self, places};
-use crate::{Effort, Request, with_checker};
+use crate::types::{self, Types, places};
+use crate::{Effort, Request, recursion, with_checker};
 
 /// Reachable states of one instance of the specification.
 pub trait Samples: Sync {
-    /// For each state predicate, whether it is true in all states; `None` if it cannot be evaluated.
-    fn truths(&self, predicates: &[String]) -> Vec<Option<bool>>;
+    /// Tells whether the state predicate at a position is true in all states; `None` if it cannot be evaluated.
+    fn truths(&self, predicates: &[String]) -> Box<dyn FnMut(usize) -> Option<bool> + '_>;
 
     /// The states, each with the values of the variables in the order of their declarations.
     fn states(&self) -> &[Vec<Value>];
@@ -53,31 +53,36 @@ pub(crate) enum Class {
     Predicate,
     /// That a component of a variable is a finite set.
     Finiteness,
+    /// What a goal has lacked, at this distance from a stated conjunct.
+    Precondition(u8),
     Clause,
 }
 
-pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<Vec<Proposal>, String> {
+/// The invariants, and the steps that may give recursive definitions their laws.
+pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposal>, Vec<Step>), String> {
     let earlier = request.lemmas.iter().filter_map(|it| {
         let class = if it.inferred().is_some() { Class::Conjecture } else { Class::Predicate };
         Some(Proposal::new(it.of.text()?.clone(), class))
     });
     let conjectures =
         request.conjectures.iter().map(|it| Proposal::new(it.clone(), Class::Conjecture)).chain(earlier);
-    if !request.may_propose {
-        return Ok(conjectures.collect());
-    }
 
     let declared = names::declared(request.source);
-    let (mut proposals, vocabulary) =
+    let ((mut proposals, vocabulary), laws) =
         with_checker(request.source, Vec::new(), declared.clone(), pool, &|checker| {
             let names = Names::new(request.source, &declared, checker);
-            from_text(checker, request, &names)
+            let induction = checker.induction(&request.theorems[0])?;
+            let types = types::infer(induction.cases(), &names, checker);
+            Ok((from_text(&induction, &types, request, &names), recursion::propose(checker, &types, &names)))
         })?;
+    if !request.may_propose {
+        return Ok((conjectures.collect(), laws));
+    }
 
     // Most modules need only the first pass, so that takes no samples.
     let samples = request.samples.filter(|_| request.effort > Effort::Stated);
     let texts: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
-    let mut truths = samples.map(|it| it.truths(&texts)).unwrap_or_default().into_iter();
+    let mut truths = samples.into_iter().flat_map(|it| (0..texts.len()).map(it.truths(&texts)));
     proposals.retain(|Proposal { text, class, .. }| {
         let truth = truths.next().flatten();
         tracing::debug!(?class, ?truth, "proposal: {text}");
@@ -86,16 +91,15 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<Vec<Proposal
 
     proposals.extend(conjectures);
     proposals.extend(samples.into_iter().flat_map(|it| clauses::propose(&vocabulary, it)));
-    Ok(proposals)
+    Ok((proposals, laws))
 }
 
 fn from_text(
-    checker: &mut Checker<'_>,
+    induction: &Induction,
+    types: &Types,
     request: &Request<'_>,
     names: &Names,
-) -> Result<(Vec<Proposal>, Vocabulary), String> {
-    let induction = checker.induction(&request.theorems[0])?;
-    let types = types::infer(induction.cases(), names, checker);
+) -> (Vec<Proposal>, Vocabulary) {
     let mut vocabulary = Vocabulary { bound: [1, 2, 3].map(|it| names.bound(it)), ..Vocabulary::default() };
     if request.samples.is_some() {
         let stated = names.of_terms.keys().filter(|it| it.level == Level::State);
@@ -134,5 +138,5 @@ fn from_text(
     for term in guards.flat_map(|it| &it.formula.args).filter(|it| it.op == Op::Apply) {
         vocabulary.keys.extend(names.of_terms.get(&term.args[0]).cloned().zip(names.constant(&term.args[1])));
     }
-    Ok((proposals, vocabulary))
+    (proposals, vocabulary)
 }

@@ -5,22 +5,29 @@
 //! candidates (Houdini), at the cost of those that the theorems need.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use indexmap::{IndexMap, IndexSet};
-use kernel::certificate::{Origin, Rule, Step};
+use kernel::certificate::{Origin, Step};
 use kernel::check::Checker;
 use kernel::{CaseKind, GoalId, Induction, Solver};
 
-use crate::Request;
 use crate::candidates::Candidates;
+use crate::names::{self, Names};
 use crate::outcome::{self, Outcome};
 use crate::pool::Pool;
 use crate::proposals::{Class, Proposal};
 use crate::selection::{Effort, Selector, Stage};
-use crate::symbols::symbols;
+use crate::{Request, Samples, preconditions, recursion};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
 const BATCH: usize = 6;
+/// The longest chain of preconditions. That of a counter never ends.
+const MAX_DISTANCE: u8 = 8;
+/// How often a goal gets preconditions.
+const MAX_ROUNDS: u8 = 3;
+/// The work of resolving the preconditions of a goal.
+const LOADING: Duration = Duration::from_millis(60);
 
 /// The state of a search.
 pub(crate) struct Search<'a, 'k> {
@@ -32,6 +39,9 @@ pub(crate) struct Search<'a, 'k> {
     /// The resource units of the last proof of each goal.
     pub(crate) costs: BTreeMap<GoalId, u64>,
 
+    pool: &'a Pool,
+    /// What preconditions are tested on, and written in.
+    samples: Option<(&'a dyn Samples, Names)>,
     withheld: BTreeSet<String>,
     /// The number of stages at which each goal has failed.
     n_failures: BTreeMap<GoalId, usize>,
@@ -43,12 +53,17 @@ pub(crate) fn run(
     checker: &mut Checker<'_>,
     request: &Request<'_>,
     proposals: &[Proposal],
+    laws: &[Step],
     pool: &Pool,
 ) -> Result<Outcome, String> {
     if checker.is_vacuous(&request.theorems[0]) {
         return Err("the premises are contradictory".to_owned());
     }
-    let laws = establish_laws(checker, request)?;
+
+    let withheld =
+        checker.assumed().filter(|(name, added)| added.is_none() && !request.facts.contains(*name));
+    let withheld = withheld.map(|(name, _)| name.to_owned()).collect();
+    let laws = recursion::establish(checker, laws, &withheld);
     let (mut induction, mut candidates) = (checker.induction(&request.theorems[0])?, Candidates::default());
 
     let mut theorems = IndexMap::new();
@@ -71,16 +86,27 @@ pub(crate) fn run(
     request.lemmas.iter().for_each(|it| candidates.restore(&mut induction, it));
     tracing::debug!(n_cases = induction.cases().len(), n_candidates = candidates.all.len(), "untyped search");
 
-    let withheld =
-        checker.assumed().filter(|(name, added)| added.is_none() && !request.facts.contains(*name));
-    let withheld = withheld.map(|(name, _)| name.to_owned()).collect();
+    let samples =
+        request.samples.map(|it| (it, Names::new(request.source, &names::declared(request.source), checker)));
     let (costs, n_failures, failed_steps) = Default::default();
-    let mut search =
-        Search { checker, induction, candidates, laws, costs, withheld, n_failures, failed_steps };
+    let mut search = Search {
+        checker,
+        induction,
+        candidates,
+        laws,
+        costs,
+        pool,
+        samples,
+        withheld,
+        n_failures,
+        failed_steps,
+    };
 
     let mut result = Outcome::default();
     let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && request.lemmas.is_empty());
-    for effort in [Effort::Stated, Effort::Proposed, Effort::Thorough].into_iter().filter(is_run) {
+    for effort in
+        [Effort::Stated, Effort::Proposed, Effort::Strengthened, Effort::Thorough].into_iter().filter(is_run)
+    {
         search.revive();
 
         // The theorem that has cost least goes next, so that a hard one does not keep the budget from the others.
@@ -100,19 +126,6 @@ pub(crate) fn run(
     Ok(result)
 }
 
-/// Gives the sums and selections among the recursive definitions their laws.
-fn establish_laws(checker: &mut Checker<'_>, request: &Request<'_>) -> Result<Vec<Step>, String> {
-    let mut mentioned = BTreeSet::new();
-    for case in checker.induction(&request.theorems[0])?.cases() {
-        let terms = case.hypotheses.iter().map(|it| &it.formula).chain(case.values.values());
-        mentioned.extend(terms.flat_map(|it| BTreeSet::clone(&symbols(it))));
-    }
-
-    let names = mentioned.iter().filter_map(|it| it.strip_prefix("recursive "));
-    let steps = names.map(|name| Step::new(name, Rule::Sum, Vec::new()));
-    Ok(steps.filter(|step| checker.step(step, &step.hints).is_ok()).collect())
-}
-
 impl Search<'_, '_> {
     /// Lets the dropped candidates have the stages of another pass.
     fn revive(&mut self) {
@@ -126,22 +139,20 @@ impl Search<'_, '_> {
 
     /// Gives each goal its next stage, unless one has none left.
     fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
-        let stage = |goal: &GoalId| {
-            Stage::after(
-                self.n_failures(*goal),
-                self.candidates.all[goal.conjunct].class,
-                self.induction.cases()[goal.case].kind,
-                effort,
-            )
-        };
-        if let Some(failed) = goals.iter().find(|goal| stage(goal).is_none()) {
-            return self.give_up(*failed);
+        let mut attempts = Vec::new();
+        for goal in goals.iter().copied() {
+            let (class, kind) =
+                (self.candidates.all[goal.conjunct].class, self.induction.cases()[goal.case].kind);
+            let Some(stage) = Stage::after(self.n_failures(goal), class, kind, effort) else {
+                return self.give_up(goal);
+            };
+            if stage.needs_preconditions() && !self.has_preconditions(goal, stage) {
+                *self.n_failures.entry(goal).or_default() += 1;
+                return;
+            }
+            attempts.push((goal, self.selector().attempt(goal, stage)));
         }
 
-        let Self { induction, candidates, withheld, .. } = &*self;
-        let selector = Selector { induction, candidates, axioms: self.checker.axioms(), withheld };
-        let attempts =
-            goals.iter().filter_map(|goal| Some((*goal, selector.attempt(*goal, stage(goal)?)))).collect();
         for (goal, answer) in goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts)) {
             tracing::debug!(
                 stage = self.n_failures(goal),
@@ -156,6 +167,61 @@ impl Search<'_, '_> {
                 *self.n_failures.entry(goal).or_default() += 1;
             }
         }
+    }
+
+    fn selector(&self) -> Selector<'_> {
+        let Self { induction, candidates, withheld, .. } = self;
+        Selector { induction, candidates, axioms: self.checker.axioms(), withheld }
+    }
+
+    /// Whether a goal has a precondition that is not dropped. The samples may lack the states that refute one, so weaker
+    /// ones replace those that are dropped.
+    fn has_preconditions(&mut self, goal: GoalId, stage: Stage) -> bool {
+        let distance =
+            if let Class::Precondition(it) = self.candidates.all[goal.conjunct].class { it + 1 } else { 1 };
+        let is_wanted = distance <= MAX_DISTANCE && self.induction.cases()[goal.case].kind == CaseKind::Step;
+        let Some((samples, names)) = self.samples.as_ref().filter(|_| is_wanted) else { return false };
+
+        let (n_rounds, known) = self.candidates.preconditions.get(&goal).cloned().unwrap_or_default();
+        if n_rounds == 0 || (n_rounds < MAX_ROUNDS && known.iter().any(|it| self.candidates.is_dropped(*it)))
+        {
+            let dropped = self
+                .candidates
+                .all
+                .iter()
+                .filter(|it| it.failure.is_some())
+                .filter_map(|it| it.origin.text())
+                .collect();
+            let (guards, rest) =
+                self.checker.remainder(&self.induction, goal, &self.selector().attempt(goal, stage));
+            let (texts, work) =
+                budget::measure(|| preconditions::propose(&guards, &rest, &dropped, names, *samples));
+            self.pool.charge(work + LOADING);
+            tracing::debug!(
+                ?work,
+                "preconditions of {}: {}",
+                self.induction.path(goal).join(" "),
+                texts.join("; ")
+            );
+
+            self.checker.add_formulas(&texts);
+            let class = Class::Precondition(distance);
+            let mut add = |text| {
+                self.candidates.add(
+                    self.checker,
+                    &mut self.induction,
+                    &Origin::Formula(text),
+                    class,
+                    &[].into(),
+                )
+            };
+            let added = texts.into_iter().flat_map(|it| add(it).unwrap_or_default()).collect();
+            self.candidates.preconditions.insert(goal, (n_rounds + 1, added));
+        }
+        self.candidates.preconditions[&goal]
+            .1
+            .iter()
+            .any(|it| *it != goal.conjunct && !self.candidates.is_dropped(*it))
     }
 
     fn n_failures(&self, goal: GoalId) -> usize {

@@ -20,6 +20,8 @@ pub enum Effort {
     Stated,
     /// Also the other proposals.
     Proposed,
+    /// Also the preconditions of open goals.
+    Strengthened,
     /// Also larger budgets.
     Thorough,
 }
@@ -34,6 +36,8 @@ enum Selection {
     Clauses,
     /// Both, and the module's other predicates.
     All,
+    /// The goal's own preconditions, and the stated candidates.
+    Preconditions,
 }
 
 /// One attempt at a goal.
@@ -56,6 +60,7 @@ const OF_STATED: &[Stage] = &[
     usual(Effort::Stated, Selection::Stated, 150_000),
     usual(Effort::Proposed, Selection::Clauses, 200_000),
     Stage { triggers: Triggers::Bounds, ..usual(Effort::Proposed, Selection::All, 300_000) },
+    usual(Effort::Strengthened, Selection::Preconditions, 200_000),
     Stage {
         triggers: Triggers::Bounds,
         depth: [8, 40],
@@ -63,8 +68,9 @@ const OF_STATED: &[Stage] = &[
     },
     Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) },
 ];
-const OF_IMPLIED: &[Stage] = &[OF_STATED[1], OF_STATED[3], OF_STATED[5]];
-const OF_TYPES: &[Stage] = &[OF_STATED[0], OF_STATED[2], OF_STATED[3], OF_STATED[4]];
+const OF_IMPLIED: &[Stage] = &[OF_STATED[1], OF_STATED[3], OF_STATED[6]];
+const OF_TYPES: &[Stage] = &[OF_STATED[0], OF_STATED[2], OF_STATED[3], OF_STATED[4], OF_STATED[5]];
+const OF_PRECONDITIONS: &[Stage] = &[OF_STATED[0], OF_STATED[1], OF_STATED[4], OF_STATED[2]];
 const OF_CLAUSES: &[Stage] = &[
     usual(Effort::Proposed, Selection::Types, 50_000),
     usual(Effort::Proposed, Selection::Clauses, 150_000),
@@ -77,9 +83,14 @@ impl Stage {
             _ if case == CaseKind::State => OF_IMPLIED,
             Class::Property | Class::Conjecture | Class::Predicate => OF_STATED,
             Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
+            Class::Precondition(_) => OF_PRECONDITIONS,
             Class::Clause => OF_CLAUSES,
         };
         stages.get(n_failures).copied().filter(|it| it.effort <= effort)
+    }
+
+    pub(crate) fn needs_preconditions(self) -> bool {
+        self.selection == Selection::Preconditions
     }
 }
 
@@ -111,7 +122,7 @@ impl Selector<'_> {
         mentioned.retain(|it| match stage.selection {
             _ if in_goal.contains(it) || stage.effort == Effort::Thorough => true,
             Selection::Types | Selection::Clauses => !is_count(it),
-            Selection::Stated => !it.starts_with("recursive "),
+            Selection::Stated | Selection::Preconditions => !it.starts_with("recursive "),
             Selection::All => true,
         });
         if mentioned.iter().any(|it| is_count(it) || it == "Choose") {
@@ -121,37 +132,9 @@ impl Selector<'_> {
             conjuncts.extend(finite.map(|(_, it)| it));
         }
 
-        let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
-
-        let is_relevant = |fact: &&Hypothesis| {
-            let own = symbols(&fact.formula);
-            let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
-            fact.role != Role::Premise
-                && !self.withheld.contains(&fact.name)
-                && recursive.all(|it| mentioned.contains(it))
-        };
-        let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
-            "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
-            "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize"
-                if !matches!(stage.selection, Selection::Stated | Selection::All) =>
-            {
-                false
-            }
-            _ => !symbols(&axiom.formula).is_disjoint(&mentioned),
-        };
-        let facts = context.iter().filter(is_relevant).chain(self.axioms.iter().filter(is_needed));
-
-        Attempt {
-            using: facts.map(|it| &it.name).chain(conjuncts.iter().map(|it| &it.name)).cloned().collect(),
-            finiteness: mentions(&["IsFinite", "Cardinality", "Choose"]),
-            laws: mentions(&["Choose", "%"]),
-            simplify: stage.simplifies,
-            focus: stage.selection == Selection::Types && stage.effort < Effort::Thorough,
-            triggers: stage.triggers,
-            depth: stage.depth,
-            rlimit: stage.rlimit,
-            ..Attempt::default()
-        }
+        let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
+        attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
+        attempt
     }
 
     /// The simplest clauses that mention nothing but what the goal and its guards do. Whatever follows from a chain of
@@ -193,19 +176,32 @@ impl Selector<'_> {
     }
 
     fn conjuncts(&self, goal: GoalId, read: &BTreeSet<usize>, selection: Selection) -> Vec<&Candidate> {
-        let offered = || self.offered(goal);
         if let Some(support) = &self.candidates.all[goal.conjunct].support {
             let is_used = |at: &usize, it: &Candidate| {
                 *at == goal.conjunct
                     || support.contains(at) && (it.is_typing || selection != Selection::Types)
             };
-            return offered().filter(|(at, it)| is_used(at, it)).map(|(_, it)| it).collect();
+            return self.offered(goal).filter(|(at, it)| is_used(at, it)).map(|(_, it)| it).collect();
         }
+
+        // The types of components are many, and each in a core must be proved. So those that the author states go first.
+        let is_early = matches!(selection, Selection::Types | Selection::Stated)
+            && self.candidates.all[goal.conjunct].class == Class::Property;
+        let described = self
+            .offered(goal)
+            .map(|(_, it)| it)
+            .filter(|it| is_early && it.class == Class::Property && it.is_typing && it.variables.len() == 1);
+        let described: Vec<Class> =
+            described.flat_map(|it| &it.variables).map(|it| Class::Component(*it)).collect();
+        let offered = || self.offered(goal).filter(|(_, it)| !described.contains(&it.class));
 
         let is_related = |candidate: &Candidate| {
             let is_selected = match candidate.class {
                 Class::Property | Class::Conjecture => {
-                    matches!(selection, Selection::Stated | Selection::All)
+                    !matches!(selection, Selection::Types | Selection::Clauses)
+                }
+                Class::Precondition(_) => {
+                    selection == Selection::Stated && candidate.variables.is_subset(read)
                 }
                 Class::Type(_) | Class::Component(_) => selection != Selection::Types,
                 Class::Predicate => selection == Selection::All,
@@ -231,10 +227,72 @@ impl Selector<'_> {
                         || !symbols(&candidate.formula).iter().any(|it| is_count(it)))
             }
         };
+        let lacked = self.candidates.preconditions.get(&goal).map_or(&[][..], |(_, last)| last);
         offered()
-            .filter(|(at, it)| *at == goal.conjunct || is_related(it) || is_type(it))
+            .filter(|(at, it)| *at == goal.conjunct || lacked.contains(at) || is_related(it) || is_type(it))
             .map(|(_, it)| it)
             .collect()
+    }
+}
+
+/// The attempts at a goal of a signature.
+pub(crate) fn signature_attempts(
+    induction: &Induction,
+    goal: GoalId,
+    axioms: &[Hypothesis],
+    withheld: &BTreeSet<String>,
+) -> [Attempt; 2] {
+    let context = &induction.cases()[goal.case].hypotheses;
+    let own = context
+        .iter()
+        .filter(|it| it.role == Role::Premise)
+        .map(|it| &it.formula)
+        .chain([induction.formula(goal)]);
+    let mentioned: BTreeSet<String> = own.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
+    [OF_STATED[2], OF_STATED[3]].map(|stage| with_facts(stage, mentioned.clone(), context, axioms, withheld))
+}
+
+/// An attempt with the facts and axioms about some symbols.
+fn with_facts(
+    stage: Stage,
+    mut mentioned: BTreeSet<String>,
+    context: &[Hypothesis],
+    axioms: &[Hypothesis],
+    withheld: &BTreeSet<String>,
+) -> Attempt {
+    let is_relevant = |fact: &&Hypothesis| {
+        let own = symbols(&fact.formula);
+        let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
+        fact.role != Role::Premise
+            && !withheld.contains(&fact.name)
+            && recursive.all(|it| mentioned.contains(it))
+    };
+    let facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
+    let signatures = facts.iter().filter(|it| it.name.starts_with("signature of "));
+    mentioned.extend(signatures.flat_map(|it| BTreeSet::clone(&symbols(&it.formula))));
+
+    let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
+    let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
+        "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize"
+            if !matches!(stage.selection, Selection::Stated | Selection::All) =>
+        {
+            false
+        }
+        _ => !symbols(&axiom.formula).is_disjoint(&mentioned),
+    };
+    let facts = facts.into_iter().chain(axioms.iter().filter(is_needed));
+
+    Attempt {
+        using: facts.map(|it| &it.name).cloned().collect(),
+        finiteness: mentions(&["IsFinite", "Cardinality", "Choose"]),
+        laws: mentions(&["Choose", "%"]),
+        simplify: stage.simplifies,
+        focus: stage.selection == Selection::Types && stage.effort < Effort::Thorough,
+        triggers: stage.triggers,
+        depth: stage.depth,
+        rlimit: stage.rlimit,
+        ..Attempt::default()
     }
 }
 

@@ -12,13 +12,14 @@ pub(crate) mod shape;
 use std::collections::BTreeMap;
 
 use indexmap::IndexMap;
-use kernel::check::Checker;
-use kernel::term::{Op, Term};
+use kernel::check::{Checker, Definition};
+use kernel::term::{Op, Symbol, Term};
 use kernel::{Case, CaseKind, Role};
 use lang::typed::Time;
 
 use self::shape::Type;
 use crate::names::Names;
+use crate::symbols::symbols;
 
 /// The most terms that are visited in all. The types so far are proposed after that.
 const MAX_VISITS: usize = 2_000_000;
@@ -46,11 +47,13 @@ pub(crate) fn infer(cases: &[Case], names: &Names, checker: &mut Checker<'_>) ->
 
     loop {
         let before = interpreter.types.clone();
-        cases.iter().for_each(|case| interpreter.scoped(|it| it.take(case)));
+        for case in cases {
+            interpreter.scoped(|it| it.take(case));
+        }
 
         for (index, (arguments, _)) in interpreter.types.signatures.clone() {
             let result = match definitions.entry(index).or_insert_with(|| checker.unfolded(index)) {
-                Ok((params, body)) => interpreter.scoped(|it| {
+                Ok(Definition { params, body, .. }) => interpreter.scoped(|it| {
                     params.iter().zip(arguments).for_each(|(param, argument)| it.bind(param, argument));
                     it.type_of(body)
                 }),
@@ -91,6 +94,17 @@ impl Interpreter<'_> {
         let mut guards = case.hypotheses.iter().filter(|it| it.role == Role::Premise);
         if case.kind == CaseKind::State || !guards.all(|guard| self.assume(&guard.formula, true)) {
             return;
+        }
+
+        // A recursive definition that only a guard calls has laws too.
+        let terms = case.hypotheses.iter().map(|it| &it.formula).chain(case.values.values());
+        for term in terms
+            .filter(|it| symbols(it).iter().any(|name| name.starts_with("recursive ")))
+            .flat_map(Term::subterms)
+        {
+            if let Op::Symbol(Symbol::Recursive(index), _) = term.op {
+                self.types.signatures.entry(index).or_default();
+            }
         }
 
         let time = if case.kind == CaseKind::Init { Time::Now } else { Time::Next };

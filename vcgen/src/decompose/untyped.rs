@@ -77,8 +77,8 @@ pub(super) fn plan(
             "untyped proof",
             draft(kind, expr::bool(true, span), span),
         );
-        out.tree.nodes[out.tree.obligations[idx].node].title =
-            proof.texts.get(name).map_or(name, String::as_str).to_owned();
+        let title = proof.texts.get(name).map_or(name, String::as_str);
+        title.clone_into(&mut out.tree.nodes[out.tree.obligations[idx].node].title);
         obligations.push(idx);
     }
     let whole = draft(ObligationKind::Implication, expr::bool(true, plan.span), plan.span);

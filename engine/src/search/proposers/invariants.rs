@@ -384,14 +384,14 @@ impl<'s> Invariants<'s> {
         Ok(prover.pool.groups.len() > n_groups)
     }
 
-    /// The texts of the auxiliary invariants that are proved, and of those that inference has selected.
-    pub(in crate::search) fn conjectures(&self, prover: &Prover<'_>) -> Vec<String> {
+    /// The texts of the auxiliary invariants that are proved, and perhaps of those that inference has only selected.
+    pub(in crate::search) fn conjectures(&self, prover: &Prover<'_>, with_selected: bool) -> Vec<String> {
         let (groups, program) = (prover.pool.groups.iter(), &prover.pool.decomposition.program);
-        let proved =
+        let known =
             groups.flat_map(|it| &it.conjuncts).map(|it| vcgen::print::source_formula(program, &it.raw));
         let selected = self.slots.values().flat_map(|it| &it.session).flat_map(Session::selected);
-        proved
-            .chain(selected.filter(Formula::is_source).map(|it| it.text))
+        known
+            .chain(selected.filter(|it| with_selected && it.is_source()).map(|it| it.text))
             .map(|it| it.replace('\n', " "))
             .collect()
     }

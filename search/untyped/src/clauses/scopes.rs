@@ -155,7 +155,7 @@ impl Scope {
             );
         }
         let stride = rows.len().div_ceil(MAX_ROWS);
-        rows.retain(|(row, _)| self.states[*row] % stride == 0);
+        rows.retain(|(row, _)| self.states[*row].is_multiple_of(stride));
 
         let outer = self.terms[..self.n_bound].iter();
         let mut terms: Vec<Column> = outer

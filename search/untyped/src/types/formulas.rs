@@ -2,6 +2,7 @@
 
 use super::shape::{Type, Variant};
 use crate::names::Names;
+use crate::text::bare;
 
 /// The formula that a value has a type, unless that is unknown. Bound variables are numbered from `n_bound + 1`.
 pub(crate) fn has_type(value: &str, of: &Type, names: &Names, n_bound: usize) -> Option<String> {
@@ -97,7 +98,7 @@ pub(crate) fn as_set(of: &Type) -> Option<String> {
 fn variant_as_set(variant: &Variant, components: &[Type]) -> Option<String> {
     let sets: Vec<String> = components.iter().map(as_set).collect::<Option<_>>()?;
     Some(match variant {
-        Variant::Unknown | Variant::Map => return None,
+        Variant::Unknown | Variant::Map | Variant::Tuple(1) => return None,
         Variant::Atom(_) | Variant::Number(_) => format!("{{{}}}", variant.value()?),
         Variant::Member(set) | Variant::Range(set) => set.clone(),
         Variant::Integer(None) => "Int".to_owned(),
@@ -107,7 +108,7 @@ fn variant_as_set(variant: &Variant, components: &[Type]) -> Option<String> {
         Variant::Sequence => format!("Seq({})", bare(&sets[0])),
         Variant::Function(domain) => format!("[{} -> {}]", bare(domain), bare(&sets[0])),
         Variant::Tuple(0) => "{<<>>}".to_owned(),
-        Variant::Tuple(1) => return None,
+
         Variant::Tuple(_) => format!("({})", sets.join(r" \X ")),
         Variant::Record(fields) => {
             let fields: Vec<String> =
@@ -123,9 +124,4 @@ fn joined(formulas: &[String], operator: &str) -> String {
     } else {
         format!("({})", formulas.join(&format!("){operator}(")))
     }
-}
-
-/// An operand without the parentheses that enclose it. Only an application, which ends in `]`, has others at its start.
-fn bare(operand: &str) -> &str {
-    operand.strip_prefix('(').and_then(|it| it.strip_suffix(')')).unwrap_or(operand)
 }

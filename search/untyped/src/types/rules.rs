@@ -153,7 +153,7 @@ impl Interpreter<'_> {
     }
 
     fn function_on(&mut self, domain: &Term, values: Type) -> Type {
-        let like = (domain.op == Op::Domain).then(|| self.type_of(&domain.args[0])).unwrap_or_default();
+        let like = if domain.op == Op::Domain { self.type_of(&domain.args[0]) } else { Type::default() };
         match (self.names.constant(domain), like.only_variant()) {
             _ if domain.op == Op::Set(SetOp::Empty) => Type::scalar(Variant::Tuple(0)),
             (Some(text), _) => Type::new(Variant::Function(text), vec![values]),
@@ -190,9 +190,9 @@ impl Interpreter<'_> {
             Variant::Unknown | Variant::Member(_) => Type::unknown(),
             _ if variant.is_function() => {
                 let mut components = components.to_vec();
-                positions(variant, &key)
-                    .into_iter()
-                    .for_each(|at| components[at] = components[at].join(&value));
+                for at in positions(variant, &key) {
+                    components[at] = components[at].join(&value);
+                }
                 Type::new(variant.clone(), components)
             }
             _ => Type::default(),

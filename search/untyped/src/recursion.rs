@@ -1,0 +1,117 @@
+//! Gives recursive definitions their laws: those of sums and selections, and a signature from the inferred types.
+
+use std::collections::BTreeSet;
+
+use kernel::certificate::{Rule, Step};
+use kernel::check::{Checker, Definition};
+use kernel::term::{Op, SetOp, Term};
+
+use crate::names::Names;
+use crate::selection::signature_attempts;
+use crate::text::Writer;
+use crate::types::Types;
+use crate::types::formulas::has_type;
+use crate::types::shape::Type;
+
+/// The steps to try, in the order of the definitions.
+pub(crate) fn propose(checker: &mut Checker<'_>, types: &Types, names: &Names) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for (index, (arguments, result)) in &types.signatures {
+        let Ok(definition) = checker.unfolded(*index) else { continue };
+        let sum = Step::new(definition.subject.split('#').next().unwrap_or_default(), Rule::Sum, Vec::new());
+
+        let is_fold = checker.step(&sum, &sum.hints).is_ok();
+        if is_fold && !steps.contains(&sum) {
+            steps.push(sum);
+        }
+
+        // The laws of a sum give it a type.
+        if result.variants().keys().any(|it| !(is_fold && it.is_number())) {
+            steps.extend(signature(&definition, arguments, result, names));
+        }
+    }
+    steps
+}
+
+/// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
+pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
+    let mut prove = |mut step: Step| {
+        if step.rule == Rule::Signature {
+            let mut induction = checker.signature_goals(&step).ok()?;
+            for goal in induction.goals(0) {
+                let mut attempts =
+                    signature_attempts(&induction, goal, checker.axioms(), withheld).into_iter();
+                while induction.proof(goal).is_none() {
+                    tracing::debug!(?goal, ?step.formulas, "signature of {}", step.subject);
+                    checker.attempt(&mut induction, vec![(goal, attempts.next()?)]);
+                }
+                step.hints.insert(kernel::goal_name(&induction.path(goal)), induction.proof(goal)?.0.clone());
+            }
+        }
+        checker.step(&step, &step.hints).ok()?.open.is_empty().then_some(step)
+    };
+    steps.iter().filter_map(|it| prove(it.clone())).collect()
+}
+
+fn signature(definition: &Definition, arguments: &[Type], result: &Type, names: &Names) -> Option<Step> {
+    let Definition { subject, call, params, body, is_function } = definition;
+    let mut writer = Writer::new(names);
+    let mut declared: Vec<String> = params.iter().map(|it| writer.declare(it)).collect();
+
+    let typed = call.args.iter().zip(arguments);
+    let mut premises: Vec<String> =
+        typed.filter_map(|(it, of)| has_type(&writer.operand(it)?, of, names, params.len())).collect();
+
+    let (mut measures, mut result) = (Vec::new(), result.clone());
+    if *is_function {
+        let (domain, (x, value)) = (body.args.first()?, kernel::open_fresh(body.args.get(1)?));
+        if domain.op == Op::Set(SetOp::Powerset) {
+            premises.push(format!("IsFiniteSet({})", writer.bare(&domain.args[0])?));
+        }
+        declared.push(writer.declare(&x));
+        result = result.flat_map(|_, components| components.last().cloned().unwrap_or_else(Type::unknown));
+
+        let mut calls = value.subterms().into_iter().filter(|it| it.op == Op::Apply && it.args[0] == *call);
+        measures.extend(calls.find_map(|it| measure(&x, &it.args[1], &value, &mut writer)));
+    } else {
+        let calls: Vec<Term> = body.subterms().into_iter().filter(|it| it.op == call.op).collect();
+        for (position, param) in params.iter().enumerate() {
+            measures
+                .extend(calls.iter().find_map(|it| measure(param, &it.args[position], body, &mut writer)));
+        }
+        let sets = measures.iter().filter_map(|it| it.strip_prefix("Cardinality"));
+        premises.extend(sets.map(|it| format!("IsFiniteSet{it}")));
+    }
+
+    let value = names.bound(1);
+    let precondition =
+        if premises.is_empty() { "TRUE".to_owned() } else { format!("({})", premises.join(r") /\ (")) };
+    let formulas = vec![
+        lambda(&declared[..params.len()], &precondition),
+        lambda(std::slice::from_ref(&value), &has_type(&value, &result, names, 1)?),
+        lambda(&declared, &measures.join(" + ")),
+    ];
+    (!measures.is_empty()).then(|| Step::new(subject, Rule::Signature, formulas))
+}
+
+/// A number that decreases from a parameter to its argument in a recursive call.
+fn measure(param: &Term, argument: &Term, body: &Term, writer: &mut Writer<'_>) -> Option<String> {
+    let (name, first) = (writer.operand(param)?, argument.args.first()?);
+    match argument.op {
+        Op::If => measure(param, &argument.args[1], body, writer),
+        Op::Function if first.args.last()?.op == Op::Arithmetic("-") => Some(format!("Len({name})")),
+        _ if first != param => None,
+        Op::Set(SetOp::Difference | SetOp::Filter) => Some(format!("Cardinality({name})")),
+        Op::Arithmetic("-" | "div") => Some(name),
+        Op::Arithmetic("+") => {
+            let is_test = |it: &Term| matches!(it.op, Op::Less | Op::LessEqual) && it.args.contains(param);
+            let test = body.args.first()?.subterms().into_iter().find(is_test)?;
+            Some(format!("({} - {name})", writer.operand(test.args.iter().find(|it| *it != param)?)?))
+        }
+        _ => None,
+    }
+}
+
+fn lambda(params: &[String], body: &str) -> String {
+    if params.is_empty() { body.to_owned() } else { format!("LAMBDA {} : {body}", params.join(", ")) }
+}
