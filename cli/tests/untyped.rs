@@ -124,5 +124,8 @@ fn the_example_of_the_manual_is_proved_and_its_twin_is_not() {
 
     let twin = module.replace("visits >= 0", r"fee \in Nat");
     let (code, text) = run_in(&project("untyped-manual-twin", &[("Example.tla", &twin)]), &["Example.tla"]);
-    assert!(code == 3 && text.contains("no-value"), "{text}");
+    assert!(
+        code == 3 && text.contains("no-value") && text.contains("`Next` may not preserve `Counted`"),
+        "{text}"
+    );
 }

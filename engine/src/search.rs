@@ -55,7 +55,7 @@ use crate::resources::timed;
 use crate::select::Selection;
 use crate::verdict::{TheoremStatus, Verdicts};
 pub(crate) use conclusion::{Conclusion, Results};
-pub use conclusion::{Findings, INFERENCE};
+pub use conclusion::{Findings, INFERENCE, OPEN_STEPS};
 
 /// The share of the time limit, in percent, after which the search only explains its failures.
 const SEARCH_PERCENT: u32 = 85;

@@ -36,6 +36,8 @@ const OUT_OF_TIME: &str = "not tried with the full budget, because the run was o
 
 /// The start of the note that says why inference has stopped.
 pub const INFERENCE: &str = "inference ";
+/// The start of the note that says where the kernel's search has stopped.
+pub const OPEN_STEPS: &str = "a proof without well-definedness stops at these steps:";
 
 /// The result of a search.
 pub(crate) struct Conclusion {

@@ -76,7 +76,7 @@ impl Answers {
         let panel = self.0.entry(specification(prover, goal)).or_default();
         let is_explained = panel.answers.contains_key(&goal) && panel.has_counterexample();
         if is_explained
-            || prover.untyped.proofs.contains_key(&goal)
+            || (prover.plan.is_costly && prover.untyped.proofs.contains_key(&goal))
             || panel.is_closed(prover)
             || is_refuted_goal(prover, goal)
             || is_liveness(prover, goal)
@@ -288,12 +288,7 @@ fn judge_conjuncts(
         panel.record(prover, &owners, &answer);
     }
 
-    if prover.plan.is_costly && prover.plan.has(Task::Untyped(Thorough)) && !panel.has_counterexample() {
-        prover.prove_untyped(target.goal, Thorough, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
-    }
-
-    let is_needed =
-        open.iter().any(|it| !prover.untyped.proofs.contains_key(it) && !is_liveness(prover, *it));
+    let is_needed = panel.has_counterexample() || !is_settled_by_kernel(prover, &target, &open)?;
     if is_needed && !panel.is_closed(prover) {
         for goal in open {
             invariants.prove_types(prover, goal, Round::Cheap)?;
@@ -302,6 +297,21 @@ fn judge_conjuncts(
         prove_inductive_part(prover, &target, left, &mut panel)?;
     }
     Ok(panel)
+}
+
+/// Gives the kernel its turn, before the sorted prover can use up the time. Returns whether that is to be skipped.
+fn is_settled_by_kernel(prover: &mut Prover<'_>, target: &Target, goals: &[GoalId]) -> Result<bool> {
+    if !prover.plan.has(Task::Untyped(Thorough)) {
+        return Ok(false);
+    }
+    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Stated };
+    prover.prove_untyped(target.goal, effort, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
+
+    let is_proved = goals.iter().all(|it| prover.untyped.proofs.contains_key(it) || is_liveness(prover, *it));
+    if is_proved {
+        prover.budget = budget::Budget::new(prover.plan.optional_work);
+    }
+    Ok(is_proved && prover.plan.is_costly)
 }
 
 /// A step that falsifies a conjunct in the smallest instance. The sampled instances are larger, and harder to read.

@@ -6,7 +6,7 @@ use super::Simplifier;
 use crate::binding::{bind, open, open_fresh, substitute};
 use crate::logic::{apply, binary, equal, int, make, member, not, truth, unary};
 use crate::smt::{open_all, tuple_length};
-use crate::term::{Op, Symbol, Term};
+use crate::term::{Op, SetOp, Symbol, Term};
 
 impl Simplifier {
     /// An equal term, without labels and calls.
@@ -19,6 +19,15 @@ impl Simplifier {
             match (&term.op, &term.args[..]) {
                 (Op::And | Op::Or, items) => this.junction(&term.op, items, Self::simplified),
                 (Op::If, [condition, yes, no]) => this.conditional(condition, [yes, no], &Self::simplified),
+                // The law for the size of a filter needs to see an update that affects it.
+                (Op::Cardinality, [set]) if set.op == Op::Set(SetOp::Filter) => {
+                    let has = |set: &Term, op: Op| set.subterms().iter().any(|it| it.op == op);
+                    let simpler = this.simplified(set);
+                    unary(
+                        Op::Cardinality,
+                        if has(set, Op::Except) && has(&simpler, Op::If) { set } else { &simpler },
+                    )
+                }
                 (_, [domain, binder]) if matches!(binder.op, Op::Bind(_)) => {
                     let domain = this.simplified(domain);
                     this.bound(&term.op, &domain, binder, Self::simplified)

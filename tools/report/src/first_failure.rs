@@ -4,7 +4,7 @@
 use std::fmt::Write as _;
 
 use engine::driver::Run;
-use engine::search::INFERENCE;
+use engine::search::{INFERENCE, OPEN_STEPS};
 use engine::verdict::TheoremStatus;
 use lang::diag::{Diagnostic, Severity};
 use lang::pluscal::Origins;
@@ -46,7 +46,11 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
     }
 
     let notes = run.front.decomposition.iter().flat_map(|it| &it.tree.notes);
-    out.extend(notes.filter(|note| note.starts_with(INFERENCE)).map(|note| format!("{note}\n")));
+    out.extend(
+        notes
+            .filter(|note| note.starts_with(INFERENCE) || note.starts_with(OPEN_STEPS))
+            .map(|note| format!("{note}\n")),
+    );
     Some(first)
 }
 

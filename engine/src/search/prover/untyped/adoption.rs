@@ -12,6 +12,7 @@ use vcgen::decompose::{DerivationId, Premises, UNTYPED, UntypedProof};
 use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
 
 use crate::attempt::{Attempt, Finding};
+use crate::search::OPEN_STEPS;
 use crate::search::pool::{GoalId, Progress};
 use crate::search::prover::Prover;
 use crate::wording::listed;
@@ -135,12 +136,11 @@ impl Prover<'_> {
             .filter(|_| alternatives.iter().any(|it| it.name == UNTYPED))
     }
 
-    /// Says where the kernel's search has stopped for the goals whose reports show no counterexample.
+    /// Says where the kernel's search has stopped for the goals whose reports show an undefined term, or no attempt.
     pub(in crate::search) fn untyped_note(&self, reported: &[DerivationId]) -> Option<String> {
         let mut by_step: IndexMap<String, Vec<String>> = IndexMap::new();
         for (goal, id) in self.pool.goals.ids().zip(reported) {
             let is_unexplained = self.lacks_any_proof(goal)
-                && !self.has_counterexample(*id)
                 && (self.has_undefined_term(*id) || self.pool.progress[id].round.is_none());
             let Some([kind, branch, conjunct]) = self.untyped.failures.get(&goal).map(|it| &it.path) else {
                 continue;
@@ -157,7 +157,6 @@ impl Prover<'_> {
 
         let lines: Vec<String> =
             by_step.iter().map(|(step, names)| format!("\n  {}: {step}", listed(names))).collect();
-        (!lines.is_empty())
-            .then(|| format!("a proof without well-definedness stops at these steps:{}", lines.concat()))
+        (!lines.is_empty()).then(|| format!("{OPEN_STEPS}{}", lines.concat()))
     }
 }
