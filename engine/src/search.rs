@@ -28,6 +28,7 @@ mod written_proofs;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -207,9 +208,14 @@ impl Search<'_, '_> {
         limit: Option<Duration>,
         phase: impl FnOnce(&mut Self) -> T,
     ) -> T {
+        // Where the sorted prover is likely to succeed, the kernel does not take its time.
+        let (millis, plan) = (Arc::clone(&self.prover.untyped.millis), self.prover.plan);
+        let most = if plan.is_costly { Duration::ZERO } else { plan.unit };
+        let of_kernel = || Duration::from_millis(millis.load(Ordering::Relaxed)).min(most);
+
         let user = self.prover.settings.stop;
         let result = user.with_limit(
-            || limit.is_some_and(|limit| stopwatch.has_reached(limit)),
+            || limit.is_some_and(|limit| stopwatch.has_reached(limit + of_kernel())),
             |stop| {
                 self.prover.set_stop(stop);
                 let result = phase(self);

@@ -126,8 +126,11 @@ impl Answers {
         let postponed = panel
             .is_closed(prover)
             .then_some(Answer::NotProved(Obstacle::Postponed { holds_if_small: true }));
-        let mut answer =
-            violation(prover, goal).or_else(|| panel.answers.get(&goal).cloned()).or(postponed)?;
+        let of_kernel = prover.open_step(goal).map(|step| Answer::NotProved(Obstacle::Other(step)));
+        let mut answer = violation(prover, goal)
+            .or_else(|| panel.answers.get(&goal).cloned())
+            .or(postponed)
+            .or(of_kernel)?;
         if let Answer::NotProved(
             Obstacle::Needs { holds_if_small, .. }
             | Obstacle::Open { holds_if_small, .. }
@@ -304,7 +307,7 @@ fn is_settled_by_kernel(prover: &mut Prover<'_>, target: &Target, goals: &[GoalI
     if !prover.plan.has(Task::Untyped(Thorough)) {
         return Ok(false);
     }
-    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Stated };
+    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Proposed };
     prover.prove_untyped(target.goal, effort, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
 
     let is_proved = goals.iter().all(|it| prover.untyped.proofs.contains_key(it) || is_liveness(prover, *it));

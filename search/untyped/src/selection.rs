@@ -55,22 +55,22 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
     Stage { effort, selection, triggers: Triggers::Members, simplifies: true, depth: [12, 24], rlimit }
 }
 
-const OF_STATED: &[Stage] = &[
-    usual(Effort::Stated, Selection::Types, 60_000),
-    usual(Effort::Stated, Selection::Stated, 150_000),
-    usual(Effort::Proposed, Selection::Clauses, 200_000),
-    Stage { triggers: Triggers::Bounds, ..usual(Effort::Proposed, Selection::All, 300_000) },
-    usual(Effort::Strengthened, Selection::Preconditions, 200_000),
-    Stage {
-        triggers: Triggers::Bounds,
-        depth: [8, 40],
-        ..usual(Effort::Thorough, Selection::Types, 1_000_000)
-    },
-    Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) },
-];
-const OF_IMPLIED: &[Stage] = &[OF_STATED[1], OF_STATED[3], OF_STATED[6]];
-const OF_TYPES: &[Stage] = &[OF_STATED[0], OF_STATED[2], OF_STATED[3], OF_STATED[4], OF_STATED[5]];
-const OF_PRECONDITIONS: &[Stage] = &[OF_STATED[0], OF_STATED[1], OF_STATED[4], OF_STATED[2]];
+const TYPES: Stage = usual(Effort::Stated, Selection::Types, 60_000);
+const STATED: Stage = usual(Effort::Stated, Selection::Stated, 150_000);
+const CLAUSES: Stage = usual(Effort::Proposed, Selection::Clauses, 200_000);
+const ALL: Stage = Stage { triggers: Triggers::Bounds, ..usual(Effort::Proposed, Selection::All, 300_000) };
+const PRECONDITIONS: Stage = usual(Effort::Strengthened, Selection::Preconditions, 200_000);
+const DEEP: Stage = Stage {
+    triggers: Triggers::Bounds,
+    depth: [8, 40],
+    ..usual(Effort::Thorough, Selection::Types, 1_000_000)
+};
+const UNSIMPLIFIED: Stage = Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) };
+
+const OF_STATED: &[Stage] = &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, DEEP, UNSIMPLIFIED];
+const OF_IMPLIED: &[Stage] = &[STATED, ALL, UNSIMPLIFIED];
+const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, DEEP];
+const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
     usual(Effort::Proposed, Selection::Types, 50_000),
     usual(Effort::Proposed, Selection::Clauses, 150_000),
@@ -249,7 +249,7 @@ pub(crate) fn signature_attempts(
         .map(|it| &it.formula)
         .chain([induction.formula(goal)]);
     let mentioned: BTreeSet<String> = own.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
-    [OF_STATED[2], OF_STATED[3]].map(|stage| with_facts(stage, mentioned.clone(), context, axioms, withheld))
+    [CLAUSES, ALL].map(|stage| with_facts(stage, mentioned.clone(), context, axioms, withheld))
 }
 
 /// An attempt with the facts and axioms about some symbols.

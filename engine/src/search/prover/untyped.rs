@@ -7,10 +7,13 @@
 mod adoption;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use anyhow::Result;
 use budget::Work;
+use budget::clock::Stopwatch;
 use lang::typed::{FactKind, ImplicitAssumptionKind};
 use solver::backend::Limits;
 use untyped::pool::Pool;
@@ -36,6 +39,8 @@ pub(in crate::search) struct Untyped {
     source: Option<kernel::Source>,
     /// The queries so far, which later searches need not pay for.
     queries: Option<Pool>,
+    /// The processor time of the searches so far, in milliseconds.
+    pub(in crate::search) millis: Arc<AtomicU64>,
 }
 
 impl Untyped {
@@ -96,7 +101,10 @@ impl Prover<'_> {
 
         let conjectures = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
         let pass = Pass { effort, allowance, conjectures: &conjectures, lemmas: &[] };
-        self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)
+        let stopwatch = Stopwatch::start();
+        self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
+        self.untyped.millis.fetch_add(u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
+        Ok(())
     }
 
     fn states_safety(&mut self, goal: GoalId) -> bool {

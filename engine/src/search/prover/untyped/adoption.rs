@@ -25,6 +25,11 @@ impl Prover<'_> {
             self.pool.goals[*goal].violated.as_ref().is_none_or(|(_, satisfied)| !used.is_subset(satisfied))
         });
 
+        // A proof that has been found is reported even if the run is canceled.
+        if self.stop.is_set() {
+            self.pool.decomposition.set_stop_flag(std::sync::Arc::default());
+        }
+
         let (mut recorded, mut checked) = (BTreeMap::new(), BTreeSet::new());
         for (goal, (proof, used)) in self.untyped.proofs.clone() {
             if self.pool.goals[goal].proof.is_some() {
@@ -136,21 +141,21 @@ impl Prover<'_> {
             .filter(|_| alternatives.iter().any(|it| it.name == UNTYPED))
     }
 
+    /// The step at which the kernel's search for a goal has stopped.
+    pub(in crate::search) fn open_step(&self, goal: GoalId) -> Option<String> {
+        let [kind, branch, conjunct] = &self.untyped.failures.get(&goal)?.path;
+        let (action, conjunct) =
+            (if branch.is_empty() { "Next" } else { branch }, conjunct.split('#').next()?);
+        (kind == "step").then(|| format!("`{action}` may not preserve `{conjunct}`"))
+    }
+
     /// Says where the kernel's search has stopped for the goals whose reports show an undefined term, or no attempt.
     pub(in crate::search) fn untyped_note(&self, reported: &[DerivationId]) -> Option<String> {
         let mut by_step: IndexMap<String, Vec<String>> = IndexMap::new();
         for (goal, id) in self.pool.goals.ids().zip(reported) {
             let is_unexplained = self.lacks_any_proof(goal)
                 && (self.has_undefined_term(*id) || self.pool.progress[id].round.is_none());
-            let Some([kind, branch, conjunct]) = self.untyped.failures.get(&goal).map(|it| &it.path) else {
-                continue;
-            };
-            if is_unexplained && kind == "step" {
-                let conjunct = conjunct.split('#').next().unwrap_or_default();
-                let step = format!(
-                    "`{}` may not preserve `{conjunct}`",
-                    if branch.is_empty() { "Next" } else { branch }
-                );
+            if let Some(step) = self.open_step(goal).filter(|_| is_unexplained) {
                 by_step.entry(step).or_default().push(self.pool.name(goal).to_owned());
             }
         }
