@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use checker::Value;
 use engine::driver::Front;
 use engine::stop::Stop;
 use kernel::certificate::{Conjunct, Origin, Rule, Step};
@@ -14,7 +15,7 @@ use tests::expectations::parse_expectations;
 use tests::{examples, local_limits, read_file, root, z3};
 use untyped::pool::Pool;
 use untyped::triggers::Selective;
-use untyped::{Effort, Request};
+use untyped::{Effort, Request, Samples};
 
 use super::example;
 
@@ -24,6 +25,10 @@ pub(super) fn usual_pool() -> Pool {
 
 /// The named theorems of a module that the search proves.
 pub(super) fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
+    proved_with(front, pool, None)
+}
+
+fn proved_with(front: &Front, pool: &Pool, samples: Option<&dyn Samples>) -> BTreeSet<String> {
     let theorems = front.ast.units.iter().filter_map(|unit| {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         theorem.name.as_ref().map(|name| name.text.clone())
@@ -42,8 +47,8 @@ pub(super) fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
             conjectures: &[],
             lemmas: &[],
             may_propose: true,
-            samples: None,
-            effort: Effort::Stated,
+            samples,
+            effort: if samples.is_some() { Effort::Strengthened } else { Effort::Stated },
         };
         untyped::prove(&request, pool).is_ok_and(|it| it.proofs.contains_key(*name))
     };
@@ -122,4 +127,36 @@ fn a_signature_cannot_assume_itself() {
     assert!(!is_accepted([r"k \in Nat /\ k > 1", "FALSE", "k"]));
     assert!(!is_accepted([r"k \in Nat", r"k \in Nat", "0 - k"]));
     assert!(!is_accepted(["TRUE", r"k \in Nat", "k"]));
+}
+
+/// Samples that refute nothing, so that false preconditions are proposed first.
+struct NoStates;
+
+impl Samples for NoStates {
+    fn truths(&self, _: &[String]) -> Box<dyn FnMut(usize) -> Option<bool> + '_> {
+        Box::new(|_| Some(true))
+    }
+
+    fn states(&self) -> &[Vec<Value>] {
+        &[]
+    }
+
+    fn values(&self, constants: &[String]) -> Vec<Option<Value>> {
+        vec![None; constants.len()]
+    }
+}
+
+#[test]
+fn preconditions_prove_a_true_theorem_and_not_its_false_twin() {
+    let front = example(
+        r#"VARIABLES pc, a, b, sum
+Split == pc = "split" /\ pc' = "add" /\ sum' = sum /\ \E n \in Int : a' = n /\ b' = 7 - n
+Add(next) == pc = "add" /\ pc' = next /\ sum' = a + b /\ a' = 0 /\ b' = b
+Spec(next) == pc = "split" /\ a = 0 /\ b = 0 /\ sum = 7 /\ [][Split \/ Add(next)]_<<pc, a, b, sum>>
+THEOREM Once == Spec("split") => [](sum = 7)
+THEOREM Twice == Spec("add") => [](sum = 7)
+"#,
+    );
+    assert_eq!(proved(&front, &usual_pool()), BTreeSet::new());
+    assert_eq!(proved_with(&front, &usual_pool(), Some(&NoStates)), ["Once".to_owned()].into());
 }

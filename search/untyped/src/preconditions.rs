@@ -17,6 +17,8 @@ const MAX_NODES: u32 = 120;
 /// The most literals of a proposal, and the most proposals for a clause.
 const MAX_PART: u32 = 4;
 const MAX_PROPOSALS: usize = 2;
+/// The most cases that splitting visits. Those that are true give no clause, and may be exponentially many.
+const MAX_CASES: usize = 1_000;
 
 /// A disjunction, for all values of its variables in their domains.
 #[derive(Clone, Default)]
@@ -39,7 +41,7 @@ pub(crate) fn propose(
     for it in guards {
         disabled.add_guard(it);
     }
-    split(disabled, vec![formula.clone()], &mut clauses);
+    split(disabled, vec![formula.clone()], &mut clauses, &mut 0);
 
     let mut texts = IndexSet::new();
     let mut number = |(part, text)| (part, texts.insert_full(text).0);
@@ -62,14 +64,19 @@ pub(crate) fn propose(
 }
 
 /// Collects clauses whose conjunction is the disjunction of a clause and some formulas, the last one first.
-fn split(mut clause: Clause, mut pending: Vec<Term>, out: &mut Vec<Clause>) {
+fn split(mut clause: Clause, mut pending: Vec<Term>, out: &mut Vec<Clause>, n_cases: &mut usize) {
+    *n_cases += 1;
+    if *n_cases > MAX_CASES {
+        return;
+    }
+
     while let Some(formula) = pending.pop().filter(|_| out.len() < MAX_CLAUSES) {
         let is_negated = formula.op == Op::Not;
         let atom = if is_negated { &formula.args[0] } else { &formula };
         let signed = |it: &Term| if is_negated { not(it) } else { it.clone() };
 
         let cases: Vec<Vec<Term>> = match (&atom.op, is_negated) {
-            _ if clause.literals.contains(&not(&formula)) || clause.literals.len() > 3 * MAX_LITERALS => {
+            _ if clause.literals.contains(&not(&formula)) => {
                 return;
             }
             (Op::Or, false) | (Op::And, true) => vec![atom.args.iter().rev().map(signed).collect()],
@@ -89,7 +96,7 @@ fn split(mut clause: Clause, mut pending: Vec<Term>, out: &mut Vec<Clause>) {
         };
         return cases
             .into_iter()
-            .for_each(|case| split(clause.clone(), [pending.clone(), case].concat(), out));
+            .for_each(|case| split(clause.clone(), [pending.clone(), case].concat(), out, n_cases));
     }
 
     // `\A x : x # e \/ P(x)` is `P(e)`.
@@ -98,7 +105,7 @@ fn split(mut clause: Clause, mut pending: Vec<Term>, out: &mut Vec<Clause>) {
         let others = clause.domains.iter().filter(|(it, _)| **it != variable);
         let domains = others.map(|(it, domain)| (it.clone(), substitute(domain, &values))).collect();
         let literals = clause.literals.iter().rev().map(|it| substitute(it, &values)).collect();
-        return split(Clause { domains, ..Clause::default() }, literals, out);
+        return split(Clause { domains, ..Clause::default() }, literals, out, n_cases);
     }
     out.extend((out.len() < MAX_CLAUSES).then_some(clause));
 }
