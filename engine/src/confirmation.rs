@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use lang::source::Span;
 use lang::typed::FactKind;
 use serde::{Deserialize, Serialize};
-use vcgen::decompose::UNTYPED;
 
 use crate::assumptions::added_assumptions;
 use crate::driver::Run;
@@ -45,27 +44,29 @@ impl Run {
         let verdicts = self.proof.iter().flat_map(|it| &it.verdicts.theorems);
         let proved =
             plans.zip(verdicts).filter(|(_, it)| it.status == TheoremStatus::Proved).map(|(plan, _)| plan);
-        proved
-            .filter(|plan| plan.alternatives.iter().any(|it| it.name == UNTYPED))
-            .map(|it| it.name.clone())
-            .collect()
+        proved.filter(|plan| plan.is_untyped()).map(|it| it.name.clone()).collect()
     }
 
-    /// The kernel's own proofs, by theorem, as far as they assume no more than the report says.
+    /// The kernel's own proofs, by theorem, as far as they assume no more than the report says of that theorem.
     pub fn confirmed_by_construction(&self) -> BTreeMap<&String, &untyped::Proof> {
         let Some((proof, typed)) = self.proof.as_ref().zip(self.front.typed.as_ref()) else {
             return BTreeMap::new();
         };
-        let is_reported = |name: &String| {
+        let is_reported = |theorem: &String, name: &String| {
             let is_implicit = typed.implicit_assumptions.iter().any(|it| it.statement == *name);
             let is_written =
                 !is_implicit && typed.facts.iter().any(|it| it.kind != FactKind::Theorem && it.name == *name);
-            is_written || added_assumptions(self).any(|it| it.statement == *name)
+            let mut dependents =
+                added_assumptions(self).filter(|it| it.statement == *name).flat_map(|it| &it.theorems);
+            is_written || dependents.any(|it| typed.facts[*it].name == *theorem)
         };
 
         let reported = self.untyped_theorems();
         let all = proof.findings.untyped.iter();
-        all.filter(|(name, it)| reported.contains(name) || it.assumptions.iter().all(is_reported)).collect()
+        all.filter(|(name, it)| {
+            reported.contains(name) || it.assumptions.iter().all(|used| is_reported(name, used))
+        })
+        .collect()
     }
 }
 

@@ -135,11 +135,11 @@ fn prove_imported_module(
     // The theorems become hypotheses of the sorted encoding.
     let solving = Solving {
         search: None,
-        may_prove_untyped: false,
+
         dump_smt: None,
         stops_at_failure: false,
         on_proof: &|_| {},
-        ..*solving
+        ..solving.sorted_only()
     };
     let run = driver::prove_without_witnesses(imported_front, &Selection::default(), &solving)?;
     let (Some(proof), Some(typed), Some(decomposition)) =

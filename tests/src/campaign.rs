@@ -8,6 +8,7 @@
 //! Each mutant is proved twice, with the cache that the original has filled. A mutation leaves the sources alone, so a
 //! result that was found by anything but its query would show.
 
+mod kernel_search;
 mod larger;
 mod mutants;
 
@@ -30,6 +31,7 @@ use engine::stop::Stop;
 use engine::verdict::TheoremStatus;
 use lang::config::Config;
 
+use self::kernel_search::KernelSearch;
 use crate::local_solving;
 use crate::random_specs::Random;
 
@@ -54,6 +56,8 @@ pub struct Tally {
     pub n_only_larger: usize,
     /// The number of violated mutants whose proof was abandoned.
     pub n_abandoned: usize,
+    /// The number of violated mutants that the kernel has also searched alone, since it proves the original.
+    pub n_untyped: usize,
     /// The violated properties that are proved, each with its mutant.
     pub false_proofs: Vec<String>,
 }
@@ -84,7 +88,10 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
 
     let base = with_inferred(file, with_only(written, &targets), &original);
     let strength = original.front.model.as_ref().map_or(Strength::Basic, |model| model.strength);
-    let prover = Prover { file, strength, cache: &cache };
+    let related = base.configuration.iter().flat_map(|it| names(&it.config)).map(|it| it.text).collect();
+    let kernel = KernelSearch::new(&original, &sorted(file, base.clone()), related);
+    let prover = Prover { file, strength, cache: &cache, kernel };
+
     let mut mutants = mutants::of_model(&base, &original);
     let (mut tally, mut random) = (Tally::default(), Random::new(seed));
     while tally.n_violated < n_violated && !mutants.is_empty() {
@@ -99,6 +106,7 @@ struct Prover<'a> {
     file: &'a Path,
     strength: Strength,
     cache: &'a Cache,
+    kernel: KernelSearch,
 }
 
 impl Prover<'_> {
@@ -138,6 +146,16 @@ fn try_mutant(prover: &Prover<'_>, mutant: &LoadedModule, description: &str, tal
     tally.n_violated += 1;
     tally.n_only_larger += usize::from(is_only_larger);
     tally.n_abandoned += usize::from(is_abandoned);
+
+    let theorems: Vec<String> =
+        prover.kernel.theorems.iter().filter(|it| violated.contains(*it)).cloned().collect();
+    if !is_only_larger && !theorems.is_empty() {
+        tally.n_untyped += 1;
+        let wrong = prover.kernel.proved(&first.front, &theorems);
+        tally
+            .false_proofs
+            .extend(wrong.iter().map(|name| format!("`{name}` by the kernel in {description}")));
+    }
 
     for run in [first].iter().chain(&second) {
         let mut wrong = &proved(run) & &violated;
@@ -218,6 +236,10 @@ fn prepared(mut loaded: LoadedModule) -> LoadedModule {
 
 fn front(file: &Path, loaded: LoadedModule) -> Front {
     driver::front(file, loaded, StageTimes::default(), Until::Obligations)
+}
+
+fn sorted(file: &Path, loaded: LoadedModule) -> Front {
+    driver::front(file, prepared(loaded), StageTimes::default(), Until::Typed)
 }
 
 fn prove(front: Front, solving: &Solving<'_>) -> Run {

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use lang::diag::Diagnostic;
-use vcgen::decompose::UNTYPED;
+
 use vcgen::obligation::{ProofTree, VacuitySubject};
 
 use super::{ObligationVerdict, TheoremStatus, VacuityVerdict, Verdicts};
@@ -154,9 +154,7 @@ impl Failure {
 impl Verdicts {
     /// Blocks the theorems that use one with an untyped proof. Its sorted reading is true only if it is well defined.
     pub(crate) fn separate_encodings(&mut self, tree: &ProofTree) {
-        for untyped in
-            tree.theorems.iter().filter(|plan| plan.alternatives.iter().any(|it| it.name == UNTYPED))
-        {
+        for untyped in tree.theorems.iter().filter(|plan| plan.is_untyped()) {
             let users = tree
                 .theorems
                 .iter()

@@ -23,6 +23,13 @@ use crate::program::Program;
 /// The name of the method of such a proof.
 pub const UNTYPED: &str = "untyped";
 
+impl TheoremPlan {
+    /// Whether it records a proof of the kernel.
+    pub fn is_untyped(&self) -> bool {
+        self.alternatives.iter().any(|it| it.name == UNTYPED)
+    }
+}
+
 /// A proof that the kernel has accepted.
 #[derive(Debug, Default)]
 pub struct UntypedProof {

@@ -8,7 +8,7 @@ use indexmap::IndexMap;
 use lang::typed::{FactKind, ImplicitAssumptionKind};
 use solver::discharge::Round;
 use untyped::{Proof, ProvedGoal};
-use vcgen::decompose::{DerivationId, Premises, UNTYPED, UntypedProof};
+use vcgen::decompose::{DerivationId, Premises, UntypedProof};
 use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
 
 use crate::attempt::{Attempt, Finding};
@@ -133,12 +133,8 @@ impl Prover<'_> {
 
     /// The kernel's proof of a goal, if that is the one that is reported.
     pub(in crate::search) fn adopted(&self, goal: GoalId) -> Option<&Proof> {
-        let alternatives = &self.pool.derivation(self.pool.goals[goal].proof?).plan.alternatives;
-        self.untyped
-            .proofs
-            .get(&goal)
-            .map(|it| &it.0)
-            .filter(|_| alternatives.iter().any(|it| it.name == UNTYPED))
+        let plan = &self.pool.derivation(self.pool.goals[goal].proof?).plan;
+        self.untyped.proofs.get(&goal).map(|it| &it.0).filter(|_| plan.is_untyped())
     }
 
     /// The step at which the kernel's search for a goal has stopped.

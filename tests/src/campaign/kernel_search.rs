@@ -1,0 +1,65 @@
+//! The kernel's search on a mutant, with the conjuncts that prove the original. A whole run may be abandoned before the
+//! kernel has had its turn.
+
+use std::collections::BTreeSet;
+
+use engine::assumptions::added_assumptions;
+use engine::driver::{Front, Run};
+use engine::stop::Stop;
+use lang::typed::FactKind;
+use untyped::pool::Pool;
+use untyped::{Effort, Request};
+
+use crate::local_solving;
+
+/// The resource units of one search.
+const BUDGET: u64 = 10_000_000;
+
+/// What the kernel is given for every mutant of a model.
+pub(super) struct KernelSearch {
+    /// The properties that it proves for the original.
+    pub(super) theorems: Vec<String>,
+    related: Vec<String>,
+    assumptions: Vec<String>,
+    conjectures: Vec<String>,
+}
+
+impl KernelSearch {
+    /// `base` is the model that is mutated, whose properties are `related`.
+    pub(super) fn new(original: &Run, base: &Front, related: Vec<String>) -> Self {
+        let proofs = original.proof.iter().flat_map(|it| it.findings.untyped.values());
+        let conjectures: BTreeSet<String> =
+            proofs.flat_map(|it| &it.lemmas).filter_map(|it| it.inferred().cloned()).collect();
+        let assumptions = added_assumptions(original).map(|it| it.statement.clone()).collect();
+
+        let this = Self {
+            theorems: related.clone(),
+            related,
+            assumptions,
+            conjectures: Vec::from_iter(conjectures),
+        };
+        Self { theorems: this.proved(base, &this.theorems), ..this }
+    }
+
+    /// Those of some theorems that the kernel proves.
+    pub(super) fn proved(&self, front: &Front, theorems: &[String]) -> Vec<String> {
+        let facts = front.typed.iter().flat_map(|it| &it.facts).filter(|it| it.kind != FactKind::Theorem);
+        let request = Request {
+            source: &engine::kernel_source::source(front),
+            theorems,
+            related: &self.related,
+            facts: &facts.map(|it| it.name.clone()).collect(),
+            assumptions: &self.assumptions,
+            conjectures: &self.conjectures,
+            lemmas: &[],
+            may_propose: true,
+            samples: None,
+            effort: Effort::Strengthened,
+        };
+
+        let stop = Stop::default();
+        let solving = local_solving(&stop);
+        let pool = Pool::new([solving.backends.backend(0, &stop)], solving.limits, &stop).with_budget(BUDGET);
+        untyped::prove(&request, &pool).map(|it| it.proofs.into_keys().collect()).unwrap_or_default()
+    }
+}
