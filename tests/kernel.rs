@@ -6,6 +6,7 @@
 mod axioms;
 mod certificates;
 mod search;
+mod steps;
 mod typing;
 
 use std::collections::BTreeSet;

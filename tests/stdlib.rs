@@ -8,7 +8,7 @@ use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache
 
 mod values;
 
-/// The modules that state theorems.
+/// The modules with theorems for the automatic prover. `tests/kernel/steps.rs` checks the written proofs.
 const WITH_THEOREMS: [&str; 5] =
     ["BagsTheorems", "CacheTree", "FiniteSetTheorems", "FiniteSetsExtTheorems", "QuorumTheorems"];
 
@@ -22,21 +22,22 @@ const RLIMIT: u32 = 1_000_000;
 fn theorems_of_standard_modules_are_proved() {
     for (name, path) in files(&root().join("stdlib"), "pax") {
         let source = read_file(&path);
-        let has_theorems = source.lines().any(|line| line.starts_with("THEOREM "));
-        assert_eq!(has_theorems, WITH_THEOREMS.contains(&name.as_str()), "{name}");
-        if !has_theorems {
+        let assumes = source.lines().any(|line| line.starts_with("ASSUME"));
+        assert_eq!(assumes, WITH_CONSTANTS.contains(&name.as_str()), "{name}");
+        assert!(!source.contains("OMITTED") && !source.contains("AXIOM"), "{name} assumes something");
+        if !WITH_THEOREMS.contains(&name.as_str()) {
             continue;
         }
-        for word in ["OMITTED", "ASSUME", "AXIOM"] {
-            let is_allowed = word == "ASSUME" && WITH_CONSTANTS.contains(&name.as_str());
-            assert!(is_allowed || !source.contains(word), "{name} assumes something");
-        }
-        let file = path.to_string_lossy();
+
+        // As a library, a module gives the automatic prover only its theorems without a written proof.
+        let source = format!("---- MODULE Example ----\nEXTENDS {name}\nLEMMA TRUE\n====\n");
         let run = prove(
-            read(&file, &source, &[]),
+            read("Example.pax", &source, &[]),
             &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
         );
         assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
+        let theorems = &run.proof.as_ref().expect("a proof attempt").verdicts.theorems;
+        assert!(theorems.len() > 1 && theorems.iter().all(|it| it.status == TheoremStatus::Proved), "{name}");
     }
 }
 

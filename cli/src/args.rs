@@ -327,14 +327,30 @@ pub struct Prove {
     /// Fail on a warning with this code, or on any with `warnings`; may be repeated
     #[arg(long, value_name = "CODE", value_parser = warning_code, help_heading = None::<&str>, hide_short_help = true)]
     pub deny: Vec<String>,
+    /// Fail unless every written proof step holds, and prove no theorem in another way than it is written
+    #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
+    pub require_steps: bool,
     /// Kernel options.
     #[command(flatten)]
     pub kernel: KernelOptions,
 }
 
+impl Prove {
+    /// How written proofs are checked.
+    pub fn step_options(&self) -> engine::written::StepOptions {
+        engine::written::StepOptions {
+            is_required: self.require_steps,
+            is_uncached: self.kernel.is_required(),
+        }
+    }
+}
+
 /// Parses a value of `--deny`.
 fn warning_code(text: &str) -> Result<String, String> {
-    if text == report::caveats::ALL_WARNINGS || engine::stdlib::error_page(text).is_some() {
+    // Earlier releases have these two.
+    if ["cited-formula", "cited-instance", report::caveats::ALL_WARNINGS].contains(&text)
+        || engine::stdlib::error_page(text).is_some()
+    {
         Ok(text.to_owned())
     } else {
         Err("no diagnostic has this code; `paxprove explain` lists the codes".to_owned())

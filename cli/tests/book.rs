@@ -79,6 +79,11 @@ fn inferring_chapter_matches_the_output() {
 }
 
 #[test]
+fn steps_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/tutorial/steps.md"));
+}
+
+#[test]
 fn refinement_chapter_matches_the_output() {
     check_chapter(include_str!("../../docs/tutorial/refinement.md"));
 }

@@ -190,6 +190,18 @@ fn diagnostics_follow_edits() {
 }
 
 #[test]
+fn each_written_step_is_marked() {
+    let proof = "LEMMA 1 < 2\n<1>1. 2 < 1 OBVIOUS\n<1> QED OBVIOUS\n====\n";
+    let header = COUNTER.lines().next().unwrap();
+    let mut editor = Editor::open(&format!("{header}\nEXTENDS Integers\n{proof}"));
+    editor.wait_for(PUBLISH, |found| codes(found).contains(&"false-step"));
+
+    assert_eq!(editor.step_at(3)[0]["status"], "failed");
+    assert_eq!(editor.step_at(4)[0]["status"], "proved");
+    assert_eq!(editor.step_at(4)[0]["kind"], "step");
+}
+
+#[test]
 fn saving_proves_the_document_and_marks_results() {
     let good = COUNTER.replace("Next == Up", "Next == Up /\\ UNCHANGED y");
     let mut editor = Editor::open(&good);

@@ -41,6 +41,7 @@ mod scope;
 mod settled;
 mod side_checks;
 mod slips;
+mod steps;
 mod stop;
 mod tlc;
 mod translate;

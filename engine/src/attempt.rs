@@ -37,6 +37,7 @@ use crate::resources::{StageTimes, timed};
 use crate::solvers::Backends;
 use crate::stop::Stop;
 use crate::vacuity::witness;
+use crate::written::StepOptions;
 
 /// The total size, in expression nodes, of the obligations that are lowered at once. Their verification
 /// conditions take a few hundred megabytes.
@@ -162,6 +163,8 @@ pub struct Solving<'a> {
     pub may_infer: bool,
     /// Whether the kernel may prove a theorem, which does not show that its terms are well defined.
     pub may_prove_untyped: bool,
+    /// How written proofs are checked.
+    pub steps: StepOptions,
     /// The scale of the work that the search for invariants may do; `None` if none are learned from samples.
     pub learning: Option<Duration>,
     /// Whether an action that is never enabled is a warning instead of an error.
@@ -224,6 +227,7 @@ impl<'a> Solving<'a> {
             is_strict: false,
             may_infer: true,
             may_prove_untyped: true,
+            steps: StepOptions::default(),
             learning: None,
             allows_dead_actions: false,
             dump_smt: None,

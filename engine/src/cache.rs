@@ -87,6 +87,7 @@ pub const SAMPLE: u8 = 10;
 /// A cache of solver results, with the statistics and problems of the current run.
 #[derive(Debug)]
 pub struct Cache {
+    steps: Option<Mutex<String>>,
     mode: Mode,
     folder: CacheFolder,
     /// The cache shared with other users and machines, if any.
@@ -131,6 +132,9 @@ struct CacheHit {
     origin: Origin,
 }
 
+/// The number of results for written proofs that are kept beyond those of the last run.
+const MAX_EARLIER_STEPS: usize = 30_000;
+
 impl Cache {
     /// Creates a cache stored under `root`.
     pub fn new(mode: Mode, root: &Path) -> Self {
@@ -141,6 +145,7 @@ impl Cache {
             spot_checker: SpotChecker::new(spot_check::SAMPLE),
             sample: SAMPLE,
             has_hints: true,
+            steps: None,
             runs: BTreeMap::new(),
             record: None,
             fetched: Mutex::default(),
@@ -295,6 +300,36 @@ impl Cache {
         if self.mode == Mode::Rw && self.shared.is_none() {
             self.record_write(self.folder.store_memo(name, &entry::add_checksum(REPORT, text.as_bytes())));
         }
+    }
+
+    /// The results of the queries for written proofs: those under a name, and those of saved runs.
+    pub(crate) fn step_results(&self, name: &str) -> String {
+        self.report(name).unwrap_or_default() + &self.recorded_steps()
+    }
+
+    /// Adds such results. A run that is stopped or selects theorems needs few, so the most recent of the others stay.
+    pub(crate) fn store_step_results(&self, name: &str, results: &str) {
+        let earlier = self.report(name).unwrap_or_default();
+        let lines: indexmap::IndexSet<&str> = results
+            .split_inclusive('\n')
+            .chain(earlier.split_inclusive('\n').take(MAX_EARLIER_STEPS))
+            .collect();
+        self.store_report(name, &lines.into_iter().collect::<String>());
+        if let Some(mut recorded) = self.steps.as_ref().and_then(|it| it.lock().ok()) {
+            recorded.push_str(results);
+        }
+    }
+
+    /// Keeps the results of the queries for written proofs in memory, starting with those of saved runs.
+    #[must_use]
+    pub fn with_steps(mut self, results: String) -> Self {
+        self.steps = Some(Mutex::new(results));
+        self
+    }
+
+    /// The results that are kept since [`Self::with_steps`].
+    pub fn recorded_steps(&self) -> String {
+        self.steps.as_ref().and_then(|it| Some(it.lock().ok()?.clone())).unwrap_or_default()
     }
 
     /// Whether the mode forbids running the solver.

@@ -71,16 +71,24 @@ impl Run {
 }
 
 impl Confirmation {
-    /// Records that the kernel has proved a theorem of a run.
-    pub fn add_untyped(&mut self, name: &str, proof: &untyped::Proof, run: &Run) {
+    /// Records that a theorem is confirmed. Returns whether that is new.
+    pub fn add(&mut self, name: &str) -> bool {
         match self.theorems.iter_mut().find(|it| it.name == name) {
-            Some(known) if known.outcome.is_ok() => return,
+            Some(known) if known.outcome.is_ok() => return false,
             Some(known) => known.outcome = Ok(Vec::new()),
             None => self.theorems.push(TheoremConfirmation {
                 name: name.to_owned(),
                 proved_at: None,
                 outcome: Ok(Vec::new()),
             }),
+        }
+        true
+    }
+
+    /// Records that the kernel has proved a theorem of a run.
+    pub fn add_untyped(&mut self, name: &str, proof: &untyped::Proof, run: &Run) {
+        if !self.add(name) {
+            return;
         }
 
         self.n_goals += proof.goals.len();

@@ -12,7 +12,7 @@ mod unused_predicates;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -54,7 +54,9 @@ use crate::select::Selection;
 use crate::stop::Reason;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::vacuity::switched_off;
+use crate::verdict::checks::{CheckKind, Failure, SideCheck};
 use crate::verdict::{self, Verdicts};
+use crate::written::{self, CheckedProofs};
 pub use cached_proof::last_proof_digest;
 use strict::prove_strictly;
 
@@ -95,6 +97,8 @@ pub struct Front {
     pub purpose: Purpose,
     /// Its small instances, with some of their states.
     pub samples: Arc<Samples>,
+    /// The results for its written proofs, once a run has checked them. All families of the run share them.
+    pub written: Arc<OnceLock<CheckedProofs>>,
     /// The errors and warnings, in display order.
     pub diagnostics: Vec<Diagnostic>,
     /// How long each stage took.
@@ -116,6 +120,7 @@ impl Front {
             extras: self.extras,
             stored: self.stored.clone(),
             purpose: self.purpose.clone(),
+            written: Arc::clone(&self.written),
             samples: Arc::default(),
             diagnostics: self.diagnostics.clone(),
             times: self.times,
@@ -362,6 +367,8 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {
             PartiallyChecked { checked: check::check_sorts(&resolved.value), rejected: Vec::new() }
+        } else if written::has_proofs(&root, &library) {
+            check::check_with_placeholders(&resolved.value)
         } else {
             check::check_isolating_errors(&resolved.value)
         }
@@ -390,6 +397,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
         extras: until.extras(),
         stored: None,
         purpose: Purpose::Prove,
+        written: Arc::default(),
         samples: Arc::default(),
         diagnostics,
         times,
@@ -421,6 +429,7 @@ pub(crate) fn prove_with(
     solving: &Solving<'_>,
     finish: &dyn Fn(&mut Run),
 ) -> Result<Run> {
+    let front = Front { written: Arc::default(), ..front };
     if solving.is_strict {
         return prove_strictly(front, selection, solving, finish);
     }
@@ -519,6 +528,8 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
     } = search::prove(&front, &module, decomposition, start, request, solving)?;
     cached_proof::store(&front, selection, solving, &stored, &mut findings);
     front.add_diagnostics(warnings);
+    let written = Arc::clone(&front.written);
+    front.add_diagnostics(written.get().into_iter().flat_map(|it| it.warnings.clone()));
 
     if let Some(model) = &front.model {
         switched_off::excuse(&decomposition, model.family(), &mut results.attempts, solving);
@@ -527,6 +538,14 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
         contradiction::explain_contradictions(&decomposition, &module, &mut results.attempts, solving);
     results.judge(&decomposition, &selection.for_tree(&decomposition.tree));
     let Results { attempts, withdrawn, imports: others, evidence, mut verdicts, .. } = results;
+    if let Some(error) = written.get().and_then(|it| it.contradiction.clone()) {
+        let check = SideCheck::new(
+            CheckKind::Assumptions,
+            verdicts.proved_facts(&decomposition.tree),
+            Failure::Vacuous(error.into()),
+        );
+        verdicts.record(&decomposition.tree, [check]);
+    }
     verdicts.internal.extend(find_disagreements(&decomposition, &verdicts, &evidence));
     timed(&mut times.search, || {
         let violations = model::lassos::refute_on_small_instances(&front, &decomposition, &verdicts, solving);

@@ -137,6 +137,7 @@ fn prove_imported_module(
         search: None,
 
         dump_smt: None,
+        steps: crate::written::StepOptions::default(),
         stops_at_failure: false,
         on_proof: &|_| {},
         ..solving.sorted_only()

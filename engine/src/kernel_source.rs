@@ -9,7 +9,10 @@ use crate::model::ConfiguredModel;
 
 /// The parsed files of a module, with the theorems and replacements of its TLC configuration.
 pub fn source(front: &Front) -> Source {
-    source_of(front.sources.clone(), front.ast.clone(), front.library.clone(), front.model.as_ref())
+    Source {
+        proved: front.confirmed_by_steps(),
+        ..source_of(front.sources.clone(), front.ast.clone(), front.library.clone(), front.model.as_ref())
+    }
 }
 
 /// The same from the parts of a module. The operators of the core modules are in scope for certificates.
@@ -20,5 +23,5 @@ pub fn source_of(
     model: Option<&ConfiguredModel>,
 ) -> Source {
     crate::load::import_core_modules(&mut sources, &mut root, &mut library);
-    Source { sources, root, library, bindings: crate::model::bindings(model).to_vec() }
+    Source { sources, root, library, bindings: crate::model::bindings(model).to_vec(), proved: Vec::new() }
 }

@@ -43,5 +43,6 @@ pub mod unfinished;
 pub mod vacuity;
 pub mod verdict;
 pub mod wording;
+pub mod written;
 
 pub use budget::stop;

@@ -32,6 +32,9 @@ pub struct SavedRun {
     /// The proofs that a search has found.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub proofs: Vec<SavedProof>,
+    /// With `--require-steps`, the results of the queries for written proofs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub steps: Option<String>,
 }
 
 /// The stored proof of one module of a run.
@@ -292,7 +295,10 @@ mod tests {
         };
         let key = Key::of(&Vc::default(), 0);
         let answers = answers.into_iter().map(|answer| Entry::for_test(key, answer)).collect();
-        (PathBuf::from(shard), SavedRun { asked, shard: shard.parse().unwrap(), answers, proofs: Vec::new() })
+        (
+            PathBuf::from(shard),
+            SavedRun { asked, shard: shard.parse().unwrap(), answers, proofs: Vec::new(), steps: None },
+        )
     }
 
     fn problem(runs: Vec<(PathBuf, SavedRun)>) -> String {

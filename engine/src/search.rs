@@ -24,7 +24,6 @@ mod proposers;
 mod prover;
 mod step_results;
 pub mod stored;
-mod written_proofs;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -41,7 +40,7 @@ use vcgen::step_limit::StepLimit;
 
 use self::earlier_proofs::EarlierProofs;
 use self::judging::Answers;
-use self::plan::{Limits, Plan, Task};
+use self::plan::{Limits, Plan, Task, WrittenProofs};
 use self::pool::Pool;
 use self::proposers::invariants::Invariants;
 use self::proposers::liveness::Liveness;
@@ -162,17 +161,15 @@ impl Search<'_, '_> {
     fn start(&mut self, stored: &StoredProof, request: Request<'_>) -> Result<(Stopwatch, bool)> {
         let limit = (self.prover.plan.limits == Limits::Everything)
             .then(|| request.time_limit * SEARCH_PERCENT / 100);
-        let mut stopwatch = Stopwatch::start();
-        let with_steps = self.within(stopwatch, limit, |it| {
-            it.first_pass(stored, &BTreeSet::new())?;
-            anyhow::Ok(written_proofs::module_with_steps(&mut it.prover))
-        })?;
-
-        // Proof steps can change sorts, so they need a new pool, and the time to prove again what the first one had.
-        if let Some((module, followed)) = with_steps {
-            stopwatch = Stopwatch::start();
-            self.replace_pool(module, request);
-            self.within(stopwatch, limit, |it| it.first_pass(stored, &followed))?;
+        // What the author has written may take any time.
+        let when = self.prover.plan.written_proofs;
+        if when == WrittenProofs::First {
+            self.prover.check_written_proofs()?;
+        }
+        let stopwatch = Stopwatch::start();
+        self.within(stopwatch, limit, |it| it.first_pass(stored))?;
+        if when == WrittenProofs::Second {
+            self.within(stopwatch, limit, Search::fall_back_on_written_proofs)?;
         }
 
         let fits = self.is_out_of_time

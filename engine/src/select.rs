@@ -68,6 +68,13 @@ impl Selection {
                 .any(|glob| glob.matches(obligation) || theorem.is_some_and(|name| glob.matches(name)))
     }
 
+    /// Whether the selected shards have the item at a position of a list that all shards share.
+    pub(crate) fn has_in_shard(&self, position: usize) -> bool {
+        self.shards.as_ref().is_none_or(|it| {
+            it.indices.iter().any(|index| position % it.count as usize + 1 == *index as usize)
+        })
+    }
+
     /// Whether a theorem is selected by its name.
     pub fn selects_theorem(&self, theorem: &str) -> bool {
         self.globs.is_empty() || self.globs.iter().any(|glob| glob.matches(theorem))

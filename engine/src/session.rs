@@ -27,6 +27,7 @@ use crate::select::Selection;
 use crate::solvers::SolverPool;
 use crate::stop::Stop;
 use crate::texts::{SourceProvider, Text};
+use crate::written::StepOptions;
 use crate::{configuration, model};
 
 /// The options, solver processes and cache that several proofs share.
@@ -97,6 +98,7 @@ impl Session {
             is_strict: self.options.is_strict,
             may_infer: self.options.may_infer,
             may_prove_untyped: true,
+            steps: StepOptions::default(),
             learning: self.options.search_time(),
             allows_dead_actions: self.options.allows_dead_actions,
             dump_smt: self.options.dump_smt.as_deref(),

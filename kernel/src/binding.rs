@@ -64,6 +64,13 @@ pub fn open_fresh(binder: &Term) -> (Term, Term) {
     (variable, body)
 }
 
+/// Rebuilds a closed term from its mapped operands, which are closed too.
+pub(crate) fn map_operands(term: &Term, map: &mut dyn FnMut(&Term) -> Term) -> Term {
+    let Op::Bind(_) = term.op else { return make(term.op.clone(), term.args.iter().map(map).collect()) };
+    let (variable, body) = open_fresh(term);
+    bind(&variable, &map(&body))
+}
+
 /// The name of a symbol or of a binder's variable.
 pub(crate) fn name_of(term: &Term) -> &str {
     match &term.op {

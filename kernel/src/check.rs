@@ -170,7 +170,11 @@ impl<'a> Checker<'a> {
     fn new(loaded: &'a Loaded, kernel: &'a Kernel<'_>) -> Result<Self, LoadError> {
         let module = &loaded.module;
         let (mut translator, mut known) = (Translator::new(module), Vec::new());
-        for fact in module.facts.iter().filter(|fact| is_assumed(fact)) {
+        let is_main = module.name == kernel.source.root.name.text && kernel.source.keeps_theorems(module);
+        let is_proved =
+            |it: &resolved::Fact| is_main && kernel.source.proved.contains(&(it.name.clone(), it.span));
+        let proved = (0..module.facts.len()).filter(|at| is_proved(&module.facts[*at]));
+        for fact in module.facts.iter().filter(|fact| is_assumed(fact) || is_proved(fact)) {
             let added = loaded.assumptions.get(&fact.span.file);
             if let Some(text) = added.filter(|_| fact.statement.level > resolved::Level::Constant) {
                 let message = format!("the assumption `{text}` is not about constants");
@@ -180,6 +184,7 @@ impl<'a> Checker<'a> {
             let statement = translator.closed(&fact.statement).and_then(|it| Statement::new(&fact.name, &it));
             known.extend(statement.map(|mut it| {
                 it.conclusions.retain(|_| it.fairness.is_empty());
+                it.is_as_written = true;
                 it
             }));
         }
@@ -195,7 +200,7 @@ impl<'a> Checker<'a> {
             discharger,
             known,
             statements: BTreeMap::new(),
-            outcomes: BTreeMap::new(),
+            outcomes: proved.map(|at| (Subject::Fact(at), Ok(Vec::new()))).collect(),
             n_goals: 0,
         };
         if !loaded.assumptions.is_empty() && this.is_contradictory(Vec::new()) {
@@ -467,7 +472,7 @@ fn model_values(module: &Module) -> Term {
 }
 
 /// The definitions of [`crate::AXIOMS`], each for all values of its parameters.
-fn axioms() -> Vec<Hypothesis> {
+pub(crate) fn axioms() -> Vec<Hypothesis> {
     let module = load::axioms();
     let mut translator = Translator::new(&module);
     let axiom = |id: DefId| {

@@ -281,6 +281,8 @@ impl<'a> Discharger<'a> {
             has_laws: laws,
             has_finiteness: finiteness,
             shares: simplify,
+            names_quantifiers: attempt.names,
+            keeps_sets: attempt.sets,
         };
         let encoder = self.encoders.entry(encoding).or_insert_with(|| Encoder::new(encoding));
         let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;

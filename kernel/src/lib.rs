@@ -13,11 +13,12 @@
 #![allow(clippy::wildcard_enum_match_arm, reason = "a term without a rule stays uninterpreted")]
 
 mod binding;
-pub mod certificate;
+
 pub mod check;
 mod discharge;
 mod load;
 mod logic;
+pub mod proofs;
 mod rules;
 mod simplify;
 pub mod smt;
@@ -25,6 +26,7 @@ pub mod term;
 mod translate;
 
 pub use binding::{open, open_fresh, substitute};
+pub use certificate;
 pub use discharge::{Advisor, Answer, GoalView, Query, Solver, goal_name};
 pub use load::Source;
 pub use logic::{make, not, truth};

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 
 use lang::ast::{self, UnitKind};
-use lang::config::Binding;
+use lang::config::{Binding, Replacement};
 use lang::diag::{Diagnostic, Severity};
 use lang::parse::parse;
 use lang::resolve::{Options, UnparsedNames, resolve, resolve_with};
-use lang::resolved::{DefId, Module};
-use lang::source::{FileId, SourceMap};
+use lang::resolved::{DefId, Level, Module};
+use lang::source::{FileId, SourceMap, Span};
 
 use crate::check::LoadError;
 
@@ -26,6 +26,34 @@ pub struct Source {
     pub library: Vec<ast::Module>,
     /// The constants and definitions that its TLC configuration replaces.
     pub bindings: Vec<Binding>,
+    /// The name and span of each theorem that [`crate::proofs`] has proved from the same modules, without replacements.
+    pub proved: Vec<(String, Span)>,
+}
+
+impl Source {
+    /// Whether the replacements only give constant values to declared constants, for all of which a theorem holds.
+    pub fn keeps_theorems(&self, module: &Module) -> bool {
+        let units = || self.library.iter().chain([&self.root]).flat_map(|it| &it.units).map(|it| &it.kind);
+        self.bindings.iter().all(|Binding { name, to, module: scope, .. }| {
+            let is_declared = units().any(
+                |it| matches!(it, UnitKind::Constants(all) if all.iter().any(|it| it.name.text == name.text)),
+            );
+            let is_defined = units().any(|it| match it {
+                UnitKind::Operator(def) => def.name.text == name.text,
+                UnitKind::Function(def) => def.name.text == name.text,
+                _ => matches!(it, UnitKind::Module(_)),
+            });
+            let is_constant = match to {
+                Replacement::Definition(by) => {
+                    let mut defs = module.defs.iter().filter(|it| it.name == by.text).peekable();
+                    defs.peek().is_some()
+                        && defs.all(|it| it.body.level == Level::Constant && it.primed.is_empty())
+                }
+                Replacement::Value(_) | Replacement::Constant => true,
+            };
+            scope.is_none() && is_declared && !is_defined && is_constant
+        })
+    }
 }
 
 /// A resolved module with a certificate's formulas.
@@ -49,7 +77,7 @@ pub(crate) fn load(
     assumptions: &BTreeMap<String, Vec<String>>,
     formulas: &[String],
 ) -> Result<Loaded, LoadError> {
-    let Source { mut sources, root, mut library, mut bindings } = source.clone();
+    let Source { mut sources, root, mut library, mut bindings, .. } = source.clone();
     if name != root.name.text {
         bindings.clear();
     }

@@ -10,6 +10,7 @@ mod selections;
 mod sequent;
 mod signature;
 mod statement;
+mod step_lemmas;
 mod sums;
 mod type_premises;
 mod violation;
@@ -20,7 +21,7 @@ use std::rc::Rc;
 use indexmap::{IndexMap, IndexSet};
 use lang::typed::Time;
 
-pub(crate) use self::branches::enabled;
+pub(crate) use self::branches::{branches, enabled};
 pub(crate) use self::folds::fold_laws;
 pub use self::joint::{Case, CaseKind, GoalId, Induction};
 pub(crate) use self::liveness::liveness;
@@ -28,7 +29,9 @@ pub(crate) use self::recursion::{recursion, well_founded};
 use self::sequent::Sequent;
 pub(crate) use self::signature::{Clause, signature};
 pub use self::statement::Part;
-pub(crate) use self::statement::{Statement, conjuncts};
+
+pub(crate) use self::statement::{Statement, cases, clauses, conjuncts};
+pub(crate) use self::step_lemmas::in_branch;
 pub(crate) use self::type_premises::is_type_premise;
 pub(crate) use self::witness::with_witness;
 use crate::logic::{and, truth};

@@ -117,7 +117,10 @@ pub enum SetOp {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Symbol {
     Constant(usize),
+    /// A definition that is not expanded.
     Recursive(usize),
+    /// A function of the positions of a behavior.
+    Behavior,
     Fresh(u64),
     /// The variable of the SMT quantifier at this nesting depth.
     Level(u32),
@@ -133,7 +136,7 @@ pub struct Node {
     pub op: Op,
     pub args: Vec<Term>,
     /// The number of enclosing binders that its de Bruijn indices reach; 0 if it is closed.
-    pub(crate) n_loose: u32,
+    pub n_loose: u32,
     pub level: Level,
     /// The number of its nodes as a tree, unless it mentions the variable of an SMT quantifier.
     pub size: Option<u32>,
@@ -190,7 +193,7 @@ impl Term {
     }
 
     /// A constant that occurs in no other term.
-    pub(crate) fn fresh(name: &str) -> Self {
+    pub fn fresh(name: &str) -> Self {
         N_FRESH.set(N_FRESH.get() + 1);
         Self::leaf(Op::Symbol(Symbol::Fresh(N_FRESH.get()), name.into()))
     }
@@ -209,7 +212,7 @@ impl Term {
             || matches!(self.op, Equal | In | Subset | Less | LessEqual | IsFinite | IsFunction | Liveness(_))
     }
 
-    pub(crate) fn is_value(&self) -> bool {
+    pub fn is_value(&self) -> bool {
         !self.is_formula() && !matches!(self.op, Op::Bind(_) | Op::Anything)
     }
 

@@ -1,6 +1,8 @@
 //! Translates the syntax tree, after name resolution, to terms, and expands definitions. Unsupported
 //! constructs are errors.
 
+mod opaque;
+
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
@@ -9,6 +11,7 @@ use lang::ids::Id;
 use lang::resolved::{self, Binder, DefId, Expr, ExprKind, LocalId, Module, Name};
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Quantifier, TemporalOp, Time};
 
+pub(crate) use self::opaque::POSITION;
 use crate::Result;
 use crate::binding::{bind, prime};
 use crate::logic::{
@@ -27,17 +30,22 @@ type Env = IndexMap<LocalId, Term>;
 /// Translates the expressions of one module.
 pub(crate) struct Translator<'a> {
     module: &'a Module,
-    unfolded: IndexMap<(DefId, Vec<Term>), Term>,
+    unfolded: IndexMap<(DefId, Vec<Term>, BTreeSet<DefId>), Term>,
     /// For each definition with parameters, its body with one binder per parameter, if its calls are not
     /// expanded.
     predicates: IndexMap<DefId, Option<Term>>,
     /// The number of `ENABLED` translated so far. It binds the primed variables in the arguments of a call.
     n_enabled: usize,
+    /// For written proofs. Their terms have no names, so that equal formulas are identical.
+    visibility: Option<opaque::Visibility>,
+    /// The recursive functions that are being expanded.
+    open: BTreeSet<DefId>,
 }
 
 impl<'a> Translator<'a> {
     pub(crate) fn new(module: &'a Module) -> Self {
-        Self { module, unfolded: IndexMap::new(), predicates: IndexMap::new(), n_enabled: 0 }
+        let (unfolded, predicates, open) = Default::default();
+        Self { module, unfolded, predicates, n_enabled: 0, visibility: None, open }
     }
 
     /// Translates a formula without free variables.
@@ -47,7 +55,8 @@ impl<'a> Translator<'a> {
 
     /// The body of a definition, with these values for its parameters.
     pub(crate) fn body(&mut self, id: DefId, args: &[Term]) -> Result<Term> {
-        if let Some(known) = self.unfolded.get(&(id, args.to_vec())) {
+        let key = (id, args.to_vec(), self.expanded_in(id));
+        if let Some(known) = self.unfolded.get(&key) {
             return Ok(known.clone());
         }
         let def = &self.module.defs[id];
@@ -55,7 +64,7 @@ impl<'a> Translator<'a> {
             return Err(format!("`{}` is too large to unfold", def.name));
         }
         let body = self.term(&def.body, &def.params.iter().copied().zip(args.iter().cloned()).collect())?;
-        self.unfolded.insert((id, args.to_vec()), body.clone());
+        self.unfolded.insert(key, body.clone());
         Ok(body)
     }
 
@@ -112,6 +121,13 @@ impl<'a> Translator<'a> {
         Ok(self.predicates[&id].clone())
     }
 
+    fn local(&mut self, id: LocalId, env: &Env) -> Result<Term> {
+        let constant = || Term::fresh(&self.module.locals[id].text);
+        let declared = self.visibility.as_mut().filter(|_| !env.contains_key(&id));
+        let declared = declared.map(|it| &*it.declared.entry(id).or_insert_with(constant));
+        Ok(env.get(&id).or(declared).ok_or("a variable is not bound")?.clone())
+    }
+
     fn formula(&mut self, expr: &Expr, env: &Env) -> Result<Term> {
         self.term(expr, env).map(as_formula)
     }
@@ -144,7 +160,7 @@ impl<'a> Translator<'a> {
             ExprKind::Builtin(BuiltinSet::Boolean) => {
                 enumeration(&[true, false].map(Op::Bool).map(Term::leaf))
             }
-            ExprKind::Local(id, time) => at(time, env.get(id).ok_or("a variable is not bound")?.clone()),
+            ExprKind::Local(id, time) => at(time, self.local(*id, env)?),
             ExprKind::Variable(id, time) => Term::leaf(Op::Variable(id.index(), *time)),
             ExprKind::Constant(id, args) => {
                 let name = self.module.constants[*id].name.text.as_str().into();
@@ -152,7 +168,14 @@ impl<'a> Translator<'a> {
             }
             ExprKind::Apply(id, args, time) => {
                 let args = self.values(args, env)?;
-                at(time, self.call(*id, args)?)
+                at(
+                    time,
+                    if self.visibility.is_some() {
+                        self.cited_call(*id, args)?
+                    } else {
+                        self.call(*id, args)?
+                    },
+                )
             }
             ExprKind::Not(a) => not(&self.formula(a, env)?),
             ExprKind::And(items) | ExprKind::Or(items) => {
@@ -234,7 +257,10 @@ impl<'a> Translator<'a> {
             ExprKind::Unchanged(a) => self.unchanged(a, env)?,
             ExprKind::ActionBox(action, subscript) => {
                 let stutter = unary(Op::Label(STUTTER.into()), &self.unchanged(subscript, env)?);
-                or([self.formula(action, env)?, stutter])
+                or([
+                    self.formula(action, env)?,
+                    if self.visibility.is_some() { stutter.unlabeled().clone() } else { stutter },
+                ])
             }
             ExprKind::Always(operand) => {
                 let formula = self.formula(operand, env)?;
@@ -310,7 +336,8 @@ impl<'a> Translator<'a> {
         let is_predicate = !matches!(op, Op::Function | Op::Set(SetOp::Image));
         let (mut inner, mut bound) = (env.clone(), Vec::new());
         for binder in binders {
-            let variable = Term::fresh(&self.module.locals[binder.local].text);
+            let name = if self.visibility.is_some() { "x" } else { &self.module.locals[binder.local].text };
+            let variable = Term::fresh(name);
             let domain = match (&binder.domain, op) {
                 (Some(domain), _) => self.value(domain, env)?,
                 (None, Op::Forall | Op::Exists | Op::Choose) => Term::leaf(Op::Anything),

@@ -198,6 +198,24 @@ pub enum Statement {
     AssumeProve(AssumeProve),
 }
 
+impl Statement {
+    /// Its source location.
+    pub fn span(&self) -> Span {
+        match self {
+            Self::Formula(formula) => formula.span,
+            Self::AssumeProve(sequent) => sequent.span,
+        }
+    }
+
+    /// Its formula, unless it has an `ASSUME`.
+    pub fn formula(&self) -> Option<&Expr> {
+        match self {
+            Self::Formula(formula) => Some(formula),
+            Self::AssumeProve(_) => None,
+        }
+    }
+}
+
 /// `ASSUME ... PROVE ...`.
 #[derive(Clone, Debug)]
 pub struct AssumeProve {

@@ -16,7 +16,7 @@ mod fields;
 mod infer;
 mod isolate;
 mod misfits;
-mod proof_steps;
+
 mod sort_assumptions;
 mod tags;
 mod unify;
@@ -27,8 +27,8 @@ use std::collections::BTreeSet;
 
 use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
-pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors};
-use self::proof_steps::StepInstances;
+pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors, check_with_placeholders};
+
 use self::sort_assumptions::{AssumedSorts, UnknownSorts};
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
@@ -42,7 +42,7 @@ use crate::typed::{self, ImplicitAssumption};
 pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     let unsupported::FactSelection { mut diagnostics, kept, has_errors } = unsupported::select_facts(module);
     let kept_facts = || kept.iter().map(|position| &module.facts[*position]);
-    let Solution { infer, facts, extra, steps: walks, assumptions: assumed_sorts, diagnostics: more } =
+    let Solution { infer, facts, extra, assumptions: assumed_sorts, diagnostics: more } =
         solve(module, &kept, has_errors);
     diagnostics.extend(more);
     diagnostics.sort_by_key(Diagnostic::sort_key);
@@ -57,9 +57,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         kind: fact.kind,
         statement,
         proof: typed_proof(&fact.proof, &kept, &emit),
-        steps: fact.steps.filter_map(&mut |step| {
-            Some(emit.body(&step.formula, *walks.get(&proof_steps::step_key(step))?))
-        }),
+        rejection: None,
         root: fact.root,
         span: fact.span,
     });
@@ -78,7 +76,7 @@ struct Solution<'a> {
     facts: Vec<InstanceId>,
     /// The definitions that no fact depends on.
     extra: Vec<(DefId, InstanceId)>,
-    steps: StepInstances,
+
     assumptions: Vec<ImplicitAssumption>,
     diagnostics: Vec<Diagnostic>,
 }
@@ -86,7 +84,7 @@ struct Solution<'a> {
 impl<'a> Solution<'a> {
     fn failed(infer: Infer<'a>, diagnostics: Vec<Diagnostic>) -> Self {
         let (facts, extra, assumptions) = (Vec::new(), Vec::new(), Vec::new());
-        Self { infer, facts, extra, steps: StepInstances::new(), assumptions, diagnostics }
+        Self { infer, facts, extra, assumptions, diagnostics }
     }
 }
 
@@ -136,9 +134,7 @@ fn solve<'a>(module: &'a resolved::Module, kept: &[usize], is_partial: bool) -> 
     }
     let unknown = UnknownSorts::new(&infer, kept);
     let (infer, extra) = add_unused_definitions(infer, &unknown, &mut reached);
-    let proofs: Vec<_> = kept_facts().map(|fact| &fact.steps).collect();
-    let (infer, steps) = proof_steps::add_steps(infer, &proofs, reached);
-    Solution { infer, facts, extra, steps, assumptions, diagnostics }
+    Solution { infer, facts, extra, assumptions, diagnostics }
 }
 
 fn is_constant_without_booleans(infer: &Infer<'_>, name: &str) -> bool {
@@ -200,7 +196,7 @@ fn unused_definitions<'a>(
     module.defs.ids().filter(|def| {
         let definition = &module.defs[*def];
         let has_body = !matches!(definition.body.kind, ExprKind::Error);
-        definition.params.is_empty() && has_body && !reached[def.index()] && !module.of_steps.contains(def)
+        definition.params.is_empty() && has_body && !reached[def.index()]
     })
 }
 

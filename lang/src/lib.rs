@@ -24,5 +24,5 @@ pub mod resolved;
 pub mod sort;
 pub mod source;
 mod stack;
-pub mod steps;
+
 pub mod typed;

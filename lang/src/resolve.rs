@@ -23,12 +23,13 @@ mod names;
 mod overrides;
 mod path;
 mod prime;
-mod proof_steps;
+mod proofs;
 mod ranks;
 mod recursion;
 mod reorder;
 mod scope;
 mod select;
+mod sequent;
 mod template;
 mod unroll;
 
@@ -49,6 +50,7 @@ use crate::ast;
 use crate::config::Binding;
 use crate::diag::{Checked, Diagnostic, Severity};
 use crate::ids::{Id, IdVec};
+use crate::resolved::proofs::WrittenProofs;
 use crate::resolved::{Constant, Def, DefId, Expr, ExprKind, Level, LocalId, Module, Name};
 use crate::source::Span;
 use crate::typed::Time;
@@ -65,6 +67,8 @@ pub enum Purpose {
     /// Sort inference and proofs.
     #[default]
     Proof,
+    /// Checking written proofs: theorems become [`Module::proofs`] instead of facts. No name may be replaced.
+    Steps,
     /// Evaluation as in TLC: `CASE` takes its first true arm, unused arguments are kept, recursion is
     /// unrestricted, and the definitions of standard modules are marked as [`Def::builtin`].
     ModelChecking,
@@ -78,8 +82,7 @@ pub enum Purpose {
 pub struct Options<'a> {
     /// The consumer of the result.
     pub purpose: Purpose,
-    /// The theorems whose proof steps are resolved too.
-    pub followed: BTreeSet<String>,
+
     /// The constants and definitions to replace.
     pub bindings: &'a [Binding],
 }
@@ -94,9 +97,8 @@ pub fn resolve_with(
     let run = |lost: UnparsedNames, plan: Option<_>, outer_actions| {
         let mut errors = Vec::new();
         let modules = modules::dependency_order(root, library, &mut errors);
-        let (purpose, followed) = (options.purpose, options.followed.clone());
-        let mut ctx =
-            Resolver { followed, purpose, outer_actions, ..Resolver::new(root, library, lost, errors) };
+        let purpose = options.purpose;
+        let mut ctx = Resolver { purpose, outer_actions, ..Resolver::new(root, library, lost, errors) };
         if let Some(plan) = plan {
             ctx.declare_stubs(plan);
         }
@@ -170,8 +172,7 @@ struct Resolver<'a> {
     sibling_binders: Vec<&'a str>,
     /// The nesting depth of the current expression.
     depth: usize,
-    /// The theorems whose proof steps are resolved too.
-    followed: BTreeSet<String>,
+    elaboration: proofs::Elaboration,
     purpose: Purpose,
     overrides: Overrides<'a>,
     outer_actions: OuterActions,
@@ -200,7 +201,7 @@ impl<'a> Resolver<'a> {
                 locals: IdVec::new(),
                 facts: Vec::new(),
                 inherited: Vec::new(),
-                of_steps: BTreeSet::new(),
+                proofs: WrittenProofs::default(),
                 model_values: BTreeSet::new(),
                 outlines: BTreeMap::new(),
                 declared_constants: BTreeSet::new(),
@@ -226,7 +227,7 @@ impl<'a> Resolver<'a> {
             at: Vec::new(),
             sibling_binders: Vec::new(),
             depth: 0,
-            followed: BTreeSet::new(),
+            elaboration: proofs::Elaboration::default(),
             purpose: Purpose::Proof,
             overrides: Overrides::default(),
             outer_actions: OuterActions::None,
@@ -237,7 +238,7 @@ impl<'a> Resolver<'a> {
     fn finish(mut self, mut diagnostics: Vec<Diagnostic>) -> Checked<Module> {
         if self.is_model_checking() {
             self.export_names();
-        } else {
+        } else if self.purpose == Purpose::Proof {
             self.quantify_draws();
         }
         diagnostics.extend(self.errors.into_iter().map(Diagnostic::from));
@@ -248,7 +249,7 @@ impl<'a> Resolver<'a> {
     }
 
     fn is_model_checking(&self) -> bool {
-        self.purpose != Purpose::Proof
+        matches!(self.purpose, Purpose::ModelChecking | Purpose::Exhaustion)
     }
 
     /// The scope of the root module, once it is resolved.
@@ -283,6 +284,7 @@ impl<'a> Resolver<'a> {
         let mut position = 0;
         for unit in modules.iter().flat_map(|module| &module.units) {
             let name = match &unit.kind {
+                _ if modules::is_library_theorem(unit, &self.library) => continue,
                 ast::UnitKind::Assume(assume) => assume.name.as_ref(),
                 ast::UnitKind::Theorem(theorem) => theorem.name.as_ref(),
                 ast::UnitKind::Constants(_)
@@ -375,6 +377,9 @@ impl<'a> Resolver<'a> {
         let pending = self.placeholders();
         for unit in &module.units {
             self.unit(unit, module);
+            if self.is_elaborating() && !modules::is_transparent(module) {
+                self.make_opaque(unit);
+            }
         }
         self.all_defined(&pending);
     }
@@ -463,6 +468,7 @@ impl<'a> Resolver<'a> {
                     }
                 }
             }
+            ast::UnitKind::Use(used) if self.is_elaborating() && !module.standard => self.elaborate_use(used),
             ast::UnitKind::Use(used) => self.check_use_names(&used.citations),
         }
     }
@@ -500,6 +506,13 @@ impl<'a> Resolver<'a> {
             let (name, at) = (name.text.clone(), name.span);
             self.errors.push(ResolveError::DuplicateName { name, at, before: None });
             return;
+        }
+        if let Some(replaced) = name.text.strip_suffix(modules::OFFICIAL)
+            && self.is_elaborating()
+            && self.open_modules.last().is_some_and(|it| it.standard)
+            && let Some(span) = self.scope.get(replaced).and_then(|it| it.span)
+        {
+            self.scope.redeclare(replaced, meaning.clone(), span);
         }
         let entry = Entry { meaning, span: Some(name.span), local, standard: false };
         if let Err(before) = self.scope.declare(&name.text, entry) {
@@ -549,6 +562,9 @@ impl<'a> Resolver<'a> {
         self.defining.pop();
         self.scope.leave(mark);
         let meaning = self.define(full_name, Vec::new(), body, def.name.span, inner, Some(placeholder));
+        if let (Meaning::Def { id, .. }, true) = (&meaning, self.is_elaborating() && announced.is_none()) {
+            self.out.proofs.functions.insert(*id);
+        }
         (meaning, announced.is_some())
     }
 

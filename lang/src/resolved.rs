@@ -14,13 +14,15 @@
 //! For [`crate::resolve::Purpose::ModelChecking`], a body may also mention later definitions, and the levels
 //! of such bodies are lower bounds.
 
+pub mod proofs;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Deref;
 use std::sync::Arc;
 
 use crate::ids::{IdVec, define_id};
 use crate::source::Span;
-use crate::steps::Steps;
+
 use crate::typed::{
     Arithmetic, BuiltinSet, Comparison, ConstantId, FactKind, Quantifier, Strategy, TemporalOp, Time,
     VariableId,
@@ -52,8 +54,8 @@ pub struct Module {
     pub facts: Vec<Fact>,
     /// Assumptions and theorems of instantiated modules, as formulas.
     pub inherited: Vec<Inherited>,
-    /// The definitions that were created for the steps of structured proofs.
-    pub of_steps: BTreeSet<DefId>,
+    /// The written proofs, for [`crate::resolve::Purpose::Steps`].
+    pub proofs: proofs::WrittenProofs,
     /// The constants that represent the model values of a TLC configuration.
     pub model_values: BTreeSet<ConstantId>,
     /// The structure of the value that a TLC configuration gives to a constant.
@@ -65,8 +67,7 @@ pub struct Module {
 }
 
 impl Module {
-    /// A copy of the module with `map` applied to each definition body and to the formula of each fact and
-    /// step.
+    /// A copy of the module with `map` applied to each definition body and to the formula of each fact.
     #[must_use]
     pub fn map_formulas(&self, map: &mut dyn FnMut(&Expr) -> Expr) -> Self {
         let mut module = self.clone();
@@ -75,7 +76,6 @@ impl Module {
         }
         for fact in &mut module.facts {
             fact.statement = map(&fact.statement);
-            fact.steps = fact.steps.filter_map(&mut |step| Some(map(&step.formula)));
         }
         module
     }
@@ -178,8 +178,6 @@ pub struct Fact {
     pub statement: Expr,
     /// Its proof text.
     pub proof: Proof,
-    /// The steps of the proof, if they were requested.
-    pub steps: Steps<Expr>,
     /// Whether it comes from the root module.
     pub root: bool,
     /// Its name, or its statement if it has none.

@@ -28,7 +28,7 @@ use crate::ids::{IdVec, define_id};
 use crate::resolved::DefId;
 use crate::sort::{RecordId, Sort, SortTable};
 use crate::source::Span;
-use crate::steps::Steps;
+
 pub use model_values::{distinct_constants, mentions_variables};
 pub use summary::Form;
 use summary::Summary;
@@ -187,8 +187,8 @@ pub struct Fact {
     pub statement: Expr,
     /// Its proof text; `None` for assumptions.
     pub proof: Proof,
-    /// The steps of its structured proof, if they were requested.
-    pub steps: Steps<Expr>,
+    /// Why a theorem has no sorts. Its `statement` is then a placeholder, and only the kernel can prove it.
+    pub rejection: Option<crate::diag::Diagnostic>,
     /// Whether it comes from the root module.
     pub root: bool,
     /// Its name, or its statement if it has none.

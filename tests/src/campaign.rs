@@ -32,6 +32,7 @@ use engine::verdict::TheoremStatus;
 use lang::config::Config;
 
 use self::kernel_search::KernelSearch;
+use self::mutants::Mutant;
 use crate::local_solving;
 use crate::random_specs::Random;
 
@@ -96,7 +97,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let (mut tally, mut random) = (Tally::default(), Random::new(seed));
     while tally.n_violated < n_violated && !mutants.is_empty() {
         let mutant = mutants.swap_remove(random.below(mutants.len()));
-        try_mutant(&prover, &mutant.apply(&base), &mutant.describe(&base), &mut tally);
+        try_mutant(&prover, &base, &mutant, &mut tally);
     }
     Ok(tally)
 }
@@ -128,7 +129,8 @@ impl Prover<'_> {
     }
 }
 
-fn try_mutant(prover: &Prover<'_>, mutant: &LoadedModule, description: &str, tally: &mut Tally) {
+fn try_mutant(prover: &Prover<'_>, base: &LoadedModule, change: &Mutant, tally: &mut Tally) {
+    let (mutant, description) = (&change.apply(base), change.describe(base));
     let with_violations = |model: LoadedModule| {
         let violated = violated(&model);
         violated.iter().any(|name| name != INFERRED).then_some((model, violated))
@@ -149,7 +151,8 @@ fn try_mutant(prover: &Prover<'_>, mutant: &LoadedModule, description: &str, tal
 
     let theorems: Vec<String> =
         prover.kernel.theorems.iter().filter(|it| violated.contains(*it)).cloned().collect();
-    if !is_only_larger && !theorems.is_empty() {
+    // Other constants may violate the original's assumptions.
+    if !is_only_larger && matches!(change, Mutant::Module(_)) && !theorems.is_empty() {
         tally.n_untyped += 1;
         let wrong = prover.kernel.proved(&first.front, &theorems);
         tally

@@ -208,8 +208,9 @@ pub fn diagnose_example(code: &str, example: &str) -> (Front, Vec<Diagnostic>, E
         let (found, status) = (looked.findings(), looked.exit());
         return (looked.run.front, found, status);
     }
-    let search = (code == "violated").then_some(Duration::from_secs(600));
-    let run = prove(front, &Setup { search, ..Setup::default() });
+    let search = ["violated", "false-step"].contains(&code).then_some(Duration::from_secs(600));
+    let may_prove_untyped = code == "missing-citation" || engine::written::FAILURE_CODES.contains(&code);
+    let run = prove(front, &Setup { search, may_prove_untyped, ..Setup::default() });
     let (found, status) = (all_findings(&run), exit(&run));
     (run.front, found, status)
 }

@@ -33,7 +33,6 @@ mod singletons;
 mod specification;
 mod split_limits;
 mod step_context;
-mod structured_proof;
 mod subject;
 mod theorem;
 mod tree_builder;
@@ -42,6 +41,7 @@ mod unfolding;
 mod untyped;
 mod vacuity;
 mod well_definedness;
+mod written;
 
 use lang::diag::Checked;
 use lang::typed::{Expr, ExprKind, FactKind, Module, Time};
@@ -67,7 +67,10 @@ pub use recursion::postconditions::Postcondition;
 pub(crate) use recursion::selections::Selection;
 pub(crate) use recursion::sums::{Sum, SumDefinition, recognize_primed_sum};
 pub(crate) use specification::Specification;
-pub use structured_proof::{BY_STEPS, may_follow_steps};
+pub use written::{BY_DEFINED_STEPS, BY_STEPS, has_written_proof};
+
+/// The words of the note that a lemma is proved only for variables of some types.
+pub const TYPE_PREMISE: &str = "is proved under the type";
 pub use subject::{SpecPosition, Subject};
 
 pub(crate) use unfolding::match_recursive_equation;

@@ -5,6 +5,8 @@
 
 mod shared;
 
+mod lemma;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 
@@ -13,6 +15,7 @@ use lang::ids::Id;
 use lang::print_typed;
 use lang::typed::{Expr, ExprKind, LocalId, Module};
 
+pub use self::lemma::sequent;
 use crate::obligation::{Closed, ClosingMethod, NodeId, Obligation, ProofTree, Source};
 use crate::program::Program;
 use crate::vc::{ArithOp, Quant, SymbolId, Term, VarId, Vc, VcSort};
@@ -77,6 +80,12 @@ pub fn source_formula(program: &Program, formula: &Expr) -> String {
 
 /// Like [`source_formula`], as a `LAMBDA` if there are parameters.
 pub fn source_lambda(program: &Program, params: &[LocalId], formula: &Expr) -> String {
+    let (names, body) = in_scope(program, params, formula);
+    if params.is_empty() { body } else { format!("LAMBDA {} : {body}", names.join(", ")) }
+}
+
+/// Unused names for some free variables, and the [`source_formula`] with these names.
+fn in_scope(program: &Program, params: &[LocalId], formula: &Expr) -> (Vec<String>, String) {
     let formula = with_unnamed_expanded(program, formula);
 
     let module = &program.module;
@@ -89,12 +98,11 @@ pub fn source_lambda(program: &Program, params: &[LocalId], formula: &Expr) -> S
         taken.push(name.clone());
         names.insert(*param, name);
     }
-    let head = taken[taken.len() - params.len()..].join(", ");
+    let head = taken[taken.len() - params.len()..].to_vec();
     name_bound_variables(program, &formula, &mut taken, &mut names);
 
     let name = |local| names.get(&local).cloned().unwrap_or_else(|| program.local(local).name.clone());
-    let body = print_typed::expr_naming(module, &name, &formula);
-    if params.is_empty() { body } else { format!("LAMBDA {head} : {body}") }
+    (head, print_typed::expr_naming(module, &name, &formula))
 }
 
 fn unused_name(program: &Program, local: LocalId, taken: &[String]) -> String {

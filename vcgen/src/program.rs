@@ -13,8 +13,7 @@
 //! NOTE(recursion): a recursive operator of any sort is opaque and never unfolded. The equation with its body
 //! is a hypothesis that depends on its termination (`decompose/recursion.rs`). It has two *twins*, synonyms
 //! that lowering uses to limit the unfolding depth, like fuel in Dafny (`lower/levels.rs`); no obligation
-//! mentions them. A *mask* is an uninterpreted synonym of any operator, marked as recursive so that nothing
-//! unfolds it (`decompose/structured_proof/masks.rs`).
+//! mentions them.
 
 mod conjunctions;
 mod import;
@@ -60,8 +59,6 @@ pub struct Program {
     recursion: BTreeMap<OperatorId, Recursion>,
     /// The synonyms of each recursive operator, in unfolding order.
     twins: BTreeMap<OperatorId, [OperatorId; 2]>,
-    /// The uninterpreted synonyms of the operators that proofs cite.
-    masks: BTreeMap<OperatorId, OperatorId>,
     /// For each shape (set of fields) of each record sort, the first shape with the same field names, and
     /// whether there are several.
     domains: Vec<Vec<(usize, bool)>>,
@@ -119,12 +116,6 @@ impl Recursion {
     }
 }
 
-/// The name by which a proof cites a definition: without operator arguments, and for a `LET` definition the
-/// name of its owner.
-pub(crate) fn cited_name(operator: &Operator) -> &str {
-    operator.name.split(['.', '[']).next().unwrap_or_default()
-}
-
 impl Program {
     /// The operator's body, rewritten without hypotheses.
     pub fn rewritten_body(&self, operator: OperatorId) -> Expr {
@@ -154,7 +145,7 @@ impl Program {
             images: IdVec::new(),
             recursion: BTreeMap::new(),
             twins: BTreeMap::new(),
-            masks: BTreeMap::new(),
+
             domains: module.sorts.records.iter().map(domains).collect(),
             rewritten: RefCell::default(),
             templates: Templates::default(),
@@ -189,9 +180,6 @@ impl Program {
         let mut facts = std::mem::take(&mut program.module.facts);
         for fact in &mut facts {
             fact.statement = expand_enabled(&program, &renumber(&fact.statement, &ids));
-            fact.steps = fact
-                .steps
-                .filter_map(&mut |step| Some(expand_enabled(&program, &renumber(&step.formula, &ids))));
             if let Proof::By(hints) = &mut fact.proof {
                 for def in &mut hints.defs {
                     *def = ids[def];
@@ -200,7 +188,7 @@ impl Program {
         }
         program.module.facts = facts;
         program.ids = ids;
-        program.add_masks();
+
         program
     }
 
@@ -409,42 +397,10 @@ impl Program {
         })
     }
 
-    /// The uninterpreted synonym of an operator; there is one if some proof cites the definition.
-    pub(crate) fn mask(&self, operator: OperatorId) -> Option<OperatorId> {
-        self.masks.get(&operator).copied()
-    }
-
     /// Whether an operator blows up when it is unfolded.
     pub(crate) fn blows_up(&self, operator: OperatorId) -> bool {
         let Operator { params, body, .. } = &self.module.operators[operator];
         UnfoldedSize::of(&self.sizes, params, body).blows_up(&self.sizes)
-    }
-
-    /// If there are proof steps, adds a mask for each definition that some proof cites. A definition that no
-    /// proof cites, such as `Append`, stays transparent, since the author takes it for granted.
-    fn add_masks(&mut self) {
-        let Module { facts, operators, .. } = &self.module;
-        if facts.iter().all(|fact| fact.steps.is_empty()) {
-            return;
-        }
-        let mut cited: BTreeSet<&str> = BTreeSet::new();
-        for fact in facts {
-            cited.extend(fact.steps.all().into_iter().flat_map(|step| &step.cited.defs).map(String::as_str));
-            if let Proof::By(hints) = &fact.proof {
-                cited.extend(hints.defs.iter().map(|def| cited_name(&operators[*def])));
-            }
-        }
-        let is_wanted =
-            |id: &OperatorId| !self.is_temporal(*id) && cited.contains(cited_name(&operators[*id]));
-        let wanted: Vec<OperatorId> = operators.ids().filter(is_wanted).collect();
-        for id in wanted {
-            let body = self.applied(id, Time::Now);
-            let mask = Operator { body, recursive: true, ..self.module.operators[id].clone() };
-            let mask = self.add_recursive(mask, None);
-            let reads = self.support[id].clone();
-            self.support[mask] = reads;
-            self.masks.insert(id, mask);
-        }
     }
 
     /// Adds a recursive operator. By default it reads the variables of its body, ignoring recursive calls.

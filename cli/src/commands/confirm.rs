@@ -2,25 +2,31 @@
 //! checker.
 
 use std::fmt::Write as _;
+use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use confirm::pool::Pool;
 use engine::confirmation::{Confirmation, TheoremConfirmation};
+use engine::event::unwatched;
 use engine::exit::ExitStatus;
 use engine::files::{self, InputKind};
+use engine::load::LoadedModule;
 use engine::model::ConfiguredModel;
 use engine::options::Options;
+use engine::resources::StageTimes;
+use engine::select::Selection;
 use engine::solvers::{Backends, SolverPool};
 use engine::stop::Stop;
 use engine::wording::listed;
-use engine::{driver, load};
+use engine::{driver, load, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
 use lang::diag::Severity;
+use lang::source::Span;
 
 use super::Output;
 use crate::args::{Confirm, TableFormat};
-use crate::prover::worker_command;
+use crate::prover::{session, worker_command};
 use crate::supervisor::Supervisor;
 
 /// Checks a saved certificate against a module, without the prover.
@@ -49,11 +55,13 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
+    let proved = confirmed_by_steps(file, &loaded, args.jobs, supervisor)?;
     let confirm = |model: Option<&ConfiguredModel>| {
         let untested = model.map(|model| test_on_model(model, &main.assumptions)).transpose();
         let untested = untested.with_context(|| format!("`{name}` does not cover the configured model"))?;
         let source =
             confirm::source_of(loaded.sources.clone(), loaded.root.clone(), loaded.library.clone(), model);
+        let source = kernel::Source { proved: proved.clone(), ..source };
         let report = check(&source, &certificate, &pool, &confirm::triggers::Selective);
         let mismatch = |message| anyhow!("`{name}` does not match `{}`: {message}", file.display());
         Ok((confirmation(report.map_err(|error| mismatch(error.message))?, &pool)?, untested))
@@ -136,4 +144,27 @@ pub(super) fn confirmation(report: Report, pool: &Pool) -> Result<Confirmation> 
         n_goals: report.n_goals,
         is_required: true,
     })
+}
+
+/// The theorems whose written proofs the kernel confirms. Such a proof is its own certificate.
+fn confirmed_by_steps(
+    file: &Path,
+    loaded: &LoadedModule,
+    jobs: Option<u16>,
+    supervisor: &Supervisor,
+) -> Result<Vec<(String, Span)>> {
+    let front = written::has_proofs(&loaded.root, &loaded.library)
+        .then(|| driver::front(file, loaded.clone(), StageTimes::default(), driver::Until::Typed));
+    let Some(front) = front.filter(written::has_complete_proofs) else { return Ok(Vec::new()) };
+    let session = session(supervisor, Options { jobs, search: 0, ..Options::default() }, None)?;
+
+    let all = front.typed.iter().flat_map(|it| 0..it.facts.len()).collect();
+    let checked = written::check(
+        &front,
+        &all,
+        Selection::everything(),
+        &session.solving(&supervisor.stop, &unwatched),
+    )?;
+    front.written.get_or_init(|| checked);
+    Ok(front.confirmed_by_steps())
 }

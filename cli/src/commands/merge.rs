@@ -11,6 +11,7 @@ use engine::exit::ExitStatus;
 use engine::saved::{MergedRuns, SavedRun, merge_runs};
 use engine::shard::Shards;
 use engine::wording::counted;
+use engine::written::StepOptions;
 use report::text::Style;
 
 use super::Output;
@@ -23,11 +24,22 @@ use crate::supervisor::Supervisor;
 pub fn run(args: &Merge, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let read = |path: &std::path::PathBuf| Ok((path.clone(), SavedRun::read(path)?));
     let runs = args.runs.iter().map(read).collect::<Result<Vec<_>>>()?;
+    let steps = runs.iter().filter_map(|(_, it)| it.steps.clone()).reduce(|all, more| all + &more);
+    let step_options = StepOptions { is_required: steps.is_some(), ..StepOptions::default() };
     let MergedRuns { parameters: asked, shards, results: answers, proofs } = merge_runs(runs)?;
     asked.ensure_same_sources()?;
     let (wanted, options) = asked.to_request(args.jobs);
-    let session = session(supervisor, options.clone(), Some(Cache::off().with_runs(answers)))?;
-    let settings = ProveSettings { shards: shards.clone(), proofs: &proofs, ..ProveSettings::default() };
+    let session = session(
+        supervisor,
+        options.clone(),
+        Some(Cache::off().with_runs(answers).with_steps(steps.unwrap_or_default())),
+    )?;
+    let settings = ProveSettings {
+        shards: shards.clone(),
+        proofs: &proofs,
+        steps: step_options,
+        ..ProveSettings::default()
+    };
     let runs = prove_files(&session, &wanted, &settings, supervisor)?;
     let cache_summary =
         session.cache().map(|cache| cache.render_summary(style.detail > 1)).unwrap_or_default();

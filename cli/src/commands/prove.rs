@@ -21,6 +21,7 @@ use engine::saved::{RunParameters, SavedProof, SavedRun};
 use engine::select::Selection;
 use engine::session::Session;
 use engine::shard::{Shard, Shards};
+use engine::written::{FAILURE_CODES, StepOptions};
 use report::findings::obligation_counterexample;
 use report::text::Style;
 use report::{Request, json};
@@ -48,7 +49,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         return Ok(output);
     }
     if args.save.is_some() {
-        cache = Some(cache.unwrap_or_else(Cache::off).recording());
+        cache = Some(cache.unwrap_or_else(Cache::off).recording().with_steps(String::new()));
     }
     let session = session(supervisor, args.solving.options(), cache)?;
     let wanted = args.input.wanted(&args.solving.only);
@@ -56,6 +57,7 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     let is_streamed = args.output.reporting.format == ReportFormat::Human && style.detail > 0;
     let stream = ReportStream::new(&request, style);
     let settings = ProveSettings {
+        steps: args.step_options(),
         shards: args.shard.and_then(Shards::one),
         is_rechecked: args.recheck,
         is_unconfigured: false,
@@ -91,7 +93,13 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         let asked = RunParameters::new(&runs, &wanted, &args.solving.options());
         let answers = cache.take_record().into_values().collect();
         let proofs = runs.iter().filter_map(SavedProof::of).collect();
-        let saved = SavedRun { asked, shard: args.shard.unwrap_or(Shard::WHOLE), answers, proofs };
+        let saved = SavedRun {
+            asked,
+            shard: args.shard.unwrap_or(Shard::WHOLE),
+            answers,
+            proofs,
+            steps: args.require_steps.then(|| cache.recorded_steps()),
+        };
         status = status.and(emit::report_error(saved.write(path)));
     }
     if let Some(cache) = session.cache() {
@@ -178,6 +186,8 @@ pub struct ProveSettings<'a> {
     pub shards: Option<Shards>,
     /// Whether the solver rechecks the obligations that decomposition discharged.
     pub is_rechecked: bool,
+    /// How written proofs are checked.
+    pub steps: StepOptions,
     /// Whether the configuration beside a module is left out.
     pub is_unconfigured: bool,
     /// The proofs to start from.
@@ -213,7 +223,7 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream } = settings;
+    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream, steps } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -233,6 +243,7 @@ pub fn prove_files(
         let solving = Solving {
             on_counterexample: &on_counterexample,
             on_proof: &on_proof,
+            steps: *steps,
             ..session.solving(&stop, &on_event)
         };
         let mut file_runs = Vec::new();
@@ -249,6 +260,9 @@ pub fn prove_files(
             let mut run = driver::prove(front, &selection, &solving)?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
+            }
+            if steps.is_required {
+                report::caveats::deny_warnings(&mut run, &FAILURE_CODES.map(str::to_owned));
             }
             file_runs.push(run);
         }

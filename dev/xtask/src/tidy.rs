@@ -9,8 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 19] = [
+const GENERIC_CRATES: [&str; 20] = [
     "search/untyped",
+    "search/steps",
     "budget",
     "tools/annotate",
     "lang",
@@ -47,13 +48,15 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 24] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 26] = [
     ("budget", &[]),
     ("lang", &[]),
     ("vcgen", &["budget", "lang"]),
     ("solver", &["budget", "lang", "vcgen"]),
-    ("kernel", &["lang"]),
+    ("kernel/certificate", &[]),
+    ("kernel", &["lang", "certificate"]),
     ("search/untyped", &["budget", "lang", "checker", "kernel", "solver"]),
+    ("search/steps", &["budget", "lang", "kernel", "untyped"]),
     ("tools/confirm", &["budget", "lang", "kernel", "vcgen", "solver", "untyped", "engine"]),
     ("checker", &["budget", "lang"]),
     ("tools/conform", &["lang", "checker"]),
@@ -64,7 +67,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 24] = [
         "engine",
         &[
             "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness", "kernel",
-            "untyped",
+            "untyped", "steps",
         ],
     ),
     ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),
@@ -109,6 +112,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 24] = [
         "tests",
         &[
             "allocator",
+            "steps",
             "annotate",
             "budget",
             "lang",

@@ -14,7 +14,7 @@ use eval::instance::{Constant, Sizes, instances_until};
 use eval::value::Value;
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::steps::Steps;
+
 use lang::typed::{
     BuiltinSet, ConstantId, Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind,
     Module, OperatorId, Proof, mentions_variables,
@@ -203,7 +203,7 @@ pub(crate) fn has_finite_instance(
         kind: FactKind::Assumption,
         statement: formula.clone(),
         proof: Proof::None,
-        steps: Steps::default(),
+        rejection: None,
         root: true,
         span: formula.span,
     };

@@ -155,6 +155,8 @@ impl Families<'_> {
             Some(super::front(file, loaded, *times, Until::Typed)).filter(|it| !it.has_errors())?;
         (front.extras, front.purpose) = (self.original.extras, self.original.purpose.clone());
 
+        front.written.clone_from(&self.original.written);
+
         // Loading is not repeated, and neither are its warnings.
         front.add_diagnostics(diagnostics.iter().filter(|it| it.severity != Severity::Error).cloned());
         Some(check_model(front, self.solving))

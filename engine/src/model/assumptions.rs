@@ -18,7 +18,7 @@ use std::sync::Arc;
 use lang::print_typed;
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::steps::Steps;
+
 use lang::typed::{
     Arithmetic, Binder, BuiltinSet, Comparison, Expr, ExprKind, Fact, FactKind, ImplicitAssumption,
     ImplicitAssumptionKind, Module, Proof, Quantifier, Symbol,
@@ -191,7 +191,7 @@ fn add_assumption(module: &mut Module, Candidate { constant, text, formula, .. }
         span: formula.span,
         statement: formula,
         proof: Proof::None,
-        steps: Steps::default(),
+        rejection: None,
         root: false,
     });
     module.implicit_assumptions.push(ImplicitAssumption {

@@ -3,13 +3,12 @@
 //! Within a level one goal is finished before the next is begun, and no goal reaches a level before all have finished
 //! the one below.
 
-use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use budget::Budget;
 use solver::discharge::Round;
-use vcgen::decompose::{DerivationId, may_follow_steps};
+use vcgen::decompose::{DerivationId, has_written_proof};
 use vcgen::expr::mentions_next;
 
 use super::plan::{Condition, FirstPass, Limits, Row, Task};
@@ -18,15 +17,15 @@ use super::proposers::violations;
 use super::prover::Prover;
 use super::prover::solve::Effort;
 
+use super::Search;
 use super::stored::StoredProof;
-use super::{Search, written_proofs};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
 
 impl Search<'_, '_> {
     /// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
-    /// way are left to its replay. The `followed` theorems have their proof steps.
-    pub(super) fn first_pass(&mut self, stored: &StoredProof, followed: &BTreeSet<String>) -> Result<()> {
+    /// way are left to its replay.
+    pub(super) fn first_pass(&mut self, stored: &StoredProof) -> Result<()> {
         if stored.steps.is_empty() {
             self.run_due_rows()?;
         }
@@ -39,7 +38,7 @@ impl Search<'_, '_> {
             _ if goals[*goal].is_skipped => false,
             FirstPass::All => true,
             FirstPass::WithProofs => {
-                may_follow_steps(program, theorem(goal))
+                has_written_proof(program, theorem(goal))
                     || !prover.selection.selects_theorem(&theorem(goal).name)
             }
         };
@@ -58,7 +57,7 @@ impl Search<'_, '_> {
                 batch
                     .extend(prover.derive_written(goal).filter(|_| !stored.replaces(prover.pool.name(goal))));
             }
-            written_proofs::reduce_budgets(prover, &batch, followed);
+
             prover.assign_shards();
             tracing::info!(
                 n_obligations = prover.pool.decomposition.tree.obligations.len(),
@@ -66,6 +65,18 @@ impl Search<'_, '_> {
             );
 
             prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
+            prover.settle()?;
+        }
+        Ok(())
+    }
+
+    /// Checks the written proofs of the goals that the first pass has left open, and derives those that others may need.
+    pub(super) fn fall_back_on_written_proofs(&mut self) -> Result<()> {
+        let prover = &mut self.prover;
+        for goal in prover.check_written_proofs()? {
+            let premises = prover.pool.premises(goal, prover.assumptions.initial(), true);
+            let derived = prover.derive(goal, premises);
+            prover.solve(derived.as_slice(), prover.plan.first_effort)?;
             prover.settle()?;
         }
         Ok(())
@@ -103,9 +114,9 @@ impl Search<'_, '_> {
 
     /// Once the kernel has proved all open goals, the work that sorted proofs of them may still take.
     fn optional_work_left(&self) -> Option<Duration> {
-        let Prover { pool, plan, untyped, .. } = &self.prover;
-        let is_optional =
-            !untyped.proofs.is_empty() && !pool.goals.ids().any(|it| self.prover.lacks_any_proof(it));
+        let Prover { pool, plan, .. } = &self.prover;
+        let is_optional = pool.goals.ids().any(|it| self.prover.has_kernel_proof(it))
+            && !pool.goals.ids().any(|it| self.prover.lacks_any_proof(it));
         is_optional.then(|| plan.optional_work.saturating_sub(self.optional_work))
     }
 
@@ -148,9 +159,7 @@ impl Search<'_, '_> {
         if matches!(row.task, Task::Untyped(_)) {
             return if is_met(&mut self.prover, goal, row) { self.run_task(goal, row) } else { Ok(()) };
         }
-        if !self.prover.pool.is_open(goal)
-            || (row.doubts_theorem() && self.prover.untyped.proofs.contains_key(&goal))
-        {
+        if !self.prover.pool.is_open(goal) || (row.doubts_theorem() && self.prover.has_kernel_proof(goal)) {
             return Ok(());
         }
 

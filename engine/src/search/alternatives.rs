@@ -6,7 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use vcgen::decompose::BY_STEPS;
 use vcgen::obligation::{ObligationIdx, Part, ProofTree, TheoremPlan};
 
 use crate::attempt::Attempt;
@@ -73,14 +72,9 @@ impl Alternatives<'_> {
         };
 
         // A failed induction is more informative than a derivation from earlier invariants, and may have a trace.
-        // A step of a structured proof has no counterexample to show.
         let distance = |chosen: &ChosenAlternative| {
             let alternative = &self.plan.alternatives[chosen.alternative];
-            (
-                alternative.name == BY_STEPS,
-                alternative.conjuncts.is_empty(),
-                self.n_unproved(&self.obligations(chosen)),
-            )
+            (alternative.conjuncts.is_empty(), self.n_unproved(&self.obligations(chosen)))
         };
         let tried = self.all().filter(|it| it.alternative <= last.alternative);
         tried.map(closest).min_by_key(distance).unwrap_or_else(|| last.clone())

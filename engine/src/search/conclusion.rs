@@ -41,7 +41,7 @@ pub const OPEN_STEPS: &str = "a proof without well-definedness stops at these st
 
 /// The result of a search.
 pub(crate) struct Conclusion {
-    /// The module, with the assumptions and proof steps that the reported derivations have.
+    /// The module, with the assumptions that the reported derivations have.
     pub(crate) module: Module,
     /// The strongest class of assumptions that they add.
     pub(crate) strength: Option<Strength>,
@@ -117,6 +117,7 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
     let is_spent = search.is_out_of_time || search.has_spent_budget();
     let Search { mut prover, invariants, liveness, answers, is_out_of_time, .. } = search;
     prover.adopt_untyped_proofs()?;
+    prover.adopt_written_proofs()?;
 
     let (mut theorems, mut unattempted) = (Vec::new(), Vec::new());
     for goal in prover.pool.goals.ids() {

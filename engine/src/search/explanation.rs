@@ -26,7 +26,11 @@ pub(super) fn explain_failures(prover: &mut Prover<'_>, liveness: &Liveness) -> 
         .pool
         .goals
         .ids()
-        .filter(|goal| prover.pool.goals[*goal].proof.is_none() && !prover.untyped.proofs.contains_key(goal))
+        .filter(|goal| {
+            prover.pool.goals[*goal].proof.is_none()
+                && !prover.pool.goals[*goal].is_skipped
+                && !prover.has_kernel_proof(*goal)
+        })
         .collect::<Vec<_>>()
     {
         if reported(prover, liveness, goal).is_none_or(|id| prover.pool.progress[&id].round.is_none()) {

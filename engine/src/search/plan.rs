@@ -7,11 +7,12 @@ use std::time::Duration;
 use lang::typed::FactKind;
 use solver::discharge::Round::{self, Cheap, Full, Moderate};
 use untyped::Effort::{Stated, Strengthened, Thorough};
-use vcgen::decompose::may_follow_steps;
+use vcgen::decompose::has_written_proof;
 use vcgen::program::Program;
 
 use self::Condition::{Always, LacksInvariant, Lemma, Ready, Safety, Temporal, Undecided};
 use super::prover::solve::{Effort, Tactic};
+use super::stored::StoredProof;
 use crate::attempt::Solving;
 use crate::cache::Cache;
 use crate::conjuncts::Judging;
@@ -19,11 +20,13 @@ use crate::driver::{Front, Purpose};
 use crate::model::assumptions::Strength;
 use crate::options::DEFAULT_SEARCH;
 use crate::select::Selection;
+use crate::written;
 
 /// Everything in which two searches differ.
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(super) struct Plan {
     pub(super) first_pass: FirstPass,
+    pub(super) written_proofs: WrittenProofs,
     /// The tasks, by level.
     pub(super) rows: Vec<Row>,
     /// The effort for a new derivation that is expected to succeed.
@@ -59,6 +62,15 @@ pub(super) enum FirstPass {
     All,
     /// Those with a written proof, and those that are not selected and so have nothing to solve.
     WithProofs,
+}
+
+/// When the written proofs are checked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum WrittenProofs {
+    First,
+    /// For the goals that the first pass leaves open.
+    Second,
+    Never,
 }
 
 /// What gets a counterexample at the end.
@@ -280,7 +292,7 @@ impl Plan {
     ) -> Self {
         let theorems = || program.module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem);
         let is_whole = selection.names_only(&theorems().map(|fact| fact.name.as_str()).collect::<Vec<_>>());
-        let has_proofs = theorems().any(|fact| may_follow_steps(program, fact));
+        let has_proofs = theorems().any(|fact| has_written_proof(program, fact));
         let is_searched = is_whole && solving.may_redecompose && solving.rlimit.is_none();
 
         let written = Self::written(front, selection, is_whole, solving);
@@ -324,6 +336,21 @@ impl Plan {
                 && ((plan.may_prove_untyped && is_searched) || !matches!(row.task, Task::Untyped(_)))
         });
 
+        // A baseline without written proofs has the obligations of the automatic ones.
+        let is_complete = written::has_complete_proofs(front)
+            && front.stored.as_ref().is_none_or(StoredProof::has_written_proof);
+        plan.written_proofs = if !written::has_proofs(&front.ast, &front.library) {
+            WrittenProofs::Never
+        } else if solving.steps.is_required
+            || (is_complete && is_whole && plan.varies_derivations && plan.may_prove_untyped)
+        {
+            WrittenProofs::First
+        } else if plan.varies_derivations {
+            WrittenProofs::Second
+        } else {
+            WrittenProofs::Never
+        };
+
         plan.is_costly =
             program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE
                 || program.recursive().next().is_some();
@@ -339,6 +366,7 @@ impl Plan {
         let may_assume = !solving.is_strict && !selection.is_sharded();
         Self {
             first_pass: FirstPass::All,
+            written_proofs: WrittenProofs::Never,
             rows: [WRITTEN, SEARCH].concat(),
             first_effort: Effort { round: Full, stops_at_failure: solving.stops_at_failure },
             call_times: None,

@@ -5,6 +5,7 @@ mod counterexamples;
 pub(super) mod inductive;
 pub(super) mod solve;
 pub(super) mod untyped;
+mod written;
 
 use std::sync::Arc;
 use std::time::Duration;

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use solver::discharge::Round;
 use untyped::Lemma;
 use vcgen::alpha::key;
-use vcgen::decompose::{BY_MODEL_CHECK, DerivationId, Leaf};
+use vcgen::decompose::{BY_MODEL_CHECK, BY_STEPS, DerivationId, Leaf};
 use vcgen::expr::visit_reachable;
 use vcgen::print::source_formula;
 
@@ -84,6 +84,8 @@ pub enum Method {
     },
     /// The theorem, by a complete model check.
     ModelCheck,
+    /// The theorem, by its written proof.
+    Steps,
     /// The theorem, by the kernel.
     Untyped {
         /// The conjuncts of its induction that no earlier step lists.
@@ -118,6 +120,10 @@ impl StoredProof {
         })
     }
 
+    pub(super) fn has_written_proof(&self) -> bool {
+        self.steps.iter().any(|step| step.method == Method::Steps)
+    }
+
     pub(super) fn has_untyped_proof(&self) -> bool {
         self.steps.iter().any(|step| matches!(step.method, Method::Untyped { .. }))
     }
@@ -139,7 +145,7 @@ impl StoredProof {
         let mut texts = Vec::new();
         for step in &self.steps {
             match &step.method {
-                Method::Written | Method::ModelCheck | Method::Untyped { .. } => {}
+                Method::Written | Method::ModelCheck | Method::Steps | Method::Untyped { .. } => {}
                 Method::Derived { liveness, .. } => texts.extend(liveness.iter().map(|it| it.terms.as_str())),
                 Method::Invariants { conjuncts, .. } => {
                     texts.extend(conjuncts.iter().map(|(_, text)| text.as_str()));
@@ -203,6 +209,9 @@ fn method(prover: &mut Prover<'_>, id: DerivationId, sums: &mut BTreeSet<String>
 
     if prover.pool.derivation(id).plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK) {
         return Some(Method::ModelCheck);
+    }
+    if prover.pool.derivation(id).plan.alternatives.iter().any(|it| it.name.starts_with(BY_STEPS)) {
+        return Some(Method::Steps);
     }
     if prover.pool.goals.iter().any(|goal| goal.written == Some(id)) {
         return Some(Method::Written);
@@ -323,7 +332,7 @@ fn replay_step(
             prover.prove_inductive_subset(&target, candidates, &BTreeSet::new(), Round::Full).map(drop)
         }
         _ if prover.pool.goals[goal].proof.is_some() => Ok(()),
-        Method::Untyped { .. } => Ok(()),
+        Method::Steps | Method::Untyped { .. } => Ok(()),
         Method::ModelCheck => {
             prover.derive_written(goal);
             prover.prove_by_model_check(goal)?;

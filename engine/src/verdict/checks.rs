@@ -159,6 +159,7 @@ impl Verdicts {
                 .theorems
                 .iter()
                 .zip(&self.theorems)
+                .filter(|(plan, _)| !plan.is_untyped())
                 .filter(|(_, it)| it.status.has_proof() && it.uses.contains(&untyped.name));
             let failure = Failure::DependsOn(format!("the well-definedness of {}", untyped.name));
             let check = SideCheck::new(CheckKind::Encodings, users.map(|(plan, _)| plan.fact), failure);

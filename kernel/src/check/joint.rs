@@ -100,9 +100,12 @@ impl Checker<'_> {
         &self.discharger.axioms
     }
 
-    /// The name of each fact that the module assumes, with its text if it was added.
+    /// The name of each fact that the module assumes or proves by steps, with its text if it was added.
     pub fn assumed(&self) -> impl Iterator<Item = (&str, Option<&str>)> {
-        let assumed = self.loaded.module.facts.iter().filter(|fact| super::is_assumed(fact));
+        let assumed =
+            self.loaded.module.facts.iter().filter(|it| {
+                super::is_assumed(it) || self.source.proved.contains(&(it.name.clone(), it.span))
+            });
         assumed.map(|it| (it.name.as_str(), self.loaded.assumptions.get(&it.span.file).map(String::as_str)))
     }
 

@@ -14,7 +14,8 @@ use indexmap::{IndexMap, IndexSet};
 use lang::typed::Time;
 
 use super::branches::branches;
-use super::statement::{Part, Statement, cases};
+use super::statement::{Part, Statement, cases, conjuncts};
+use super::step_lemmas::in_branch;
 use super::{Goal, Hypothesis, Role};
 use crate::Result;
 use crate::binding::{prime, substitute};
@@ -73,7 +74,7 @@ struct Conjunct {
 }
 
 impl Induction {
-    /// An induction without conjuncts. It may use the `known` statements about constants and single states.
+    /// An induction without conjuncts. It may use the `known` statements without temporal operators.
     pub(crate) fn new(theorem: Statement, known: &[Statement]) -> Self {
         let mut facts = Vec::new();
         for lemma in known.iter().filter(|it| !it.is_temporal && it.level() <= Level::State) {
@@ -83,6 +84,8 @@ impl Induction {
             facts.extend(formulas.map(|formula| Hypothesis { name: lemma.name.clone(), role, formula }));
         }
 
+        let is_about_steps =
+            |it: &&Statement| it.is_as_written && !it.is_temporal && it.level() == Level::Action;
         let premises = |test: fn(&Part) -> bool| {
             and(theorem.premises.iter().filter(|it| test(it)).map(|it| it.formula.clone()))
         };
@@ -112,6 +115,12 @@ impl Induction {
                         formula = substitute(&and([formula, next]), &values);
                     }
                     hypotheses.push(Hypothesis { formula, ..fact.clone() });
+                }
+                for lemma in known.iter().filter(is_about_steps).filter(|_| kind == CaseKind::Step) {
+                    let formula =
+                        in_branch(&and(lemma.theorem.clone()), &branch.variables, &values, conjuncts);
+                    let (name, role) = (lemma.name.clone(), Role::ConditionalLemma);
+                    hypotheses.push(Hypothesis { name, role, formula });
                 }
                 all.push(Case {
                     kind,

@@ -36,6 +36,8 @@ pub(crate) struct Statement {
     pub(crate) theorem: Option<Term>,
     pub(crate) variables: Vec<Term>,
     pub(crate) antecedents: Vec<Term>,
+    /// Whether the whole theorem is known, without further premises.
+    pub(crate) is_as_written: bool,
 }
 
 impl Statement {
@@ -138,6 +140,13 @@ pub(crate) fn conjuncts(name: &str, formula: &Term) -> Vec<Part> {
     splitter.parts
 }
 
+/// The same, also split after a negated premise such as `p # q`.
+pub(crate) fn clauses(name: &str, formula: &Term) -> Vec<Part> {
+    let mut splitter = Splitter { splits_after_atoms: true, ..Splitter::default() };
+    splitter.split(name, formula);
+    splitter.parts
+}
+
 pub(super) fn top_conjuncts(formula: &Term) -> Vec<Term> {
     let inner = formula.unlabeled();
     if inner.op == Op::And {
@@ -191,6 +200,7 @@ pub(crate) fn cases(goal: &Term) -> Vec<Term> {
 struct Splitter {
     /// Whether a quantifier over a constructed set, such as a union, is split too.
     splits_bounds: bool,
+    splits_after_atoms: bool,
     parts: Vec<Part>,
 }
 
@@ -220,7 +230,11 @@ impl Splitter {
                 self.wrap(first, domain, |part| binary(Op::Forall, domain, &bind(&variable, part)))
                     && is_exact
             }
-            (Op::Or, [unless, inner]) if unless.op == Op::Not || inner.level == Level::Temporal => {
+            (Op::Or, [unless, inner])
+                if unless.op == Op::Not
+                    || inner.level == Level::Temporal
+                    || (self.splits_after_atoms && matches!(unless.op, Op::Equal | Op::In)) =>
+            {
                 let is_exact = self.split(name, inner);
                 self.wrap(first, unless, |part| or([unless.clone(), part.clone()])) && is_exact
             }

@@ -36,6 +36,8 @@ pub(crate) struct Encoding {
     pub(crate) has_finiteness: bool,
     /// Whether a large value is written once, and is a constant elsewhere.
     pub(crate) shares: bool,
+    pub(crate) names_quantifiers: bool,
+    pub(crate) keeps_sets: bool,
 }
 
 /// Encodes formulas, and caches the results.
@@ -56,6 +58,8 @@ struct Walk<'a> {
     depth: u32,
     /// Whether each inequality gets the extensionality axiom, as suits a negated goal.
     is_goal: bool,
+    /// Whether the formula has triggers, which nothing may separate from their quantifiers.
+    is_axiom: bool,
     named: IndexSet<Term>,
     n_nodes: usize,
 }
@@ -70,7 +74,8 @@ impl Encoder {
         if let Some(known) = self.formulas.get(&(term.clone(), is_goal)) {
             return known.clone();
         }
-        let mut walk = Walk { encoder: self, depth: 0, is_goal, named: IndexSet::new(), n_nodes: 0 };
+        let mut walk =
+            Walk { encoder: self, depth: 0, is_goal, is_axiom: false, named: IndexSet::new(), n_nodes: 0 };
         let encoded =
             walk.formula(term, !is_goal).map(|formula| Rc::new(Encoded { formula, named: walk.named }));
         self.formulas.insert((term.clone(), is_goal), encoded.clone());
@@ -90,7 +95,14 @@ impl Encoder {
             }
             let (params, body) = open_all(&call.args[0], |_, position| variable(position));
             let depth = params.iter().fold(0, |depth, _| depth + 1);
-            let mut walk = Walk { encoder: self, depth, is_goal: false, named: IndexSet::new(), n_nodes: 0 };
+            let mut walk = Walk {
+                encoder: self,
+                depth,
+                is_goal: false,
+                is_axiom: true,
+                named: IndexSet::new(),
+                n_nodes: 0,
+            };
             let key = (call.op.clone(), params.len(), walk.formula(&body, true)?);
             let symbol = self.by_body.entry(key).or_insert_with(|| call.clone()).clone();
             self.predicates.insert(call.clone(), symbol);
@@ -102,6 +114,22 @@ impl Encoder {
 impl Walk<'_> {
     /// A formula equivalent to the term if `is_positive`, and to its negation otherwise.
     fn formula(&mut self, term: &Term, is_positive: bool) -> Result<Smt> {
+        let (formula, mut parts) = (self.expanded(term, is_positive)?, Vec::new());
+        let Encoding { names_quantifiers, keeps_sets, .. } = self.encoder.encoding;
+        let equivalent = match term.op {
+            _ if self.is_axiom => None,
+            Op::Forall | Op::Exists if names_quantifiers => {
+                self.shape(term, &mut parts).ok().map(|it| Smt::Symbol(it, parts.into()))
+            }
+            Op::In if keeps_sets && matches!(term.args[1].op, Op::Set(_)) => {
+                self.values(&term.args).ok().map(|it| Smt::builtin("mem", it))
+            }
+            _ => None,
+        };
+        Ok(equivalent.into_iter().fold(formula, |all, it| Smt::junction(true, [it.signed(is_positive), all])))
+    }
+
+    fn expanded(&mut self, term: &Term, is_positive: bool) -> Result<Smt> {
         self.count()?;
         let args = &term.args;
         let atom = match &term.op {
@@ -113,6 +141,7 @@ impl Walk<'_> {
             Op::Not => return self.formula(&args[0], !is_positive),
             Op::Label(_) => return self.formula(&args[0], is_positive),
             Op::Trigger => {
+                self.is_axiom = true;
                 let mut parts = vec![self.formula(&args[0], is_positive)?];
                 for trigger in &args[1..] {
                     parts.push(match trigger.op {

@@ -67,7 +67,9 @@ pub(crate) fn script(
         }
         printer.text += ")\n";
     }
-    let successors = if attempt.successors { SUCCESSORS } else { "" };
+    let predecessors = attempt.predecessors.then(|| SUCCESSORS.replace("(+ ", "(- "));
+    let successors =
+        if attempt.successors { SUCCESSORS } else { predecessors.as_deref().unwrap_or_default() };
     let axioms = [PRELUDE, successors, extensionality(attempt.extensionality)].concat();
     Ok(axioms + &declarations(&printer.symbols) + &printer.text)
 }

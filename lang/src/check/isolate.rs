@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use super::{check_sorts, conjuncts, unsupported};
 use crate::diag::{Checked, Diagnostic, Severity};
 use crate::ids::Id;
-use crate::resolved::{Expr, ExprKind, Fact, Module, Proof};
+use crate::resolved::{Expr, ExprKind, Fact, Level, Module, Proof};
 use crate::source::Span;
 use crate::typed::{self, DroppedConjunct, FactKind};
 
@@ -45,6 +45,36 @@ pub fn check_isolating_errors(module: &Module) -> PartiallyChecked {
     result.rejected.append(&mut refused);
     result.checked.value.left_out.append(&mut left_out);
     result
+}
+
+/// The same, but a theorem that would be rejected stays, with [`typed::Fact::rejection`].
+pub fn check_with_placeholders(module: &Module) -> PartiallyChecked {
+    let first = check_isolating_errors(module);
+    let error = |all: &[Diagnostic]| all.iter().find(|it| it.severity == Severity::Error).cloned();
+    let (mut replaced, mut reasons) = (module.clone(), Vec::new());
+    for (position, fact) in
+        replaced.facts.iter_mut().enumerate().filter(|(_, it)| it.kind == FactKind::Theorem)
+    {
+        let own = first.rejected.iter().find(|it| it.fact == position).and_then(|it| error(&it.diagnostics));
+        if let Some(reason) = own.or_else(|| {
+            error(&first.checked.diagnostics).filter(|_| {
+                fact.root || contains_any_span(module, fact, &error_spans(&first.checked.diagnostics))
+            })
+        }) {
+            fact.statement = Expr::new(ExprKind::Bool(true), Level::Constant, fact.span);
+            reasons.push((fact.name.clone(), reason));
+        }
+    }
+    if reasons.is_empty() {
+        return first;
+    }
+
+    let mut second = check_isolating_errors(&replaced);
+    for fact in &mut second.checked.value.facts {
+        fact.rejection =
+            reasons.iter().find(|(name, _)| *name == fact.name).map(|(_, reason)| reason.clone());
+    }
+    second
 }
 
 /// Drops the unsupported conjuncts from the assumptions of extended modules, which [`check_sorts`] would drop

@@ -19,7 +19,7 @@ use std::collections::BTreeSet;
 
 use self::walk::{Context, Walk};
 use super::errors::SortWarning;
-use super::proof_steps::{StepInstances, step_key};
+
 use super::{Solution, mark_dependencies, mark_mentioned, sort_assumptions, unused_definitions};
 use crate::diag::Diagnostic;
 use crate::ids::Id;
@@ -46,7 +46,7 @@ pub(super) fn infer<'a>(
     walk.widen_arbitrary_records();
     warnings.extend(walk.solve().first().map(|at| SortWarning::Infinite { at: *at }));
 
-    // The constants have their kinds now, so other definitions and steps can only add unions.
+    // The constants have their kinds now, so other definitions can only add unions.
     let is_broken = broken_definitions(module);
     let mut reached = vec![false; module.defs.len()];
     kept_facts().for_each(|fact| mark_mentioned(&fact.statement, &mut reached));
@@ -61,16 +61,10 @@ pub(super) fn infer<'a>(
         };
         extra.extend(walk.definition(def, context).map(|id| (def, id)));
     }
-    let mut steps = StepInstances::new();
-    for step in kept_facts().flat_map(|fact| fact.steps.all()) {
-        if step.formula.level < Level::Temporal && !has_error(&step.formula, &is_broken) {
-            steps.insert(step_key(step), walk.statement(&step.formula, Context::Other));
-        }
-    }
     walk.solve();
     let mut infer = export::export(&walk);
     if !infer.errors.is_empty() {
-        (infer, extra, steps) = (export::export(&required), Vec::new(), StepInstances::new());
+        (infer, extra) = (export::export(&required), Vec::new());
     }
 
     let mut diagnostics: Vec<Diagnostic> = warnings.into_iter().map(Diagnostic::from).collect();
@@ -83,7 +77,7 @@ pub(super) fn infer<'a>(
     let sort_assumptions::AssumedSorts { assumptions, errors, .. } =
         sort_assumptions::implicit_assumptions(&infer, kept);
     diagnostics.extend(errors);
-    Solution { infer, facts, extra, steps, assumptions, diagnostics }
+    Solution { infer, facts, extra, assumptions, diagnostics }
 }
 
 /// For each definition, whether it depends on an erroneous or unsupported expression.

@@ -184,7 +184,7 @@ impl Resolver<'_> {
     }
 
     /// The body of a definition, primed if `time` is the next state. The arguments are then primed already.
-    fn inlined(&mut self, id: DefId, args: &[Expr], time: Time, span: Span) -> Option<Expr> {
+    pub(super) fn inlined(&mut self, id: DefId, args: &[Expr], time: Time, span: Span) -> Option<Expr> {
         let def = self.out.defs[id].clone();
         if def.recursive || matches!(def.body.kind, K::Error) {
             return None;

@@ -16,8 +16,8 @@ pub(crate) enum ResolveError {
     DuplicateName { name: String, at: Span, before: Option<Span> },
     /// Two extended modules define the same name.
     TwoDefinitions { name: String, at: Span, first: Option<Span>, second: Option<Span> },
-    /// A proof cites a formula instead of a name.
-    CitedFormula { at: Span },
+    /// A proof step that does not apply to the current goal.
+    StepMisfit { keyword: &'static str, expected: &'static str, at: Span, goal: Span },
     /// An undeclared name.
     UnknownName {
         name: String,
@@ -56,8 +56,6 @@ pub(crate) enum ResolveError {
     OperatorExpected { arity: usize, at: Span },
     /// A path selects a subexpression that does not exist.
     NoSuchPart { name: String, at: Span, definition: Span },
-    /// `BY` cites a theorem of an instantiated module.
-    CitedInstance { name: String, at: Span },
     /// A theorem in a nested module.
     InnerTheorem { module: String, at: Span },
 }
@@ -112,14 +110,14 @@ impl From<ResolveError> for Diagnostic {
                     second.into_iter().fold(warning, |w, second| w.because(second, "this is ignored"));
                 warning.help(format!("use `LOCAL INSTANCE` for one of them, or rename `{name}`"))
             }
-            ResolveError::CitedFormula { at } => Self::error(
-                Code("cited-formula"),
-                "a formula cited in `BY` is ignored",
+            ResolveError::StepMisfit { keyword, expected, at, goal } => Self::error(
+                Code("invalid-step"),
+                format!("`{keyword}` needs a goal that is {expected}"),
                 at,
-                "not the name of a fact",
+                "does not apply",
             )
-            .warning()
-            .help("state it as a lemma and cite that"),
+            .because(goal, "the current goal")
+            .help("state the new goal with `SUFFICES`"),
             ResolveError::UnknownName { name, at, similar, later, module, is_sibling_binder } => {
                 let error = Self::error(
                     Code("unknown-name"),
@@ -297,14 +295,6 @@ impl From<ResolveError> for Diagnostic {
             )
             .because(definition, "the definition")
             .help("give the subexpression a label, `name :: e`, and use that"),
-            ResolveError::CitedInstance { name, at } => Self::error(
-                Code("cited-instance"),
-                format!("`{name}` is ignored: a theorem or assumption of an instance is not a fact here"),
-                at,
-                "only a named formula",
-            )
-            .warning()
-            .help("state it as a theorem of this module"),
             ResolveError::InnerTheorem { module, at } => Self::error(
                 Code("inner-theorem"),
                 format!("theorems of the inner module `{module}` are not proved"),

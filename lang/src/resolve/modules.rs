@@ -142,18 +142,19 @@ pub(crate) fn is_random(module: &ast::Module, def: &ast::OperatorDef) -> bool {
     module.standard && (module_name == "Randomization" || (module_name, name) == ("TLC", "RandomElement"))
 }
 
-/// Theorem libraries: each definition `Theorem == TRUE` in them names a theorem that a proof may cite.
-const THEOREMS: &[&str] = &[
-    "BagsTheorems",
-    "FiniteSetTheorems",
-    "FiniteSetsExtTheorems",
-    "FoldsTheorems",
-    "FunctionTheorems",
-    "NaturalsInduction",
-    "SequenceTheorems",
-    "SequencesExtTheorems",
-    "WellFoundedInduction",
-];
+/// In a standard module, `X_Official` is what written proofs mean by `X`: the statement or definition that TLAPS has.
+pub(crate) const OFFICIAL: &str = "_Official";
+
+/// Whether a unit is a theorem that a standard module proves. Only written proofs use it, and the tests check its proof.
+pub(crate) fn is_library_theorem(unit: &ast::Unit, library: &IndexMap<&str, &ast::Module>) -> bool {
+    matches!(&unit.kind, ast::UnitKind::Theorem(it) if !matches!(it.proof.kind, ast::ProofKind::None))
+        && library.values().any(|module| module.standard && module.span.file == unit.span.file)
+}
+
+/// Whether a proof may use the definitions of a module without citing them, as in TLAPS.
+pub(crate) fn is_transparent(module: &ast::Module) -> bool {
+    module.standard && matches!(module.name.text.as_str(), "Sequences" | "TLC")
+}
 
 /// Whether an operator of a module is a pragma, and if so, whether it is a strategy: a proof hint of the
 /// module `Strategies`. Other pragmas are accepted and ignored.
@@ -164,10 +165,7 @@ pub(crate) fn pragma(module: &ast::Module, def: &ast::OperatorDef) -> Option<boo
         "Strategies" if module.standard => Some(true),
         // A user's own copy of this module defines the same pragmas.
         "TLAPS" if module.standard || is_true(&def.body) => Some(false),
-        name => {
-            let theorem = THEOREMS.contains(&name) && def.params.is_empty() && is_true(&def.body);
-            theorem.then_some(false)
-        }
+        _ => None,
     }
 }
 

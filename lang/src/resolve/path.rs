@@ -62,7 +62,16 @@ impl<'a> Resolver<'a> {
             return PathTarget::Broken;
         };
         let mut name = begin;
-        let Some(entry) = self.scope.get(&name.text) else {
+        // The parts of a step with an `ASSUME` have names of their own.
+        let part = rest.first().and_then(|it| {
+            if let ast::Selector::Operand(number) = it.selector {
+                self.scope.get(&format!("{}!{number}", name.text))
+            } else {
+                None
+            }
+        });
+        let rest = &rest[usize::from(part.is_some())..];
+        let Some(entry) = part.or_else(|| self.scope.get(&name.text)) else {
             let stand_in = self.report_unknown_name(name, span);
             let meaning = meaning_of(&stand_in);
             return PathTarget::Whole { meaning, name, args: &[], declared: None };

@@ -169,6 +169,9 @@ impl Resolver<'_> {
         if !inline {
             return self.make(ExprKind::Apply(id, args, time), span);
         }
+        if self.elaboration.priming.contains(&id) {
+            return unsupported(format!("an argument of `{}` that is not a constant", def.name), span, "");
+        }
         let has_action = args.iter().any(|arg| arg.level == Level::Action);
         let body = def.body.clone();
         let map = def.params.iter().copied().zip(args).collect();

@@ -40,14 +40,12 @@ impl Resolver<'_> {
         let mut facts = std::mem::take(&mut self.out.facts);
         for fact in &mut facts {
             fact.statement = self.rebuild(&fact.statement, new_ids);
-            fact.steps = fact.steps.filter_map(&mut |step| Some(self.rebuild(&step.formula, new_ids)));
             if let Proof::By(hints) = &mut fact.proof {
                 hints.defs.iter_mut().for_each(|id| *id = new_ids[&*id]);
             }
         }
         self.out.facts = facts;
         self.out.inherited.iter_mut().for_each(|inherited| inherited.def = new_ids[&inherited.def]);
-        self.out.of_steps = self.out.of_steps.iter().map(|id| new_ids[id]).collect();
         Ok(())
     }
 

@@ -257,6 +257,9 @@ impl<'a> Scope<'a> {
             Some(old) if !old.meaning.same(&entry.meaning) => match (old.standard, entry.standard) {
                 (true, false) => *old = entry,
                 (false, true) => {}
+                // A strategy has the name of the theorem that it applies.
+                (true, true) if matches!(old.meaning, Meaning::Pragma { .. }) => *old = entry,
+                (true, true) if matches!(entry.meaning, Meaning::Pragma { .. }) => {}
                 (true, true) | (false, false) => return Err(old.span),
             },
             Some(old) => old.local &= entry.local,

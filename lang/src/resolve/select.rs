@@ -14,7 +14,7 @@ use super::errors::ResolveError;
 use super::prime::{error, unsupported};
 use super::scope::{Meaning, Values};
 use crate::ast;
-use crate::resolved::{Expr, Level};
+use crate::resolved::Expr;
 use crate::source::Span;
 
 /// The subexpression selected so far.
@@ -228,14 +228,8 @@ impl<'a> Resolver<'a> {
             return Err(SelectError::Reported);
         }
         for (name, arg) in names.into_iter().zip(&step.args) {
-            if arg.level > Level::Constant {
-                // A bound variable is constant, so substituting a state expression for it would be wrong
-                // under a prime.
-                let construct = "substituting a non-constant expression for a bound variable";
-                return Err(SelectError::Unsupported(construct, step.span));
-            }
-            let local = self.fresh(name, false);
-            self.bind(name, Meaning::Local(local));
+            // The body becomes an operator, so a prime in it applies to the argument.
+            let local = self.param(name);
             values.insert(local, arg.clone());
         }
         Ok(Selection::Expr(body))

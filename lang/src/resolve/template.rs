@@ -204,7 +204,9 @@ impl<'a> Resolver<'a> {
         let (templates, owned) = (self.templates.clone(), self.owned.clone());
         let recursion = self.recursion.clone();
         let inherited = self.out.inherited.len();
+        self.elaboration.n_trials += 1;
         attempt(self);
+        self.elaboration.n_trials -= 1;
         self.out.inherited.truncate(inherited);
         self.templates = templates;
         self.owned = owned;

@@ -42,7 +42,7 @@ struct QueryResult {
 }
 
 impl Pool {
-    /// A query needs a worker. After `stop` is set, no query is unsat.
+    /// Without a worker, only the known results count. After `stop` is set, no query is unsat.
     pub fn new(
         workers: impl IntoIterator<Item = Box<dyn Backend + Send>>,
         limits: Limits,
@@ -120,13 +120,13 @@ impl Pool {
     /// Solves queries in parallel, until the cost of those that have finished exceeds the budget.
     fn solve_all(&self, queries: &[(&String, &Query)]) -> BTreeMap<String, QueryResult> {
         let spent = AtomicU64::new(self.spent());
-        let solved = budget::threads::map(self.workers.len(), queries, |worker, (key, query)| {
+        let solved = budget::threads::map(self.workers.len().max(1), queries, |worker, (key, query)| {
             if self.stop.is_set() || spent.load(Ordering::Relaxed) >= self.budget {
                 return None;
             }
 
             let cached = self.cached.get(*key).cloned();
-            let result = cached.or_else(|| self.check(lock(&self.workers[worker]).as_mut(), query))?;
+            let result = cached.or_else(|| self.check(lock(self.workers.get(worker)?).as_mut(), query))?;
             spent.fetch_add(result.cost, Ordering::Relaxed);
             Some(((*key).clone(), result))
         });

@@ -141,9 +141,9 @@ impl Search<'_, '_> {
     fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
         let mut attempts = Vec::new();
         for goal in goals.iter().copied() {
-            let (class, kind) =
-                (self.candidates.all[goal.conjunct].class, self.induction.cases()[goal.case].kind);
-            let Some(stage) = Stage::after(self.n_failures(goal), class, kind, effort) else {
+            let (class, case) =
+                (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
+            let Some(stage) = Stage::after(self.n_failures(goal), class, case, effort) else {
                 return self.give_up(goal);
             };
             if stage.needs_preconditions() && !self.has_preconditions(goal, stage) {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use kernel::certificate::{Attempt, Triggers};
 use kernel::term::{Op, SetOp, Term};
-use kernel::{CaseKind, GoalId, Hypothesis, Induction, Role};
+use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
@@ -38,6 +38,8 @@ enum Selection {
     All,
     /// The goal's own preconditions, and the stated candidates.
     Preconditions,
+    /// The lemmas about steps, and the candidates that they assume.
+    Lemmas,
 }
 
 /// One attempt at a goal.
@@ -67,6 +69,8 @@ const DEEP: Stage = Stage {
 };
 const UNSIMPLIFIED: Stage = Stage { simplifies: false, ..usual(Effort::Thorough, Selection::All, 1_000_000) };
 
+const LEMMAS: Stage = Stage { simplifies: false, ..usual(Effort::Stated, Selection::Lemmas, 300_000) };
+
 const OF_STATED: &[Stage] = &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, DEEP, UNSIMPLIFIED];
 const OF_IMPLIED: &[Stage] = &[STATED, ALL, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, DEEP];
@@ -78,15 +82,19 @@ const OF_CLAUSES: &[Stage] = &[
 
 impl Stage {
     /// The stage of a goal that has failed so often, if a pass has one.
-    pub(crate) fn after(n_failures: usize, class: Class, case: CaseKind, effort: Effort) -> Option<Self> {
+    pub(crate) fn after(n_failures: usize, class: Class, case: &Case, effort: Effort) -> Option<Self> {
         let stages = match class {
-            _ if case == CaseKind::State => OF_IMPLIED,
+            _ if case.kind == CaseKind::State => OF_IMPLIED,
             Class::Property | Class::Conjecture | Class::Predicate => OF_STATED,
             Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
             Class::Precondition(_) => OF_PRECONDITIONS,
             Class::Clause => OF_CLAUSES,
         };
-        stages.get(n_failures).copied().filter(|it| it.effort <= effort)
+        let has_lemma =
+            class == Class::Property && case.hypotheses.iter().any(|it| it.role == Role::ConditionalLemma);
+        let mut all =
+            [stages[0]].into_iter().chain(has_lemma.then_some(LEMMAS)).chain(stages[1..].iter().copied());
+        all.nth(n_failures).filter(|it| it.effort <= effort)
     }
 
     pub(crate) fn needs_preconditions(self) -> bool {
@@ -106,6 +114,10 @@ pub(crate) struct Selector<'a> {
 impl Selector<'_> {
     pub(crate) fn attempt(&self, goal: GoalId, stage: Stage) -> Attempt {
         let context = &self.induction.cases()[goal.case].hypotheses;
+        if stage.selection == Selection::Lemmas {
+            return self.with_lemmas(goal, stage);
+        }
+
         let guards = context.iter().filter(|it| it.role == Role::Premise).map(|it| &it.formula);
         let own: Vec<_> = guards.chain([self.induction.formula(goal)]).collect();
         let read: BTreeSet<usize> = own.iter().flat_map(|it| variables(it)).collect();
@@ -123,7 +135,7 @@ impl Selector<'_> {
             _ if in_goal.contains(it) || stage.effort == Effort::Thorough => true,
             Selection::Types | Selection::Clauses => !is_count(it),
             Selection::Stated | Selection::Preconditions => !it.starts_with("recursive "),
-            Selection::All => true,
+            Selection::All | Selection::Lemmas => true,
         });
         if mentioned.iter().any(|it| is_count(it) || it == "Choose") {
             let finite = self
@@ -135,6 +147,26 @@ impl Selector<'_> {
         let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
         attempt
+    }
+
+    /// An attempt with the lemmas that conclude the goal, or else with all.
+    fn with_lemmas(&self, goal: GoalId, stage: Stage) -> Attempt {
+        let context = &self.induction.cases()[goal.case].hypotheses;
+        let usable = context
+            .iter()
+            .filter(|it| it.role == Role::ConditionalLemma && !self.withheld.contains(&it.name));
+        let (exact, others): (Vec<_>, Vec<_>) =
+            usable.partition(|it| it.formula.subterms().contains(self.induction.formula(goal)));
+        let lemmas = if exact.is_empty() { others } else { exact };
+
+        let read: BTreeSet<usize> = lemmas.iter().flat_map(|it| variables(&it.formula)).collect();
+        let conjuncts = self.conjuncts(goal, &read, Selection::Stated);
+
+        let mut attempt = with_facts(stage, BTreeSet::new(), context, self.axioms, self.withheld);
+        attempt
+            .using
+            .extend(lemmas.iter().map(|it| &it.name).chain(conjuncts.iter().map(|it| &it.name)).cloned());
+        Attempt { names: true, unfold: true, ..attempt }
     }
 
     /// The simplest clauses that mention nothing but what the goal and its guards do. Whatever follows from a chain of
@@ -263,7 +295,7 @@ fn with_facts(
     let is_relevant = |fact: &&Hypothesis| {
         let own = symbols(&fact.formula);
         let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
-        fact.role != Role::Premise
+        !matches!(fact.role, Role::Premise | Role::ConditionalLemma)
             && !withheld.contains(&fact.name)
             && recursive.all(|it| mentioned.contains(it))
     };

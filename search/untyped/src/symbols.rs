@@ -44,7 +44,7 @@ pub fn is_typing(formula: &Term) -> bool {
 }
 
 /// The indices of the state variables that a formula mentions, primed or not.
-pub(crate) fn variables(formula: &Term) -> BTreeSet<usize> {
+pub fn variables(formula: &Term) -> BTreeSet<usize> {
     let index = |symbol: &String| symbol.strip_prefix("variable ")?.trim_end_matches('\'').parse().ok();
     symbols(formula).iter().filter_map(index).collect()
 }

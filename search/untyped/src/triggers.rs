@@ -126,6 +126,10 @@ fn select<'a>(variables: &[u32], body: &'a Smt, level: Triggers) -> Vec<Vec<&'a 
             variables.iter().filter_map(|x| candidates.iter().position(|it| is_guard(it.term, *x))).collect(),
         );
     }
+    if level == Triggers::Loops {
+        let is_seed = |at: &usize| matches!(candidates[*at].rank, Rank::Looping | Rank::Typing);
+        starts.extend((0..candidates.len()).filter(is_seed).take(2 * MAX_MULTIPATTERNS).map(|at| vec![at]));
+    }
     for trigger in starts.into_iter().filter_map(complete) {
         if !triggers.contains(&trigger) {
             triggers.push(trigger);
@@ -224,6 +228,7 @@ fn rank(variables: &[u32], term: &Smt) -> Option<Rank> {
         Smt::Symbol(symbol, _) => match symbol.op {
             Op::Call(_) | Op::Symbol(..) | Op::Cardinality | Op::IsFinite | Op::Choose => Rank::Selective,
             Op::Len | Op::If | Op::Function | Op::Set(SetOp::Filter | SetOp::Image) => Rank::Projection,
+            Op::Forall | Op::Exists => Rank::Projection,
             Op::Less | Op::LessEqual => return None,
             _ => Rank::Constructor,
         },

@@ -147,6 +147,9 @@ impl Advisor for Portfolio<'_> {
                     unfold: tactic == Tactic::Unfolded,
                     simplify: false,
                     focus: false,
+                    names: false,
+                    predecessors: false,
+                    sets: false,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,

@@ -123,7 +123,8 @@ impl Search<'_, '_> {
 
         // Liveness theorems fail more often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
-        let mut theorems: Vec<&TheoremOutline> = outline.theorems.iter().collect();
+        let mut theorems: Vec<&TheoremOutline> =
+            outline.theorems.iter().filter(|it| !it.method.starts_with(vcgen::decompose::BY_STEPS)).collect();
         theorems.sort_by_key(|it| !it.tactics.is_empty() && !is_used(&it.name));
 
         let mut unconfirmed = BTreeSet::new();

@@ -28,7 +28,7 @@ pub(crate) fn suffix(run: &Run, status: ExitStatus) -> String {
         out += &model_check_suffix(run);
         out.extend(never_taken(run, MAX_ACTIONS).map(|clause| format!("; {clause}")));
     }
-    out + &not_run_suffix(run) + &warnings_suffix(run) + limit_suffix(run)
+    out + &crate::steps::suffix(run) + &not_run_suffix(run) + &warnings_suffix(run) + limit_suffix(run)
 }
 
 /// The details that the last line leaves out: why a side check was not run or has narrowed the scope, and all actions
@@ -49,7 +49,12 @@ pub(crate) fn notes(run: &Run) -> Vec<String> {
     let untyped = undefined_terms(run).map(|(theorems, clause)| {
         format!("the kernel has proved {theorems} whatever the values of undefined terms are; {clause}")
     });
-    notes.into_iter().chain(untyped).chain(never_taken(run, usize::MAX)).collect()
+    notes
+        .into_iter()
+        .chain(crate::steps::note(run))
+        .chain(untyped)
+        .chain(never_taken(run, usize::MAX))
+        .collect()
 }
 
 /// The theorems whose proofs do not show that all terms are well defined, and what that leaves open.
@@ -153,7 +158,8 @@ pub fn deny_warnings(run: &mut Run, codes: &[String]) {
     let denied: IndexSet<String> =
         warnings(run).into_iter().filter(is_denied).map(|it| it.code.0.to_owned()).collect();
     if let Some(proof) = &mut run.proof {
-        proof.denied = denied.into_iter().collect();
+        let all: IndexSet<String> = proof.denied.drain(..).chain(denied).collect();
+        proof.denied = Vec::from_iter(all);
     }
 }
 

@@ -70,6 +70,9 @@ pub struct Explanation {
     pub without: Vec<DroppedHypothesis>,
     /// Reasons and counterexamples, if the obligation is not proved.
     pub notes: Vec<String>,
+    /// If the obligation is open, a lemma with the statement that it was split from.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lemma: Option<String>,
     /// The command that reruns only this obligation.
     pub reproduce: String,
     /// The command that writes the solver queries to files.
@@ -193,6 +196,8 @@ pub fn explain(
     let hypotheses = hypotheses(decomposition, obligation, &closing.core, &mut spelling);
     let (verdict, description) =
         explain_verdict(obligation, attempt, proof.verdicts.obligations.get(&obligation_idx));
+    let is_open = closing.means.is_none()
+        && !matches!(proof.verdicts.obligations.get(&obligation_idx), Some(ObligationVerdict::Refuted(_)));
     let [kind, ..] = obligation.kind.descriptions();
     let is_untyped = obligation.closed.as_ref().is_some_and(|it| it.means == ClosingMethod::Kernel);
     let theorem = obligation.id.split('.').next().filter(|_| is_untyped);
@@ -224,6 +229,7 @@ pub fn explain(
             .map(|retry| describe_retry(run, decomposition, obligation_idx, retry))
             .collect(),
         notes: notes(run, obligation, request),
+        lemma: lemma(decomposition, obligation).filter(|_| is_open),
         dump: format!("{reproduce} --dump-smt DIR"),
         reproduce,
         needed_by: needed_by(decomposition, obligation_idx),
@@ -299,6 +305,18 @@ fn source_line(sources: &SourceMap, span: Span) -> (String, String) {
 }
 
 /// Prints a statement without rewriting, with the names used in the source.
+/// A lemma that can be added to the module, with a proof to fill in.
+fn lemma(decomposition: &Decomposition, obligation: &Obligation) -> Option<String> {
+    let (assumptions, goal) = print::sequent(&decomposition.program, obligation.original.as_ref()?);
+    let name = obligation.id.replace(|it: char| !it.is_ascii_alphanumeric(), "_");
+    let statement = if assumptions.is_empty() {
+        goal
+    } else {
+        format!("ASSUME {}\n  PROVE  {goal}", assumptions.join(",\n         "))
+    };
+    Some(format!("LEMMA {name}_Lemma ==\n  {statement}\n<1> QED"))
+}
+
 fn written_statement(decomposition: &Decomposition, claim: &OriginalFormula) -> WrittenStatement {
     let program = &decomposition.program;
     let branch = claim.branch.as_deref();

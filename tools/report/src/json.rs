@@ -149,6 +149,10 @@ pub struct ModuleRest<'a> {
     /// The result of the kernel, if it has run.
     #[serde(skip_serializing_if = "Option::is_none")]
     kernel: Option<crate::kernel::Kernel<'a>>,
+    /// The leaves of the written proofs that were checked.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schemars(default)]
+    steps: Vec<crate::steps::Step<'a>>,
     wall_ms: Wall,
 }
 

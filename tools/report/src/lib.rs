@@ -31,6 +31,7 @@ pub mod sarif;
 pub mod schema_enums;
 pub mod short;
 pub mod states;
+mod steps;
 pub mod text;
 pub mod totals;
 pub mod vacuity;

@@ -1,7 +1,7 @@
 //! Marks: the proof status of theorems, actions and conjuncts at their source locations, in the format of the
 //! official TLA+ extension.
 //!
-//! That extension expects the TLAPS language server, whose steps are those of a written proof. Here the steps
+//! That extension expects the TLAPS language server, whose steps are those of a written proof. Here further steps
 //! come from decomposition: a theorem, the actions of its induction, and the conjuncts of its invariant.
 //! `Marker`, `Details` and `Part` have the fields that the extension reads.
 
@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use engine::conjuncts::{Answer, Judgment, Origin};
 use engine::driver::{Front, Proof, Run};
 use engine::verdict::{ObligationVerdict, TheoremStatus};
+use engine::written::{CheckedLeaf, LeafAnswer};
 use gen_lsp_types::{Location, Position, Range, Uri};
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
@@ -26,6 +27,7 @@ use crate::positions::{RangeShift, range};
 const THEOREM: &str = "theorem";
 const ACTION: &str = "action";
 const CONJUNCT: &str = "conjunct";
+const STEP: &str = "step";
 
 /// A proof status, ordered worst first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -50,7 +52,7 @@ pub(crate) struct Mark {
     /// The range in which the cursor selects this mark: for a theorem or an action, the whole declaration.
     whole: Range,
     status: Status,
-    /// `THEOREM`, `ACTION` or `CONJUNCT`.
+    /// `THEOREM`, `ACTION`, `CONJUNCT` or `STEP`.
     kind: &'static str,
     /// The hover text.
     hover: String,
@@ -203,8 +205,24 @@ pub(crate) fn marks(run: &Run) -> Vec<Mark> {
             marks.push(maker.mark(span, kind, &obligations));
         }
     }
+    let leaves = run.front.checked_leaves().iter().filter(|it| it.span.file == file && !it.path.is_empty());
+    marks.extend(
+        leaves.filter(|it| !(it.is_condition && it.answer.holds())).map(|it| of_step(&run.front, it)),
+    );
     marks.sort_by_key(|mark| mark.range);
     marks
+}
+
+fn of_step(front: &Front, leaf: &CheckedLeaf) -> Mark {
+    let status = if leaf.answer.holds() {
+        Status::Proved
+    } else if leaf.answer == LeafAnswer::Omitted {
+        Status::Omitted
+    } else {
+        Status::Failed
+    };
+    let (at, hover) = (range(&front.sources, leaf.span), format!("`{}`: {}", leaf.path, leaf.answer.name()));
+    Mark { range: at, whole: at, status, kind: STEP, hover, parts: Vec::new() }
 }
 
 /// A mark for each saved conjunct, and a diagnostic with the evidence for each that is not proved.

@@ -56,6 +56,8 @@ pub struct Approach {
     pub assumes_abstract_invariants: bool,
     /// The proof of each liveness goal, by its position.
     pub liveness: BTreeMap<usize, Arc<liveness::Proof>>,
+    /// If the theorem's written proof has been checked, the facts on which that depends.
+    pub written: Option<Vec<usize>>,
 }
 
 /// One attempt at a theorem or at auxiliary invariants.
@@ -257,8 +259,11 @@ impl Decomposition {
         })?;
 
         // The sources are added last, because the kernel does not need the assumptions to be well defined.
-        let whole = *self.decomposer.derivations[id].plan.alternatives[0].obligations.last()?;
-        self.tree.obligations[whole].dependencies.clone_from(&proof.sources);
+        if let Some(whole) =
+            self.decomposer.derivations[id].plan.alternatives.first().and_then(|it| it.obligations.last())
+        {
+            self.tree.obligations[*whole].dependencies.clone_from(&proof.sources);
+        }
         Some(id)
     }
 

@@ -484,11 +484,6 @@ impl FactLibrary {
         out
     }
 
-    /// Returns the indices of all facts without temporal operators.
-    pub(crate) fn facts(&self) -> impl Iterator<Item = usize> {
-        self.formulas.iter().map(|formula| formula.fact)
-    }
-
     /// Returns the assumptions, axioms and omitted theorems, for vacuity checks.
     pub(crate) fn assumed(&self, program: &Program) -> Vec<Hypothesis> {
         self.formulas

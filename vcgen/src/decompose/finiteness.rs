@@ -5,7 +5,6 @@
 //! Sound: it becomes a fact like any other assumption, so each theorem that depends on it is reported with
 //! it. The engine accepts such a proof only if the assumption is consistent with the module.
 
-use lang::steps::Steps;
 use lang::typed::{
     ConstantId, Expr, ExprKind, Fact, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module, Proof,
 };
@@ -65,7 +64,7 @@ pub fn assume_finite(module: &Module, sets: impl IntoIterator<Item = ConstantId>
             kind: FactKind::Assumption,
             statement: expr::formula(ExprKind::IsFinite(set), constant.span),
             proof: Proof::None,
-            steps: Steps::default(),
+            rejection: None,
             root: false,
             span: constant.span,
         });

@@ -14,7 +14,7 @@ use super::subject::properties_of;
 use super::tree_builder::TreeBuilder;
 use super::{
     Approach, Property, Specification, action_lemma, auxiliary, classify_theorem, inheritance, lemma,
-    liveness, refinement, structured_proof, well_definedness,
+    liveness, refinement, well_definedness, written,
 };
 use crate::alpha::Key;
 use crate::expr;
@@ -94,6 +94,9 @@ pub(super) fn plan_theorem(
     let fact = &program.module.facts[index];
     let mut plan = empty_plan(program, out, index);
     let (node, omitted) = (plan.node, plan.omitted);
+    if fact.rejection.is_some() {
+        return TheoremPlan { rejection: fact.rejection.clone(), ..plan };
+    }
     let property = match classify_theorem(program, &fact.statement) {
         Ok(property) => property,
         Err(error) => {
@@ -122,16 +125,7 @@ pub(super) fn plan_theorem(
             }
             Some(hints)
         }
-        Proof::None | Proof::Omitted(_) => None,
-        Proof::Structured(_) => {
-            let how = if fact.steps.is_empty() {
-                "is not used: the theorem is attempted automatically"
-            } else {
-                "is used, because no automatic proof was found"
-            };
-            out.tree.notes.push(format!("the structured proof of `{}` {how}", fact.name));
-            None
-        }
+        Proof::None | Proof::Omitted(_) | Proof::Structured(_) => None,
     };
     let properties = match property {
         Property::Several(properties) => properties,
@@ -160,6 +154,12 @@ pub(super) fn plan_theorem(
     let mut alternatives: Vec<Alternative> = Vec::new();
     match properties.as_slice() {
         _ if omitted => {}
+        [Property::Formula(_)]
+            if approach.written.is_some() && written::is_bounded(program, &fact.statement) =>
+        {
+            alternatives
+                .extend(approach.written.as_ref().map(|facts| written::given(out, node, fact, facts)));
+        }
         [Property::Formula(formula)] => {
             let may_use_all_facts = hints.is_none_or(|hints| !hints.only);
             let split = may_use_all_facts
@@ -216,13 +216,6 @@ pub(super) fn plan_theorem(
         if !is_restated {
             well_definedness::add_to_implied(program, out, property, implied, induction);
         }
-    }
-    // A structured proof is read only after the automatic proof was unsuccessful, so it is tried first here.
-    if let ([property], Some(automatic)) = (properties.as_slice(), alternatives.last()) {
-        let by_steps = structured_proof::follow_structured_proof(
-            program, out, library, index, node, property, automatic,
-        );
-        alternatives.splice(0..0, by_steps);
     }
     for property in &properties {
         well_definedness::add_to_property(program, out, library, index, node, property, &mut alternatives);
@@ -374,13 +367,10 @@ fn has_uninterpreted_sort(sort: &Sort) -> bool {
     }
 }
 
-/// Whether a proof cites a fact, either in a `BY` clause of the root module or in a structured proof.
+/// Whether a `BY` clause of the root module cites a fact.
 fn is_cited(program: &Program, index: usize) -> bool {
     program.module.facts.iter().any(|fact| match &fact.proof {
         Proof::By(hints) => fact.root && hints.facts.contains(&index),
-        Proof::Structured(_) => {
-            fact.steps.all().iter().any(|step| step.cited.facts.contains(&program.module.facts[index].name))
-        }
-        Proof::None | Proof::Omitted(_) => false,
+        Proof::Structured(_) | Proof::None | Proof::Omitted(_) => false,
     })
 }

@@ -4,6 +4,8 @@
 
 use std::collections::BTreeMap;
 
+use lang::diag::Diagnostic;
+use lang::source::Span;
 use lang::typed::Expr;
 
 use super::consecution::for_each_initial_branch;
@@ -12,7 +14,7 @@ use super::goal::Leaf;
 use super::step_context::{branch_context, tier};
 use super::subject::specification_at;
 use super::tree_builder::{DraftObligation, TreeBuilder};
-use super::{theorem, vacuity};
+use super::{BY_STEPS, theorem, vacuity};
 use crate::action::branches;
 use crate::expr;
 use crate::obligation::{
@@ -26,7 +28,7 @@ pub const UNTYPED: &str = "untyped";
 impl TheoremPlan {
     /// Whether it records a proof of the kernel.
     pub fn is_untyped(&self) -> bool {
-        self.alternatives.iter().any(|it| it.name == UNTYPED)
+        self.alternatives.iter().any(|it| it.name == UNTYPED || it.name == BY_STEPS)
     }
 }
 
@@ -43,6 +45,10 @@ pub struct UntypedProof {
     pub texts: BTreeMap<String, String>,
     /// Whether the actions get vacuity checks.
     pub checks_actions: bool,
+    /// If it is a written proof, the path and the span of each proved leaf.
+    pub leaves: Option<Vec<(String, Span)>>,
+    /// Why that proof is incomplete.
+    pub rejection: Option<Diagnostic>,
 }
 
 /// Adds an obligation for each goal, in order, and a last one for the whole theorem, which depends on the sources.
@@ -54,6 +60,9 @@ pub(super) fn plan(
     proof: &UntypedProof,
 ) -> TheoremPlan {
     let mut plan = theorem::empty_plan(program, out, fact);
+    if proof.rejection.is_some() {
+        return TheoremPlan { rejection: proof.rejection.clone(), ..plan };
+    }
     let draft = |kind, goal: Expr, span| DraftObligation {
         kind,
         hypotheses: Vec::new(),
@@ -65,8 +74,18 @@ pub(super) fn plan(
         original: None,
     };
 
-    let node = out.child(plan.node, UNTYPED, "untyped proof", plan.span);
+    let (method, title) =
+        if proof.leaves.is_some() { (BY_STEPS, "written proof") } else { (UNTYPED, "untyped proof") };
+    let node = out.child(plan.node, method, title, plan.span);
     let mut obligations: Vec<ObligationIdx> = Vec::new();
+    for (path, span) in proof.leaves.iter().flatten() {
+        obligations.push(out.add_obligation(
+            node,
+            path,
+            "a step",
+            draft(ObligationKind::Implication, expr::bool(true, *span), *span),
+        ));
+    }
     for [kind, branch, conjunct] in &proof.goals {
         let segments: Vec<&str> =
             [kind, branch, conjunct].into_iter().map(String::as_str).filter(|it| !it.is_empty()).collect();
@@ -90,7 +109,7 @@ pub(super) fn plan(
     }
     let whole = draft(ObligationKind::Implication, expr::bool(true, plan.span), plan.span);
     obligations.push(out.add_obligation(node, "whole", "the whole theorem", whole));
-    plan.alternatives.push(Alternative::of(UNTYPED, node, obligations));
+    plan.alternatives.push(Alternative::of(method, node, obligations));
 
     add_vacuity_checks(program, out, library, &plan, proof);
     plan

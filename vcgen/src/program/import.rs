@@ -146,7 +146,6 @@ impl<'a> Importer<'a> {
         let is_same = |id: &OperatorId| {
             Signature::of(&program.module.operators[*id], |local| program.sort_of(local)) == wanted
                 && program.twin_of(*id).is_none()
-                && !program.masks.values().any(|mask| mask == id)
         };
         program.module.operators.ids().filter(is_same).nth(position)
     }

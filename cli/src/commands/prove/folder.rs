@@ -102,6 +102,7 @@ fn wanted(args: &Prove, model: &Model) -> ProofRequest {
 /// The runs for the modules of a model's file, with the kernel's results.
 fn prove_model(args: &Prove, model: &Model, session: &Session, supervisor: &Supervisor) -> Result<Vec<Run>> {
     let settings = ProveSettings {
+        steps: args.step_options(),
         is_rechecked: args.recheck,
         is_unconfigured: model.is_unconfigured,
         ..ProveSettings::default()

@@ -103,9 +103,14 @@ impl<'a> KernelRun<'a> {
         };
         // Unless a certificate is required, a proof that the kernel has found needs no second look.
         let found = if self.is_required { BTreeMap::new() } else { run.confirmed_by_construction() };
-        let is_complete =
-            !found.is_empty() && proved.iter().all(|plan| plan.root && found.contains_key(&plan.name));
-        let searched = if is_complete { Ok(Err(String::new())) } else { self.search(run) };
+        let by_steps: Vec<String> =
+            run.front.confirmed_by_steps().into_iter().map(|(name, _)| name).collect();
+        let is_standard = |file| run.front.library.iter().any(|it| it.standard && it.span.file == file);
+        let mut own = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).peekable();
+        let is_complete = !self.is_required
+            && own.peek().is_some()
+            && own.all(|plan| found.contains_key(&plan.name) || by_steps.contains(&plan.name));
+        let searched = if is_complete { Ok(Ok((None, Confirmation::default()))) } else { self.search(run) };
         let (certificate, mut confirmation) = match searched {
             Ok(Ok(found)) => found,
             Ok(Err(reason)) => unconfirmed(reason),
@@ -116,6 +121,19 @@ impl<'a> KernelRun<'a> {
         for (name, proof) in found {
             confirmation.add_untyped(name, proof, run);
         }
+        for plan in proved
+            .iter()
+            .filter(|plan| by_steps.contains(&plan.name) && (plan.root || !is_standard(plan.span.file)))
+        {
+            confirmation.add(&plan.name);
+            confirmation.n_goals += run
+                .front
+                .checked_leaves()
+                .iter()
+                .filter(|it| it.theorem == plan.name && it.answer.holds())
+                .count();
+        }
+        confirmation.theorems.sort_by_key(|it| theorems().position(|(plan, _)| plan.name == it.name));
         confirmation.is_required = self.is_required;
         for theorem in &mut confirmation.theorems {
             theorem.proved_at = proved.iter().find(|plan| plan.name == theorem.name).map(|plan| plan.span);

@@ -7,8 +7,8 @@
 mod adoption;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
 use anyhow::Result;
@@ -24,6 +24,7 @@ use crate::model::sampled_states::SampledStates;
 use crate::resources::timed;
 use crate::search::pool::{Assumptions, GoalId};
 use crate::search::prover::Prover;
+use crate::written::Replaced;
 
 /// The processor time of one query. A matching loop is slow to use up resource units.
 const CALL_TIME: Duration = Duration::from_secs(3);
@@ -37,6 +38,7 @@ pub(in crate::search) struct Untyped {
     /// The greatest effort that a goal has had under some assumptions.
     efforts: BTreeMap<(GoalId, Assumptions), Effort>,
     source: Option<kernel::Source>,
+    pub(super) replaced: OnceLock<Replaced>,
     /// The queries so far, which later searches need not pay for.
     queries: Option<Pool>,
     /// The processor time of the searches so far, in milliseconds.
@@ -44,6 +46,12 @@ pub(in crate::search) struct Untyped {
 }
 
 impl Untyped {
+    /// Lets the searches start again with the lemmas that written proofs have added.
+    pub(in crate::search) fn forget_failures(&mut self) {
+        self.source = None;
+        self.efforts.clear();
+    }
+
     /// Forgets all that refers to the goals and assumptions of a pool.
     pub(in crate::search) fn forget_proofs(&mut self) {
         *self = Self { source: self.source.take(), queries: self.queries.take(), ..Self::default() };
@@ -66,7 +74,7 @@ impl Prover<'_> {
         let known = &self.pool.goals[goal];
         let theorem = &self.pool.decomposition.program.module.facts[known.fact];
         known.proof.is_none()
-            && !self.untyped.proofs.contains_key(&goal)
+            && !self.has_kernel_proof(goal)
             && !(known.is_false
                 || known.is_skipped
                 || matches!(theorem.proof, lang::typed::Proof::Omitted(_)))
@@ -193,10 +201,12 @@ impl Prover<'_> {
         Ok(())
     }
 
-    /// The names of the module's assumptions and axioms before a goal.
+    /// The names of the module's assumptions and axioms before a goal, and of the lemmas with a confirmed written proof.
     fn written_assumptions(&self, goal: GoalId) -> BTreeSet<String> {
         let before = &self.pool.decomposition.program.module.facts[..self.pool.goals[goal].fact];
-        before.iter().filter(|it| it.kind != FactKind::Theorem).map(|it| it.name.clone()).collect()
+        let is_known =
+            |at: &usize| before[*at].kind != FactKind::Theorem || self.confirmed_lemma(*at).is_some();
+        (0..before.len()).filter(is_known).map(|at| before[at].name.clone()).collect()
     }
 
     /// The statements of some implicit assumptions, and of those about the sorts of constants.

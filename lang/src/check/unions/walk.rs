@@ -158,7 +158,7 @@ impl<'a> Walk<'a> {
         }
     }
 
-    /// Walks the statement of a fact or of a proof step.
+    /// Walks the statement of a fact.
     pub(super) fn statement(&mut self, statement: &Expr, context: Context) -> InstanceId {
         self.context = context;
         self.formula(statement);

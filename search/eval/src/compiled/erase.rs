@@ -119,7 +119,7 @@ pub(super) fn erase(
             .collect(),
         facts: Vec::new(),
         inherited: Vec::new(),
-        of_steps: BTreeSet::new(),
+        proofs: resolved::proofs::WrittenProofs::default(),
         outlines: BTreeMap::new(),
         declared_constants: BTreeSet::new(),
         names: BTreeMap::new(),

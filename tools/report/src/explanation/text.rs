@@ -270,6 +270,13 @@ impl ExplanationWriter {
             }
             self.write_omitted_count(6, offers.len() - shown, "more");
         }
+        if let Some(lemma) = &explanation.lemma {
+            self.heading("TO PROVE IT BY HAND");
+            self.line(2, "put this lemma before the theorem, and add steps before its `QED`:");
+            for line in lemma.lines() {
+                self.line(2, line);
+            }
+        }
         self.heading("TO REPRODUCE");
         self.line(2, &explanation.reproduce);
         self.line(2, &explanation.dump);

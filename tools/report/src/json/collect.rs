@@ -54,6 +54,7 @@ pub(super) fn module<'a>(run: &'a Run, found: &'a [Diagnostic], request: &Reques
             others: proof.map_or_else(Vec::new, others),
             recheck: proof.and_then(|proof| rechecked(run, proof.recheck.as_ref()?)),
             kernel: proof.and_then(|proof| proof.kernel.as_ref()).map(Into::into),
+            steps: crate::steps::json(run),
             wall_ms: wall(&run.front.times),
         },
     }

@@ -74,7 +74,8 @@ pub(super) fn note(
     let noun = if all.len() == 1 { "premise" } else { "premises" };
     let all: Vec<String> = all.iter().map(|premise| format!("`{premise}`")).collect();
     let name = &program.module.facts[index].name;
-    (!all.is_empty()).then(|| format!("`{name}` is proved under the type {noun} {}", all.join(", ")))
+    (!all.is_empty())
+        .then(|| format!("`{name}` {} {noun} {}", crate::decompose::TYPE_PREMISE, all.join(", ")))
 }
 
 /// Simplifies a condition by rewriting, assuming the domains that its own premises state.

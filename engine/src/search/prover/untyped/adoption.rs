@@ -7,7 +7,7 @@ use anyhow::Result;
 use indexmap::IndexMap;
 use lang::typed::{FactKind, ImplicitAssumptionKind};
 use solver::discharge::Round;
-use untyped::{Proof, ProvedGoal};
+use untyped::Proof;
 use vcgen::decompose::{DerivationId, Premises, UntypedProof};
 use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
 
@@ -54,7 +54,8 @@ impl Prover<'_> {
                 break;
             };
 
-            let obligations = self.record_attempts(goal, id, &new);
+            let obligations =
+                self.record_attempts(goal, id, new.iter().map(|it| (it.core.clone(), it.rlimit)));
             recorded.extend(new.into_iter().cloned().zip(obligations));
             if self.judge(id, Round::Full)? {
                 self.pool.record_proof(id);
@@ -73,11 +74,16 @@ impl Prover<'_> {
             subjects.flat_map(|it| it.conjuncts).map(|it| (it.name.clone(), it)).collect();
 
         let facts = &self.pool.decomposition.program.module.facts;
-        let is_used =
-            |it: &usize| facts[*it].kind != FactKind::Theorem && proof.assumptions.contains(&facts[*it].name);
+        let is_used = |it: &usize| {
+            (facts[*it].kind != FactKind::Theorem || self.confirmed_lemma(*it).is_some())
+                && proof.assumptions.contains(&facts[*it].name)
+        };
+        let assumptions =
+            |it| self.confirmed_lemma(it).map_or_else(|| [it].into(), |lemma| lemma.facts.clone());
         UntypedProof {
             sources: (0..self.pool.decomposition.implicit_facts().start)
                 .filter(is_used)
+                .flat_map(assumptions)
                 .map(Source::Fact)
                 .collect(),
             conjuncts: conjuncts.into_values().collect(),
@@ -96,17 +102,16 @@ impl Prover<'_> {
         check.is_none_or(|it| it.actions.taken.is_empty() || !it.actions.never_taken.is_empty())
     }
 
-    /// Records the results of the obligations of a derivation, which has one for each goal and then one for the whole.
-    fn record_attempts(
+    /// Records the core and the cost of the obligations of a derivation, which has one for each goal and then one for the whole.
+    pub(in crate::search) fn record_attempts(
         &mut self,
         goal: GoalId,
         id: DerivationId,
-        goals: &[&ProvedGoal],
+        mut costs: impl Iterator<Item = (Vec<String>, u64)>,
     ) -> Vec<ObligationIdx> {
         let obligations = self.pool.derivation(id).plan.alternatives[0].obligations.clone();
-        for (position, idx) in obligations.iter().enumerate() {
-            let (core, rlimit) =
-                goals.get(position).map(|it| (it.core.clone(), it.rlimit)).unwrap_or_default();
+        for idx in &obligations {
+            let (core, rlimit) = costs.next().unwrap_or_default();
             let finding = Finding::Proved { means: ClosingMethod::Kernel, core, used: Vec::new() };
             self.pool
                 .attempts

@@ -1,4 +1,4 @@
-//! The certificate: an untrusted proof script, which lists the rules to apply and how to query the solver for
+//! `certificate`: an untrusted proof script, which lists the rules to apply and how to query the solver for
 //! each resulting goal. Formulas in it are TLA+ text, in the scope of their module.
 //!
 //! A formula that starts with `LAMBDA x, y :` may mention the bound variables `x` and `y` of the goal. A
@@ -171,7 +171,7 @@ pub enum TailRule {
 #[serde(default, deny_unknown_fields)]
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub struct Attempt {
-    /// The names of the hypotheses and axioms to assert, in addition to those with [`crate::Role::Premise`].
+    /// The names of the hypotheses and axioms to assert, in addition to the premises of the goal.
     pub using: Vec<String>,
     /// For a step of a refinement: the abstract action that it simulates.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -191,11 +191,20 @@ pub struct Attempt {
     /// Whether a `CHOOSE` of a greatest or least member has its law, and remainders are left to their axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub laws: bool,
+    /// Whether each quantified formula also has a name, so that two copies of it match at once.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub names: bool,
+    /// Whether a membership in a constructed set stays beside its expansion, for triggers.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub sets: bool,
     /// Which terms trigger the instantiation of quantifiers.
     pub triggers: Triggers,
     /// Whether zero and the successor of each integer in the query also instantiate quantifiers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub successors: bool,
+    /// The same for the predecessors.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub predecessors: bool,
     /// Whether the solver also uses model-based quantifier instantiation (MBQI).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub mbqi: bool,
@@ -232,6 +241,8 @@ pub enum Triggers {
     Integers,
     /// Also the memberships that bound its variables, whatever the sets.
     Bounds,
+    /// Those of `Members`, and the terms that may cause a matching loop.
+    Loops,
 }
 
 /// Where the extensionality axiom is instantiated: unequal sets differ in a member, and unequal functions in

@@ -1,0 +1,206 @@
+//! Written proofs, as users run them: the answers, the exit codes, shards, baselines and certificates.
+
+use std::path::PathBuf;
+
+use serde_json::{Value, json};
+
+use crate::program::{project, run_in};
+
+const OPEN: &str = include_str!("../../docs/tutorial/steps/Squares.tla");
+const FINISHED: &str = include_str!("../../docs/tutorial/steps/SquaresProof.tla");
+
+/// The theorem is true, and its steps have all kinds of answers.
+const MIXED: &str = r"Double(n) == n + n
+THEOREM Grows == ASSUME NEW n \in Nat PROVE Double(n) >= n
+<1>1. n + n >= n OBVIOUS
+<1>2. Double(n) = n + n OBVIOUS
+<1>3. n + n > n OBVIOUS
+<1>4. n >= 0 OMITTED
+<1> QED BY <1>2, <1>3";
+
+fn example(name: &str, body: &str) -> PathBuf {
+    project(name, &[("M.tla", &format!("---- MODULE M ----\nEXTENDS Integers, TLAPS\n{body}\n====\n"))])
+}
+
+fn finished(name: &str) -> PathBuf {
+    project(name, &[("SquaresProof.tla", FINISHED)])
+}
+
+#[test]
+fn each_step_gets_an_answer_at_its_line() {
+    let (code, text) = run_in(&example("answers", MIXED), &["M.tla", "--format", "json"]);
+    let report: Value = serde_json::from_str(&text).expect("JSON");
+    let steps = report["modules"][0]["steps"].as_array().expect("steps");
+
+    let answers: Vec<Value> = steps.iter().map(|it| json!([it["line"], it["answer"]])).collect();
+    let expected = json!([[5, "proved"], [6, "lacks-citation"], [7, "false"], [8, "omitted"], [9, "proved"]]);
+    assert_eq!(json!(answers), expected);
+    assert_eq!((&steps[1]["missing"], &steps[2]["values"]), (&json!("DEF Double"), &json!(["n = 0"])));
+    assert_eq!(code, 0);
+}
+
+#[test]
+fn a_false_step_fails_the_run_only_on_request() {
+    let folder = example("request", MIXED);
+    for _ in 0..2 {
+        let (code, text) = run_in(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache"]);
+        assert!(code == 0 && text.contains("; 2 written steps not proved"), "{text}");
+        assert_eq!(
+            run_in(&folder, &["M.tla", "--cache", "rw", "--cache-dir", "cache", "--require-steps"]).0,
+            3
+        );
+    }
+    assert_eq!(run_in(&folder, &["M.tla", "--deny", "false-step"]).0, 3);
+
+    let unused = example("unused", &MIXED.replace("<1>2, <1>3", "<1>1, <1>2"));
+    assert_eq!(run_in(&unused, &["M.tla", "--require-steps"]).0, 3);
+}
+
+#[test]
+fn the_html_report_shows_a_false_step() {
+    let (_, page) = run_in(&example("html", MIXED), &["M.tla", "--format", "html"]);
+    assert!(page.contains("false-step") && page.contains("n = 0"));
+}
+
+#[test]
+fn an_open_step_names_its_action_and_conjunct() {
+    let body = r"VARIABLES x, y
+Up == x' = x + 1 /\ y' = y
+Down == y' = y - 1 /\ x' = x
+Inv == x \in Nat /\ y \in Nat
+LEMMA Step == Inv /\ (Up \/ Down) => Inv'
+<1> QED";
+    let (_, text) = run_in(&example("parts", body), &["M.tla", "--search", "0", "--require-steps"]);
+    assert!(text.contains("= not proved: `Inv.2` after `Down`\n"), "{text}");
+}
+
+#[test]
+fn an_omitted_lemma_or_a_contradictory_axiom_proves_nothing() {
+    let proof = "THEOREM Wrong == 1 = 2\n<1> QED BY Given";
+    for (name, given) in
+        [("omitted", "LEMMA Given == FALSE OMITTED"), ("axiom", r"AXIOM Given == \A S : \E x : x \in S")]
+    {
+        for options in [&["M.tla"][..], &["M.tla", "--require-steps"]] {
+            let (code, text) = run_in(&example(name, &format!("{given}\n{proof}")), options);
+            assert!(code != 0 && !text.contains("\nPROVED"), "{text}");
+        }
+    }
+}
+
+#[test]
+fn the_lemma_of_explain_closes_its_obligation() {
+    let folder = project("explain", &[("Squares.tla", OPEN)]);
+    let arguments = [
+        "explain",
+        "Safe.step.Scale.AllSquare",
+        "Squares.tla",
+        "--format",
+        "json",
+        "--search",
+        "0",
+        "--rlimit",
+        "100000",
+    ];
+    let explanation: Value = serde_json::from_str(&run_in(&folder, &arguments).1).expect("JSON");
+    let lemma = explanation["lemma"].as_str().expect("a lemma");
+    assert!(FINISHED.contains(lemma.trim_end_matches("<1> QED")), "{lemma}");
+
+    let (code, text) = run_in(&finished("closed"), &["SquaresProof.tla"]);
+    assert!(code == 0 && text.contains("Safe: proved"), "{text}");
+}
+
+/// The guard is undefined for `f = 0`, so there is no sorted proof.
+#[test]
+fn the_lemma_closes_its_goal_in_an_untyped_proof() {
+    let guarded = FINISHED.replace("Scale(p, f) ==", r"Scale(p, f) == 100 \div f > 0 /\");
+    let folder = project("untyped", &[("SquaresProof.tla", &guarded)]);
+    for command in [&["prove", "--kernel"], &["baseline", "write"], &["baseline", "check"]] {
+        let (code, text) = run_in(&folder, &[command[0], command[1], "SquaresProof.tla"]);
+        assert!(code == 0 && (command[0] != "prove" || text.contains("untyped)")), "{text}");
+    }
+}
+
+#[test]
+fn a_lemma_closes_no_other_obligation() {
+    let body = r"VARIABLE x
+Add(n) == x' = x + n
+LEMMA Step == ASSUME x \in Nat, NEW n \in Nat, Add(n) PROVE x' \in Nat
+<1> QED
+THEOREM Safe == x = 1000000000 /\ [][\E n \in {-1, 1} : Add(n)]_x => [](x \in Nat)";
+    for (name, body) in [("action", body), ("lemma", &body.replace(r"NEW n \in Nat", r"NEW n \in Int"))] {
+        let (code, text) = run_in(&example(name, body), &["M.tla", "--search", "1"]);
+        assert!(code != 0 && text.contains("Safe: ") && !text.contains("Safe: proved"), "{text}");
+    }
+}
+
+#[test]
+fn a_proof_does_not_carry_over_to_a_replaced_definition() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers, TLAPS
+VARIABLE x
+Amount == 1
+Back == -1
+Init == x = 1000000000
+Next == x' = x + Amount
+Inv == x \in Nat
+Near == x > 999999990
+LEMMA Step == Inv /\ Next => Inv'
+<1> QED
+====";
+    let config = "INIT Init NEXT Next INVARIANT Inv CONSTRAINT Near CONSTANT Amount <- Back";
+    let folder = project("replaced", &[("M.tla", module), ("M.cfg", config)]);
+    let (code, text) = run_in(&folder, &["M.tla", "--search", "1"]);
+    assert!(code != 0 && !text.contains("Inv: proved"), "{text}");
+    assert!(text.contains("; written proofs are about the module without replacements"), "{text}");
+}
+
+#[test]
+fn a_proof_does_not_carry_over_to_a_generalized_definition() {
+    let module = r"---- MODULE M ----
+EXTENDS TLAPS
+VARIABLE x
+Node == {1}
+Init == x \in Node
+Next == x' \in Node
+THEOREM Still == Init /\ [][Next]_x => [](\A n \in Node : n = x)
+<1>1. Init => \A n \in Node : n = x
+<1>2. Init /\ [Next]_x => Init'
+<1> QED
+====";
+    let folder =
+        project("generalized", &[("M.tla", module), ("M.cfg", "INIT Init NEXT Next CONSTANT Node = {a, b}")]);
+    let (code, text) = run_in(&folder, &["M.tla"]);
+    assert!(code != 0 && text.contains("3 written steps: 3 proved"), "{text}");
+}
+
+#[test]
+fn baselines_and_certificates_repeat_a_proof_with_steps() {
+    let folder = finished("stored");
+    for arguments in [
+        &["baseline", "write", "SquaresProof.tla"][..],
+        &["baseline", "check", "SquaresProof.tla"],
+        &["prove", "SquaresProof.tla", "--certificate", "proof.json"],
+        &["confirm", "SquaresProof.tla", "--certificate", "proof.json"],
+    ] {
+        let (code, text) = run_in(&folder, arguments);
+        assert_eq!(code, 0, "{arguments:?}: {text}");
+    }
+}
+
+#[test]
+fn shards_share_the_steps() {
+    let sound = MIXED.replace("n + n > n", "n + n + 1 > n").replace("OMITTED", "OBVIOUS");
+    for (name, body, expected) in [("sound", sound.as_str(), 0), ("mixed", MIXED, 3)] {
+        let folder = example(name, body);
+        for (shard, file, count) in [("1/2", "1.run", "3 written steps"), ("2/2", "2.run", "2 written steps")]
+        {
+            let (_, text) =
+                run_in(&folder, &["prove", "M.tla", "--require-steps", "--shard", shard, "--save", file]);
+            assert!(text.contains(count), "{text}");
+        }
+
+        let (code, text) = run_in(&folder, &["merge", "1.run", "2.run", "--require-complete"]);
+        assert!(code == expected && text.contains("5 written steps"), "{text}");
+        assert_eq!(run_in(&folder, &["merge", "1.run", "--require-complete"]).0, 3);
+    }
+}

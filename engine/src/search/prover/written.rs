@@ -1,0 +1,218 @@
+//! Takes the written proofs of goals into the search, and reports those that no sorted proof has replaced.
+//!
+//! Sound: like an untyped proof, a written one stays outside the pool's proofs until the search is over. The verdict then blocks it
+//! if it uses a theorem that is not proved.
+
+use std::collections::BTreeSet;
+
+use anyhow::Result;
+use lang::typed::{ImplicitAssumptionKind, Proof};
+use solver::discharge::Round;
+use vcgen::decompose::{Premises, UntypedProof};
+use vcgen::obligation::Source;
+
+use crate::model;
+use crate::resources::timed;
+use crate::search::pool::{GoalId, Progress};
+use crate::search::prover::Prover;
+use crate::written::{self, Replaced, TheoremProof};
+
+impl<'a> Prover<'a> {
+    /// The written proof of a goal, if it has been checked.
+    fn checked_proof(&self, goal: GoalId) -> Option<&'a TheoremProof> {
+        let proof = self.front.written.get()?.theorems.get(&self.pool.goals[goal].fact)?;
+        self.replaced().admits(self.front, proof).then_some(proof)
+    }
+
+    /// It is known only once the proofs are checked.
+    fn replaced(&self) -> Replaced {
+        *self.untyped.replaced.get_or_init(|| Replaced::of(self.front))
+    }
+
+    /// The written proof of a fact, if the kernel has confirmed it.
+    pub(in crate::search) fn confirmed_lemma(&self, fact: usize) -> Option<&'a TheoremProof> {
+        self.front.written.get()?.theorems.get(&fact).filter(|it| it.is_confirmed)
+    }
+
+    /// The written proof of a goal if it is complete, and if sorted proofs of the theorems that it uses are about what it has used.
+    fn written_proof(&self, goal: GoalId) -> Option<&'a TheoremProof> {
+        let is_exact =
+            |it: &TheoremProof| !it.has_state_lemma && model::bindings(self.front.model.as_ref()).is_empty();
+        let is_by_steps =
+            |fact: &usize| self.pool.goal_of_fact(*fact).is_none_or(|it| self.is_unconditional(it));
+        self.checked_proof(goal)
+            .filter(|it| it.gaps.is_empty() && (is_exact(it) || it.facts.iter().all(is_by_steps)))
+    }
+
+    /// Whether written proofs alone derive a goal from the assumptions.
+    fn is_unconditional(&self, goal: GoalId) -> bool {
+        let (mut seen, mut pending) = (BTreeSet::new(), vec![goal]);
+        while let Some(goal) = pending.pop() {
+            let Some(proof) = self.checked_proof(goal).filter(|it| it.gaps.is_empty()) else { return false };
+            pending.extend(
+                proof.facts.iter().filter_map(|it| self.pool.goal_of_fact(*it)).filter(|it| seen.insert(*it)),
+            );
+        }
+        true
+    }
+
+    /// Whether a goal has a proof that only lacks well-definedness.
+    pub(in crate::search) fn has_kernel_proof(&self, goal: GoalId) -> bool {
+        self.untyped.proofs.contains_key(&goal)
+            || (self.plan.may_prove_untyped && self.is_unconditional(goal))
+    }
+
+    fn is_standard(&self, goal: GoalId) -> bool {
+        let fact = &self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact];
+        !fact.root && self.front.library.iter().any(|it| it.standard && it.span.file == fact.span.file)
+    }
+
+    /// The facts of some goals, and the lemmas with steps that an automatic proof of one of them may use.
+    fn with_lemmas(&self, goals: &[GoalId]) -> BTreeSet<usize> {
+        let facts = &self.pool.decomposition.program.module.facts;
+        let mut wanted: BTreeSet<usize> = goals.iter().map(|it| self.pool.goals[*it].fact).collect();
+
+        let last_automatic = wanted.iter().copied().rfind(|it| matches!(facts[*it].proof, Proof::None));
+        let earlier =
+            self.pool.goals.ids().filter(|it| !self.is_standard(*it)).map(|it| self.pool.goals[it].fact);
+        wanted.extend(
+            earlier
+                .filter(|it| Some(*it) < last_automatic && matches!(facts[*it].proof, Proof::Structured(_))),
+        );
+        wanted
+    }
+
+    /// Checks the written proofs of the goals that have no other. Returns the goals that the sorted prover should still derive,
+    /// because a later one may need them.
+    pub(in crate::search) fn check_written_proofs(&mut self) -> Result<Vec<GoalId>> {
+        let open: Vec<GoalId> = self
+            .pool
+            .goals
+            .ids()
+            .filter(|it| self.lacks_any_proof(*it) || self.checked_proof(*it).is_some())
+            .collect();
+        let open: Vec<GoalId> = open
+            .into_iter()
+            .filter(|it| !self.is_standard(*it) && self.pool.goals[*it].proof.is_none())
+            .collect();
+        if self.front.written.get().is_none() && !open.is_empty() {
+            let wanted = self.with_lemmas(&open);
+            let checked = timed(&mut self.times.solve, || {
+                written::check(self.front, &wanted, &self.selection, &self.settings)
+            })?;
+            self.front.written.get_or_init(|| checked);
+            self.untyped.forget_failures();
+        }
+
+        let is_final = |goal: &GoalId| {
+            let fact = &self.pool.decomposition.program.module.facts[self.pool.goals[*goal].fact];
+            let is_written = !matches!(fact.proof, Proof::None)
+                || self.checked_proof(*goal).is_some_and(|it| it.is_written);
+            self.settings.steps.is_required && is_written
+        };
+        let is_settled = |goal: &GoalId| {
+            is_final(goal) || (self.plan.may_prove_untyped && self.written_proof(*goal).is_some())
+        };
+        let last_unsettled = open.iter().copied().rfind(|it| !is_settled(it));
+        let is_skipped = |goal: &GoalId| {
+            Some(*goal) > last_unsettled || (is_final(goal) && self.written_proof(*goal).is_none())
+        };
+        let (skipped, mut needed): (Vec<GoalId>, Vec<GoalId>) = open.iter().partition(|it| is_skipped(it));
+
+        for goal in skipped {
+            self.pool.goals[goal].is_skipped = true;
+        }
+        needed.retain(|goal| self.written_proof(*goal).is_some() && self.replaced() == Replaced::Constants);
+        for goal in needed.iter().copied() {
+            self.pool.goals[goal].approach.written =
+                self.written_proof(goal).map(|it| it.facts.iter().copied().collect());
+        }
+        Ok(needed)
+    }
+
+    /// Gives each goal that is left its written proof, or the reason why that is none.
+    pub(in crate::search) fn adopt_written_proofs(&mut self) -> Result<()> {
+        let mut checked = BTreeSet::new();
+        for goal in self
+            .pool
+            .goals
+            .ids()
+            .filter(|_| self.plan.may_prove_untyped && !self.selection.is_sharded())
+            .collect::<Vec<_>>()
+        {
+            let known = &self.pool.goals[goal];
+            let Some(proof) =
+                self.checked_proof(goal).filter(|_| known.proof.is_none() && known.violated.is_none())
+            else {
+                continue;
+            };
+            let has_other_report =
+                known.derivations.iter().any(|id| !self.pool.derivation(*id).plan.alternatives.is_empty());
+            let is_unproved = |fact: &usize| {
+                self.pool.goal_of_fact(*fact).is_some_and(|it| self.pool.goals[it].proof.is_none())
+            };
+            let is_blocked = !self.is_unconditional(goal) && proof.facts.iter().any(is_unproved);
+
+            let is_usable = self.written_proof(goal).is_some() || (is_blocked && proof.gaps.is_empty());
+            if (!is_usable || is_blocked) && (!proof.is_written || (has_other_report && !is_usable)) {
+                continue;
+            }
+            let checks_actions = is_usable && checked.insert(self.related_goals(goal));
+            let described = UntypedProof { checks_actions, ..describe(proof, is_usable) };
+
+            let premises =
+                Premises { assumptions: self.assumptions.initial().clone(), ..Premises::default() };
+            let Some(id) =
+                self.pool.decomposition.derive_untyped(self.pool.goals[goal].fact, premises, &described)
+            else {
+                break;
+            };
+            self.pool.goals[goal].derivations.clear();
+            if !is_usable {
+                self.pool.goals[goal].derivations.push(id);
+                self.pool.progress.insert(id, Progress::default());
+                continue;
+            }
+
+            self.record_attempts(goal, id, proof.leaves.iter().map(|it| (Vec::new(), it.rlimit)));
+            if self.judge(id, Round::Full)? && !is_blocked {
+                self.pool.record_proof(id);
+                self.pool.goals[goal].proof = Some(id);
+            }
+            self.inherit_sort_assumptions(goal, proof);
+        }
+        Ok(())
+    }
+
+    /// A written proof depends on the sort of a name only through the sorted proofs of the theorems that it uses.
+    fn inherit_sort_assumptions(&mut self, goal: GoalId, proof: &TheoremProof) {
+        let fact = self.pool.goals[goal].fact;
+        let theorems: Vec<usize> =
+            proof.facts.iter().copied().filter(|it| self.pool.goal_of_fact(*it).is_some()).collect();
+        for assumption in &mut self.pool.decomposition.program.module.implicit_assumptions {
+            if matches!(assumption.about, ImplicitAssumptionKind::Constant | ImplicitAssumptionKind::Variable)
+            {
+                assumption.theorems.retain(|it| *it != fact);
+                assumption
+                    .theorems
+                    .extend(theorems.iter().any(|it| assumption.theorems.contains(it)).then_some(fact));
+            }
+        }
+    }
+}
+
+fn describe(proof: &TheoremProof, is_usable: bool) -> UntypedProof {
+    let path = |it: &str| if it.is_empty() { "by".to_owned() } else { it.to_owned() };
+    UntypedProof {
+        sources: proof
+            .facts
+            .iter()
+            .chain(proof.lemmas.iter().filter(|_| proof.is_written))
+            .copied()
+            .map(Source::Fact)
+            .collect(),
+        leaves: Some(proof.leaves.iter().map(|it| (path(&it.path), it.span)).collect()),
+        rejection: (!is_usable).then(|| proof.rejection()),
+        ..UntypedProof::default()
+    }
+}

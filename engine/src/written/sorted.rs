@@ -1,0 +1,293 @@
+//! Gives a leaf to the sorted prover, as the only theorem of a module with the user's assumptions.
+#![allow(clippy::wildcard_enum_match_arm, reason = "few forms declare a variable")]
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use budget::clock::Stopwatch;
+use eval::instance::Constant as Meaning;
+use eval::replay::Counterexample;
+use eval::show::Names;
+use lang::ids::Id;
+use lang::resolved::proofs::{ClaimId, LeafId, LeafKind};
+use lang::resolved::{Binder, Constant, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
+use lang::typed::{self, FactKind, Quantifier, Time};
+
+use crate::attempt::Solving;
+use crate::driver::{self, Front, Run};
+use crate::event::unwatched;
+use crate::select::Selection;
+use crate::verdict::ObligationVerdict;
+
+/// The processor times for a counterexample, for a leaf with citations, and for one without a proof.
+const REFUTATION_TIME: Duration = Duration::from_secs(2);
+const CITED_TIME: Duration = Duration::from_secs(3);
+const BARE_TIME: Duration = Duration::from_secs(20);
+
+/// Values that satisfy all assumptions around a leaf, but not its goal.
+pub(super) fn refute(
+    front: &Front,
+    module: &Module,
+    id: LeafId,
+    solving: &Solving<'_>,
+) -> Option<Vec<String>> {
+    let formula = statement(module, id, &BTreeSet::new()).0;
+    solving.search.filter(|_| formula.level < Level::Temporal)?;
+    let mut module = without_proofs(module);
+    let formula = with_constants(&mut module, &formula, &mut BTreeMap::new());
+
+    let brief = Solving {
+        rlimit: Some(1),
+        may_redecompose: false,
+        may_retry: false,
+        search: Some(REFUTATION_TIME),
+        cache: None,
+        ..*solving
+    };
+    let run = run(front, module, formula, REFUTATION_TIME, &brief)?;
+    run.proof.as_ref()?.verdicts.obligations.values().find_map(|verdict| match verdict {
+        ObligationVerdict::Refuted(it) if it.refutes_theorem => {
+            Some(values(run.front.typed.as_ref()?, &it.counterexample))
+        }
+        _ => None,
+    })
+}
+
+/// The claims from which the sorted prover proves a leaf, without an implicit assumption or a type premise.
+pub(super) fn prove(
+    front: &Front,
+    module: &Module,
+    id: LeafId,
+    solving: &Solving<'_>,
+) -> Option<BTreeSet<ClaimId>> {
+    solving.search?;
+    let (claims, leaf) = (&module.proofs.claims, &module.proofs.leaves[id]);
+    let is_premise = |it: &ClaimId| {
+        let claim = &claims[*it];
+        claim.operators.is_empty() && claim.formula.level.max(leaf.goal.level) < Level::Temporal
+    };
+    let (formula, mut used) =
+        statement(module, id, &leaf.citations.claims.iter().copied().filter(is_premise).collect());
+
+    let time = if leaf.kind == LeafKind::Bare { BARE_TIME } else { CITED_TIME };
+    let run = run(front, without_proofs(module), formula, time, solving).filter(driver::is_verified)?;
+    let decomposition = run.front.decomposition.as_ref()?;
+    let has_premise = decomposition.tree.notes.iter().any(|it| it.contains(vcgen::decompose::TYPE_PREMISE));
+
+    used.extend(
+        claims
+            .ids()
+            .filter(|it| claims[*it].is_global() && claims[*it].is_assumption())
+            .chain(leaf.required.clone()),
+    );
+    (!has_premise && decomposition.program.module.implicit_assumptions.is_empty()).then_some(used)
+}
+
+pub(super) fn without_proofs(module: &Module) -> Module {
+    Module { proofs: lang::resolved::proofs::WrittenProofs::default(), ..module.clone() }
+}
+
+/// The goal of a leaf under the assumptions around it and some steps, for all values of its variables; and those claims.
+fn statement(module: &Module, id: LeafId, steps: &BTreeSet<ClaimId>) -> (Expr, BTreeSet<ClaimId>) {
+    let (proofs, leaf) = (&module.proofs, &module.proofs.leaves[id]);
+    let claims: BTreeSet<ClaimId> = proofs
+        .context(leaf.context)
+        .filter(|it| proofs.claims[*it].is_assumption() || steps.contains(it))
+        .collect();
+
+    let (mut binders, mut premises) = (Vec::<Binder>::new(), Vec::new());
+    for formula in claims.iter().map(|it| &proofs.claims[*it].formula) {
+        if let ExprKind::In(member, set) = &formula.kind
+            && let ExprKind::Local(local, Time::Now) = member.kind
+        {
+            declare_free(set, &mut Vec::new(), &mut binders);
+            if binders.iter().all(|it| it.local != local) {
+                binders.push(Binder { local, domain: Some(set.clone()), arity: None });
+                continue;
+            }
+        }
+        declare_free(formula, &mut Vec::new(), &mut binders);
+        premises.push(formula.clone());
+    }
+    declare_free(&leaf.goal, &mut Vec::new(), &mut binders);
+
+    let mut formula = leaf.goal.clone();
+    if !premises.is_empty() {
+        formula =
+            joined(ExprKind::Implies(joined(ExprKind::And(premises), &formula), formula.clone()), &formula);
+    }
+    let close = |body: Expr, binder| {
+        joined(ExprKind::Quantifier(Quantifier::Forall, vec![binder], body.clone()), &body)
+    };
+    (binders.into_iter().rev().fold(formula, close), claims)
+}
+
+/// An expression with the highest level of its operands, at the place of another.
+fn joined(kind: ExprKind, place: &Expr) -> Expr {
+    let mut level = Level::Constant;
+    kind.for_each_child(|child| level = level.max(child.level));
+    Expr::new(kind, level, place.span)
+}
+
+/// Adds a binder for each free variable that has none.
+fn declare_free(expr: &Expr, bound: &mut Vec<LocalId>, binders: &mut Vec<Binder>) {
+    if let ExprKind::Local(local, _) = expr.kind
+        && !bound.contains(&local)
+        && binders.iter().all(|it| it.local != local)
+    {
+        binders.push(Binder { local, domain: None, arity: None });
+    }
+
+    let n_outer = bound.len();
+    bound.extend(expr.kind.binders().iter().map(|it| it.local));
+    expr.kind.for_each_child(|child| declare_free(child, bound, binders));
+    bound.truncate(n_outer);
+}
+
+/// Turns the outer universal variables into constants, whose values a counterexample has.
+fn with_constants(module: &mut Module, formula: &Expr, values: &mut BTreeMap<LocalId, Expr>) -> Expr {
+    let (mut premises, mut goal) = (Vec::new(), formula);
+    loop {
+        goal = match &goal.kind {
+            ExprKind::Quantifier(Quantifier::Forall, binders, body)
+                if binders.iter().all(|it| it.arity.is_none()) =>
+            {
+                for Binder { local, domain, .. } in binders {
+                    let id =
+                        module.constants.push(Constant { name: module.locals[*local].clone(), arity: 0 });
+                    let constant = joined(ExprKind::Constant(id, Vec::new()), goal);
+                    premises.extend(
+                        domain
+                            .iter()
+                            .map(|set| joined(ExprKind::In(constant.clone(), replaced(set, values)), set)),
+                    );
+                    values.insert(*local, constant);
+                }
+                body
+            }
+            ExprKind::Implies(premise, conclusion) => {
+                let premise = replaced(premise, values);
+                premises.extend(if let ExprKind::And(all) = &premise.kind {
+                    all.clone()
+                } else {
+                    vec![premise]
+                });
+                conclusion
+            }
+            _ if premises.is_empty() => return replaced(goal, values),
+            _ => {
+                return joined(
+                    ExprKind::Implies(joined(ExprKind::And(premises), goal), replaced(goal, values)),
+                    goal,
+                );
+            }
+        };
+    }
+}
+
+fn replaced(expr: &Expr, values: &BTreeMap<LocalId, Expr>) -> Expr {
+    match &expr.kind {
+        ExprKind::Local(local, _) if values.contains_key(local) => values[local].clone(),
+        kind => Expr::new(kind.map_children(|child| replaced(child, values)), expr.level, expr.span),
+    }
+}
+
+/// Proves a formula within a processor time, unless it has no sorts or may draw at random.
+fn run(
+    front: &Front,
+    mut module: Module,
+    statement: Expr,
+    time: Duration,
+    solving: &Solving<'_>,
+) -> Option<Run> {
+    let span = statement.span;
+    module.facts.push(Fact {
+        name: "Step".to_owned(),
+        kind: FactKind::Theorem,
+        statement,
+        proof: Proof::None,
+        root: true,
+        span,
+    });
+    if solving.stop.is_set() || !keep_used_definitions(&mut module) {
+        return None;
+    }
+    let checked = lang::check::check_isolating_errors(&module).checked;
+    let typed = Some(checked).filter(|it| !it.has_errors())?.value;
+
+    // Only the text of the sources is needed, for messages.
+    let mut own = Front { typed: Some(typed), model: None, ..front.without_obligations() };
+    (own.ast.units, own.library, own.diagnostics, own.purpose) = Default::default();
+    own.stored = Some(crate::search::stored::StoredProof::default());
+
+    let stopwatch = Stopwatch::start();
+    solving.stop.with_limit(
+        || stopwatch.has_reached(time),
+        |stop| {
+            let quiet = Solving {
+                stop,
+                is_strict: false,
+                allows_dead_actions: true,
+                dump_smt: None,
+                calls: None,
+                steps: super::StepOptions::default(),
+                on_event: &unwatched,
+                on_counterexample: &|_| {},
+                on_proof: &|_| {},
+                ..solving.sorted_only()
+            };
+            driver::prove_without_witnesses(own, Selection::everything(), &quiet).ok()
+        },
+    )
+}
+
+/// Removes the bodies of the definitions that no fact depends on. Returns whether none of the others is random.
+fn keep_used_definitions(module: &mut Module) -> bool {
+    let (mut used, mut pending) =
+        (BTreeSet::new(), Vec::from_iter(module.facts.iter().map(|it| &it.statement)));
+    while let Some(expr) = pending.pop() {
+        if let ExprKind::Apply(id, ..) = expr.kind
+            && used.insert(id)
+        {
+            pending.push(&module.defs[id].body);
+        }
+        expr.kind.for_each_child(|child| pending.push(child));
+    }
+
+    for id in module.defs.ids().filter(|id| !used.contains(id)) {
+        module.defs[id].body = joined(ExprKind::Error, &module.defs[id].body);
+    }
+    used.iter().all(|id| module.defs[*id].builtin.is_none())
+}
+
+/// The values of the constants and variables that the theorem mentions.
+fn values(
+    module: &typed::Module,
+    Counterexample { instance, before, after }: &Counterexample,
+) -> Vec<String> {
+    let (mut constants, mut variables) = (BTreeSet::new(), BTreeSet::new());
+    let theorems = module.facts.iter().filter(|it| it.kind == FactKind::Theorem);
+    vcgen::expr::visit_reachable(module, theorems.map(|it| &it.statement), |it| match it.kind {
+        typed::ExprKind::Constant(id) => constants.extend([id]),
+        typed::ExprKind::Variable(id, _) => variables.extend([id.index()]),
+        _ => {}
+    });
+
+    let (names, mut lines) = (Names::new(module, instance), Vec::new());
+    for ((id, constant), meaning) in module.constants.iter_enumerated().zip(&instance.constants) {
+        if let (Meaning::Value(value), true) = (meaning, constants.contains(&id)) {
+            lines.extend(
+                Some(names.value(value))
+                    .filter(|it| *it != constant.name)
+                    .map(|it| format!("{} = {it}", constant.name)),
+            );
+        }
+    }
+    for (state, equals) in [(before, " = "), (after, "' = ")] {
+        let all = state.iter().flat_map(|it| names.state(it)).enumerate();
+        lines.extend(
+            all.filter(|(at, _)| variables.contains(at)).map(|(_, line)| line.replacen(" = ", equals, 1)),
+        );
+    }
+    lines
+}

@@ -1,0 +1,174 @@
+//! Written proofs: each rule with false twins, temporal logic against lassos, and the standard library.
+
+use std::collections::BTreeSet;
+use std::fmt::Write as _;
+
+use engine::driver::{self, Until};
+use engine::load::{LoadedModule, load, load_text};
+use engine::resources::StageTimes;
+use kernel::proofs::Proofs;
+use lang::resolve::{Options, Purpose, UnparsedNames, resolve_with};
+use lang::resolved::Module;
+use lang::resolved::proofs::{LeafId, LeafKind};
+use steps::{Outcome, Request};
+use tests::expectations::parse_expectations;
+use tests::random_specs::Random;
+use tests::{examples, files, read_file, root};
+use untyped::triggers::Selective;
+
+use super::search::usual_pool;
+
+fn elaborate(loaded: &LoadedModule) -> Module {
+    let options = Options { purpose: Purpose::Steps, ..Options::default() };
+    let resolved = resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &options);
+    assert!(!resolved.has_errors(), "{:?}", resolved.diagnostics);
+    resolved.value
+}
+
+fn example(block: &str) -> Module {
+    let wrapped = format!("---- MODULE Example ----\nEXTENDS Integers, TLAPS\n{block}\n====\n");
+    let text = if block.starts_with("----") { block.to_owned() } else { wrapped };
+    let loaded = load_text("Example.tla", text, &[]).expect("a module");
+    assert!(loaded.diagnostics.is_empty(), "{:?}", loaded.diagnostics);
+    elaborate(&loaded)
+}
+
+/// Checks all leaves but the theorems without a proof, and all that they use.
+fn check(module: &Module) -> Outcome {
+    let written = module
+        .proofs
+        .leaves
+        .iter_enumerated()
+        .filter(|(_, it)| it.kind != LeafKind::Bare || !it.path.is_empty());
+    let leaves: Vec<LeafId> = written.map(|(id, _)| id).collect();
+    let request = Request {
+        module,
+        leaves: &leaves,
+        is_transitive: true,
+        probes: &[],
+        is_false: &|_| false,
+        on_result: &|_, _, _| {},
+    };
+    steps::check(&request, &usual_pool()).expect("a thread")
+}
+
+#[test]
+fn each_rule_proves_a_true_theorem_and_not_its_false_twins() {
+    for block in examples(&read_file(&root().join("tests/kernel/steps.md"))) {
+        let module = example(&block);
+        let proved: BTreeSet<&str> =
+            check(&module).proved.iter().map(|id| module.proofs.claims[*id].name.as_str()).collect();
+        for name in parse_expectations(&block).proved {
+            assert!(proved.contains(name.as_str()), "{name} in\n{block}");
+        }
+        for name in
+            block.lines().filter_map(|it| it.strip_prefix("\\* not proved: ")).flat_map(|it| it.split(", "))
+        {
+            assert!(
+                module.proofs.claims.iter().any(|it| it.name == name) && !proved.contains(name),
+                "{name} in\n{block}"
+            );
+        }
+    }
+}
+
+/// A run trusts these proofs.
+#[test]
+fn every_written_proof_of_the_standard_modules_is_confirmed() {
+    let mut n_leaves = 0;
+    for (name, path) in files(&root().join("stdlib"), "pax") {
+        let mut loaded = load(&path, &[]).expect("a standard module");
+        loaded.root.standard &= !engine::written::has_proofs(&loaded.root, &[]);
+        let module = elaborate(&loaded);
+        assert!(module.proofs.errors.is_empty(), "{name}: {:?}", module.proofs.errors);
+
+        let outcome = check(&module);
+        for id in outcome.leaves.keys() {
+            let theorem = module.proofs.leaves[*id].theorem;
+            assert!(outcome.proved.contains(&theorem), "{name}: {}", module.proofs.claims[theorem].name);
+        }
+        n_leaves += outcome.leaves.len();
+    }
+    assert!(n_leaves > 500, "only {n_leaves} leaves");
+}
+
+#[test]
+fn all_libraries_can_be_extended_together() {
+    let text = "---- MODULE Example ----\nEXTENDS TLAPS, Strategies, FiniteSetTheorems, FunctionTheorems, FoldsTheorems, \
+        FiniteSetsExtTheorems, SequenceTheorems, SequencesExtTheorems, BagsTheorems\n====\n";
+    let loaded = load_text("Example.tla", text.to_owned(), &[]).expect("a module");
+    assert!(elaborate(&loaded).proofs.claims.len() > 300);
+
+    let front = driver::front("Example.tla".as_ref(), loaded, StageTimes::default(), Until::Typed);
+    assert!(front.diagnostics.is_empty(), "{:?}", front.diagnostics);
+}
+
+/// A behavior of two Boolean variables, whose last state is followed by the one at `start`.
+struct Lasso {
+    states: Vec<[bool; 2]>,
+    start: usize,
+}
+
+impl Lasso {
+    fn all(length: usize) -> impl Iterator<Item = Self> {
+        let states = move |bits: usize| {
+            (0..length).map(|at| [0, 1].map(|it| bits >> (2 * at + it) & 1 == 1)).collect()
+        };
+        (0..1 << (2 * length))
+            .flat_map(move |bits| (0..length).map(move |start| Self { states: states(bits), start }))
+    }
+
+    fn after(&self, at: usize) -> usize {
+        if at + 1 < self.states.len() { at + 1 } else { self.start }
+    }
+
+    fn later(&self, at: usize) -> impl Iterator<Item = usize> {
+        at.min(self.start)..self.states.len()
+    }
+}
+
+type Meaning = Box<dyn Fn(&Lasso, usize) -> bool>;
+
+/// A random temporal formula, with its truth at each position of a lasso.
+fn formula(random: &mut Random, depth: usize) -> (String, Meaning) {
+    if depth == 0 {
+        let (a, b) = (random.below(2), random.below(2));
+        return match random.below(5) {
+            0 => (
+                format!("(v{a} => v{b}')"),
+                Box::new(move |it, at| !it.states[at][a] || it.states[it.after(at)][b]),
+            ),
+            _ => (format!("v{a}"), Box::new(move |it, at| it.states[at][a])),
+        };
+    }
+
+    let other_depth = random.below(depth);
+    let ((a, first), (b, second)) = (formula(random, depth - 1), formula(random, other_depth));
+    match random.below(6) {
+        // The second conjunct lets `[]` apply to an action.
+        0 => (format!("[]({a} /\\ []TRUE)"), Box::new(move |it, at| it.later(at).all(|at| first(it, at)))),
+        1 => (format!("<>({a})"), Box::new(move |it, at| it.later(at).any(|at| first(it, at)))),
+        2 => (format!("~({a})"), Box::new(move |it, at| !first(it, at))),
+        3 => (format!("({a} /\\ {b})"), Box::new(move |it, at| first(it, at) && second(it, at))),
+        _ => (format!("({a} => {b})"), Box::new(move |it, at| !first(it, at) || second(it, at))),
+    }
+}
+
+#[test]
+fn temporal_logic_agrees_with_short_lassos() {
+    let mut random = Random::new(1);
+    let formulas: Vec<_> = (0..600).map(|number| formula(&mut random, 3 + number % 3)).collect();
+    let mut text = "VARIABLES v0, v1\n".to_owned();
+    for (formula, _) in &formulas {
+        writeln!(text, "THEOREM {formula}").expect("a string grows");
+    }
+
+    let (module, pool, lassos) = (example(&text), usual_pool(), Vec::from_iter(Lasso::all(4)));
+    let (mut kernel, mut n_valid) = (Proofs::new(&module, &pool, &Selective), 0);
+    for (leaf, (formula, meaning)) in module.proofs.leaves.ids().zip(&formulas) {
+        let is_valid = lassos.iter().all(|it| meaning(it, 0));
+        assert_eq!(kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new()), Ok(is_valid), "{formula}");
+        n_valid += usize::from(is_valid);
+    }
+    assert!(n_valid > 50, "only {n_valid} formulas are valid");
+}
