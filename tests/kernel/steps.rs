@@ -163,7 +163,7 @@ fn temporal_logic_agrees_with_short_lassos() {
         writeln!(text, "THEOREM {formula}").expect("a string grows");
     }
 
-    let (module, pool, lassos) = (example(&text), usual_pool(), Vec::from_iter(Lasso::all(4)));
+    let (module, pool, lassos) = (example(&text), usual_pool(), Lasso::all(4).collect::<Vec<_>>());
     let (mut kernel, mut n_valid) = (Proofs::new(&module, &pool, &Selective), 0);
     for (leaf, (formula, meaning)) in module.proofs.leaves.ids().zip(&formulas) {
         let is_valid = lassos.iter().all(|it| meaning(it, 0));

@@ -15,8 +15,15 @@ use tests::{files, read, read_file, render_diagnostics, root};
 type Table = (&'static str, &'static [(&'static str, &'static str)]);
 
 /// Modules whose definitions are about infinite sets, or about states, or are only for the model checker.
-const WITHOUT_VALUES: [&str; 6] =
-    ["CacheTree", "NaturalsInduction", "RecursionTheorems", "SVG", "WellFoundedInduction", "_Possible"];
+const WITHOUT_VALUES: [&str; 7] = [
+    "CacheTree",
+    "SequencesExtTheorems",
+    "NaturalsInduction",
+    "RecursionTheorems",
+    "SVG",
+    "WellFoundedInduction",
+    "_Possible",
+];
 
 const TABLES: &[Table] = &[
     (

@@ -8,10 +8,12 @@ use budget::clock::Stopwatch;
 use eval::instance::Constant as Meaning;
 use eval::replay::Counterexample;
 use eval::show::Names;
+use indexmap::IndexSet;
+use lang::diag::Severity;
 use lang::ids::Id;
 use lang::resolved::proofs::{ClaimId, LeafId, LeafKind};
 use lang::resolved::{Binder, Constant, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
-use lang::typed::{self, FactKind, Quantifier, Time};
+use lang::typed::{self, ConstantId, FactKind, Quantifier, Time};
 
 use crate::attempt::Solving;
 use crate::driver::{self, Front, Run};
@@ -60,7 +62,7 @@ pub(super) fn prove(
     id: LeafId,
     solving: &Solving<'_>,
 ) -> Option<BTreeSet<ClaimId>> {
-    solving.search?;
+    solving.search.filter(|_| !module.proofs.leaves[id].citations.is_only)?;
     let (claims, leaf) = (&module.proofs.claims, &module.proofs.leaves[id]);
     let is_premise = |it: &ClaimId| {
         let claim = &claims[*it];
@@ -212,7 +214,11 @@ fn run(
     if solving.stop.is_set() || !keep_used_definitions(&mut module) {
         return None;
     }
+    keep_used_constants(&mut module);
     let checked = lang::check::check_isolating_errors(&module).checked;
+    for error in checked.diagnostics.iter().filter(|it| it.severity == Severity::Error) {
+        tracing::debug!("a step has no sorts: {}", error.message);
+    }
     let typed = Some(checked).filter(|it| !it.has_errors())?.value;
 
     // Only the text of the sources is needed, for messages.
@@ -241,10 +247,40 @@ fn run(
     )
 }
 
+/// Removes the constants that other theorems declare. Each would have a sort, whose sizes a search enumerates.
+fn keep_used_constants(module: &mut Module) {
+    fn renumbered(expr: &Expr, used: &mut IndexSet<ConstantId>) -> Expr {
+        let mut kind = expr.kind.map_children(|child| renumbered(child, used));
+        if let ExprKind::Constant(id, _) = &mut kind {
+            *id = ConstantId::from_index(used.insert_full(*id).0);
+        }
+        Expr::new(kind, expr.level, expr.span)
+    }
+
+    // The first pass only collects them, so that they keep their order.
+    let mut used = IndexSet::new();
+    for formula in module.facts.iter().map(|it| &it.statement).chain(module.defs.iter().map(|it| &it.body)) {
+        renumbered(formula, &mut used);
+    }
+    used.sort_unstable();
+
+    for fact in &mut module.facts {
+        fact.statement = renumbered(&fact.statement, &mut used);
+    }
+    for id in module.defs.ids() {
+        module.defs[id].body = renumbered(&module.defs[id].body, &mut used);
+    }
+
+    // There are no model values and outlines without a configuration.
+    let declared = module.declared_constants.iter().filter_map(|id| used.get_index_of(id));
+    module.declared_constants = declared.map(ConstantId::from_index).collect();
+    module.constants = used.iter().map(|id| module.constants[*id].clone()).collect();
+}
+
 /// Removes the bodies of the definitions that no fact depends on. Returns whether none of the others is random.
 fn keep_used_definitions(module: &mut Module) -> bool {
     let (mut used, mut pending) =
-        (BTreeSet::new(), Vec::from_iter(module.facts.iter().map(|it| &it.statement)));
+        (BTreeSet::new(), module.facts.iter().map(|it| &it.statement).collect::<Vec<_>>());
     while let Some(expr) = pending.pop() {
         if let ExprKind::Apply(id, ..) = expr.kind
             && used.insert(id)

@@ -6,8 +6,8 @@
 //!
 //! Positions are numbered as in TLA+: the items of a bulleted list, the operands of an operator (an infix
 //! chain associates to the left), the arguments of an application, the domains of bounds, the parts of an
-//! `IF`. The body of a binder is selected by giving values for its variables. Other selections are
-//! unsupported.
+//! `IF`, the body of a `LET`. The body of a binder is selected by giving values for its variables. Other
+//! selections are unsupported.
 
 use super::Resolver;
 use super::errors::ResolveError;
@@ -115,6 +115,14 @@ impl<'a> Resolver<'a> {
             }
             if let ast::ExprKind::Paren(inner) = expr.kind.as_ref() {
                 return self.select(Selection::Expr(inner), steps, values);
+            }
+            if let (ast::ExprKind::Let { definitions, body }, ast::Selector::Operand(1)) =
+                (expr.kind.as_ref(), step.selector)
+            {
+                for unit in definitions {
+                    self.let_definition(unit);
+                }
+                return self.select(Selection::Expr(body), rest, values);
             }
             if let ast::ExprKind::Label { body, .. } = expr.kind.as_ref()
                 && !matches!(step.selector, ast::Selector::Name(_))

@@ -124,6 +124,8 @@ pub struct Citations {
     pub defs: BTreeSet<DefId>,
     /// The names of the operators of the module `TLAPS`, such as `PTL`.
     pub pragmas: BTreeSet<String>,
+    /// Whether `ONLY` excludes all other claims.
+    pub is_only: bool,
 }
 
 impl WrittenProofs {

@@ -40,6 +40,10 @@ pub(crate) fn select(module: &Module, leaf: &Leaf, reach: Reach) -> Citations {
         selected.claims.extend(related_theorems(module, leaf));
     }
 
+    if selected.is_only {
+        selected.claims.clone_from(&leaf.citations.claims);
+    }
+
     let formulas = selected.claims.iter().map(|id| &proofs.claims[*id].formula).chain([&leaf.goal]);
     let mentioned = mentioned(module, formulas);
     let expands_all = matches!(reach, Reach::Definitions | Reach::Context | Reach::Everything)

@@ -227,8 +227,13 @@ fn rank(variables: &[u32], term: &Smt) -> Option<Rank> {
         Smt::Builtin("except", _) => Rank::Constructor,
         Smt::Symbol(symbol, _) => match symbol.op {
             Op::Call(_) | Op::Symbol(..) | Op::Cardinality | Op::IsFinite | Op::Choose => Rank::Selective,
-            Op::Len | Op::If | Op::Function | Op::Set(SetOp::Filter | SetOp::Image) => Rank::Projection,
-            Op::Forall | Op::Exists => Rank::Projection,
+            Op::Len
+            | Op::If
+            | Op::Forall
+            | Op::Exists
+            | Op::Function
+            | Op::Set(SetOp::Filter | SetOp::Image) => Rank::Projection,
+
             Op::Less | Op::LessEqual => return None,
             _ => Rank::Constructor,
         },

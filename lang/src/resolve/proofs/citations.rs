@@ -55,6 +55,7 @@ impl<'a> Resolver<'a> {
         }
         if written.only && !is_hidden {
             context.usable.claims = only;
+            context.usable.is_only = true;
         }
     }
 
@@ -138,7 +139,7 @@ impl<'a> Resolver<'a> {
         match meaning {
             Meaning::Pragma { .. } => named.pragmas.extend([name.text.clone()]),
             Meaning::Def { id, .. } if self.elaboration.named.contains_key(id) => {
-                named.claims.extend([self.elaboration.named[id]])
+                named.claims.extend([self.elaboration.named[id]]);
             }
             _ => return false,
         }
