@@ -9,11 +9,12 @@ mod find_z3;
 
 /// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
 /// relative to this crate.
-const STAGES: [&str; 8] = [
+const STAGES: [&str; 9] = [
     "../lang",
     "../checker",
     "../kernel",
     "../search/untyped",
+    "../search/steps",
     "../vcgen",
     "../solver",
     "../Cargo.lock",

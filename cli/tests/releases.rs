@@ -71,6 +71,13 @@ fn saved_runs_are_merged() {
 }
 
 #[test]
+fn a_run_that_was_saved_with_older_standard_modules_is_merged() {
+    let (code, text) =
+        run_in(&root().join("cli/tests/data/old-library"), &["merge", "sum.run", "--require-complete"]);
+    assert!(code == 0 && text.contains("\nPROVED: 1 theorem"), "{text}");
+}
+
+#[test]
 fn baselines_are_compared() {
     for release in RELEASES {
         let report = succeed(release, &["baseline", "check", "specs/voting.pax"]);

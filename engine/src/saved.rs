@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
+use lang::ast;
 use lang::source::SourceMap;
 use serde::{Deserialize, Serialize};
 use solver::canonical::{ENCODING, Key, solver_build};
@@ -113,7 +114,8 @@ impl RunParameters {
             allows_dead_actions,
             dump_smt: _,
         } = options;
-        let file = |run: &Run| (run.front.file.clone(), hash_sources(&run.front.sources));
+        let file =
+            |run: &Run| (run.front.file.clone(), hash_own_sources(&run.front.sources, &run.front.library));
         // The modules of one file are adjacent, and the main one represents them all.
         let mut files: Vec<_> = runs.iter().map(file).collect();
         files.dedup_by(|next, main| next.0 == main.0);
@@ -161,7 +163,7 @@ impl RunParameters {
         for (file, hash) in &self.files {
             let loaded = load_main(file, &wanted)?;
             ensure!(
-                *hash == hash_sources(&loaded.sources),
+                may_be_same(hash, &loaded.sources, &loaded.library),
                 "`{}` or a module that it extends has changed since these runs were saved: prove it again, \
                  or check out the sources that the runs used",
                 file.display()
@@ -169,6 +171,34 @@ impl RunParameters {
         }
         Ok(())
     }
+}
+
+/// Starts a hash that leaves out the standard modules.
+const OWN_PREFIX: &str = "own:";
+
+/// The standard modules whose text differs from that of the versions that hashed them. The other changed ones import one of
+/// these.
+const CHANGED_MODULES: [&str; 4] = ["TLAPS", "Folds", "NaturalsInduction", "BagsTheorems"];
+
+/// Whether the sources fit a saved hash. An older hash that covers a changed standard module cannot be computed again. Accepting
+/// it is sound, because each saved result is found by the key of its query.
+fn may_be_same(hash: &str, sources: &SourceMap, library: &[ast::Module]) -> bool {
+    if hash.starts_with(OWN_PREFIX) {
+        return hash == hash_own_sources(sources, library);
+    }
+
+    let has_changed = |it: &ast::Module| it.standard && CHANGED_MODULES.contains(&it.name.text.as_str());
+    hash == hash_sources(sources) || library.iter().any(has_changed)
+}
+
+fn hash_own_sources(sources: &SourceMap, library: &[ast::Module]) -> String {
+    let mut own = SourceMap::default();
+    for (id, file) in sources.files.iter_enumerated() {
+        if !library.iter().any(|it| it.standard && it.span.file == id) {
+            own.files.push(file.clone());
+        }
+    }
+    format!("{OWN_PREFIX}{}", hash_sources(&own))
 }
 
 /// Hashes the contents of all source files, without their names.
