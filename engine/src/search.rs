@@ -59,6 +59,8 @@ pub use conclusion::{Findings, INFERENCE, OPEN_STEPS};
 
 /// The share of the time limit, in percent, after which the search only explains its failures.
 const SEARCH_PERCENT: u32 = 85;
+/// The share after which the written proofs of a TLC model leave the rest to its properties.
+const STEPS_PERCENT: u32 = 30;
 
 /// What a search is asked to prove.
 #[derive(Clone, Copy)]
@@ -161,12 +163,16 @@ impl Search<'_, '_> {
     fn start(&mut self, stored: &StoredProof, request: Request<'_>) -> Result<(Stopwatch, bool)> {
         let limit = (self.prover.plan.limits == Limits::Everything)
             .then(|| request.time_limit * SEARCH_PERCENT / 100);
-        // What the author has written may take any time.
-        let when = self.prover.plan.written_proofs;
-        if when == WrittenProofs::First {
+        let (when, mut stopwatch) = (self.prover.plan.written_proofs, Stopwatch::start());
+        if when == WrittenProofs::First && (limit.is_none() || self.prover.settings.steps.is_required) {
             self.prover.check_written_proofs()?;
+            stopwatch = Stopwatch::start();
+        } else if when == WrittenProofs::First {
+            let share = request.time_limit * STEPS_PERCENT / 100;
+            self.within(stopwatch, Some(share), |it| it.prover.check_written_proofs())?;
+            self.is_out_of_time = false;
         }
-        let stopwatch = Stopwatch::start();
+
         self.within(stopwatch, limit, |it| it.first_pass(stored))?;
         if when == WrittenProofs::Second {
             self.within(stopwatch, limit, Search::fall_back_on_written_proofs)?;

@@ -11,6 +11,7 @@ use solver::discharge::Round;
 use vcgen::decompose::{Premises, UntypedProof};
 use vcgen::obligation::Source;
 
+use crate::attempt::Solving;
 use crate::model;
 use crate::resources::timed;
 use crate::search::pool::{GoalId, Progress};
@@ -98,7 +99,12 @@ impl<'a> Prover<'a> {
         if self.front.written.get().is_none() && !open.is_empty() {
             let wanted = self.with_lemmas(&open);
             let checked = timed(&mut self.times.solve, || {
-                written::check(self.front, &wanted, &self.selection, &self.settings)
+                written::check(
+                    self.front,
+                    &wanted,
+                    &self.selection,
+                    &Solving { stop: &self.stop, ..self.settings },
+                )
             })?;
             self.front.written.get_or_init(|| checked);
             self.untyped.forget_failures();
