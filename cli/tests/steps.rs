@@ -151,6 +151,10 @@ LEMMA Step == Inv /\ Next => Inv'
     let folder = project("replaced", &[("M.tla", module), ("M.cfg", config)]);
     let (code, text) = run_in(&folder, &["M.tla", "--search", "1"]);
     assert!(code != 0 && !text.contains("Inv: proved"), "{text}");
+    assert!(!text.contains("Step: proved"), "{text}");
+
+    let (code, text) = run_in(&folder, &["M.tla", "--search", "1", "--require-steps"]);
+    assert!(code != 0 && !text.contains("Inv: proved"), "{text}");
     assert!(text.contains("; written proofs are about the module without replacements"), "{text}");
 }
 

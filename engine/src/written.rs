@@ -56,6 +56,8 @@ pub struct CheckedProofs {
     pub(crate) warnings: Vec<Diagnostic>,
     /// The module as it is written.
     module: Option<Module>,
+    /// See [`StepOptions::is_required`].
+    is_required: bool,
     /// The error that the module's assumptions contradict each other.
     pub(crate) contradiction: Option<Diagnostic>,
 }
@@ -222,6 +224,7 @@ pub fn check(
         leaves: answers.into_values().collect(),
         theorems,
         module: Some(sorted::without_proofs(&module)),
+        is_required: solving.steps.is_required,
     })
 }
 

@@ -11,7 +11,7 @@ use crate::{kernel_source, model};
 pub(crate) enum Replaced {
     /// Only declared constants, so every theorem stays true.
     Constants,
-    /// Also definitions. A theorem is reported as it is written, and no automatic proof may use it.
+    /// Also definitions. A proof counts only if steps are required, for its theorem as written. No automatic proof uses it.
     Definitions,
     /// A definition by a set of model values, which becomes a free constant. The scope would claim the theorem for all its values, so no proof counts.
     Generalized,
@@ -44,7 +44,10 @@ impl Replaced {
     pub(crate) fn admits(self, front: &Front, proof: &TheoremProof) -> bool {
         match self {
             Self::Constants => true,
-            Self::Definitions => !front.model.as_ref().is_some_and(|it| it.is_configured(&proof.name)),
+            Self::Definitions => {
+                front.written.get().is_some_and(|it| it.is_required)
+                    && !front.model.as_ref().is_some_and(|it| it.is_configured(&proof.name))
+            }
             Self::Generalized => false,
         }
     }
