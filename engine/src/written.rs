@@ -217,7 +217,10 @@ pub fn check(
         is_written(&module, *id)
             || !(it.answer.holds() || facts.contains_key(&module.proofs.leaves[*id].theorem))
     });
-    answers.retain(|_, _| solving.steps.is_required || has_complete_proofs(front));
+    if !solving.steps.is_required && !has_complete_proofs(front) {
+        answers.clear();
+    }
+
     Ok(CheckedProofs {
         warnings: messages::warnings(&module, &answers, solving.stop.is_set()),
         contradiction: core.and_then(|it| messages::contradiction(&module, &it)),

@@ -106,10 +106,10 @@ impl<'a> KernelRun<'a> {
         let by_steps: Vec<String> =
             run.front.confirmed_by_steps().into_iter().map(|(name, _)| name).collect();
         let is_standard = |file| run.front.library.iter().any(|it| it.standard && it.span.file == file);
-        let mut own = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).peekable();
+        let own: Vec<_> = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).collect();
         let is_complete = !self.is_required
-            && own.peek().is_some()
-            && own.all(|plan| found.contains_key(&plan.name) || by_steps.contains(&plan.name));
+            && !own.is_empty()
+            && own.iter().all(|plan| found.contains_key(&plan.name) || by_steps.contains(&plan.name));
         let searched = if is_complete { Ok(Ok((None, Confirmation::default()))) } else { self.search(run) };
         let (certificate, mut confirmation) = match searched {
             Ok(Ok(found)) => found,
@@ -121,10 +121,7 @@ impl<'a> KernelRun<'a> {
         for (name, proof) in found {
             confirmation.add_untyped(name, proof, run);
         }
-        for plan in proved
-            .iter()
-            .filter(|plan| by_steps.contains(&plan.name) && (plan.root || !is_standard(plan.span.file)))
-        {
+        for plan in own.iter().filter(|plan| by_steps.contains(&plan.name)) {
             confirmation.add(&plan.name);
             confirmation.n_goals += run
                 .front

@@ -91,9 +91,6 @@ impl<'a> Prover<'a> {
             .goals
             .ids()
             .filter(|it| self.lacks_any_proof(*it) || self.checked_proof(*it).is_some())
-            .collect();
-        let open: Vec<GoalId> = open
-            .into_iter()
             .filter(|it| !self.is_standard(*it) && self.pool.goals[*it].proof.is_none())
             .collect();
         if self.front.written.get().is_none() && !open.is_empty() {
@@ -138,14 +135,12 @@ impl<'a> Prover<'a> {
 
     /// Gives each goal that is left its written proof, or the reason why that is none.
     pub(in crate::search) fn adopt_written_proofs(&mut self) -> Result<()> {
+        if !self.plan.may_prove_untyped || self.selection.is_sharded() {
+            return Ok(());
+        }
+
         let mut checked = BTreeSet::new();
-        for goal in self
-            .pool
-            .goals
-            .ids()
-            .filter(|_| self.plan.may_prove_untyped && !self.selection.is_sharded())
-            .collect::<Vec<_>>()
-        {
+        for goal in self.pool.goals.ids() {
             let known = &self.pool.goals[goal];
             let Some(proof) =
                 self.checked_proof(goal).filter(|_| known.proof.is_none() && known.violated.is_none())
