@@ -8,7 +8,9 @@
 mod actions;
 mod binders;
 mod candidates;
+mod conjuncts;
 mod enumeration;
+mod increments;
 mod index;
 mod operand;
 mod primitives;
@@ -23,7 +25,8 @@ use lang::ids::Id as _;
 use lang::source::Span;
 use lang::typed::Comparison;
 
-pub(crate) use self::actions::Target;
+pub(crate) use self::conjuncts::{Conjunct, Target};
+pub(crate) use self::increments::LastTrue;
 pub(crate) use self::index::Index;
 use self::operand::Form;
 pub(crate) use self::operand::Operand;
@@ -58,6 +61,8 @@ pub(crate) struct Compiler<'a> {
     stepped: Vec<(usize, Target)>,
     /// The number of binders that have an [`Index`].
     n_indexes: usize,
+    /// The number of those that have a [`LastTrue`].
+    n_increments: usize,
 }
 
 impl<'a> Compiler<'a> {
@@ -67,8 +72,16 @@ impl<'a> Compiler<'a> {
         let mut machine = Machine::new(heap, graph.n_variables, routines, budget);
         machine.registers = vec![Id::UNSET; graph.register_names.len()];
         let (plain, memoized) = (vec![None; graph.nodes.len()], IndexMap::new());
-        let mut compiler =
-            Self { graph, settings, machine, plain, memoized, stepped: Vec::new(), n_indexes: 0 };
+        let mut compiler = Self {
+            graph,
+            settings,
+            machine,
+            plain,
+            memoized,
+            stepped: Vec::new(),
+            n_indexes: 0,
+            n_increments: 0,
+        };
         for (routine, code) in graph.routines.iter().zip(routines) {
             if let Some(body) = routine.body {
                 // Without its table a recursive function may take exponential time, so the table is never
@@ -78,6 +91,14 @@ impl<'a> Compiler<'a> {
             }
         }
         compiler
+    }
+
+    /// The code of each node that was compiled for its value, with its memo table if it has one.
+    pub(crate) fn take_closures(&mut self) -> Vec<Option<Operand>> {
+        for (id, code) in self.memoized.drain(..) {
+            self.plain[id.index()] = Some(code);
+        }
+        std::mem::take(&mut self.plain)
     }
 
     /// The heap with the folded constants, and the number of memo tables.
@@ -217,7 +238,10 @@ impl<'a> Compiler<'a> {
                 })
             }
             Op::Except => self.except(node),
-            &Op::Bind(binder, register) => self.binder(node, binder, register),
+            &Op::Bind(binder, register) => {
+                let whole = self.binder(node, binder, register);
+                self.incremental(node, whole)
+            }
             &Op::Primitive(primitive) => self.primitive(node, primitive),
             &Op::Call(routine) => {
                 let call = self.call_site(node, routine);
@@ -251,13 +275,7 @@ impl<'a> Compiler<'a> {
         let (graph, function, mut path) = (self.graph, self.operand(node, 0), Vec::new());
         loop {
             path.push((self.operand(node, 1), node.span));
-            let inner = &graph[node.args[2]];
-            let is_of_element = inner.op == Op::Except
-                && graph[inner.args[0]].op == Op::Index
-                && graph[inner.args[0]].args.iter().zip(&node.args).all(|(a, b)| graph.is_same(*a, *b));
-            if !is_of_element {
-                break;
-            }
+            let Some(inner) = graph.inner_update(node) else { break };
             node = inner;
         }
 

@@ -364,7 +364,8 @@ impl<'a> Evaluator<'a> {
     /// invalid, and the registers are emptied.
     pub fn collect_garbage(&mut self, roots: &mut [Handle]) {
         let mut ids: Vec<Id> = roots.iter().map(|root| root.0).collect();
-        let Machine { heap, memos, indexes, registers, .. } = &mut self.machine;
+        let Machine { heap, memos, indexes, last_true, registers, .. } = &mut self.machine;
+        last_true.clear();
         indexes.clear();
         registers.fill(Id::UNSET);
         let mut live: Vec<&mut [Id]> = vec![&mut ids];

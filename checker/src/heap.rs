@@ -16,6 +16,7 @@
 mod collect;
 mod convert;
 mod functions;
+mod paths;
 mod sets;
 mod symmetry;
 mod trees;
@@ -25,6 +26,7 @@ use std::sync::Arc;
 
 use indexmap::IndexSet;
 
+pub(crate) use self::paths::PathHasher;
 pub(crate) use self::symmetry::Symmetry;
 use self::trees::Flattened;
 pub(crate) use self::trees::Tree;

@@ -27,7 +27,7 @@ define_id! {
 }
 
 /// A construct that binds a register. Its operands are a domain (for `Let`, a value) and a body.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Binder {
     Forall,
     Exists,
@@ -41,7 +41,7 @@ pub(crate) enum Binder {
 }
 
 /// An infinite set.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Infinite {
     Nat,
     Int,
@@ -53,7 +53,7 @@ pub(crate) enum Infinite {
 }
 
 /// A temporal operator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Modality {
     Always,
     Eventually,
@@ -64,7 +64,7 @@ pub(crate) enum Modality {
 }
 
 /// An operation that evaluates all its operands first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Primitive {
     Arithmetic(Arithmetic),
     /// `*` and `^` for estimating the size of a set, without overflow.
@@ -137,7 +137,7 @@ impl Primitive {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Op {
     Const(Id),
     /// A variable or a bound variable.
@@ -393,6 +393,15 @@ impl Graph {
     /// Whether an action can assign the register.
     pub(crate) fn is_assignable(&self, register: Reg) -> bool {
         register < 2 * self.n_variables || self.instance_variables.values().any(|primed| *primed == register)
+    }
+
+    /// For `[f EXCEPT ![a] = [f[a] EXCEPT ![b] = v]]`, the inner `EXCEPT`.
+    pub(crate) fn inner_update(&self, update: &Node) -> Option<&Node> {
+        let inner = &self[update.args[2]];
+        let is_of_element = inner.op == Op::Except
+            && self[inner.args[0]].op == Op::Index
+            && self[inner.args[0]].args.iter().zip(&update.args).all(|(a, b)| self.is_same(*a, *b));
+        is_of_element.then_some(inner)
     }
 
     /// Whether two nodes are visibly the same expression.

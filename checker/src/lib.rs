@@ -14,8 +14,9 @@
 //! 4. `ir` and `lower`: an expression becomes a graph of operations on registers, with definitions inlined.
 //! 5. `compile` and `memo`: each operation becomes a Rust closure, and costly ones cache their results.
 //! 6. `search`: breadth-first search and random walks.
-//! 7. `liveness`: the search for a fair loop that violates a temporal property.
-//! 8. `reference`: a slow, independent interpreter, which confirms each violation.
+//! 7. `learned`: decision diagrams that take the place of the closures in a large search.
+//! 8. `liveness`: the search for a fair loop that violates a temporal property.
+//! 9. `reference`: a slow, independent interpreter, which confirms each violation.
 //!
 //! Invariant: an undefined expression is an error at its location; its value is never guessed.
 #![warn(clippy::disallowed_methods)]
@@ -28,8 +29,10 @@
 
 mod compile;
 mod evaluator;
+mod fingerprint;
 mod heap;
 mod ir;
+mod learned;
 mod library;
 mod liveness;
 mod lower;
@@ -43,6 +46,7 @@ mod report;
 mod search;
 mod stack;
 mod stepper;
+mod threads;
 mod trace;
 mod value;
 
@@ -51,11 +55,12 @@ pub use library::{override_standard_modules, to_json};
 pub use model::description::Location;
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
 pub use options::{
-    Arrival, Choice, Fallback, Files, Limit, Limits, Options, Progress, Settings, Storage, Walks,
+    Arrival, Choice, Fallback, Files, Learning, Limit, Limits, Options, Progress, Settings, Storage, Walks,
 };
 pub use reference::interpret;
 pub use report::{
-    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation, ViolationKind,
+    Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Starved, Violation,
+    ViolationKind,
 };
 pub use search::check;
 pub use stepper::{Handle, Order, Stepper, Successor};

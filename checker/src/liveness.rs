@@ -18,6 +18,8 @@ mod cycles;
 mod formula;
 mod graph;
 
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
 use lang::source::Span;
 
 use self::acceptance::Acceptance;
@@ -26,13 +28,17 @@ pub(crate) use self::formula::{Formula, Literal};
 pub(crate) use self::graph::{Edges, StateGraph};
 use crate::compile::Operand;
 use crate::heap::Id;
+use crate::ir::NodeId;
 use crate::machine::{Eval, Machine, Reg};
 use crate::options::Limit;
 use crate::report::Starved;
+use crate::threads::Threads;
 use crate::value::Value;
 
 /// A formula with more cases is an error.
 const MAX_CASES: usize = 4096;
+/// With more cases for each thread, one search of the state graph that may exclude them is worth its time.
+const MANY_CASES: usize = 3;
 
 /// The liveness properties of a model, compiled.
 #[derive(Default)]
@@ -45,6 +51,7 @@ pub(crate) struct Liveness {
 
 /// A subformula without temporal operators, with values for the variables that are bound around it.
 pub(crate) struct Atom {
+    pub(crate) node: NodeId,
     pub(crate) code: Operand,
     pub(crate) bound: Vec<(Reg, Id)>,
     pub(crate) kind: AtomKind,
@@ -159,12 +166,36 @@ impl Liveness {
         &self,
         graph: &StateGraph,
         allowance: Allowance<'_>,
+        threads: &Threads,
     ) -> Result<Option<Lasso>, Limit> {
-        for (position, property) in self.properties.iter().enumerate() {
-            for case in &property.cases {
-                if let Some(path) = cycles::find_accepted_path(graph, case, allowance)? {
-                    return Ok(Some(self.shorten(graph, position, &path)));
-                }
+        let properties = self.properties.iter().enumerate();
+        let mut cases: Vec<(usize, &Case)> =
+            properties.flat_map(|(position, it)| it.cases.iter().map(move |case| (position, case))).collect();
+        if cases.len() > MANY_CASES * threads.count
+            && let Some(labels) = cycles::ComponentLabels::of(graph, allowance)
+        {
+            cases.retain(|(_, case)| labels.allow(case));
+        }
+
+        let n_threads = threads.count.min(cases.len()).max(1);
+        let (share, first_found) =
+            (Allowance { n_bytes: allowance.n_bytes / n_threads, ..allowance }, AtomicUsize::new(usize::MAX));
+
+        let results = threads.map(cases.iter().enumerate(), |(position, (_, case))| {
+            let result = (position < first_found.load(Relaxed))
+                .then(|| cycles::find_accepted_path(graph, case, share))?;
+            if !matches!(result, Ok(None)) {
+                first_found.fetch_min(position, Relaxed);
+            }
+            Some(result).filter(|it| n_threads == 1 || !matches!(it, Err(Limit::Memory)))
+        });
+
+        // A case for which a share of the memory was too little gets all of it.
+        for ((property, case), result) in cases.into_iter().zip(results) {
+            if let Some(path) =
+                result.unwrap_or_else(|| cycles::find_accepted_path(graph, case, allowance))?
+            {
+                return Ok(Some(self.shorten(graph, property, &path)));
             }
         }
         Ok(None)

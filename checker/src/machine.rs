@@ -14,7 +14,7 @@ use std::time::Instant;
 use indexmap::IndexMap;
 use lang::source::Span;
 
-use crate::compile::Index;
+use crate::compile::{Index, LastTrue};
 use crate::heap::{Class, Heap, Id, MAX_WORDS};
 use crate::memo::Memo;
 use crate::options::Limit;
@@ -137,6 +137,7 @@ pub(crate) struct Machine<'a> {
     pub(crate) memos: Vec<Memo>,
     /// The indexes of the binders that have ranged over a tree.
     pub(crate) indexes: Vec<Index>,
+    pub(crate) last_true: Vec<LastTrue>,
     pub(crate) routines: &'a [Routine],
     /// The states that an action has produced: for each, the variables and then the action.
     pub(crate) produced: Vec<Id>,
@@ -158,6 +159,8 @@ pub(crate) struct Machine<'a> {
     /// The error of the last argument that could not be evaluated; it is raised if the parameter is read.
     pub(crate) deferred: Option<Failure>,
     pub(crate) budget: Budget<'a>,
+    /// While a diagram is evaluated: the time after which no steps are left.
+    pub(crate) deadline: Option<Instant>,
     /// The steps so far, as of the last check of the budget, and those until the next check.
     pub(crate) n_steps: u64,
     fuel: u32,
@@ -177,6 +180,8 @@ impl<'a> Machine<'a> {
             heap,
             memos: Vec::new(),
             indexes: Vec::new(),
+            last_true: Vec::new(),
+            deadline: None,
             routines,
             produced: Vec::new(),
             action: 0,
@@ -210,7 +215,9 @@ impl<'a> Machine<'a> {
         self.n_steps += u64::from(TICK);
         budget::Work::CompiledStep.charge(TICK.into());
         self.reserve(0)?;
-        let limit = if self.n_steps > self.budget.steps { Some(Limit::Steps) } else { (self.budget.stop)() };
+        let is_spent =
+            self.n_steps > self.budget.steps || self.deadline.is_some_and(|it| Instant::now() > it);
+        let limit = if is_spent { Some(Limit::Steps) } else { (self.budget.stop)() };
         limit.map_or(Ok(()), |limit| Err(self.abort(Failure::Limit(limit))))
     }
 
@@ -258,9 +265,13 @@ impl<'a> Machine<'a> {
 
     /// Takes the failure and discards the partial results of the evaluation.
     pub(crate) fn recover(&mut self) -> Failure {
+        self.discard_partial_results();
+        self.take_failure()
+    }
+
+    pub(crate) fn discard_partial_results(&mut self) {
         self.heap.stack.clear();
         self.depth = 0;
-        self.take_failure()
     }
 
     /// A value for a message. Logs are often public, so it lacks the variables of the environment.

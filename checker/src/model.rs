@@ -16,6 +16,7 @@ pub use self::fair_actions::FairAction;
 use crate::compile::{Compiler, Operand, Target};
 use crate::heap::{Class, Heap, Id, Symbols, Symmetry};
 use crate::ir::NodeId;
+use crate::learned::{Source, add_operations};
 use crate::liveness::Liveness;
 use crate::lower::{ActionTable, Lowering};
 use crate::machine::{Budget, Code, Eval, Machine, Routine};
@@ -113,6 +114,7 @@ impl Task {
 }
 
 /// The formulas of a [`Task`] that have a value in a state or a step, as nodes or as code.
+#[derive(Clone)]
 pub(crate) struct Formulas<T> {
     pub(crate) assumptions: Vec<T>,
     pub(crate) invariants: Vec<T>,
@@ -153,6 +155,7 @@ pub struct Model {
     pub(crate) module: Module,
     pub(crate) task: Task,
     pub(crate) code: Formulas<Operand>,
+    pub(crate) source: Source,
     /// The code of the initial predicate and of the next-state action.
     pub(crate) generators: Option<[Code<bool>; 2]>,
     /// The liveness properties, or the reason why they cannot be checked.
@@ -216,21 +219,35 @@ impl Model {
         let properties: Vec<NodeId> = task.liveness.iter().map(|it| lowering.root(&it.formula)).collect();
         let fairness = task.fairness.iter().filter(|_| !properties.is_empty());
         let fairness: Vec<NodeId> = fairness.map(|formula| lowering.root(formula)).collect();
-        let Lowering { graph, heap, actions, is_sequential, .. } = lowering;
+        let Lowering { mut graph, heap, actions, is_sequential, .. } = lowering;
+        let operations = add_operations(&mut graph);
         let routines: Vec<Routine> = graph.routines.iter().map(|_| Routine::default()).collect();
         let mut compiler = Compiler::new(&graph, settings, heap, &routines);
         let generators = behavior.map(|[init, next]| {
             [compiler.generator(init, Target::Initial), compiler.generator(next, Target::Next)]
         });
         let is_view_volatile = nodes.view.is_some_and(|view| graph[view].is_volatile);
-        let code = nodes.map(|node| compiler.root(node));
+        let code = nodes.clone().map(|node| compiler.root(node));
         let liveness = compiler.liveness(&fairness, &properties);
+        for node in operations.values() {
+            compiler.root(*node);
+        }
+
+        let closures = compiler.take_closures();
         let (heap, n_memos) = compiler.finish();
         let n_registers = graph.register_names.len();
         Self {
             module,
             task,
             code,
+            source: Source {
+                graph,
+                next: behavior.map(|it| it[1]),
+                formulas: nodes,
+                closures,
+                operations,
+                choice: settings.choice,
+            },
             generators,
             liveness,
             actions,

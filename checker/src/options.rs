@@ -85,7 +85,7 @@ pub trait Storage: Sync {
         false
     }
 
-    /// Polled every few hundred states.
+    /// Polled after each round of the search.
     fn is_checkpoint_due(&self) -> bool;
 
     /// Replaces the last checkpoint by the bytes that `write` gives, if that succeeds.
@@ -110,7 +110,7 @@ pub struct Options<'a> {
     /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
     /// go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
-    /// Called every few hundred states, from any thread.
+    /// Called after most rounds of the search, from any thread.
     pub progress: &'a (dyn Fn(Progress) + Sync),
     /// Takes over where compiled code fails.
     pub fallback: Option<&'a dyn Fallback>,
@@ -122,6 +122,19 @@ pub struct Options<'a> {
     pub continues: bool,
     /// Without it, a search stops at [`Limits::memory`].
     pub storage: Option<&'a dyn Storage>,
+    /// When a breadth-first search uses learned diagrams. The result does not depend on it.
+    pub learning: Learning,
+}
+
+/// When a search uses learned diagrams in the place of the closures.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Learning {
+    /// Only the closures are trusted, as in a proof.
+    Never,
+    /// Once the search is large, for as long as they are faster.
+    Adaptive,
+    /// From the first state on, for tests.
+    Always,
 }
 
 /// An initial state, or a step, that satisfies the constraints.
@@ -149,6 +162,7 @@ impl Default for Options<'_> {
             observer: None,
             continues: false,
             storage: None,
+            learning: Learning::Never,
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The result of a search, and its findings as diagnostics.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
@@ -45,6 +46,23 @@ pub struct Report {
     pub disk_error: Option<String>,
     /// Where `Nat` or `Int` was read as [`crate::Settings::integers`].
     pub bounded: Vec<Span>,
+    /// How the work was done. Unlike the other fields, it varies from run to run.
+    pub effort: Effort,
+}
+
+/// How the work of a search was done.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Effort {
+    /// The states that learned diagrams expanded.
+    pub n_learned: usize,
+    /// Those of them that the closures expanded too, with the same result.
+    pub n_audited: usize,
+    /// The layouts of states that were tried.
+    pub n_layouts: usize,
+    /// The elapsed time.
+    pub time: Duration,
+    /// The part of it that was spent in phases on several threads.
+    pub parallel_time: Duration,
 }
 
 /// How a search ended.
@@ -159,7 +177,7 @@ impl EvaluationError {
 }
 
 /// Why an expression has no value.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ErrorKind {
     /// TLA+ leaves its value unspecified.
     Undefined,
@@ -171,6 +189,8 @@ pub enum ErrorKind {
     Unsupported,
     /// It is an `Assert` whose condition is false. A search reports this as a [`Violation`].
     Assertion,
+    /// The checker has found a fault of its own.
+    Internal,
 }
 
 impl EvaluationError {
@@ -183,6 +203,8 @@ impl EvaluationError {
             ErrorKind::Infinite => error(Code("not-evaluated"), "cannot be evaluated").help(
                 "bound it with a finite set, or replace it in the configuration, as in `Nat <- SmallNat`",
             ),
+            ErrorKind::Internal => error(Code("not-evaluated"), "")
+                .help("please report this; `PAXPROVE_LEARNING=never` searches without the diagrams"),
             ErrorKind::Undefined | ErrorKind::Unsupported | ErrorKind::Assertion => {
                 error(Code("not-evaluated"), "cannot be evaluated")
             }

@@ -1,71 +1,74 @@
 //! Breadth-first search on several threads, with the result that one thread would have.
 //!
-//! States are numbered in the order of their discovery, and are queued in *chunks* of consecutive numbers.
-//! To *expand* a state is to generate its successors and check them.
+//! States are numbered in the order of their discovery. To *expand* a state is to generate its successors and check them.
+//! The search works in `rounds` on the front of the `queue`, each with three parallel phases:
 //!
-//! ```text
-//! chunk ─worker expands→ expansion ─ledger commits→ receipt ─worker queues the new states→ chunks
-//! ```
-//!
-//! Each thread is a [`Worker`], which expands the chunks of its own queue. The [`Ledger`] takes the
-//! expansions strictly in the order of their chunks, and numbers the successors that are new. A worker does
-//! not wait for that: it goes on to its next chunk. The [`Exchange`] connects them.
+//! 1. Each thread is a [`Worker`], which expands *jobs* of consecutive states (`dispatch`, `expansion`). It runs the
+//!    closures on each state, or a learned diagram on `batches` of them, as `learning` decides; the `audit` compares
+//!    the two. A successor that is not `seen` yet is a *discovery*.
+//! 2. Each shard of the `table` takes its discoveries in the order of the jobs, and finds the duplicates.
+//! 3. The [`Ledger`] numbers the others, and queues them.
 //!
 //! A state is stored in full only while it is queued. Afterwards its *fingerprint*, a 64-bit hash, and the
 //! number of its parent remain, and a trace is rebuilt by generating successors again. As in TLC, two states
 //! with the same fingerprint are taken to be equal.
 //!
-//! With a [`Storage`], what exceeds the memory goes to `disk`: the queue in `parcel`s, the fingerprints in
-//! sorted `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these
-//! three.
+//! With a [`Storage`](crate::Storage), what exceeds the `memory` goes to `disk`: the queue, the fingerprints in sorted
+//! `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these three.
 
+mod audit;
+mod batches;
 mod checkpoint;
 mod conclude;
 mod cover;
 mod disk;
+mod dispatch;
 mod edges;
-mod exchange;
-mod fingerprints;
+mod expansion;
+mod learning;
 mod ledger;
+mod memory;
 mod origins;
-mod parcel;
 mod queue;
 mod replay;
+mod rounds;
 mod runs;
+mod seen;
+mod table;
 mod walk_graph;
 mod walks;
 mod worker;
 
-use std::io;
-use std::thread::{self, Scope, ScopedJoinHandle};
+use std::sync::Arc;
+use std::thread;
 use std::time::Instant;
 
 use self::disk::Disk;
-use self::exchange::{Exchange, StoredQueue};
+use self::learning::Controller;
 use self::ledger::Ledger;
+use self::queue::Queue;
 use self::worker::{Event, Finding, Worker};
-use crate::heap::Symmetry;
+use crate::fingerprint::Fingerprinter;
 use crate::model::Model;
-use crate::options::{Limit, Options, Storage};
+use crate::options::{Limit, Options};
 use crate::report::{Outcome, Report};
+use crate::threads::{STACK_BYTES, Threads};
 
-/// The most states in a chunk. No chunk continues across a multiple of this number, so those multiples are
-/// boundaries between chunks on any number of threads.
-const CHUNK_STATES: usize = 128;
-/// The stack of a search thread, for deeply nested expressions.
-const STACK_BYTES: usize = 32 << 20;
 /// The parent of an initial state.
-const NO_PARENT: u32 = u32::MAX;
+const NO_PARENT: usize = usize::MAX;
 
-/// A search before its threads start, or after they have ended.
 struct Search<'a> {
     model: &'a Model,
     options: &'a Options<'a>,
-    symmetry: Option<Symmetry>,
     started: Instant,
-    /// The first worker, and after the search also the others.
+    threads: Threads,
+    /// The first worker, or one for each thread.
     workers: Vec<Worker<'a>>,
     ledger: Ledger<'a>,
+    queue: Queue,
+    learning: Controller,
+    /// The last state whose expansion ran out of memory.
+    large_state: Option<usize>,
 }
 
 /// Checks a model.
@@ -74,15 +77,17 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
         if model.is_sequential || options.observer.is_some() { 1 } else { options.threads.max(1) };
     let disk = Disk::new(options.storage);
     let run = || {
-        let started = Instant::now();
+        let (started, threads) = (Instant::now(), Threads::new(n_threads));
         let (workers, ledger) =
             (vec![Worker::new(model, options, started)], Ledger::new(model, options, &disk));
-        let mut search = Search { model, options, symmetry: None, started, workers, ledger };
+        let (queue, learning) = Default::default();
+        let mut search =
+            Search { model, options, started, threads, workers, ledger, queue, learning, large_state: None };
         match (search.prepare(), options.walks) {
             (Err(finding), _) => search.conclude(Some(Event::stateless(finding))),
             _ if model.generators.is_none() => search.conclude(None),
-            (Ok(()), Some(walks)) => search.walk(walks, n_threads),
-            (Ok(()), None) => search.explore(n_threads),
+            (Ok(()), Some(walks)) => search.walk(walks),
+            (Ok(()), None) => search.explore(),
         }
     };
     // NOTE(false sharing): each of several workers is created on a new thread. The allocator then keeps its
@@ -91,7 +96,9 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
     let report = if n_threads == 1 {
         stacker::grow(STACK_BYTES, run)
     } else {
-        thread::scope(|scope| join(spawn(scope, run)))
+        let builder = thread::Builder::new().stack_size(STACK_BYTES);
+        thread::scope(|scope| builder.spawn_scoped(scope, run).expect("a thread can be started").join())
+            .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
     };
 
     let Some(error) = disk.failure() else { return report };
@@ -107,84 +114,34 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
     }
 }
 
-fn spawn<'s, T: Send + 's>(
-    scope: &'s Scope<'s, '_>,
-    work: impl FnOnce() -> T + Send + 's,
-) -> ScopedJoinHandle<'s, T> {
-    thread::Builder::new().stack_size(STACK_BYTES).spawn_scoped(scope, work).expect("a thread can be started")
-}
-
-fn join<T>(thread: ScopedJoinHandle<'_, T>) -> T {
-    thread.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic))
-}
-
 impl Search<'_> {
     /// Checks the assumptions and computes the symmetry group.
     fn prepare(&mut self) -> Result<(), Finding> {
         self.workers[0].check_assumptions()?;
         // A cycle among the representatives of symmetric states need not be a cycle of the model.
         if self.model.task.liveness.is_empty() {
-            self.symmetry = self.workers[0].symmetry()?;
+            self.workers[0].fingerprinter.symmetry = self.workers[0].symmetry()?.map(Arc::new);
         }
         Ok(())
     }
 
-    fn explore(mut self, n_threads: usize) -> Report {
-        let disk = self.ledger.disk;
-        let mut stored = disk.checked(self.start()).unwrap_or_default();
-        while !self.ledger.is_over() {
-            let exchange = Exchange::new(self.ledger, stored, n_threads);
-            let mut known = std::mem::take(&mut self.workers).into_iter();
-            let work = |index, worker: Option<_>| {
-                // See NOTE(false sharing).
-                let mut worker =
-                    worker.unwrap_or_else(|| Worker::new(self.model, self.options, self.started));
-                exchange.work(index, &mut worker, self.symmetry.as_ref());
-                worker
+    fn choose_fingerprints(&mut self, depths: Option<Vec<usize>>) {
+        let fingerprinter = &mut self.workers[0].fingerprinter;
+        *fingerprinter = Fingerprinter::new(self.model, fingerprinter.symmetry.take(), depths);
+    }
+
+    /// Gives each thread a worker. See NOTE(false sharing).
+    fn start_workers(&mut self) {
+        let (first, n_started) = (&self.workers[0].fingerprinter, self.workers.len());
+        if n_started < self.threads.count {
+            let new = |index| Worker {
+                index,
+                fingerprinter: first.for_another_heap(self.model),
+                ..Worker::new(self.model, self.options, self.started)
             };
-            self.workers = thread::scope(|scope| {
-                let first = known.next();
-                let others = (1..n_threads).map(|index| (index, known.next()));
-                let threads: Vec<_> =
-                    others.map(|(index, it)| spawn(scope, move || work(index, it))).collect();
-                [work(0, first)].into_iter().chain(threads.into_iter().map(join)).collect()
-            });
-            (self.ledger, stored) = exchange.finish(&mut self.workers);
-
-            if !self.ledger.is_over() {
-                self.save_checkpoint(&stored);
-            }
-            self.ledger.commit_withheld();
+            let others =
+                self.threads.each(0..self.threads.count, |index| (index >= n_started).then(|| new(index)));
+            self.workers.extend(others.into_iter().flatten());
         }
-
-        let can_save = self.ledger.can_save_at_limit() && disk.failure().is_none();
-        let failure = disk.failure().map(|_| Event::stateless(Finding::Limit(Limit::Disk)));
-        let event = failure.or_else(|| self.ledger.finish());
-        // All states are expanded, but the last check for lassos has reached a limit.
-        if can_save && matches!(event, Some(Event { finding: Finding::Limit(_), .. })) {
-            self.save_checkpoint(&stored);
-        }
-        self.conclude(event)
-    }
-
-    fn save_checkpoint(&self, queue: &StoredQueue) {
-        let disk = self.ledger.disk;
-        if let Some(storage) = disk.storage {
-            let mut write =
-                |out: &mut dyn io::Write| checkpoint::save(&self.ledger, queue, &self.workers, out);
-            disk.checked(storage.save_checkpoint(&mut write));
-        }
-    }
-
-    /// Queues the initial states, or restores a checkpoint. Returns the part of the queue that is on disk.
-    fn start(&mut self) -> io::Result<StoredQueue> {
-        let first = &mut self.workers[0];
-        if let Some(mut input) = self.options.storage.map_or(Ok(None), Storage::checkpoint_to_resume)? {
-            return checkpoint::restore(&mut self.ledger, first, &mut input);
-        }
-
-        let initial = first.discover_initial(self.symmetry.as_ref(), &self.ledger.snapshot());
-        first.enqueue(&self.ledger.commit(initial));
-        Ok(StoredQueue::new())
     }
 }

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use lang::source::Span;
 
 use super::binders::Domain;
+use super::conjuncts::{Conjunct, Target};
 use super::sampling::any_shuffled;
 use super::{Compiler, Form, Operand};
 use crate::heap::Id;
@@ -22,15 +23,6 @@ use crate::ir::{Binder, Infinite, Node, NodeId, Op};
 use crate::machine::{Abort, Code, Eval, Failure, Machine, Reg, Witness};
 use crate::report::ErrorKind;
 use crate::stack::with_stack;
-
-/// The variables that a formula assigns.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Target {
-    Initial,
-    Next,
-    /// The next values of the variables of an instantiated module, under its `ENABLED`: a range of registers.
-    Instance(Reg, Reg),
-}
 
 /// The rest of an action; it returns true to stop the enumeration.
 type Rest = Code<bool>;
@@ -78,8 +70,7 @@ impl Compiler<'_> {
 
     /// `ENABLED action`: it assigns the registers `next` afresh, and stops at its first solution.
     pub(super) fn enabled(&mut self, action: NodeId, next: Range<Reg>) -> Form {
-        let is_own = next == self.registers(Target::Next);
-        let target = if is_own { Target::Next } else { Target::Instance(next.start, next.end) };
+        let target = Target::of(self.graph, &next);
         let code = self.step(action, target, Arc::new(|_| Ok(true)));
         Form::test(move |m| {
             let saved = m.registers[next.clone()].to_vec();
@@ -91,12 +82,7 @@ impl Compiler<'_> {
     }
 
     fn registers(&self, target: Target) -> Range<Reg> {
-        let n = self.graph.n_variables;
-        match target {
-            Target::Initial => 0..n,
-            Target::Next => n..2 * n,
-            Target::Instance(start, end) => start..end,
-        }
+        target.registers(self.graph)
     }
 
     fn produce(&self, target: Target) -> Rest {
@@ -106,22 +92,6 @@ impl Compiler<'_> {
             m.produced.push(Id(m.action));
             Ok(false)
         })
-    }
-
-    /// The variable that a node is, if it is one of those to be assigned.
-    fn assignee(&self, id: NodeId, target: Target) -> Option<Reg> {
-        let Op::Read(register) = self.graph[id].op else { return None };
-        self.registers(target).contains(&register).then_some(register)
-    }
-
-    fn mentions(&self, id: NodeId, target: Target) -> bool {
-        self.graph[id].inputs.iter().any(|input| self.registers(target).contains(input))
-    }
-
-    /// Whether a formula is more than a guard. TLC takes every branch of any formula, which matters only if that
-    /// assigns, asserts or prints.
-    fn takes_every_branch(&self, id: NodeId, target: Target) -> bool {
-        self.mentions(id, target) || self.graph[id].is_observable
     }
 
     /// Code that runs `rest` once for each way to satisfy the formula.
@@ -144,41 +114,22 @@ impl Compiler<'_> {
     }
 
     fn flatten(&self, id: NodeId, target: Target, conjuncts: &mut Vec<NodeId>) {
-        if self.graph[id].op == Op::And && self.takes_every_branch(id, target) {
+        if self.graph[id].op == Op::And && target.classify(self.graph, id) == Conjunct::Branching {
             self.graph[id].args.iter().for_each(|arg| self.flatten(*arg, target, conjuncts));
         } else {
             conjuncts.push(id);
         }
     }
 
-    #[expect(clippy::wildcard_enum_match_arm, reason = "every other formula is a guard")]
     fn simple(&mut self, id: NodeId, target: Target) -> Option<Simple> {
-        let node = &self.graph[id];
-        let may_branch = match node.op {
-            Op::Equal => {
-                let [left, right] = [node.args[0], node.args[1]];
-                let swapped =
-                    || self.assignee(right, target).filter(|_| !self.mentions(left, target)).zip(Some(left));
-                if let Some((register, value)) = self.assignee(left, target).zip(Some(right)).or_else(swapped)
-                {
-                    let unprimed = register.wrapping_sub(self.graph.n_variables);
-                    let is_kept = self.graph[value].op == Op::Read(unprimed);
-                    return Some(if is_kept {
-                        Simple::Keep(register, unprimed)
-                    } else {
-                        Simple::Assign(register, self.root(value), node.span)
-                    });
-                }
-                false
+        match target.classify(self.graph, id) {
+            Conjunct::Guard => Some(Simple::Guard(self.root(id))),
+            Conjunct::Assign(register, value) => {
+                Some(Simple::Assign(register, self.root(value), self.graph[id].span))
             }
-            Op::AssignFrom => self.assignee(node.args[1], target).is_some(),
-            Op::Compose => target == Target::Next,
-            Op::Call(_) => !matches!(target, Target::Instance(..)) && self.mentions(id, target),
-            Op::Or | Op::If | Op::Action(_) => true,
-            Op::Bind(binder, _) => matches!(binder, Binder::Exists | Binder::Forall | Binder::Let),
-            _ => false,
-        };
-        (!may_branch || !self.takes_every_branch(id, target)).then(|| Simple::Guard(self.root(id)))
+            Conjunct::Keep(register, unprimed) => Some(Simple::Keep(register, unprimed)),
+            Conjunct::Branching => None,
+        }
     }
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "`simple` takes all other formulas")]
@@ -191,7 +142,7 @@ impl Compiler<'_> {
                 Arc::new(move |m| if condition.test(m)? { then(m) } else { otherwise(m) })
             }
             Op::AssignFrom => {
-                let register = self.assignee(node.args[1], target).expect("`simple` takes the others");
+                let register = target.assignee(self.graph, node.args[1]).expect("`simple` takes the others");
                 let (test, domain) = (self.root(node.args[0]), self.step_domain(node.args[2]));
                 Arc::new(move |m| match m.registers[register] {
                     Id::UNSET => domain.choose(m, register, |m, _| rest(m)),
@@ -283,7 +234,7 @@ impl Compiler<'_> {
             let codes: Vec<Rest> = run.iter().map(|arg| self.step(*arg, target, Arc::clone(rest))).collect();
             disjuncts.extend_from_slice(&codes);
             let tests: Vec<(NodeId, Id)> = run.iter().filter_map(|arg| self.leading_test(*arg)).collect();
-            if tests.len() < 2 || self.mentions(tests[0].0, target) {
+            if tests.len() < 2 || target.occurs_in(self.graph, tests[0].0) {
                 branches.extend(codes);
                 continue;
             }

@@ -188,7 +188,7 @@ impl Expander<'_, '_> {
         let code = if kind == AtomKind::State { self.compiler.root(id) } else { self.compiler.plain(id) };
         let entry = self.atoms.entry((id, bound.clone()));
         let atom = entry.index();
-        entry.or_insert(Atom { code, bound, kind });
+        entry.or_insert(Atom { node: id, code, bound, kind });
         Literal { atom, is_positive: true }
     }
 

@@ -1,6 +1,9 @@
 //! Moving values out of a heap and into one: as trees ([`Value`]), or from arena to arena.
 
-use super::{ARENA, Arena, HEADER, Heap, Id, Kind, characters};
+use indexmap::IndexMap;
+use rustc_hash::FxBuildHasher;
+
+use super::{Arena, Heap, Id, Kind, characters};
 use crate::stack::with_stack;
 use crate::value::Value;
 
@@ -20,9 +23,8 @@ impl Heap {
 
     fn copy(&mut self, from: &Arena, id: Id, copied: &mut Copied) -> Id {
         let Some((kind, words)) = from.entry(id) else { return id };
-        let slot = (id.0 - ARENA) as usize / HEADER % copied.0.len();
-        if copied.0[slot].0 == id {
-            return copied.0[slot].1;
+        if let Some(known) = copied.get(&id) {
+            return *known;
         }
         let mark = self.stack.len();
         for word in words {
@@ -31,7 +33,7 @@ impl Heap {
             self.stack.push(word);
         }
         let copy = self.finish(kind, mark);
-        copied.0[slot] = (id, copy);
+        copied.insert(id, copy);
         copy
     }
 
@@ -83,11 +85,5 @@ impl Heap {
     }
 }
 
-/// A direct-mapped cache of copied entries. A miss only copies again, and interning finds the same id.
-struct Copied(Vec<(Id, Id)>);
-
-impl Default for Copied {
-    fn default() -> Self {
-        Self(vec![(Id::UNSET, Id::UNSET); 1 << 13])
-    }
-}
+/// The copy of each entry so far.
+type Copied = IndexMap<Id, Id, FxBuildHasher>;

@@ -66,14 +66,19 @@ impl Heap {
         (Kind::Function, mark)
     }
 
+    /// The function with this domain and these values.
+    pub(crate) fn function_on(&mut self, domain: Id, values: impl Iterator<Item = Id>) -> Id {
+        let (kind, mark) = self.begin_function(domain);
+        self.stack.extend(values);
+        self.finish(kind, mark)
+    }
+
     /// The function with these pairs; of two with the same key, the first counts.
     pub(crate) fn function_of(&mut self, mut pairs: Vec<(Id, Id)>) -> Id {
         pairs.sort_by(|a, b| self.arena.compare(a.0, b.0));
         pairs.dedup_by_key(|pair| pair.0);
         let domain = self.intern(Kind::Set, pairs.iter().map(|pair| pair.0));
-        let (kind, mark) = self.begin_function(domain);
-        self.stack.extend(pairs.iter().map(|pair| pair.1));
-        self.finish(kind, mark)
+        self.function_on(domain, pairs.iter().map(|pair| pair.1))
     }
 
     /// The function with another value at a position that [`Arena::lookup`] returned.

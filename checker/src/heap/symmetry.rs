@@ -104,6 +104,20 @@ impl Heap {
         mix_pair(fixed, sums.iter().copied().min().unwrap_or(0)).max(1)
     }
 
+    /// The fingerprint of a value under each permutation.
+    pub(super) fn permuted_fingerprints(&mut self, id: Id, symmetry: &Symmetry, fingerprints: &mut [u64]) {
+        self.cache_permuted(id, symmetry);
+        if let Some(row) = self.arena.row(id) {
+            fingerprints.copy_from_slice(&self.permuted[row * symmetry.order()..][..symmetry.order()]);
+        } else if id.as_model_value().is_some() {
+            for (fingerprint, permutation) in fingerprints.iter_mut().zip(&symmetry.permutations) {
+                *fingerprint = self.arena.fingerprint(image(permutation, id));
+            }
+        } else {
+            fingerprints.fill(self.arena.fingerprint(id));
+        }
+    }
+
     #[inline]
     fn cache_permuted(&mut self, id: Id, symmetry: &Symmetry) {
         if id.is_in_arena() && self.arena.words[id.offset() + 3].0 == 1 {

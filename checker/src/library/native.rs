@@ -16,7 +16,7 @@ const MAX_PADDING: i64 = 1 << 16;
 type Outcome<T = Value> = Result<T, String>;
 
 /// An operator, by its module and name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct Native(&'static str);
 
 /// The operators whose value depends only on their arguments, or on a file that a search does not change.

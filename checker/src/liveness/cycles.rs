@@ -11,6 +11,9 @@
 use std::collections::VecDeque;
 use std::ops::Range;
 
+use indexmap::IndexSet;
+use rustc_hash::FxBuildHasher;
+
 use super::acceptance::Acceptance;
 use super::automaton::{Automaton, Transition};
 use super::{Allowance, Case, Literal, StateGraph};
@@ -37,13 +40,7 @@ pub(super) fn find_accepted_path(
 ) -> Result<Option<AcceptedPath>, Limit> {
     let product = Product::explore(graph, &case.automaton, allowance)?;
     let n_nodes = product.nodes.len();
-    let mut search = CycleSearch {
-        product: &product,
-        allowance,
-        low_links: vec![NONE; n_nodes],
-        is_inside: vec![false; n_nodes],
-        n_unpolled: 0,
-    };
+    let mut search = CycleSearch::new(&product, allowance);
     let nodes: Vec<u32> = (0..n_nodes as u32).filter(|node| !product.arcs_of(*node).is_empty()).collect();
     let Some(cycle) = search.among(&nodes, &[], &case.acceptance)? else { return Ok(None) };
     let entry = product.nodes[cycle[cycle.len() - 1].target as usize];
@@ -53,6 +50,40 @@ pub(super) fn find_accepted_path(
         ancestors.filter(|node| node.parent != NONE).map(|node| node.edge as usize).collect();
     prefix.reverse();
     Ok(Some(AcceptedPath { prefix, cycle: cycle.iter().map(|arc| arc.edge as usize).collect() }))
+}
+
+/// The labels in each strongly connected component of the state graph. They exclude most cases without a product.
+///
+/// Soundness: the loop of a lasso lies in one component, so each literal that it needs occurs there.
+pub(super) struct ComponentLabels(IndexSet<Summary, FxBuildHasher>);
+
+impl ComponentLabels {
+    pub(super) fn of(graph: &StateGraph, allowance: Allowance<'_>) -> Option<Self> {
+        let automaton = Automaton::new(Vec::new())?;
+        let product = Product::explore(graph, &automaton, allowance).ok()?;
+        let (mut search, nodes) = (CycleSearch::new(&product, allowance), 0..product.nodes.len() as u32);
+        let (members, ranges) = search.components(&nodes.collect::<Vec<_>>(), &[]);
+
+        let (mut summary, mut distinct) = (Summary::new(graph), IndexSet::default());
+        for range in ranges {
+            search.summarize(Component { nodes: &members[range], banned: &[] }, &mut summary);
+            if !distinct.contains(&summary) {
+                distinct.insert(summary.clone());
+            }
+        }
+        Some(Self(distinct))
+    }
+
+    /// False only if no lasso satisfies the case.
+    pub(super) fn allow(&self, Case { automaton, acceptance }: &Case) -> bool {
+        let states = automaton.states.iter().filter(|it| !it.is_transient);
+        let transitions = states.flat_map(|it| &automaton.transitions[it.transitions.clone()]);
+        self.0.iter().any(|summary| {
+            let taken = transitions.clone().filter(|it| it.guard.iter().all(|literal| summary.has(*literal)));
+            taken.fold(!0, |postponed, it| postponed & it.postponed) == 0
+                && acceptance.holds(&|literal| summary.has(literal), &|_| true)
+        })
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -154,6 +185,7 @@ impl<'a> Product<'a> {
 }
 
 /// The labels of a set of arcs, combined.
+#[derive(Clone, PartialEq, Eq, Hash)]
 struct Summary {
     /// The atoms that are true on some arc, and those that are true on all.
     some: Vec<u32>,
@@ -208,7 +240,18 @@ struct CycleSearch<'a> {
     n_unpolled: usize,
 }
 
-impl CycleSearch<'_> {
+impl<'a> CycleSearch<'a> {
+    fn new(product: &'a Product<'a>, allowance: Allowance<'a>) -> Self {
+        let n_nodes = product.nodes.len();
+        Self {
+            product,
+            allowance,
+            low_links: vec![NONE; n_nodes],
+            is_inside: vec![false; n_nodes],
+            n_unpolled: 0,
+        }
+    }
+
     /// An accepting cycle through these nodes, by arcs without `banned` literals.
     fn among(
         &mut self,

@@ -1,102 +1,150 @@
-//! Writes a paused search as a stream of bytes, and restores it from one.
+//! Writes a search between two rounds as a stream of bytes, and restores it from one.
 //!
-//! The stream is a list of records, each after its length: the header, the keys of all fingerprints in
-//! increasing order, the blocks of origins, and the parcels of the queue. The [`Storage`](crate::Storage) makes
-//! sure that a stream is complete, and is for the same model and the same build.
+//! The stream is a list of records, each after its length: an empty one, the header, the graph, the pieces of the
+//! fingerprints, the volumes of the origins, and the queue. Queued states are written as parcels, so nothing depends on
+//! what was learned. The [`Storage`](crate::Storage) makes sure that a stream is complete, and is for the same model and
+//! the same build.
 
-use std::borrow::Cow;
+mod first_format;
+
 use std::io::{self, Read, Write};
+use std::ops::{ControlFlow, Range};
 
 use lang::source::Span;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use super::exchange::StoredQueue;
-use super::ledger::{Ledger, Totals};
-use super::origins::BLOCK_STATES;
-use super::runs::{BATCH_KEYS, decode};
+use super::Search;
+use super::ledger::Totals;
+use super::memory::STORED_STATES;
+use super::origins::Block;
+use super::queue::{Form, Job};
+use super::runs::{N_PIECES, decode};
 use super::worker::Worker;
-use crate::liveness::StateGraph;
 use crate::value::Value;
 
+/// Each thread packs this many parcels before they are written.
+const PARCELS_PER_THREAD: usize = 4;
+
 #[derive(Serialize, Deserialize)]
-struct Header<'h> {
+struct Header {
     /// The names that the ids in the parcels and the fingerprints depend on.
     symbols: Vec<String>,
+    /// Present if the fingerprints are additive.
+    depths: Option<Vec<usize>>,
     n_states: usize,
-    totals: Cow<'h, Totals>,
-    graph: Option<Cow<'h, StateGraph>>,
-    /// The first state of each parcel.
-    parcels: Vec<usize>,
-    /// What the workers have noted.
+    totals: Totals,
     witnessed: Vec<u64>,
+    /// What the workers have noted.
     registers: Vec<(Value, Value)>,
     bounded: Vec<Span>,
 }
 
-/// Writes a search whose whole queue is on disk.
-pub(super) fn save(
-    ledger: &Ledger<'_>,
-    queue: &StoredQueue,
-    workers: &[Worker<'_>],
-    out: &mut dyn Write,
-) -> io::Result<()> {
-    let first = &workers[0];
-    let header = Header {
-        symbols: symbols(first),
-        n_states: ledger.origins.len(),
-        totals: Cow::Borrowed(&ledger.totals),
-        graph: ledger.graph.as_ref().map(Cow::Borrowed),
-        parcels: queue.keys().copied().collect(),
-        witnessed: Worker::witnessed_by(workers),
-        registers: first.m.effects.registers.clone().into_iter().collect(),
-        bounded: workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect(),
-    };
-    write_value(out, &header)?;
-
-    let mut keys = ledger.seen.keys();
-    for _ in 0..header.n_states.div_ceil(BATCH_KEYS) {
-        write_record(out, &keys.by_ref().take(BATCH_KEYS).flat_map(u64::to_le_bytes).collect::<Vec<_>>())?;
-    }
-    for index in 0..header.n_states.div_ceil(BLOCK_STATES) {
-        write_value(out, &ledger.origins.block(index))?;
-    }
-    for parcel in queue.values() {
-        write_record(out, &parcel.read().unwrap_or_default())?;
-    }
-
-    // A checkpoint with gaps must not replace the last one.
-    ledger.disk.failure().map_or(Ok(()), |error| Err(error.kind().into()))
-}
-
-/// Restores a search into a new ledger and its first worker, and returns its queue.
-pub(super) fn restore(
-    ledger: &mut Ledger<'_>,
-    worker: &mut Worker<'_>,
-    input: &mut dyn Read,
-) -> io::Result<StoredQueue> {
-    let header: Header<'_> = read_value(input)?;
-    if header.symbols != symbols(worker) {
-        return Err(io::Error::other("the checkpoint is of a model with other strings or model values"));
-    }
-    worker.n_generated = header.totals.n_generated();
-    worker.witnessed = header.witnessed;
-    worker.m.effects.registers = header.registers.into_iter().collect();
-    worker.m.effects.bounded = header.bounded;
-
-    let disk = ledger.disk;
-    let batches = (0..header.n_states.div_ceil(BATCH_KEYS)).map_while(|_| disk.checked(read_record(input)));
-    ledger.seen.restore(Box::new(batches.flat_map(|bytes| decode(&bytes))), header.n_states, disk);
-
-    for _ in 0..header.n_states.div_ceil(BLOCK_STATES) {
-        ledger.origins.push_block(read_value::<Option<_>>(input)?.ok_or(io::ErrorKind::InvalidData)?);
-        if ledger.seen.n_spills() > 0 {
-            ledger.origins.spill(disk);
+impl Search<'_> {
+    /// Saves the search as far as it is committed.
+    pub(super) fn save_checkpoint(&mut self) {
+        let disk = self.ledger.disk;
+        if let Some(storage) = disk.storage {
+            disk.checked(storage.save_checkpoint(&mut |out| self.save(out)));
         }
     }
 
-    (ledger.totals, ledger.graph) = (header.totals.into_owned(), header.graph.map(Cow::into_owned));
-    header.parcels.into_iter().map(|first| Ok((first, disk.enqueue(&read_record(input)?)))).collect()
+    fn save(&mut self, out: &mut dyn Write) -> io::Result<()> {
+        write_record(out, &[])?;
+        write_value(out, &self.header())?;
+        if let Some(graph) = &mut self.ledger.graph {
+            graph.resolve_edges(&self.threads);
+        }
+        write_value(out, &self.ledger.graph)?;
+
+        (0..N_PIECES).try_for_each(|piece| write_record(out, &self.ledger.seen.piece(piece)))?;
+        self.ledger.origins.volumes().try_for_each(|volume| write_record(out, &volume))?;
+
+        let mut start = self.ledger.totals.n_expanded;
+        while start < self.ledger.origins.len() {
+            let jobs = self
+                .queue
+                .jobs(start..usize::MAX, STORED_STATES)
+                .take(PARCELS_PER_THREAD * self.threads.count);
+            let jobs = jobs.map(Job::detached).collect();
+            let parcels = self.dispatch(jobs, |worker, job, _| {
+                worker.collect_garbage();
+                ControlFlow::Continue(((job.numbers.clone(), job.level()), worker.parcel_of(job).to_bytes()))
+            });
+            for (label, bytes) in parcels {
+                write_value(out, &label)?;
+                write_record(out, &bytes)?;
+                start = label.0.end;
+            }
+        }
+
+        // A checkpoint with gaps must not replace the last one.
+        self.ledger.disk.failure().map_or(Ok(()), |error| Err(error.kind().into()))
+    }
+
+    fn header(&self) -> Header {
+        // A model with registers has one worker, whose last expansion may not be committed.
+        let (first, effects) = (&self.workers[0], &self.workers[0].m.effects);
+        let committed = |(key, value): (&Value, &Value)| {
+            Some((key.clone(), effects.overwritten.get(key).map_or(Some(value), Option::as_ref)?.clone()))
+        };
+        Header {
+            symbols: symbols(first),
+            depths: first.fingerprinter.depths(),
+            n_states: self.ledger.origins.len(),
+            totals: self.ledger.totals.clone(),
+            witnessed: self.ledger.witnessed.clone(),
+            registers: effects.registers.iter().filter_map(committed).collect(),
+            bounded: self.workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect(),
+        }
+    }
+
+    /// Restores a checkpoint into a new search.
+    pub(super) fn restore(&mut self, input: &mut dyn Read) -> io::Result<()> {
+        let first = read_record(input)?;
+        if !first.is_empty() {
+            return self.restore_first_format(&first, input);
+        }
+        let header: Header = read_value(input)?;
+        let (n_states, disk) = (header.n_states, self.ledger.disk);
+        self.restore_header(header)?;
+        self.ledger.graph = read_value(input)?;
+
+        let pieces = (0..N_PIECES).map_while(|_| disk.checked(read_record(input))).map(|it| decode(&it));
+        self.ledger.seen.restore(pieces, n_states, disk, &self.threads);
+        while self.ledger.origins.len() < n_states {
+            let volume: Vec<(usize, Block)> = read_value(input)?;
+            self.restore_origins(volume.into_iter().map(|(_, block)| block));
+        }
+
+        let mut start = self.ledger.totals.n_expanded;
+        while start < n_states {
+            let (numbers, level): (Range<usize>, usize) = read_value(input)?;
+            start = numbers.end;
+            self.queue.push_stored(numbers, level, Form::Parcel, disk.enqueue(&read_record(input)?));
+        }
+        Ok(())
+    }
+
+    fn restore_header(&mut self, header: Header) -> io::Result<()> {
+        if header.symbols != symbols(&self.workers[0]) {
+            return Err(io::Error::other("the checkpoint is of a model with other strings or model values"));
+        }
+        self.choose_fingerprints(header.depths);
+        self.queue.advance(header.totals.n_expanded);
+        (self.ledger.totals, self.ledger.witnessed) = (header.totals, header.witnessed);
+
+        let effects = &mut self.workers[0].m.effects;
+        (effects.registers, effects.bounded) = (header.registers.into_iter().collect(), header.bounded);
+        Ok(())
+    }
+
+    fn restore_origins(&mut self, blocks: impl IntoIterator<Item = Block>) {
+        blocks.into_iter().for_each(|block| self.ledger.origins.push(block));
+        if self.ledger.seen.is_on_disk() {
+            self.ledger.origins.spill(self.ledger.disk, &self.threads);
+        }
+    }
 }
 
 fn symbols(worker: &Worker<'_>) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use super::Search;
 use super::ledger::Passed;
-use super::worker::{Event, Finding, Worker};
+use super::worker::{Event, Finding};
 use crate::heap::Symmetry;
 use crate::liveness::{Lasso, Property};
 use crate::model::description::SearchCounts;
@@ -10,7 +10,7 @@ use crate::model::{Deadlock, Named};
 use crate::options::Limit;
 use crate::reference::confirm;
 use crate::report::{
-    Confirmation, Coverage, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
+    Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
 };
 use crate::trace::Trace;
 use crate::value::Value;
@@ -22,7 +22,7 @@ impl Search<'_> {
     pub(super) fn conclude(self, event: Option<Event>) -> Report {
         let trace = event.as_ref().map(|event| match &event.finding {
             Finding::Limit(_) => Trace::default(),
-            Finding::Lasso(lasso) => self.trace_of(lasso, &|state| self.ledger.origins.check(state)),
+            Finding::Lasso(lasso) => self.trace_of(lasso, &|state| self.ledger.origins.check(state as usize)),
             Finding::Violated(..) | Finding::Error(_) => {
                 self.trace_to(event.parent, event.successor.as_deref())
             }
@@ -64,11 +64,18 @@ impl Search<'_> {
             walks: Vec::new(),
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
-            n_permutations: self.symmetry.as_ref().map_or(1, Symmetry::order),
+            n_permutations: self.workers[0].fingerprinter.symmetry.as_deref().map_or(1, Symmetry::order),
             progress: self.ledger.progress(),
             passed: self.ledger.totals.passed.iter().map(|it| self.passed_violation(it)).collect(),
             n_passed: self.ledger.totals.n_passed,
             disk_error: None,
+            effort: Effort {
+                n_learned: self.learning.n_learned,
+                n_audited: self.learning.n_audited,
+                n_layouts: self.learning.n_layouts,
+                time: self.started.elapsed(),
+                parallel_time: self.threads.parallel_time.get(),
+            },
             bounded,
         }
     }
@@ -83,7 +90,7 @@ impl Search<'_> {
     }
 
     fn check_postconditions(&mut self) -> Result<(), Finding> {
-        let counts = Worker::witnessed_by(&self.workers);
+        let counts = self.ledger.witnessed.clone();
         let (actions, counters) = (self.coverage(), self.ledger.counters());
         let n_transitions: u64 = actions.iter().map(|action| action.n_transitions).sum();
         let initial = (counters.generated.saturating_sub(n_transitions), counters.initial as u64);

@@ -30,6 +30,7 @@ pub(super) struct ScratchFile {
 }
 
 /// The bytes of one [`ScratchFile::append`].
+#[derive(Clone)]
 pub(super) struct Extent {
     file: Arc<ScratchFile>,
     offset: u64,
@@ -77,7 +78,7 @@ impl ScratchFile {
     }
 
     /// Fills the buffer; returns whether that succeeded.
-    pub(super) fn read(&self, offset: u64, buffer: &mut [u8]) -> bool {
+    fn read(&self, offset: u64, buffer: &mut [u8]) -> bool {
         self.attempt(|file| file.read_exact_at(buffer, offset))
     }
 
@@ -89,6 +90,12 @@ impl ScratchFile {
 }
 
 impl Extent {
+    /// Fills as much of a buffer as there is from a position on. After a failure, that is nothing.
+    pub(super) fn read_part<'b>(&self, start: usize, buffer: &'b mut [u8]) -> &'b [u8] {
+        let len = buffer.len().min(self.n_bytes - start);
+        if self.file.read(self.offset + start as u64, &mut buffer[..len]) { &buffer[..len] } else { &[] }
+    }
+
     pub(super) fn read(&self) -> Option<Vec<u8>> {
         let mut bytes = vec![0; self.n_bytes];
         self.file.read(self.offset, &mut bytes).then_some(bytes)

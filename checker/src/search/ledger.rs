@@ -1,89 +1,50 @@
 //! The record of a breadth-first search: which states exist, their numbers and their parents.
 //!
-//! An *expansion* is the result of generating and checking the successors of a *chunk*, a run of
-//! consecutively numbered states. Expansions are committed in the order of their states, so nothing here
-//! depends on the number of threads.
+//! Expansions are committed in the order of their states, so nothing here depends on the number of threads. The work
+//! for each state is done in parallel; only that for each expansion is serial.
 
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
+use super::NO_PARENT;
 use super::disk::Disk;
-use super::fingerprints::{Seen, SeenView};
-use super::origins::Origins;
+use super::expansion::{Discovery, Expansion};
+use super::origins::{Block, Origins};
+use super::queue::{Chunk, Queue};
+use super::seen::Seen;
 use super::worker::{Event, Finding};
-use super::{CHUNK_STATES, NO_PARENT};
-use crate::liveness::{Allowance, Edges, StateGraph};
+use crate::liveness::{Allowance, StateGraph};
 use crate::machine::Counters;
 use crate::model::Model;
 use crate::options::{Limit, Options, Progress, Storage};
 use crate::report::ViolationKind;
+use crate::threads::{Threads, lock};
 use crate::value::Value;
 
-/// State numbers have 32 bits.
-const MAX_STATES: usize = NO_PARENT as usize;
+/// Progress is reported after this many states at the earliest, and at each new level.
+const PROGRESS_STATES: usize = 128;
 /// After the limit on states is reached, about this many more states of that level are expanded, so that
-/// their successors are still checked.
-const LOOKAHEAD_STATES: usize = 32 * CHUNK_STATES;
+/// their successors are still checked. No job is as long.
+const LOOKAHEAD_STATES: usize = 32 * PROGRESS_STATES;
 /// Lassos are looked for when this many states are expanded, then whenever their number has grown by the
 /// factor, and at the end. So a lasso is found even in an infinite model.
-const FIRST_LASSO_CHECK: usize = 512 * CHUNK_STATES;
+const FIRST_LASSO_CHECK: usize = 1 << 16;
 const LASSO_CHECK_FACTOR: usize = 8;
 /// Of the violations after which a search goes on, this many get a trace.
 const MAX_PASSED: usize = 1000;
 
-/// The result of expanding one chunk, or of generating the initial states.
-#[derive(Default)]
-pub(super) struct Expansion {
-    /// The numbers of the expanded states.
-    pub(super) states: Range<usize>,
-    /// Their level: 1 for initial states, 2 for their successors, and so on.
-    pub(super) level: usize,
-    pub(super) discovered: Vec<Discovery>,
-    /// The number of steps that each action generated.
-    pub(super) transitions: Vec<u64>,
-    pub(super) edges: Edges,
-    /// The first state without successors.
-    pub(super) deadlock: Option<u32>,
-    /// The number of initial states that were generated.
-    pub(super) n_initial: u64,
-    /// The violations after which it went on, each with its discovery if it counts only for a new state.
-    pub(super) passed: Vec<(Option<usize>, Passed)>,
-    /// The [`SeenView::n_spills`] of the view that lacked the discoveries.
-    pub(super) n_spills: usize,
-    /// The reason for which the expansion ended early.
-    pub(super) event: Option<Event>,
-}
-
-/// A state that is new as far as one worker knows. Its values stay with that worker.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Discovery {
-    pub(super) fingerprint: u64,
-    pub(super) parent: u32,
-    pub(super) action: u32,
-}
-
-/// The ledger's answer to an [`Expansion`].
-pub(super) struct Receipt {
-    /// The [`Expansion::states`].
-    pub(super) parents: Range<usize>,
-    /// For each discovery, whether it was given a number.
-    pub(super) is_new: Vec<bool>,
-    /// The first of those numbers, which are consecutive.
-    pub(super) first: usize,
-    /// The level of the new states.
-    pub(super) level: usize,
-}
-
-/// The part of the ledger that a worker needs to expand a chunk. It may be out of date.
-#[derive(Clone)]
-pub(super) struct Snapshot {
-    pub(super) seen: SeenView,
-    pub(super) n_states: usize,
-    pub(super) depth: usize,
-    pub(super) n_initial: usize,
-    /// The memory that the ledger leaves to the workers.
-    pub(super) n_free_bytes: usize,
+/// An expansion with only those of its discoveries that get a number.
+struct Numbered {
+    expansion: Expansion,
+    origins: Block,
+    /// The number of discoveries of each action.
+    discoveries: Vec<u64>,
+    /// For the liveness check.
+    fingerprints: Vec<u64>,
+    n_bytes: usize,
+    /// The parent of the first discovery beyond the limit on states.
+    overflow: Option<usize>,
 }
 
 /// A violation after which the search went on.
@@ -91,7 +52,7 @@ pub(super) struct Snapshot {
 pub(super) struct Passed {
     pub(super) kind: ViolationKind,
     pub(super) position: usize,
-    pub(super) parent: u32,
+    pub(super) parent: usize,
     pub(super) successor: Vec<Value>,
 }
 
@@ -106,7 +67,7 @@ pub(super) struct Totals {
     pub(super) transitions: Vec<u64>,
     pub(super) discoveries: Vec<u64>,
     /// The first state without successors.
-    pub(super) deadlock: Option<u32>,
+    pub(super) deadlock: Option<usize>,
     /// The first violations after which the search went on, and the number of all.
     pub(super) passed: Vec<Passed>,
     pub(super) n_passed: usize,
@@ -123,7 +84,7 @@ impl Totals {
     }
 }
 
-/// Everything that a search shares. One thread at a time changes it.
+/// What the threads of a search share, besides the queue.
 pub(super) struct Ledger<'a> {
     model: &'a Model,
     options: &'a Options<'a>,
@@ -132,10 +93,11 @@ pub(super) struct Ledger<'a> {
     pub(super) origins: Origins,
     pub(super) totals: Totals,
     pub(super) graph: Option<StateGraph>,
-    /// Once the limit on states is reached: the number and the level at which the search ends.
-    overflow: Option<(usize, usize)>,
-    /// The expansion that reached a limit, while a checkpoint of the search before it is saved.
-    pub(super) withheld: Option<Expansion>,
+    /// For each predicate under `_POSSIBLE`, how often it was true.
+    pub(super) witnessed: Vec<u64>,
+
+    /// Once the limit on states is reached: the state at which the search ends.
+    overflow: Option<usize>,
     event: Option<Event>,
 }
 
@@ -159,7 +121,7 @@ impl<'a> Ledger<'a> {
             totals,
             graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
             overflow: None,
-            withheld: None,
+            witnessed: vec![0; model.code.possible.len()],
             event: None,
         }
     }
@@ -176,131 +138,170 @@ impl<'a> Ledger<'a> {
             && self.disk.storage.is_some_and(Storage::saves_at_limit)
     }
 
+    pub(super) fn is_beyond_limit(&self) -> bool {
+        self.overflow.is_some()
+    }
+
+    /// The number of further states that get a number.
+    fn room(&self) -> usize {
+        self.options.limits.states.saturating_sub(self.origins.len())
+    }
+
+    /// How many of the next expansions certainly reach no limit and have no event.
+    pub(super) fn n_ordinary(&self, expansions: &[Expansion]) -> usize {
+        let totals = expansions.iter().scan(0, |total, it| {
+            *total += it.found.discovered.len();
+            it.event.is_none().then_some(*total)
+        });
+        totals.take_while(|total| *total <= self.room()).count()
+    }
+
     /// Whether the next expansion ends the search without an answer.
-    pub(super) fn reaches_limit(&self, Expansion { discovered, event, .. }: &Expansion) -> bool {
-        if let Some(event) = event {
-            return matches!(event.finding, Finding::Limit(limit) if limit != Limit::Exit);
-        }
-
-        let room = self.max_states().saturating_sub(self.origins.len());
-        if discovered.len() <= room {
-            return false;
-        }
-        let seen = self.seen.view();
-        discovered.iter().filter(|it| !seen.contains(it.fingerprint)).count() > room
-    }
-
-    /// Ends the search with the withheld expansion, if there is one.
-    pub(super) fn commit_withheld(&mut self) {
-        if let Some(expansion) = self.withheld.take() {
-            self.commit(expansion);
-            self.event.get_or_insert(Event::stateless(Finding::Limit(Limit::States)));
+    pub(super) fn reaches_limit(&self, Expansion { found, event, .. }: &Expansion) -> bool {
+        match event {
+            Some(event) => matches!(event.finding, Finding::Limit(limit) if limit != Limit::Exit),
+            None => {
+                found.discovered.iter().filter(|it| !self.seen.table.contains(it.fingerprint)).count()
+                    > self.room()
+            }
         }
     }
 
-    fn max_states(&self) -> usize {
-        self.options.limits.states.min(MAX_STATES)
+    /// The states that the next round may expand.
+    pub(super) fn next_states(&self) -> Range<usize> {
+        let lasso_check = if self.graph.is_some() { self.totals.next_lasso_check } else { usize::MAX };
+        self.totals.n_expanded..self.overflow.unwrap_or(usize::MAX).min(self.origins.len()).min(lasso_check)
     }
 
     pub(super) fn is_over(&self) -> bool {
-        self.event.is_some() || self.disk.failure().is_some() || self.totals.n_expanded == self.origins.len()
+        self.event.is_some()
+            || self.disk.failure().is_some()
+            || self.totals.n_expanded >= self.overflow.unwrap_or(self.origins.len())
     }
 
-    pub(super) fn snapshot(&self) -> Snapshot {
-        let (n_states, depth) = (self.origins.len(), self.totals.depth);
-        Snapshot {
-            seen: self.seen.view(),
-            n_states,
-            depth,
-            n_initial: self.totals.n_initial,
-            n_free_bytes: self.n_free_bytes(),
+    /// Makes room for the discoveries of a round.
+    pub(super) fn make_room(&mut self, threads: &Threads) {
+        if self.seen.make_room(self.disk, threads) {
+            self.origins.spill(self.disk, threads);
         }
     }
 
     /// The memory that is left besides the ledger.
-    fn n_free_bytes(&self) -> usize {
+    pub(super) fn n_free_bytes(&self) -> usize {
         let n_bytes = self.seen.n_peak_bytes()
             + self.origins.n_bytes()
             + self.graph.as_ref().map_or(0, StateGraph::n_peak_bytes);
         self.options.limits.memory.saturating_sub(n_bytes)
     }
 
-    /// Records the expansion of the next states, and numbers its new states.
-    pub(super) fn commit(&mut self, expansion: Expansion) -> Receipt {
-        let Expansion {
-            states,
-            level,
-            discovered,
-            transitions,
-            edges,
-            deadlock,
-            n_initial,
-            passed,
-            n_spills,
-            event,
-        } = expansion;
-        let (first, is_new) = (self.origins.len(), Vec::with_capacity(discovered.len()));
-        let mut receipt = Receipt { parents: states.clone(), is_new, first, level: level + 1 };
-        if self.overflow.is_some_and(|(end, end_level)| states.start >= end || level >= end_level) {
-            self.event = Some(Event::stateless(Finding::Limit(Limit::States)));
-            return receipt;
+    /// Records the expansions of the next states, and queues their new states. If there are several, they are ordinary.
+    pub(super) fn commit(&mut self, expansions: Vec<Expansion>, queue: &mut Queue, threads: &Threads) {
+        let table = &mut self.seen.table;
+        let n_discovered = expansions.iter().map(|it| it.found.discovered.len()).sum();
+        table.reserve(n_discovered, threads);
+        let known =
+            threads.map(table.shards(expansions[0].shards.len()).enumerate(), |(position, mut shard)| {
+                expansions.iter().map(|it| shard.insert_all(&it.shards[position])).collect::<Vec<_>>()
+            });
+        table.len += n_discovered - known.iter().flatten().map(Vec::len).sum::<usize>();
+
+        let numbered = threads.map(expansions.into_iter().enumerate(), |(position, expansion)| {
+            self.number(expansion, known.iter().flat_map(|of_shard| &of_shard[position]))
+        });
+
+        let before = (self.totals.n_expanded / PROGRESS_STATES, self.totals.depth);
+        for it in numbered {
+            self.append(it, queue);
         }
-        let depth = self.totals.depth;
-        let max_states = self.max_states();
-        for Discovery { fingerprint, parent, action } in discovered {
-            if self.seen.is_full() {
-                self.seen.spill(self.disk);
-                self.origins.spill(self.disk);
-            }
-            let is_new = self.seen.insert(fingerprint, n_spills);
-            if is_new && self.origins.len() >= max_states {
-                let end = states.start - states.start % CHUNK_STATES + LOOKAHEAD_STATES;
-                self.overflow.get_or_insert((end, level + 1));
-                break;
-            }
-            receipt.is_new.push(is_new);
-            if is_new {
-                self.origins.push(parent, fingerprint);
-                self.totals.discoveries[action as usize] += u64::from(parent != NO_PARENT);
-                self.totals.n_initial += usize::from(parent == NO_PARENT);
-                self.totals.depth = level;
-                if let Some(graph) = &mut self.graph {
-                    graph.add_state(fingerprint, parent == NO_PARENT);
-                }
-            }
-        }
-        for (discovery, violation) in passed {
-            if discovery.is_none_or(|it| receipt.is_new.get(it) == Some(&true)) {
-                self.totals.n_passed += 1;
-                self.totals.passed.extend((self.totals.n_passed <= MAX_PASSED).then_some(violation));
-            }
-        }
-        self.totals.n_other_states += n_initial;
-        self.totals.transitions.iter_mut().zip(transitions).for_each(|(total, n)| *total += n);
-        self.graph.iter_mut().for_each(|graph| graph.add_edges(&edges));
-        // Where a chunk ends depends on the threads, so the count stops at the state of an event.
-        let last = event.as_ref().map(|it| it.parent).filter(|it| *it != NO_PARENT);
-        (self.totals.n_expanded, self.totals.deadlock, self.event) =
-            (last.map_or(states.end, |it| it as usize + 1), self.totals.deadlock.or(deadlock), event);
-        if self.totals.n_expanded.is_multiple_of(CHUNK_STATES) || self.totals.depth > depth {
+        queue.advance(self.totals.n_expanded);
+        if before != (self.totals.n_expanded / PROGRESS_STATES, self.totals.depth)
+            || self.totals.n_expanded == 0
+        {
             (self.options.progress)(self.progress());
         }
-        if self.totals.n_expanded == self.totals.next_lasso_check && !self.is_over() {
+    }
+
+    /// Drops the discoveries of an expansion that were known, or are beyond the limit.
+    fn number<'k>(&self, mut expansion: Expansion, known: impl Iterator<Item = &'k u32>) -> Numbered {
+        let discovered = std::mem::take(&mut expansion.found.discovered);
+        let mut kept = (0..discovered.len() as u32).collect::<Vec<_>>();
+        known.for_each(|position| kept[*position as usize] = u32::MAX);
+        kept.retain(|it| *it != u32::MAX);
+        let overflow = kept.get(self.room()).map(|it| discovered[*it as usize].parent);
+        kept.truncate(self.room());
+
+        let (mut origins, mut discoveries) =
+            (Block::with_capacity(kept.len()), vec![0; self.model.actions.len()]);
+        let new = kept.iter().map(|it| discovered[*it as usize]);
+        for Discovery { fingerprint, parent, action } in new.clone() {
+            origins.push(parent, fingerprint as u32);
+            discoveries[action as usize] += u64::from(parent != NO_PARENT);
+        }
+        let fingerprints =
+            if self.graph.is_some() { new.map(|it| it.fingerprint).collect() } else { Vec::new() };
+
+        expansion.shards = Vec::new();
+        expansion
+            .found
+            .passed
+            .retain(|(discovery, _)| discovery.is_none_or(|it| kept.binary_search(&(it as u32)).is_ok()));
+        let positions = (kept.len() < discovered.len()).then_some(&kept[..]);
+        let n_bytes = lock(&expansion.states).keep(positions, self.model.source.graph.n_variables);
+        Numbered { expansion, origins, discoveries, fingerprints, n_bytes, overflow }
+    }
+
+    fn append(&mut self, numbered: Numbered, queue: &mut Queue) {
+        let Numbered { expansion, origins, discoveries, fingerprints, n_bytes, overflow } = numbered;
+        let (Expansion { numbers, level, found, form, states, event, .. }, totals) =
+            (expansion, &mut self.totals);
+        let new = self.origins.len()..self.origins.len() + origins.len();
+        if let (Some(parent), None) = (overflow, self.overflow) {
+            let end = (parent - parent % PROGRESS_STATES).saturating_add(LOOKAHEAD_STATES);
+            self.overflow = Some(end.min(queue.end_of_level(level).unwrap_or(new.start)));
+        }
+
+        totals.n_initial += if level == 0 { new.len() } else { 0 };
+        totals.depth = if new.is_empty() { totals.depth } else { level };
+        self.origins.push(origins);
+        queue.push(Chunk { numbers: new, level: level + 1, form, states, n_bytes });
+        if let Some(graph) = &mut self.graph {
+            graph.add_states(&fingerprints, level == 0);
+            graph.add_edges(found.edges);
+        }
+
+        totals.n_passed += found.passed.len();
+        totals.passed.extend(found.passed.into_iter().map(|it| it.1).take(MAX_PASSED - totals.passed.len()));
+        totals.deadlock = totals.deadlock.or(found.deadlock);
+        add_counts(&mut totals.transitions, &found.transitions);
+        add_counts(&mut totals.discoveries, &discoveries);
+        add_counts(&mut self.witnessed, &found.witnessed);
+
+        // Where a job ends depends on the threads, so the count stops at the state of an event.
+        totals.n_expanded = match &event {
+            Some(Event { parent: NO_PARENT, .. }) => numbers.start,
+            Some(Event { parent, .. }) => parent + 1,
+            None => numbers.end,
+        };
+        self.event = event;
+    }
+
+    /// Looks for a lasso if that is due.
+    pub(super) fn end_round(&mut self, threads: &Threads) {
+        if self.totals.n_expanded >= self.totals.next_lasso_check && !self.is_over() {
             self.totals.next_lasso_check *= LASSO_CHECK_FACTOR;
             // A limit that ends this check is met again by the search, or by the last check.
-            self.event = self.find_lasso().ok().flatten();
+            self.event = self.find_lasso(threads).ok().flatten();
         }
-        receipt
     }
 
     /// The event that ended the search, after the last check for lassos.
-    pub(super) fn finish(&mut self) -> Option<Event> {
+    pub(super) fn finish(&mut self, threads: &Threads) -> Option<Event> {
         let limit = |limit| Event::stateless(Finding::Limit(limit));
         let event = self.event.take().or(self.overflow.map(|_| limit(Limit::States)));
         if event.as_ref().is_some_and(|event| !matches!(event.finding, Finding::Limit(_))) {
             return event;
         }
-        match (self.find_lasso(), &self.model.liveness) {
+        match (self.find_lasso(threads), &self.model.liveness) {
             (Ok(Some(lasso)), _) => Some(lasso),
             (Err(reached), _) => event.or(Some(limit(reached))),
             // A property that cannot be compiled does not keep the others from being checked.
@@ -309,11 +310,14 @@ impl<'a> Ledger<'a> {
         }
     }
 
-    fn find_lasso(&self) -> Result<Option<Event>, Limit> {
+    fn find_lasso(&mut self, threads: &Threads) -> Result<Option<Event>, Limit> {
+        if let Some(graph) = &mut self.graph {
+            graph.resolve_edges(threads);
+        }
         let (Some(liveness), Some(graph)) = (self.model.liveness(), &self.graph) else { return Ok(None) };
         // The graph does not grow during the check, so the room for doubling it is free too.
         let n_bytes = self.n_free_bytes() + graph.n_peak_bytes() / 2;
-        let lasso = liveness.find_lasso(graph, Allowance { n_bytes, stop: self.options.stop })?;
+        let lasso = liveness.find_lasso(graph, Allowance { n_bytes, stop: self.options.stop }, threads)?;
         Ok(lasso.map(|lasso| Event::stateless(Finding::Lasso(Box::new(lasso)))))
     }
 
@@ -341,4 +345,8 @@ impl<'a> Ledger<'a> {
             walks: progress.n_walks,
         }
     }
+}
+
+pub(super) fn add_counts(totals: &mut [u64], counts: &[u64]) {
+    totals.iter_mut().zip(counts).for_each(|(total, n)| *total += n);
 }

@@ -7,26 +7,30 @@ use serde::{Deserialize, Serialize};
 
 use super::NO_PARENT;
 use super::disk::{Disk, Extent, ScratchFile};
+use crate::threads::Threads;
 
-/// The number of states in a block.
-pub(super) const BLOCK_STATES: usize = 4096;
+/// A block with fewer states is appended to the one before, unless that has this many.
+const MIN_BLOCK_STATES: usize = 64;
+const MAX_BLOCK_STATES: usize = 4096;
+/// The number of blocks in a *volume*, which goes to disk as a whole.
+const VOLUME_BLOCKS: usize = 64;
 
 #[derive(Default)]
 pub(super) struct Origins {
-    /// The first blocks may be on disk, and the others are in memory.
     file: Option<Arc<ScratchFile>>,
-    stored: Vec<Extent>,
-    blocks: Vec<Block>,
+    /// The volumes on disk and the later blocks in memory, each with its first state.
+    stored: Vec<(usize, Extent)>,
+    blocks: Vec<(usize, Block)>,
     len: usize,
 }
 
 /// The origins of consecutive states.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Block {
     /// The *check* of each state: the low half of its fingerprint, which identifies it among the successors
     /// of another state.
     checks: Vec<u32>,
-    first_parent: u32,
+    pub(super) first_parent: usize,
     /// The parents, which never decrease, in unary. Each state has a set bit, and the number of clear bits
     /// before it is the distance of its parent from the first, where [`NO_PARENT`] comes before 0.
     parents: Vec<u64>,
@@ -39,62 +43,61 @@ impl Origins {
     }
 
     pub(super) fn n_bytes(&self) -> usize {
-        self.blocks.len() * BLOCK_STATES * 9 / 2
+        let n_states = self.blocks.first().map_or(0, |(first, _)| self.len - first);
+        5 * n_states + 2 * (size_of_val(&self.blocks[..]) + size_of_val(&self.stored[..]))
     }
 
-    /// Adds the state with the next number.
-    #[inline]
-    pub(super) fn push(&mut self, parent: u32, fingerprint: u64) {
-        if self.len.is_multiple_of(BLOCK_STATES) {
-            let checks = Vec::with_capacity(BLOCK_STATES);
-            self.blocks.push(Block { checks, first_parent: parent, parents: Vec::new() });
+    /// Adds the states with the next numbers.
+    pub(super) fn push(&mut self, block: Block) {
+        let first = self.len;
+        self.len += block.len();
+        match self.blocks.last_mut() {
+            _ if block.checks.is_empty() => {}
+            Some((_, last)) if block.len() < MIN_BLOCK_STATES && last.len() < MAX_BLOCK_STATES => {
+                block.parents().zip(&block.checks).for_each(|(parent, check)| last.push(parent, *check));
+            }
+            _ => self.blocks.push((first, block)),
         }
-        let block = &mut self.blocks[self.len / BLOCK_STATES - self.stored.len()];
-
-        let bit = block.checks.len() + parent.wrapping_sub(block.first_parent) as usize;
-        block.parents.resize(bit / 64 + 1, 0);
-        block.parents[bit / 64] |= 1 << (bit % 64);
-        block.checks.push(fingerprint as u32);
-        self.len += 1;
     }
 
-    /// Adds the states of a block, after those of full blocks.
-    pub(super) fn push_block(&mut self, block: Block) {
-        self.len += block.checks.len();
-        self.blocks.push(block);
-    }
-
-    /// Moves the full blocks to disk.
-    pub(super) fn spill(&mut self, disk: &Disk<'_>) {
+    /// Moves all blocks to disk.
+    pub(super) fn spill(&mut self, disk: &Disk<'_>, threads: &Threads) {
         let file = self.file.get_or_insert_with(|| disk.create());
-        for block in self.blocks.drain(..self.len / BLOCK_STATES - self.stored.len()) {
-            self.stored.push(file.append(&postcard::to_stdvec(&block).expect("a block can be encoded")));
-        }
+        self.stored
+            .extend(threads.map(self.blocks.chunks(VOLUME_BLOCKS), |it| (it[0].0, file.append(&encode(it)))));
+        self.blocks.clear();
     }
 
-    /// `None` after a failure of the disk.
-    pub(super) fn block(&self, index: usize) -> Option<Cow<'_, Block>> {
-        match self.stored.get(index) {
-            Some(extent) => postcard::from_bytes(&extent.read()?).ok().map(Cow::Owned),
-            None => Some(Cow::Borrowed(&self.blocks[index - self.stored.len()])),
-        }
+    /// All blocks, as encoded volumes.
+    pub(super) fn volumes(&self) -> impl Iterator<Item = Vec<u8>> {
+        let stored = self.stored.iter().map(|(_, extent)| extent.read().unwrap_or_default());
+        stored.chain(self.blocks.chunks(VOLUME_BLOCKS).map(encode))
     }
 
-    pub(super) fn check(&self, state: u32) -> u32 {
-        self.block(state as usize / BLOCK_STATES)
-            .map_or(0, |block| block.checks[state as usize % BLOCK_STATES])
+    /// The blocks around a state; `None` after a failure of the disk.
+    fn volume(&self, state: usize) -> Option<Cow<'_, [(usize, Block)]>> {
+        if self.blocks.first().is_some_and(|(first, _)| *first <= state) {
+            return Some(Cow::Borrowed(&self.blocks));
+        }
+        postcard::from_bytes(&containing(&self.stored, state)?.1.read()?).ok()
+    }
+
+    pub(super) fn check(&self, state: usize) -> u32 {
+        let volume = self.volume(state).unwrap_or_default();
+        containing(&volume, state).map_or(0, |(first, block)| block.checks[state - first])
     }
 
     /// The checks of the states from an initial one to this one; none for [`NO_PARENT`].
-    pub(super) fn checks_to(&self, mut state: u32) -> Vec<u32> {
+    pub(super) fn checks_to(&self, mut state: usize) -> Vec<u32> {
         let mut checks = Vec::new();
         while state != NO_PARENT
-            && let index = state as usize / BLOCK_STATES
-            && let Some(block) = self.block(index)
+            && let Some(volume) = self.volume(state)
         {
-            while state != NO_PARENT && state as usize / BLOCK_STATES == index {
-                checks.push(block.checks[state as usize % BLOCK_STATES]);
-                state = block.parent(state as usize % BLOCK_STATES);
+            while state != NO_PARENT
+                && let Some((first, block)) = containing(&volume, state)
+            {
+                checks.push(block.checks[state - first]);
+                state = block.parent(state - first);
             }
         }
 
@@ -103,8 +106,40 @@ impl Origins {
     }
 }
 
+/// The last item that does not begin after a state.
+fn containing<T>(items: &[(usize, T)], state: usize) -> Option<&(usize, T)> {
+    items[..items.partition_point(|(first, _)| *first <= state)].last()
+}
+
+fn encode(volume: &[(usize, Block)]) -> Vec<u8> {
+    postcard::to_stdvec(volume).expect("blocks can be encoded")
+}
+
 impl Block {
-    fn parent(&self, position: usize) -> u32 {
+    pub(super) fn with_capacity(n_states: usize) -> Self {
+        Self { checks: Vec::with_capacity(n_states), ..Self::default() }
+    }
+
+    pub(super) fn len(&self) -> usize {
+        self.checks.len()
+    }
+
+    #[inline]
+    pub(super) fn push(&mut self, parent: usize, check: u32) {
+        if self.checks.is_empty() {
+            self.first_parent = parent;
+        }
+        let bit = self.checks.len() + parent.wrapping_sub(self.first_parent);
+        self.parents.resize(bit / 64 + 1, 0);
+        self.parents[bit / 64] |= 1 << (bit % 64);
+        self.checks.push(check);
+    }
+
+    fn parents(&self) -> impl Iterator<Item = usize> {
+        (0..self.len()).map(|position| self.parent(position))
+    }
+
+    fn parent(&self, position: usize) -> usize {
         let (mut word, mut n_skipped) = (0, position as u32);
         while self.parents[word].count_ones() <= n_skipped {
             n_skipped -= self.parents[word].count_ones();
@@ -112,6 +147,26 @@ impl Block {
         }
 
         let rest = (0..n_skipped).fold(self.parents[word], |bits, _| bits & (bits - 1));
-        self.first_parent.wrapping_add((64 * word + rest.trailing_zeros() as usize - position) as u32)
+        self.first_parent.wrapping_add(64 * word + rest.trailing_zeros() as usize - position)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_is_found_beyond_32_bits() {
+        let first = 5 << 32;
+        let mut origins = Origins { len: first, ..Origins::default() };
+        for parent in [NO_PARENT, first, first + 100] {
+            let mut block = Block::default();
+            (0..100).for_each(|check| {
+                block.push(if parent == NO_PARENT { parent } else { parent + check / 2 }, check as u32)
+            });
+            origins.push(block);
+        }
+
+        assert_eq!(origins.checks_to(first + 280), [20, 40, 80]);
     }
 }

@@ -23,7 +23,7 @@ pub(super) enum Waypoint<'a> {
 
 impl Search<'_> {
     /// The trace to the numbered state, and on to the successor.
-    pub(super) fn trace_to(&self, state: u32, successor: Option<&[Value]>) -> Trace {
+    pub(super) fn trace_to(&self, state: usize, successor: Option<&[Value]>) -> Trace {
         let mut path: Vec<_> =
             self.ledger.origins.checks_to(state).into_iter().map(Waypoint::Check).collect();
         path.extend(successor.map(Waypoint::State));
@@ -52,6 +52,7 @@ impl Search<'_> {
         let options = Options { limits, stop: &|| None, ..*self.options };
         let mut worker = Worker::new(self.model, &options, Instant::now());
         worker.m.effects.is_repeating = true;
+        worker.fingerprinter = self.workers[0].fingerprinter.for_another_heap(self.model);
         worker.m.effects.registers.clone_from(&self.workers[0].m.effects.registers);
         let (n, mut trace, mut states) = (worker.m.n_variables, Trace::default(), Vec::new());
         for (depth, waypoint) in path.iter().enumerate() {
@@ -75,9 +76,7 @@ impl Search<'_> {
                     wanted.iter().zip(*row).all(|(value, id)| worker.m.heap.import(value) == *id)
                 }
                 Waypoint::Check(check) => {
-                    worker
-                        .fingerprint(&row[..n], self.symmetry.as_ref())
-                        .is_ok_and(|found| found as u32 == *check)
+                    worker.fingerprint(&row[..n]).is_ok_and(|found| found as u32 == *check)
                         && worker.is_in_model(&row[..n], depth == 0).unwrap_or(false)
                 }
             });

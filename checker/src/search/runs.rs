@@ -1,138 +1,154 @@
 //! The fingerprints on disk: a few sorted files, the *runs*, behind a Bloom filter in memory.
 //!
-//! A run is sorted by *keys*, fingerprints with their bits reversed, since the tables in memory are selected by
-//! the lowest bits. The filter answers for most new states, and most duplicates are recent and still in the
-//! tables. So few lookups read a file.
+//! The filter answers for most new states, and most duplicates are recent and still in memory. So few lookups read a
+//! file. A run has a *piece* for each range of fingerprints, and threads sort and merge those independently.
 
-use std::iter::Peekable;
 use std::sync::Arc;
-use std::sync::atomic::AtomicU64;
-use std::sync::atomic::Ordering::Relaxed;
 
-use super::disk::{Disk, ScratchFile};
+use prefetch_index::prefetch_index;
 
-/// A lookup reads this many keys.
-const PAGE_KEYS: usize = 128;
-/// Files are written and scanned in pieces of this many keys.
-pub(super) const BATCH_KEYS: usize = 1 << 14;
-/// The bits that a key sets in its word of the filter.
+use super::disk::{Disk, Extent, ScratchFile};
+use super::table::range_of;
+use crate::threads::Threads;
+
+pub(super) const N_PIECES: usize = 1024;
+/// A lookup reads this many fingerprints.
+const PAGE_LEN: usize = 128;
+/// The bits that a fingerprint sets in its word of the filter.
 const FILTER_BITS: u32 = 4;
 
-/// Keys in increasing order.
-pub(super) type Keys<'k> = Box<dyn Iterator<Item = u64> + 'k>;
-
-/// The runs at one time. A clone misses the keys that are added later.
-#[derive(Clone)]
 pub(super) struct Runs {
-    filter: Arc<[AtomicU64]>,
+    filter: Vec<u64>,
     /// From the oldest and longest to the newest.
-    runs: Vec<Arc<Run>>,
+    runs: Vec<Run>,
 }
 
 struct Run {
-    file: Arc<ScratchFile>,
     len: usize,
-    /// The first key of each page.
+    pieces: Vec<Piece>,
+}
+
+struct Piece {
+    extent: Extent,
+    /// The first fingerprint of each page.
     firsts: Vec<u64>,
+}
+
+#[inline]
+fn signature(fingerprint: u64) -> u64 {
+    (0..FILTER_BITS).fold(0, |bits, it| bits | 1 << (fingerprint >> (6 * it) & 63))
 }
 
 impl Runs {
     pub(super) fn new(n_filter_bytes: usize) -> Self {
-        Self { filter: (0..=n_filter_bytes / 8).map(|_| AtomicU64::new(0)).collect(), runs: Vec::new() }
-    }
-
-    pub(super) fn len(&self) -> usize {
-        self.runs.iter().map(|run| run.len).sum()
+        Self { filter: vec![0; (n_filter_bytes / 8 + 1).next_multiple_of(N_PIECES)], runs: Vec::new() }
     }
 
     /// The memory besides the filter, with room for a merge.
     pub(super) fn n_index_bytes(&self) -> usize {
-        2 * 8 * self.len() / PAGE_KEYS
-    }
-
-    /// The word of the filter for a key, and its bits there.
-    #[inline]
-    pub(super) fn signature(&self, key: u64) -> (&AtomicU64, u64) {
-        let word = (u128::from(key) * self.filter.len() as u128) >> 64;
-        (&self.filter[word as usize], (0..FILTER_BITS).fold(0, |bits, it| bits | 1 << (key >> (6 * it) & 63)))
+        2 * 8 * self.runs.iter().map(|run| run.len).sum::<usize>() / PAGE_LEN
     }
 
     #[inline]
-    pub(super) fn contains(&self, key: u64) -> bool {
-        let (word, bits) = self.signature(key);
-        word.load(Relaxed) & bits == bits && self.runs.iter().rev().any(|run| run.contains(key))
+    pub(super) fn prefetch(&self, fingerprint: u64) {
+        prefetch_index(&self.filter[..], range_of(fingerprint, self.filter.len()));
     }
 
-    /// Adds `n_keys` new keys. They are merged with the runs that are not much longer, so that there are
-    /// logarithmically many runs.
-    pub(super) fn add(&mut self, keys: Keys<'_>, n_keys: usize, disk: &Disk<'_>) {
-        let (mut n_merged, mut older) = (n_keys, Vec::new());
-        while let Some(run) = self.runs.pop_if(|run| run.len < n_merged + n_merged / 2) {
-            n_merged += run.len;
+    #[inline]
+    pub(super) fn contains(&self, fingerprint: u64) -> bool {
+        let bits = signature(fingerprint);
+        self.filter[range_of(fingerprint, self.filter.len())] & bits == bits
+            && self
+                .runs
+                .iter()
+                .rev()
+                .any(|run| run.pieces[range_of(fingerprint, N_PIECES)].contains(fingerprint))
+    }
+
+    /// Adds `len` new fingerprints, given by pieces. They are merged with the runs that are not much longer, so that
+    /// there are logarithmically many runs.
+    pub(super) fn add(
+        &mut self,
+        new: impl Fn(usize) -> Vec<u64> + Sync,
+        mut len: usize,
+        disk: &Disk<'_>,
+        threads: &Threads,
+    ) {
+        let mut older = Vec::new();
+        while let Some(run) = self.runs.pop_if(|run| run.len < len + len / 2) {
+            len += run.len;
             older.push(run);
         }
 
-        let filtered = keys.inspect(|key| {
-            let (word, bits) = self.signature(*key);
-            word.store(word.load(Relaxed) | bits, Relaxed);
+        let (file, n_words) = (disk.create(), self.filter.len() / N_PIECES);
+        let pieces = threads.map(self.filter.chunks_mut(n_words).enumerate(), |(piece, filter)| {
+            let mut fingerprints = sorted_into_filter(new(piece), filter);
+            for run in &older {
+                fingerprints.extend(run.pieces[piece].read());
+            }
+            #[expect(clippy::stable_sort_primitive, reason = "this sort merges the parts that are in order")]
+            fingerprints.sort();
+            Piece::write(&fingerprints, &file)
         });
-        let sources = older.iter().map(|run| run.keys()).chain([Box::new(filtered) as Keys<'_>]);
-        let run = Run::write(merged(sources), n_merged, disk);
-        self.runs.push(Arc::new(run));
+        self.runs.push(Run { len, pieces });
     }
 
-    pub(super) fn keys(&self) -> impl Iterator<Item = Keys<'_>> {
-        self.runs.iter().map(|run| run.keys())
+    /// Adds a run whose pieces come one after the other.
+    pub(super) fn add_in_order(&mut self, new: impl Iterator<Item = Vec<u64>>, len: usize, disk: &Disk<'_>) {
+        let (file, n_words) = (disk.create(), self.filter.len() / N_PIECES);
+        let pieces = self.filter.chunks_mut(n_words).zip(new);
+        let pieces =
+            pieces.map(|(filter, new)| Piece::write(&sorted_into_filter(new, filter), &file)).collect();
+        self.runs.push(Run { len, pieces });
+    }
+
+    /// Appends the encoded fingerprints of one piece of each run.
+    pub(super) fn copy_piece(&self, piece: usize, bytes: &mut Vec<u8>) {
+        for run in &self.runs {
+            bytes.extend(run.pieces[piece].extent.read().unwrap_or_default());
+        }
     }
 }
 
-impl Run {
-    fn write(keys: impl Iterator<Item = u64>, n_keys: usize, disk: &Disk<'_>) -> Self {
-        let mut run =
-            Self { file: disk.create(), len: 0, firsts: Vec::with_capacity(n_keys / PAGE_KEYS + 1) };
-        let mut batch = Vec::with_capacity(8 * BATCH_KEYS);
-        for key in keys {
-            run.firsts.extend(run.len.is_multiple_of(PAGE_KEYS).then_some(key));
-            run.len += 1;
-            batch.extend(key.to_le_bytes());
-            if batch.len() == 8 * BATCH_KEYS {
-                run.file.append(&batch);
-                batch.clear();
-            }
-        }
+/// Sorts the fingerprints of a piece, and adds them to its part of the filter.
+fn sorted_into_filter(mut fingerprints: Vec<u64>, filter: &mut [u64]) -> Vec<u64> {
+    fingerprints.sort_unstable();
+    for fingerprint in &fingerprints {
+        filter[range_of(fingerprint << N_PIECES.ilog2(), filter.len())] |= signature(*fingerprint);
+    }
+    fingerprints
+}
 
-        run.file.append(&batch);
-        run
+impl Piece {
+    fn write(sorted: &[u64], file: &Arc<ScratchFile>) -> Self {
+        Self {
+            extent: file.append(&encode(sorted)),
+            firsts: sorted.iter().step_by(PAGE_LEN).copied().collect(),
+        }
+    }
+
+    fn read(&self) -> Vec<u64> {
+        decode(&self.extent.read().unwrap_or_default())
     }
 
     #[inline(never)]
-    fn contains(&self, key: u64) -> bool {
-        let Some(page) = self.firsts.partition_point(|first| *first <= key).checked_sub(1) else {
+    fn contains(&self, fingerprint: u64) -> bool {
+        let Some(page) = self.firsts.partition_point(|first| *first <= fingerprint).checked_sub(1) else {
             return false;
         };
-        let (start, mut buffer) = (page * PAGE_KEYS, [0; 8 * PAGE_KEYS]);
-        let bytes = &mut buffer[..8 * PAGE_KEYS.min(self.len - start)];
-        self.file.read(8 * start as u64, bytes) && bytes.as_chunks().0.contains(&key.to_le_bytes())
+        let mut buffer = [0; 8 * PAGE_LEN];
+        self.extent
+            .read_part(page * buffer.len(), &mut buffer)
+            .as_chunks()
+            .0
+            .contains(&fingerprint.to_le_bytes())
     }
+}
 
-    fn keys(&self) -> Keys<'_> {
-        Box::new((0..self.len).step_by(BATCH_KEYS).flat_map(|start| {
-            let mut bytes = vec![0; 8 * BATCH_KEYS.min(self.len - start)];
-            if self.file.read(8 * start as u64, &mut bytes) { decode(&bytes) } else { Vec::new() }
-        }))
-    }
+pub(super) fn encode(fingerprints: &[u64]) -> Vec<u8> {
+    fingerprints.iter().map(|it| it.to_le_bytes()).collect::<Vec<_>>().into_flattened()
 }
 
 pub(super) fn decode(bytes: &[u8]) -> Vec<u64> {
     bytes.as_chunks().0.iter().map(|it| u64::from_le_bytes(*it)).collect()
-}
-
-/// The keys of disjoint sources, in increasing order.
-pub(super) fn merged<'k>(sources: impl Iterator<Item = Keys<'k>>) -> impl Iterator<Item = u64> + 'k {
-    let mut sources: Vec<Peekable<Keys<'k>>> = sources.map(Iterator::peekable).collect();
-    std::iter::from_fn(move || {
-        let heads = sources.iter_mut().zip(0..).filter_map(|(keys, index)| Some((*keys.peek()?, index)));
-        let (_, least): (u64, usize) = heads.min()?;
-        sources[least].next()
-    })
 }

@@ -4,6 +4,7 @@ use indexmap::IndexMap;
 
 use super::worker::Finding;
 use crate::liveness::{Allowance, Edges, Liveness, StateGraph};
+use crate::threads::Threads;
 
 /// Searches for a lasso. `visited` has the fingerprint of each state of the walk, and `edges` its edges. The states
 /// of a lasso are numbered in the order of their first visits; `checks` gets the low half of each fingerprint.
@@ -22,7 +23,7 @@ pub(super) fn find_lasso(
     let (mut graph, mut merged) = (StateGraph::new(liveness.atoms.len()), Edges::default());
     let width = liveness.atoms.len().div_ceil(32);
     for (number, (fingerprint, positions)) in visits.iter().enumerate() {
-        graph.add_state(*fingerprint, number == 0);
+        graph.add_states(&[*fingerprint], number == 0);
         for (n_earlier, position) in positions.iter().enumerate() {
             // Each visit begins with the stuttering step, which a state must have once.
             let start =
@@ -33,9 +34,13 @@ pub(super) fn find_lasso(
         }
         merged.ends.push(merged.targets.len());
     }
-    graph.add_edges(&merged);
+    let threads = Threads::new(1);
+    graph.add_edges(merged);
+    graph.resolve_edges(&threads);
 
-    let Some(lasso) = liveness.find_lasso(&graph, allowance).map_err(Finding::Limit)? else { return Ok(()) };
+    let Some(lasso) = liveness.find_lasso(&graph, allowance, &threads).map_err(Finding::Limit)? else {
+        return Ok(());
+    };
     checks.extend(visits.keys().map(|fingerprint| *fingerprint as u32));
     Err(Finding::Lasso(Box::new(lasso)))
 }

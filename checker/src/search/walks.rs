@@ -5,12 +5,12 @@
 //! threads.
 
 use std::ops::Range;
-use std::thread;
 
 use super::cover::Cover;
+use super::ledger::add_counts;
 use super::replay::Waypoint;
 use super::worker::{Finding, Worker};
-use super::{Search, join, spawn, walk_graph};
+use super::{Search, walk_graph};
 use crate::heap::{Id, mix, mix_pair};
 use crate::liveness::Allowance;
 use crate::machine::Counters;
@@ -38,8 +38,9 @@ struct Walk {
 }
 
 impl Search<'_> {
-    pub(super) fn walk(mut self, walks: Walks, n_threads: usize) -> Report {
-        self.workers.extend((1..n_threads).map(|_| Worker::new(self.model, self.options, self.started)));
+    pub(super) fn walk(mut self, walks: Walks) -> Report {
+        self.start_workers();
+        let n_threads = self.threads.count;
         let (mut n_states, mut deadlock, mut last) = (0, None, Walk::default());
         let mut cover = Cover::default();
 
@@ -68,6 +69,10 @@ impl Search<'_> {
             (self.options.progress)(Progress { n_states, ..self.ledger.progress() });
         }
 
+        for worker in &self.workers {
+            add_counts(&mut self.ledger.witnessed, &worker.found.witnessed);
+        }
+
         let trace = match &last.finding {
             Some(Finding::Violated(..) | Finding::Error(_)) => self.replay(&last.path),
             Some(Finding::Lasso(lasso)) => self.trace_of(lasso, &|state| last.checks[state as usize]),
@@ -92,9 +97,9 @@ impl Search<'_> {
     fn take_walks(&mut self, numbers: Range<u64>, seed: u64) -> Vec<Walk> {
         let (counters, share) =
             (self.ledger.counters(), (numbers.end - numbers.start).div_ceil(self.workers.len() as u64));
-        let take = |index: usize, worker: &mut Worker<'_>| {
+        let take = |worker: &mut Worker<'_>| {
             let mut taken: Vec<Walk> = Vec::new();
-            for number in numbers.clone().skip(index * share as usize).take(share as usize) {
+            for number in numbers.clone().skip(worker.index * share as usize).take(share as usize) {
                 if taken.last().is_some_and(|it| it.finding.is_some()) {
                     break;
                 }
@@ -104,12 +109,7 @@ impl Search<'_> {
             taken
         };
 
-        let Some((first, others)) = self.workers.split_first_mut() else { return Vec::new() };
-        thread::scope(|scope| {
-            let threads: Vec<_> =
-                (1..).zip(others).map(|(index, it)| spawn(scope, move || take(index, it))).collect();
-            take(0, first).into_iter().chain(threads.into_iter().flat_map(join)).collect()
-        })
+        self.threads.each(self.workers.iter_mut(), take).into_iter().flatten().collect()
     }
 }
 
@@ -159,7 +159,7 @@ impl Worker<'_> {
         walk.path.push(Waypoint::Position(row[n].0 as usize, 0));
         self.current = row[..n].to_vec();
         if self.model.liveness().is_some() {
-            walk.visited.push(self.fingerprint(&self.current.clone(), None)?);
+            walk.visited.push(self.fingerprint(&self.current.clone())?);
         }
         Ok(true)
     }
@@ -187,7 +187,7 @@ impl Worker<'_> {
         let position = inside[mix(random) as usize % inside.len()];
         let state = &produced[position * (n + 1)..][..n];
         if let Some(liveness) = liveness {
-            let fingerprint = self.fingerprint(state, None)?;
+            let fingerprint = self.fingerprint(state)?;
             self.successors = vec![(position, fingerprint)];
             self.record_edges(liveness, &produced)?;
             walk.visited.push(fingerprint);

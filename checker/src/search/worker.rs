@@ -1,30 +1,34 @@
-//! One thread of a search: it generates successors and checks them, in the order in which TLC does.
-//!
-//! It takes states from its queue in *chunks*. A successor that is new as far as it knows is a *discovery*,
-//! which it reports to the *ledger*, the shared record of all states.
+//! One thread of a search: it generates the successors of a state with the closures, and checks them in the order in
+//! which TLC does.
 
 use std::collections::VecDeque;
+use std::sync::{Mutex, Weak};
 use std::time::Instant;
 
 use lang::source::Span;
 
 use super::NO_PARENT;
-use super::fingerprints::{FingerprintSet, SeenView};
-use super::ledger::{Discovery, Expansion, Passed};
-use super::queue::{Chunk, Unnumbered};
+use super::batches::BatchResult;
+use super::expansion::{Discovery, Findings};
+use super::ledger::Passed;
+use super::queue::States;
+use super::seen::Seen;
+use super::table::Recent;
 use crate::compile::Operand;
+use crate::fingerprint::Fingerprinter;
 use crate::heap::{Id, Symmetry};
+use crate::learned::{Codec, Diagram};
 use crate::liveness::Lasso;
 use crate::machine::{Budget, Failure, Machine};
 use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Model};
-use crate::options::{Arrival, Limit, Options};
+use crate::options::{Arrival, Fallback, Limit, Options};
 use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
 
-/// The number of slots in [`Worker::views`].
-const N_VIEWS: usize = 1 << 18;
+/// The buckets of more successors would not stay in the cache.
+const MAX_PREFETCHED: usize = 1024;
 
 /// A reason to end the search.
 #[derive(Clone, Debug)]
@@ -41,7 +45,7 @@ pub(super) enum Finding {
 pub(super) struct Event {
     pub(super) finding: Finding,
     /// The state that was being expanded.
-    pub(super) parent: u32,
+    pub(super) parent: usize,
     /// The successor that was being checked.
     pub(super) successor: Option<Vec<Value>>,
 }
@@ -52,31 +56,35 @@ impl Event {
     }
 }
 
-/// The private data of one thread.
+/// The private data of one thread, in cache lines of its own.
+#[repr(align(128))]
 pub(super) struct Worker<'a> {
+    pub(super) index: usize,
     pub(super) m: Machine<'a>,
     pub(super) model: &'a Model,
     pub(super) options: &'a Options<'a>,
-    /// The states to expand, in the order of their numbers.
-    pub(super) queue: VecDeque<Chunk>,
-    /// The variables of the states in the chunk that is being expanded.
+    pub(super) fallback: Option<&'a dyn Fallback>,
+    pub(super) fingerprinter: Fingerprinter,
+    /// The queued states whose values are in its heap.
+    pub(super) held: VecDeque<Weak<Mutex<States>>>,
+    /// The variables of the states in the job that is being expanded.
     pub(super) parents: Vec<Id>,
-    /// The first number in that chunk.
-    pub(super) last_parent: usize,
-    /// The results for that chunk so far, and the variables of its discoveries.
-    pub(super) found: Expansion,
+    /// The round of that job, and its first number.
+    pub(super) last_job: (usize, usize),
+    /// The results for that job so far, and the variables of its discoveries.
+    pub(super) found: Findings,
     pub(super) discovered_values: Vec<Id>,
-    /// The discoveries of earlier chunks that the ledger has not answered yet.
-    pub(super) unnumbered: VecDeque<Unnumbered>,
-    /// The fingerprints of recent discoveries, which the ledger may not have yet.
-    pub(super) recent: FingerprintSet,
+    /// The fingerprints of its discoveries in this round.
+    pub(super) recent: Recent,
+    /// One for each layout that is in use, and what it has learned for the latest.
+    pub(super) codecs: Vec<Codec>,
+    pub(super) diagram: Option<Diagram>,
+    pub(super) batch_result: BatchResult,
     /// For the liveness check: the row in [`Machine::produced`] and the fingerprint of each successor of the
     /// current state that satisfies the constraints.
     pub(super) successors: Vec<(usize, u64)>,
-    /// The states that were generated, duplicates included.
-    pub(super) n_generated: u64,
-    /// For each predicate under `_POSSIBLE`, how often it was true.
-    pub(super) witnessed: Vec<u64>,
+    /// The initial states that were generated, duplicates included.
+    pub(super) n_initial: u64,
     /// The size of the heap after the last garbage collection, and the growth that triggers the next.
     pub(super) n_live_bytes: usize,
     pub(super) n_garbage_bytes: usize,
@@ -85,11 +93,7 @@ pub(super) struct Worker<'a> {
     /// The state that is being expanded.
     pub(super) current: Vec<Id>,
     /// The result of [`Self::prefetch`].
-    fingerprints: Vec<u64>,
-    /// Scratch space for fingerprints under symmetry.
-    sums: Vec<u64>,
-    /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least state.
-    views: Vec<(u64, u64)>,
+    pub(super) fingerprints: Vec<u64>,
 }
 
 impl<'a> Worker<'a> {
@@ -106,21 +110,24 @@ impl<'a> Worker<'a> {
             m,
             model,
             options,
-            queue: VecDeque::new(),
+            index: 0,
+            fallback: options.fallback,
+            fingerprinter: Fingerprinter::default(),
+            held: VecDeque::new(),
             parents: Vec::new(),
-            last_parent: 0,
-            found: Expansion { transitions: vec![0; model.actions.len()], ..Expansion::default() },
+            last_job: (0, 0),
+            found: Findings::new(model),
             discovered_values: Vec::new(),
-            unnumbered: VecDeque::new(),
-            recent: FingerprintSet::default(),
+            recent: Recent::new(),
+            codecs: Vec::new(),
+            diagram: None,
+            batch_result: BatchResult::default(),
             successors: Vec::new(),
-            n_generated: 0,
-            witnessed: vec![0; model.code.possible.len()],
+            n_initial: 0,
+
             fallback_labels: Vec::new(),
             current: Vec::new(),
             fingerprints: Vec::new(),
-            sums: Vec::new(),
-            views: Vec::new(),
         }
     }
 
@@ -148,7 +155,7 @@ impl<'a> Worker<'a> {
     #[inline]
     pub(super) fn require(&mut self, formulas: &[Operand], kind: ViolationKind) -> Result<(), Finding> {
         for (position, formula) in formulas.iter().enumerate() {
-            let holds = match (self.test(formula), self.options.fallback) {
+            let holds = match (self.test(formula), self.fallback) {
                 (Err(Finding::Error(_)), Some(fallback)) if kind == ViolationKind::Invariant => {
                     !fallback.violates(position, &self.export(&self.m.registers[..self.m.n_variables]))
                 }
@@ -209,7 +216,7 @@ impl<'a> Worker<'a> {
         if let Some(row) = self.m.produced.chunks_exact(n + 1).position(|row| row[..n].contains(&Id::UNSET)) {
             result = Err(self.unassigned(row, is_initial, span));
         }
-        match (&result, self.options.fallback) {
+        match (&result, self.fallback) {
             (Err(Finding::Error(_)), Some(fallback)) => {
                 self.m.produced.clear();
                 let from = (!is_initial).then(|| self.export(&self.current));
@@ -280,57 +287,26 @@ impl<'a> Worker<'a> {
     }
 
     #[inline]
-    pub(super) fn fingerprint(&mut self, state: &[Id], symmetry: Option<&Symmetry>) -> Result<u64, Finding> {
-        match (&self.model.code.view, symmetry) {
-            (None, None) => Ok(self.m.heap.state_fingerprint(state)),
-            (None, Some(symmetry)) => Ok(self.m.heap.orbit_fingerprint(state, symmetry, &mut self.sums)),
-            (Some(view), None) => self.view_fingerprint(view, state),
-            (Some(view), Some(symmetry)) => {
-                // Finding the least state costs far more than recognizing its orbit.
-                let orbit = self.m.heap.orbit_fingerprint(state, symmetry, &mut self.sums);
-                let slot = orbit as usize % N_VIEWS;
-                self.views.resize(N_VIEWS, (0, 0));
-                if self.views[slot].0 != orbit || self.model.is_view_volatile {
-                    let least = self.m.heap.least_of_orbit(state, symmetry);
-                    self.views[slot] = (orbit, self.view_fingerprint(view, &least)?);
-                }
-                Ok(self.views[slot].1)
-            }
-        }
-    }
-
-    fn view_fingerprint(&mut self, view: &Operand, state: &[Id]) -> Result<u64, Finding> {
-        let value = self.in_state(state, false, |this| view.value(&mut this.m));
-        value.map(|value| self.m.heap.state_fingerprint(&[value])).map_err(|_| self.failure(view.span))
+    pub(super) fn fingerprint(&mut self, state: &[Id]) -> Result<u64, Finding> {
+        let fingerprint = self.fingerprinter.of(self.model, &mut self.m, state);
+        fingerprint
+            .map_err(|_| self.failure(self.model.code.view.as_ref().expect("only a view can fail").span))
     }
 
     /// Tells the observer of a state that the current one leads to, or of an initial state.
     #[cold]
-    fn observe(
-        &mut self,
-        row: &[Id],
-        to: u64,
-        is_new: bool,
-        symmetry: Option<&Symmetry>,
-    ) -> Result<(), Finding> {
+    fn observe(&mut self, row: &[Id], to: u64, is_new: bool) -> Result<(), Finding> {
         let (model, n) = (self.model, self.m.n_variables);
         let action = model.actions.get_index(row[n].0 as usize).map_or("", |((name, _), _)| name);
         let from = if self.current.is_empty() {
             None
         } else {
-            Some((self.fingerprint(&self.current.clone(), symmetry)?, action))
+            Some((self.fingerprint(&self.current.clone())?, action))
         };
 
         let state = is_new.then(|| self.export(&row[..n]));
         self.options.observer.inspect(|observer| observer(Arrival { from, to, state }));
         Ok(())
-    }
-
-    /// For each predicate under `_POSSIBLE`, how often it was true for any of the workers.
-    pub(super) fn witnessed_by(workers: &[Self]) -> Vec<u64> {
-        (0..workers[0].witnessed.len())
-            .map(|it| workers.iter().map(|worker| worker.witnessed[it]).sum())
-            .collect()
     }
 
     /// Checks the properties of a step, and those of the state after it if that `is_new`.
@@ -358,40 +334,41 @@ impl<'a> Worker<'a> {
                     self.test(formula)?
                 }
             };
-            self.witnessed[position] += u64::from(is_true);
+            self.found.witnessed[position] += u64::from(is_true);
         }
         Ok(())
     }
 
-    /// Computes the fingerprints of some successors, if that is cheap, and reads their slots. The processor then
-    /// waits for all slots at once.
+    /// Computes the fingerprints of some successors, if that is cheap, and requests their buckets. The processor
+    /// then waits for all of them at once.
     #[inline]
-    fn prefetch(&mut self, produced: &[Id], symmetry: Option<&Symmetry>, seen: &SeenView) {
+    fn prefetch(&mut self, produced: &[Id], seen: &Seen) {
         self.fingerprints.clear();
-        if symmetry.is_none() && self.model.code.view.is_none() {
-            let (n, heap) = (self.m.n_variables, &self.m.heap);
-            self.fingerprints
-                .extend(produced.chunks_exact(n + 1).map(|row| heap.state_fingerprint(&row[..n])));
-            seen.prefetch(&self.fingerprints);
+        self.fingerprinter.rebase(&mut self.m.heap, &self.current);
+        let (n, code) = (self.m.n_variables, &self.model.code);
+        if code.view.is_none() && (self.fingerprinter.symmetry.is_none() || code.constraints.is_empty()) {
+            for row in produced.chunks_exact(n + 1).take(MAX_PREFETCHED) {
+                let Ok(fingerprint) = self.fingerprint(&row[..n]) else { break };
+                seen.prefetch(fingerprint);
+                self.fingerprints.push(fingerprint);
+            }
         }
     }
 
     /// Generates and checks the successors of [`Self::current`], whose number is `parent`.
-    pub(super) fn expand(
-        &mut self,
-        parent: u32,
-        symmetry: Option<&Symmetry>,
-        seen: &SeenView,
-    ) -> Result<(), Event> {
+    pub(super) fn expand(&mut self, parent: usize, seen: &Seen) -> Result<(), Event> {
         let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
         let generated = self.generate(is_initial);
         let produced = std::mem::take(&mut self.m.produced);
         let liveness = self.model.liveness().filter(|_| !is_initial);
         self.successors.clear();
-        self.prefetch(&produced, symmetry, seen);
+        self.prefetch(&produced, seen);
         for (position, row) in produced.chunks_exact(n + 1).enumerate() {
             let (state, action) = (&row[..n], row[n].0);
-            self.n_generated += 1;
+            if is_initial {
+                self.n_initial += 1;
+                self.fingerprinter.rebase(&mut self.m.heap, state);
+            }
             self.found.transitions[action as usize] += u64::from(!is_initial);
             let n_discovered = self.found.discovered.len();
             let mut visit = || {
@@ -399,7 +376,7 @@ impl<'a> Worker<'a> {
                 let mut is_new = true;
                 if self.is_in_model(state, is_initial)? {
                     let known = self.fingerprints.get(position).copied();
-                    let fingerprint = known.map_or_else(|| self.fingerprint(state, symmetry), Ok)?;
+                    let fingerprint = known.map_or_else(|| self.fingerprint(state), Ok)?;
                     is_new = !seen.contains(fingerprint) && self.recent.insert(fingerprint);
                     if is_new {
                         self.found.discovered.push(Discovery { fingerprint, parent, action });
@@ -409,7 +386,7 @@ impl<'a> Worker<'a> {
                         self.successors.push((position, fingerprint));
                     }
                     if self.options.observer.is_some() {
-                        self.observe(row, fingerprint, is_new, symmetry)?;
+                        self.observe(row, fingerprint, is_new)?;
                     }
                 } else {
                     self.found.edges.is_constrained = true;

@@ -3,8 +3,9 @@
 //! In a template, `$K` is a subexpression of kind `K`, `#` is a fresh name, and `$K:L` is a subexpression of
 //! kind `K` in whose scope that name has kind `L`. The kinds are `B` (Boolean), `I` (integer), `S` (set of
 //! integers), `P` (set of such sets), `Q` (sequence of integers), `M` (model value), `N` (set of model
-//! values), `F` (function from `Node` to integers), `R` (record), `T` (string), and the actions `X`, `Y` and
-//! `A`, which assign `x`, `s` and both.
+//! values), `F` (function from `Node` to integers), `R` (record), `T` (string), `G` (function from some sets of
+//! integers to integers), `H` (function from `Node` to records), and the actions `X`, `Y` and `A`,
+//! which assign `x`, `s` and both.
 
 /// The declarations that generated expressions use.
 pub(crate) const PRELUDE: &str = r"EXTENDS Integers, Sequences, FiniteSets, TLC
@@ -24,11 +25,11 @@ fn grammar(kind: char) -> (&'static str, &'static str) {
     match kind {
         'B' => (
             "TRUE;FALSE",
-            r"~$B;$B /\ $B;$B \/ $B;$B => $B;$B <=> $B;$I < $I;$I >= $I;$I = $I;$S = $S;$Q /= $Q;$F = $F;$R = $R;$M = $M;$M = $I;$T = $T;$I \in $S;$I \notin $S;$S \subseteq $S;$S \in $P;$M \in $N;$I \in Nat \ $S;$Q \in Seq($S);$F \in [$N -> $S];$F \in [Node -> Nat];$R \in [a : $S, b : SUBSET $S];$Q \in $S \X $S;$Q = [# \in $S |-> $I:I];\A # \in $S : $B:I;\E # \in $S : $B:I;\E # \in $P : $B:S;\A # \in $N : $B:M;\E # \in [Node -> {0, $I}] : $B:F;\E # \in [a : $S, b : {$S}] : $B:R;\E <<#, #b>> \in $S \X $S : $B:I /\ #b > 0",
+            r"~$B;$B /\ $B;$B \/ $B;$B => $B;$B <=> $B;$I < $I;$I >= $I;$I = $I;$S = $S;$Q /= $Q;$F = $F;$G = $G;$H /= $H;$P = $P;$P \subseteq $P;$G \in [$P -> $S];$R = $R;$M = $M;$M = $I;$T = $T;$I \in $S;$I \notin $S;$S \subseteq $S;$S \in $P;$M \in $N;$I \in Nat \ $S;$Q \in Seq($S);$F \in [$N -> $S];$F \in [Node -> Nat];$R \in [a : $S, b : SUBSET $S];$Q \in $S \X $S;$Q = [# \in $S |-> $I:I];\A # \in $S : $B:I;\E # \in $S : $B:I;\E # \in $P : $B:S;\A # \in $N : $B:M;\E # \in [Node -> {0, $I}] : $B:F;\E # \in [a : $S, b : {$S}] : $B:R;\E <<#, #b>> \in $S \X $S : $B:I /\ #b > 0",
         ),
         'I' => (
             "0;1;2;3;(-1)",
-            r"$I + $I;$I - $I;$I * $I;$I \div 2;$I % 3;-$I;($I % 4) ^ 2;($I + 2000000000) - 2000000000;Cardinality($S);Cardinality($P);Cardinality($N);Len($Q);Sum($S);$F[$M];$R.a;Head(Append($Q, $I));($Q \o <<1, 2>>)[2];Larger($I, $I);IF $B THEN $I ELSE $I;CASE $B -> $I [] OTHER -> $I;CHOOSE # \in $S \cup {2} : # = 2 \/ $B:I;LET # == $I IN $I:I;LET # == $S IN $I:S;LET #op(#) == $I:I IN #op($I) + #op($I);Twice(LAMBDA # : $I:I, $I);LET #f[# \in 0..3] == IF # = 0 THEN $I ELSE #f[# - 1] + $I:I IN #f[$I % 4];LET RECURSIVE #r(_) #r(#) == IF # <= 0 THEN $I ELSE #r(# - 1) + $I:I IN #r($I % 3);$I \div $I",
+            r"$I + $I;$I - $I;$I * $I;$I \div 2;$I % 3;-$I;($I % 4) ^ 2;($I + 2000000000) - 2000000000;Cardinality($S);Cardinality($P);Cardinality($N);Len($Q);Sum($S);$F[$M];$R.a;($G @@ ({0} :> 1))[{0}];Head(Append($Q, $I));($Q \o <<1, 2>>)[2];Larger($I, $I);IF $B THEN $I ELSE $I;CASE $B -> $I [] OTHER -> $I;CHOOSE # \in $S \cup {2} : # = 2 \/ $B:I;LET # == $I IN $I:I;LET # == $S IN $I:S;LET #op(#) == $I:I IN #op($I) + #op($I);Twice(LAMBDA # : $I:I, $I);LET #f[# \in 0..3] == IF # = 0 THEN $I ELSE #f[# - 1] + $I:I IN #f[$I % 4];LET RECURSIVE #r(_) #r(#) == IF # <= 0 THEN $I ELSE #r(# - 1) + $I:I IN #r($I % 3);$I \div $I",
         ),
         'S' => (
             "{};{1};{0, 2};(1..3)",
@@ -36,7 +37,7 @@ fn grammar(kind: char) -> (&'static str, &'static str) {
         ),
         'P' => (
             "{};{{}};{{1}, {0, 2}}",
-            r"SUBSET ($S \cap 0..2);{$S, $S};$P \cup $P;$P \ $P;{# \in $P : $B:S};{$S:I : # \in $S}",
+            r"SUBSET ($S \cap 0..2);{$S, $S};$P \cup $P;$P \cap $P;DOMAIN $G;$P \ $P;{# \in $P : $B:S};{$S:I : # \in $S}",
         ),
         'Q' => (
             "<<>>;<<1>>;<<2, 0>>",
@@ -50,7 +51,15 @@ fn grammar(kind: char) -> (&'static str, &'static str) {
         ),
         'R' => (
             "[a |-> 1, b |-> {2}]",
-            r#"[b |-> $S, a |-> $I];[$R EXCEPT !.a = $I];[$R EXCEPT !.b = @ \cup $S];[$R EXCEPT ![$T] = @];[a |-> $I] @@ $R;("b" :> $S) @@ ("a" :> $I);CHOOSE # \in {$R, $R} : TRUE"#,
+            r#"[b |-> $S, a |-> $I];$H[$M];[$R EXCEPT !.a = $I];[$R EXCEPT !.b = @ \cup $S];[$R EXCEPT ![$T] = @];[a |-> $I] @@ $R;("b" :> $S) @@ ("a" :> $I);CHOOSE # \in {$R, $R} : TRUE"#,
+        ),
+        'G' => (
+            "<<>>;({1} :> 2)",
+            r"$G @@ ($S :> $I);($S :> $I) @@ $G;$G @@ $G;[$G EXCEPT ![$S] = @ + $I];[# \in $P |-> $I:S];IF $B THEN $G ELSE $G",
+        ),
+        'H' => (
+            r"[k0 \in Node |-> [a |-> 1, b |-> {2}]]",
+            r"[# \in Node |-> $R:M];[$H EXCEPT ![$M] = $R];[$H EXCEPT ![$M].a = @ + $I];[$H EXCEPT ![$M].b = @ \ $S, ![$M].a = $I];IF $B THEN $H ELSE $H",
         ),
         'T' => (r#""a";"b""#, r"IF $B THEN $T ELSE $T;CHOOSE # \in DOMAIN $R : TRUE"),
         'X' => (
@@ -73,6 +82,8 @@ fn grammar(kind: char) -> (&'static str, &'static str) {
 pub(crate) struct Generator {
     state: u64,
     n_names: usize,
+    /// Whether a few subexpressions have the wrong kind.
+    pub(crate) mixes_kinds: bool,
     /// The names in scope, with their kinds.
     scope: Vec<(char, String)>,
 }
@@ -81,7 +92,7 @@ impl Generator {
     /// A generator whose expressions may read these variables.
     pub(crate) fn new(seed: u64, variables: &[(char, &str)]) -> Self {
         let scope = variables.iter().map(|(kind, name)| (*kind, (*name).to_owned())).collect();
-        Self { state: seed, n_names: 0, scope }
+        Self { state: seed, n_names: 0, mixes_kinds: false, scope }
     }
 
     /// A number below `bound`, by Knuth's linear congruential generator.
@@ -103,6 +114,14 @@ impl Generator {
 
     /// An expression of this kind, nested at most `depth` deep.
     pub(crate) fn expression(&mut self, kind: char, depth: usize) -> String {
+        if self.mixes_kinds && !"XYA".contains(kind) && self.below(40) == 0 {
+            return format!(
+                "(IF x = 4 THEN {} ELSE {})",
+                self.value(depth.min(1)),
+                self.expression(kind, depth)
+            );
+        }
+
         let (leaves, templates) = grammar(kind);
         if depth == 0 {
             let names: Vec<String> =

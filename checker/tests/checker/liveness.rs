@@ -2,15 +2,16 @@
 
 use std::fmt::Write as _;
 
-use checker::{Confirmation, Limit, Limits, Options, Outcome, Report, Settings, Value, ViolationKind, check};
+use checker::{Confirmation, Limit, Limits, Options, Outcome, Report, Settings, Value, ViolationKind};
 
-use crate::compile;
+use crate::{check_both, compile};
 
 fn run(body: &str, config: &str, options: &Options<'_>) -> Report {
     let body = format!("EXTENDS Integers, TLC\n{body}");
-    check(
+    check_both(
         &compile(&body, &format!("SPECIFICATION Spec PROPERTY P {config}"), &[], Settings::default()),
         options,
+        &body,
     )
 }
 

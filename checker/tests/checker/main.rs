@@ -4,14 +4,28 @@
 
 mod differential;
 mod generator;
+mod learning;
 mod liveness;
 mod semantics;
 mod storage;
 
-use checker::{Model, Named, Settings, Task};
+use checker::{Effort, Learning, Model, Named, Options, Report, Settings, Task, check};
 use lang::ast;
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::source::SourceMap;
+
+/// A report as text, without the part that varies from run to run.
+fn result_of(report: &Report) -> String {
+    format!("{:?}", Report { effort: Effort::default(), ..report.clone() })
+}
+
+/// Checks a model with learned diagrams, and asserts that the closures on one thread have the same result.
+fn check_both(model: &Model, options: &Options<'_>, description: &str) -> Report {
+    let learned = check(model, &Options { learning: Learning::Always, ..*options });
+    let expected = check(model, &Options { learning: Learning::Never, threads: 1, ..*options });
+    assert_eq!(result_of(&learned), result_of(&expected), "{description}");
+    learned
+}
 
 /// Compiles a module, given without its first and last line, under a configuration. The definitions that are
 /// named in `constants` become [`Task::constants`].

@@ -2,7 +2,7 @@
 
 use checker::{Confirmation, Limit, Limits, Model, Options, Outcome, Report, Settings, Value, check};
 
-use crate::compile;
+use crate::{check_both, compile};
 
 const HEADER: &str = "EXTENDS Integers, Sequences, FiniteSets, TLC, Randomization\nVARIABLE x\n";
 const COUNTER: &str = "Init == x = 0\nNext == x < 3 /\\ x' = x + 1\n";
@@ -30,7 +30,7 @@ fn assert_rows(common: &str, rows: &[(&str, &str, &str)]) {
     for (definitions, config, expected) in rows {
         let model = model(&format!("{common}{definitions}"), config);
         for threads in [1, 2] {
-            let report = check(&model, &Options { threads, ..Options::default() });
+            let report = check_both(&model, &Options { threads, ..Options::default() }, definitions);
             if summarize(&report) != *expected {
                 let (found, outcome) = (summarize(&report), report.outcome);
                 failures.push(format!("{definitions} | {config}: {found}, not {expected}\n  {outcome:?}"));

@@ -6,9 +6,9 @@ use std::io::{self, Cursor, Read, Write};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
-use checker::{Limit, Limits, Model, Options, Outcome, Report, Settings, Storage, check};
+use checker::{Learning, Limit, Limits, Model, Options, Outcome, Report, Settings, Storage, check};
 
-use crate::compile;
+use crate::{compile, result_of};
 
 /// It has 22^4 states in wide levels, and steps back to much older states.
 const GRID: &str = r"EXTENDS Integers
@@ -70,23 +70,27 @@ fn grid(config: &str) -> Model {
     compile(GRID, &format!("SPECIFICATION Spec {config}"), &[], Settings::default())
 }
 
+/// A search with a disk learns, unless it has two threads.
 fn run(model: &Model, storage: Option<&TestStorage>, memory: usize, threads: usize) -> Report {
     let (limits, storage) = (Limits { memory, ..Limits::default() }, storage.map(|it| it as &dyn Storage));
     let continues = model.task().invariants.iter().any(|it| it.name == "Uneven");
-    check(model, &Options { limits, threads, storage, continues, ..Options::default() })
+    let learning = if storage.is_some() && threads != 2 { Learning::Always } else { Learning::Never };
+    check(model, &Options { limits, threads, storage, learning, continues, ..Options::default() })
 }
 
 #[test]
 fn the_disk_changes_no_result() {
     // The origins and two runs have files. With two workers, the queue has one too in most schedules.
-    for (config, threads) in [("INVARIANT Inside", 1), ("INVARIANT Unfinished", 2)] {
+    for (config, threads) in
+        [("INVARIANT Inside", 1), ("INVARIANT Unfinished", 2), ("INVARIANT Unfinished", 3)]
+    {
         let (model, storage) = (grid(config), TestStorage::default());
         let expected = run(&model, None, 1 << 30, 1);
         assert_eq!(expected.n_states, 22_usize.pow(4));
 
         assert!(matches!(run(&model, None, LITTLE_MEMORY, threads).outcome, Outcome::Stopped(Limit::Memory)));
         let found = run(&model, Some(&storage), LITTLE_MEMORY, threads);
-        assert_eq!(format!("{found:?}"), format!("{expected:?}"));
+        assert_eq!(result_of(&found), result_of(&expected));
         assert!(storage.n_files.into_inner() >= 3);
     }
 }
@@ -94,18 +98,19 @@ fn the_disk_changes_no_result() {
 #[test]
 fn a_resumed_search_ends_as_an_uninterrupted_one() {
     let rows = [
-        ("INVARIANT Uneven", 600, [LITTLE_MEMORY, 1 << 30]),
-        ("INVARIANT Unfinished", 1500, [1 << 30, LITTLE_MEMORY]),
-        ("CONSTRAINT Small PROPERTY Returns", 20, [1 << 30; 2]),
+        ("INVARIANT Uneven", 20, [LITTLE_MEMORY, 1 << 30]),
+        ("INVARIANT Unfinished", 30, [1 << 30, LITTLE_MEMORY]),
+        ("CONSTRAINT Small PROPERTY Returns", 10, [1 << 30; 2]),
     ];
     for (config, period, [before, after]) in rows {
         let (model, storage) = (grid(config), TestStorage { period: Some(period), ..TestStorage::default() });
-        let expected = format!("{:?}", run(&model, None, 1 << 30, 1));
-        assert_eq!(format!("{:?}", run(&model, Some(&storage), before, 3)), expected, "{config}");
+        let expected = result_of(&run(&model, None, 1 << 30, 1));
+        assert_eq!(result_of(&run(&model, Some(&storage), before, 3)), expected, "{config}");
 
         let last = storage.checkpoints.into_inner().unwrap().pop().unwrap();
         let storage = TestStorage { resumed: Some(last), ..TestStorage::default() };
-        assert_eq!(format!("{:?}", run(&model, Some(&storage), after, 2)), expected, "{config}");
+        assert_eq!(result_of(&run(&model, Some(&storage), after, 2)), expected, "{config}");
+        assert_eq!(result_of(&run(&model, Some(&storage), after, 1)), expected, "{config}");
     }
 }
 
@@ -121,7 +126,7 @@ fn a_search_resumes_from_each_limit() {
         [("CONSTRAINT Small INVARIANT Inside", 3), ("CONSTRAINT Small PROPERTY Returns", 1)]
     {
         let model = grid(config);
-        let expected = format!("{:?}", run(&model, None, 1 << 30, 1));
+        let expected = result_of(&run(&model, None, 1 << 30, 1));
 
         for (limit, limits) in rows {
             let storage = TestStorage { saves_at_limit: true, ..TestStorage::default() };
@@ -133,11 +138,7 @@ fn a_search_resumes_from_each_limit() {
             let resumed = storage.checkpoints.into_inner().unwrap().pop();
             assert!(resumed.is_some(), "{config}: {limit:?}");
             let storage = TestStorage { resumed, ..TestStorage::default() };
-            assert_eq!(
-                format!("{:?}", run(&model, Some(&storage), 1 << 30, 2)),
-                expected,
-                "{config}: {limit:?}"
-            );
+            assert_eq!(result_of(&run(&model, Some(&storage), 1 << 30, 2)), expected, "{config}: {limit:?}");
         }
     }
 }
@@ -156,7 +157,7 @@ fn a_failing_disk_gives_no_verdict() {
 #[test]
 fn a_checkpoint_that_ends_early_gives_no_verdict() {
     let model = grid("CONSTRAINT Small INVARIANT Inside");
-    let storage = TestStorage { period: Some(30), ..TestStorage::default() };
+    let storage = TestStorage { period: Some(15), ..TestStorage::default() };
     run(&model, Some(&storage), 1 << 30, 1);
 
     let whole = storage.checkpoints.into_inner().unwrap().pop().unwrap();

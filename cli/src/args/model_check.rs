@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 
+use checker::Learning;
 use clap::{Args, ValueEnum};
 
 use super::{InstanceArgs, TraceFormat, depths};
@@ -84,6 +85,9 @@ pub struct ModelCheck {
     /// Number of threads; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
+    /// When to use learned diagrams: `adaptive`, `never` or `always`; the result does not depend on it
+    #[arg(long, env = "PAXPROVE_LEARNING", default_value = "adaptive", value_parser = learning, hide = true)]
+    pub learning: Learning,
     /// The output format
     #[arg(long, value_enum, default_value_t = TraceFormat::Human)]
     pub format: TraceFormat,
@@ -110,4 +114,13 @@ pub enum DeadlockPolicy {
     Error,
     /// It is not reported.
     Allow,
+}
+
+fn learning(text: &str) -> Result<Learning, &'static str> {
+    match text {
+        "adaptive" | "" => Ok(Learning::Adaptive),
+        "never" => Ok(Learning::Never),
+        "always" => Ok(Learning::Always),
+        _ => Err("expected `adaptive`, `never` or `always`"),
+    }
 }

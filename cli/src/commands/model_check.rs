@@ -45,8 +45,10 @@ use crate::supervisor::Supervisor;
 const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
-/// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on.
+/// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on, if
+/// the search has this many megabytes.
 const HUGE_PAGE_STATES: usize = 100_000;
+const HUGE_PAGE_MEGABYTES: u32 = 512;
 /// The memory of the process besides a large search.
 const PROGRAM_BYTES: usize = 64 << 20;
 
@@ -191,7 +193,7 @@ fn search(
     };
     let is_large = Once::new();
     let progress = |progress: Progress| {
-        if progress.n_states >= HUGE_PAGE_STATES {
+        if progress.n_states >= HUGE_PAGE_STATES && args.memory >= HUGE_PAGE_MEGABYTES {
             is_large.call_once(|| _ = allow_huge_pages(true));
         }
         (listeners.progress)(progress);
@@ -213,6 +215,7 @@ fn search(
         progress: &progress,
         print: listeners.print,
         continues: args.continues,
+        learning: args.learning,
         ..checker::Options::default()
     };
     storage::with_storage(loaded, args, options, listeners.saved, |loaded, options| {
@@ -324,6 +327,7 @@ impl ModelCheckResult {
                 Confirmation::Denied(_) if self.report.bounded.is_empty() => ExitStatus::Internal,
                 Confirmation::Partial(_) | Confirmation::Denied(_) => ExitStatus::Undecided,
             },
+            Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Internal => ExitStatus::Internal,
             Outcome::EvaluationError(..) if self.report.n_passed > 0 => ExitStatus::Refuted,
             Outcome::EvaluationError(error, _) if error.kind == ErrorKind::Unassigned => ExitStatus::Usage,
             Outcome::Stopped(_) if self.unrolled.is_some() && self.checked_names().is_empty() => {

@@ -129,6 +129,7 @@ fn check_end(model: &Model, report: &Report) -> CheckEnd {
         Outcome::Violation(violation) => CheckEnd::Violated(violation.headline()),
         Outcome::EvaluationError(error, _) => match error.kind {
             ErrorKind::Undefined | ErrorKind::Assertion => CheckEnd::EvaluationError(error.message.clone()),
+            ErrorKind::Internal => CheckEnd::InternalError(error.message.clone()),
             ErrorKind::Infinite | ErrorKind::Unassigned | ErrorKind::Unsupported => {
                 CheckEnd::NotChecked(error.message.clone())
             }

@@ -38,6 +38,7 @@ pub(super) fn with_storage(
 
     let checked = search(loaded, Options { storage: Some(&folder), ..options })?;
     if let Ok(ModelCheckResult { report, .. }) = &checked {
+        tracing::debug!("{:?}", report.effort);
         if let Some(error) = &report.disk_error {
             return Err(anyhow!("{error}").context(failure()));
         }

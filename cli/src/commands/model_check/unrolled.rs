@@ -62,6 +62,7 @@ pub(super) fn search(
         passed: Vec::new(),
         n_passed: 0,
         disk_error: None,
+        effort: checker::Effort::default(),
         bounded: Vec::new(),
     };
     let choices = best.map(|Replayed { run, trace }| {
