@@ -1,8 +1,8 @@
 //! The fingerprint of a state under the model's symmetry and view: a 64-bit hash that is never 0.
 //!
-//! A search that may learn uses *additive* fingerprints, which come from the sums of [`PathHasher`]. They do not depend
-//! on how a state is stored, so the closures and the learned diagrams fill one table. Any other search combines the
-//! fingerprints that the heap has for the variables.
+//! A search that may learn uses *additive* fingerprints, which come from the sums of [`PathHasher`]. They do
+//! not depend on how a state is stored, so the closures and the learned diagrams fill one table. Any other
+//! search combines the fingerprints that the heap has for the variables.
 
 use std::sync::Arc;
 
@@ -23,14 +23,16 @@ pub(crate) struct Fingerprinter {
     pub(crate) symmetry: Option<Arc<Symmetry>>,
     pub(crate) sums: Option<Sums>,
     scratch: Vec<u64>,
-    /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least state.
+    /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least
+    /// state.
     views: Vec<(u64, u64)>,
 }
 
 /// Computes the sums of states from those of a similar one, the *base*.
 ///
-/// The variables of the view have one sum for each permutation. TLC applies a view to the least state of an orbit, and
-/// the other variables before the last one of the view affect which that is. So under a symmetry they have sums too.
+/// The variables of the view have one sum for each permutation. TLC applies a view to the least state of an
+/// orbit, and the other variables before the last one of the view affect which that is. So under a symmetry
+/// they have sums too.
 pub(crate) struct Sums {
     pub(crate) hasher: PathHasher,
     /// For each variable, the first of the sums to which it adds.
@@ -113,8 +115,8 @@ impl Fingerprinter {
         of_sums(&self.scratch, sums.hasher.order)
     }
 
-    /// The additive fingerprint of a view that is the least in its own orbit. Exactly those views are also found in the
-    /// states whose sums decide their fingerprint.
+    /// The additive fingerprint of a view that is the least in its own orbit. Exactly those views are also
+    /// found in the states whose sums decide their fingerprint.
     fn of_least_view(&mut self, heap: &mut Heap, state: &[Id]) -> Option<u64> {
         let offsets = &self.sums.as_ref().filter(|it| it.len() > 0)?.offsets;
         let view: Vec<Id> =

@@ -1,19 +1,21 @@
 //! Evaluates a model on hundreds of states at once, with decision diagrams that it learns during the search.
 //!
-//! A formula reads few parts of a state, and neighbors in the queue agree on most parts. So the work is done once for
-//! each distinct value of a part, and not once for each state.
+//! A formula reads few parts of a state, and neighbors in the queue agree on most parts. So the work is done
+//! once for each distinct value of a part, and not once for each state.
 //!
-//! 1. A `layout` divides the variables into *places*, and a `codec` stores a state as one of the `rows` of bits.
+//! 1. A `layout` divides the variables into *places*, and a `codec` stores a state as one of the `rows` of
+//!    bits.
 //! 2. A `batch` is a list of rows. Each has a *lane*, and a set of them is a bit mask (`lanes`).
-//! 3. `specialize` and `structure` turn an expression, with values for its bound variables, into one of the `terms`.
-//!    `steps` does the same for an action. A branch of this `diagram` is learned when a state first reaches it.
-//! 4. A batch evaluates a term to groups of lanes with the same value, or, for `collections`, with the same element.
-//!    The operations on values are left to the closures, and so is a quantifier for which they are faster (`fallback`).
-//!    Terms that read one slot have `tables`.
+//! 3. `specialize` and `structure` turn an expression, with values for its bound variables, into one of the
+//!    `terms`. `steps` does the same for an action. A branch of this `diagram` is learned when a state first
+//!    reaches it.
+//! 4. A batch evaluates a term to groups of lanes with the same value, or, for `collections`, with the same
+//!    element. The operations on values are left to the closures, and so is a quantifier for which they are
+//!    faster (`fallback`). Terms that read one slot have `tables`.
 //! 5. `successors` runs an action, and builds the rows that it leads to.
 //!
-//! Invariant: evaluation either gives the result of the closures or ends with a [`Retreat`], and it does the latter
-//! wherever they fail or have a side effect. The caller then uses the closures.
+//! Invariant: evaluation either gives the result of the closures or ends with a [`Retreat`], and it does the
+//! latter wherever they fail or have a side effect. The caller then uses the closures.
 #![allow(
     clippy::wildcard_enum_match_arm,
     reason = "each rule applies to few forms, and the closures take the others"

@@ -1,11 +1,11 @@
 //! Breadth-first search on several threads, with the result that one thread would have.
 //!
-//! States are numbered in the order of their discovery. To *expand* a state is to generate its successors and check them.
-//! The search works in `rounds` on the front of the `queue`, each with three parallel phases:
+//! States are numbered in the order of their discovery. To *expand* a state is to generate its successors and
+//! check them. The search works in `rounds` on the front of the `queue`, each with three parallel phases:
 //!
-//! 1. Each thread is a [`Worker`], which expands *jobs* of consecutive states (`dispatch`, `expansion`). It runs the
-//!    closures on each state, or a learned diagram on `batches` of them, as `learning` decides; the `audit` compares
-//!    the two. A successor that is not `seen` yet is a *discovery*.
+//! 1. Each thread is a [`Worker`], which expands *jobs* of consecutive states (`dispatch`, `expansion`). It
+//!    runs the closures on each state, or a learned diagram on `batches` of them, as `learning` decides; the
+//!    `audit` compares the two. A successor that is not `seen` yet is a *discovery*.
 //! 2. Each shard of the `table` takes its discoveries in the order of the jobs, and finds the duplicates.
 //! 3. The [`Ledger`] numbers the others, and queues them.
 //!
@@ -13,8 +13,9 @@
 //! number of its parent remain, and a trace is rebuilt by generating successors again. As in TLC, two states
 //! with the same fingerprint are taken to be equal.
 //!
-//! With a [`Storage`](crate::Storage), what exceeds the `memory` goes to `disk`: the queue, the fingerprints in sorted
-//! `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of these three.
+//! With a [`Storage`](crate::Storage), what exceeds the `memory` goes to `disk`: the queue, the fingerprints
+//! in sorted `runs`, and the `origins`. That changes no number and no result. A `checkpoint` is a copy of
+//! these three.
 
 mod audit;
 mod batches;

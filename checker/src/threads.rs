@@ -9,7 +9,8 @@ use rayon::{ThreadPool, ThreadPoolBuilder};
 
 /// The stack of a search thread, for deeply nested expressions.
 pub(crate) const STACK_BYTES: usize = 32 << 20;
-/// A thread that is done stays awake this long for the others, because waking it takes as long as a short task.
+/// A thread that is done stays awake this long for the others, because waking it takes as long as a short
+/// task.
 const SPIN_TIME: Duration = Duration::from_micros(500);
 
 pub(crate) struct Threads {

@@ -19,11 +19,12 @@ use clap::{Args, Parser, Subcommand, ValueEnum};
 
 pub use caching::CacheOptions;
 use engine::options::{Options, ProofRequest};
-use engine::shard::Shard;
+
 pub use reporting::{Emit, ReportFormat, ReportOptions, Schema, SchemaOf};
 use solver::backend::DEFAULT_MEMORY_MB;
 
 mod model_check;
+mod prove;
 mod reporting;
 mod translate;
 
@@ -32,6 +33,7 @@ pub use conjuncts::{AnswerFormat, Conjuncts, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
 pub use model_check::{DeadlockPolicy, ModelCheck};
+pub use prove::Prove;
 pub use translate::Translate;
 
 /// paxprove checks a TLA+ model as TLC does, then tries to prove its invariants and liveness
@@ -285,75 +287,6 @@ impl SolverOptions {
         let (is_strict, may_infer) = (strict, !no_infer);
         let allows_dead_actions = allow.contains(&Allowance::DeadAction);
         Options { seed, search, dump_smt, is_strict, may_infer, allows_dead_actions, ..limits.options() }
-    }
-}
-
-/// Arguments of `prove`.
-#[derive(Clone, Debug, Args)]
-pub struct Prove {
-    /// The input files.
-    #[command(flatten)]
-    pub input: Input,
-    /// Solver options.
-    #[command(flatten)]
-    pub solving: SolverOptions,
-    /// Cache options.
-    #[command(flatten)]
-    pub caching: CacheOptions,
-    /// Output options.
-    #[command(flatten)]
-    pub output: OutputOptions,
-    /// Prove only shard K of N, such as `2/4`; combine the shards with `merge`
-    #[arg(
-        long,
-        value_name = "K/N",
-        conflicts_with = "recheck",
-        help_heading = "Sharding",
-        hide_short_help = true
-    )]
-    pub shard: Option<Shard>,
-    /// Save the solver results of this run to FILE, for `merge`
-    #[arg(
-        long,
-        value_name = "FILE",
-        conflicts_with = "recheck",
-        help_heading = "Sharding",
-        hide_short_help = true
-    )]
-    pub save: Option<PathBuf>,
-    /// Use the solver to recheck the obligations that were proved without it
-    #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
-    pub recheck: bool,
-    /// Fail on a warning with this code, or on any with `warnings`; may be repeated
-    #[arg(long, value_name = "CODE", value_parser = warning_code, help_heading = None::<&str>, hide_short_help = true)]
-    pub deny: Vec<String>,
-    /// Fail unless every written proof step holds, and prove no theorem in another way than it is written
-    #[arg(long, help_heading = None::<&str>, hide_short_help = true)]
-    pub require_steps: bool,
-    /// Kernel options.
-    #[command(flatten)]
-    pub kernel: KernelOptions,
-}
-
-impl Prove {
-    /// How written proofs are checked.
-    pub fn step_options(&self) -> engine::written::StepOptions {
-        engine::written::StepOptions {
-            is_required: self.require_steps,
-            is_uncached: self.kernel.is_required(),
-        }
-    }
-}
-
-/// Parses a value of `--deny`.
-fn warning_code(text: &str) -> Result<String, String> {
-    // Earlier releases have these two.
-    if ["cited-formula", "cited-instance", report::caveats::ALL_WARNINGS].contains(&text)
-        || engine::stdlib::error_page(text).is_some()
-    {
-        Ok(text.to_owned())
-    } else {
-        Err("no diagnostic has this code; `paxprove explain` lists the codes".to_owned())
     }
 }
 

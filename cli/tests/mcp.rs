@@ -33,7 +33,7 @@ fn the_official_client_works_through_the_loop() {
 }
 
 #[test]
-fn requests_and_results_are_bounded() {
+fn requests_and_results_are_bounded_and_name_false_steps() {
     let wide = r"---- MODULE Wide ----
 EXTENDS Naturals
 VARIABLE disk
@@ -41,7 +41,12 @@ Init == disk = [b \in 1..2000 |-> 0]
 Next == disk' = [b \in 1..2000 |-> disk[b] + b]
 Few == disk[1] < 40
 ====";
-    let folder = project("bounded", &[("Wide.tla", wide), ("Wide.cfg", "INIT Init NEXT Next INVARIANT Few")]);
+    let step =
+        "---- MODULE Step ----\nEXTENDS Naturals\nTHEOREM 1 > 0\n<1>1. 0 > 1 OBVIOUS\n<1> QED BY <1>1\n====";
+    let folder = project(
+        "bounded",
+        &[("Step.tla", step), ("Wide.tla", wide), ("Wide.cfg", "INIT Init NEXT Next INVARIANT Few")],
+    );
     let mut server =
         command(&["mcp"]).current_dir(folder).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let mut answers = BufReader::new(server.stdout.take().unwrap()).lines();
@@ -53,8 +58,10 @@ Few == disk[1] < 40
 
     let refusal = ask("ping", json!({ "padding": "x".repeat(1 << 20) }));
     let result = ask("tools/call", json!({ "name": "model-check", "arguments": { "file": "Wide.tla" } }));
+    let proof = ask("tools/call", json!({ "name": "prove", "arguments": { "file": "Step.tla" } }));
     server.wait().unwrap();
 
+    assert!(proof.contains("false-step") && proof.contains("Step.tla:4"), "{proof}");
     assert!(refusal.contains("at most 256 KB"), "{refusal}");
     assert!(result.len() < 32_000 && result.contains("left out") && result.contains("VIOLATED"), "{result}");
 }

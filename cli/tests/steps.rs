@@ -208,3 +208,26 @@ fn shards_share_the_steps() {
         assert_eq!(run_in(&folder, &["merge", "1.run", "--require-complete"]).0, 3);
     }
 }
+
+#[test]
+fn a_complete_proof_is_blocked_by_a_false_theorem_that_it_uses() {
+    let body = r"VARIABLE x
+Spec == x = 0 /\ [][x' = x + 1]_x
+THEOREM Bounded == Spec => [](x \in Nat /\ x > LOW)
+THEOREM Uses == Spec => [](x > LOW)
+<1> QED BY Bounded, PTL
+THEOREM Again == Spec => <>(x > LOW)
+<1> QED BY Uses, PTL";
+    for (name, low, holds) in [("usable", "-1", true), ("blocked", "0", false)] {
+        let folder = example(name, &body.replace("LOW", low));
+        for _ in 0..2 {
+            let (code, text) =
+                run_in(&folder, &["M.tla", "--require-steps", "--cache", "rw", "--cache-dir", "cache"]);
+            assert_eq!(
+                [code == 0, text.contains("Uses: proved"), text.contains("Again: proved")],
+                [holds; 3],
+                "{text}"
+            );
+        }
+    }
+}

@@ -135,7 +135,6 @@ fn prove_imported_module(
     // The theorems become hypotheses of the sorted encoding.
     let solving = Solving {
         search: None,
-
         dump_smt: None,
         steps: crate::written::StepOptions::default(),
         stops_at_failure: false,

@@ -422,3 +422,8 @@ fn name_mismatch_warning(module: &ast::Name, stem: &str) -> Diagnostic {
     .help(format!("rename the file to `{name}.tla`"))
     .warning()
 }
+
+/// Whether a file holds one of the standard modules of a library.
+pub fn is_standard_file(library: &[ast::Module], file: FileId) -> bool {
+    library.iter().any(|it| it.standard && it.span.file == file)
+}

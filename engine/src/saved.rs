@@ -194,7 +194,7 @@ fn may_be_same(hash: &str, sources: &SourceMap, library: &[ast::Module]) -> bool
 fn hash_own_sources(sources: &SourceMap, library: &[ast::Module]) -> String {
     let mut own = SourceMap::default();
     for (id, file) in sources.files.iter_enumerated() {
-        if !library.iter().any(|it| it.standard && it.span.file == id) {
+        if !crate::load::is_standard_file(library, id) {
             own.files.push(file.clone());
         }
     }

@@ -1,7 +1,8 @@
-//! Tests `\A x \in S : P` only on the elements that `S` has gained since it was last true, in a heap with trees.
+//! Tests `\A x \in S : P` only on the elements that `S` has gained since it was last true, in a heap with
+//! trees.
 //!
-//! Soundness: `P` was true of the other elements. It still is if each of its inputs has the same value, or is a set that
-//! has grown and occurs only where a larger set makes `P` truer, as on the right of `\in`.
+//! Soundness: `P` was true of the other elements. It still is if each of its inputs has the same value, or is
+//! a set that has grown and occurs only where a larger set makes `P` truer, as on the right of `\in`.
 
 use indexmap::IndexMap;
 
@@ -12,8 +13,8 @@ use crate::ir::{Binder, Graph, Node, NodeId, Op, Primitive};
 use crate::machine::{Machine, Reg};
 use crate::stack::with_stack;
 
-/// The domain of a quantifier when it was last true, and the inputs of its body. It is valid until the next garbage
-/// collection.
+/// The domain of a quantifier when it was last true, and the inputs of its body. It is valid until the next
+/// garbage collection.
 #[derive(Clone, Default)]
 pub(crate) struct LastTrue {
     set: Id,

@@ -1,8 +1,9 @@
 //! Hashes of states that are sums over their parts, so that a change to one part changes one term.
 //!
-//! A *path* is a variable followed by keys, as in `log[s][2]`. A function adds the hashes of its values at the longer
-//! paths, a set adds one term for each element, and any other value adds one term. Each term mixes in its path, so two
-//! different states differ by a sum of independent terms (Zobrist hashing). There is one sum for each permutation.
+//! A *path* is a variable followed by keys, as in `log[s][2]`. A function adds the hashes of its values at
+//! the longer paths, a set adds one term for each element, and any other value adds one term. Each term mixes
+//! in its path, so two different states differ by a sum of independent terms (Zobrist hashing). There is one
+//! sum for each permutation.
 //!
 //! Only the paths that a layout may need are followed: those of the first initial state, and one more key.
 
@@ -31,7 +32,8 @@ pub(crate) struct PathHasher {
     symmetry: Option<Arc<Symmetry>>,
     /// The number of sums.
     pub(crate) order: usize,
-    /// For each variable, the number of keys after which a value is a single term. Its first value decides that.
+    /// For each variable, the number of keys after which a value is a single term. Its first value decides
+    /// that.
     pub(crate) depths: Vec<usize>,
     depth: usize,
     /// For each prefix of the path, its hash under each permutation.
@@ -96,8 +98,8 @@ impl PathHasher {
         self.add_term(heap, Role::Element, element, PLUS, sums);
     }
 
-    /// Replaces the value at the current path, which may be [`Id::UNSET`], by another. Only the parts that differ are
-    /// visited.
+    /// Replaces the value at the current path, which may be [`Id::UNSET`], by another. Only the parts that
+    /// differ are visited.
     pub(crate) fn replace(&mut self, heap: &mut Heap, old: Id, new: Id, sums: &mut [u64]) {
         let arena = &heap.arena;
         match (arena.entry(old), arena.entry(new)) {

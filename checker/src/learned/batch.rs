@@ -1,7 +1,7 @@
 //! Evaluates terms in all states, or steps, of a batch at once.
 //!
-//! A term is evaluated only in the lanes that reach it, since it may be undefined in the others. Its answer is kept until
-//! the next batch, so an answer may cover more lanes than were asked for.
+//! A term is evaluated only in the lanes that reach it, since it may be undefined in the others. Its answer
+//! is kept until the next batch, so an answer may cover more lanes than were asked for.
 
 use std::ops::Range;
 
@@ -54,7 +54,8 @@ impl<'b, 'm> Batch<'b, 'm> {
         Self { source, m, codec, diagram, states, all, is_tabulating: false, has_fallback: false }
     }
 
-    /// Those of some lanes in which a formula is true, with these values for the variables that are bound around it.
+    /// Those of some lanes in which a formula is true, with these values for the variables that are bound
+    /// around it.
     pub(crate) fn satisfying(
         &mut self,
         formula: NodeId,
@@ -187,7 +188,8 @@ impl<'b, 'm> Batch<'b, 'm> {
         changed
     }
 
-    /// The groups that answer a question. `compute` adds pending ones for the missing lanes, and may add to those lanes.
+    /// The groups that answer a question. `compute` adds pending ones for the missing lanes, and may add to
+    /// those lanes.
     #[inline]
     pub(super) fn grouped(
         &mut self,
@@ -320,7 +322,8 @@ impl<'b, 'm> Batch<'b, 'm> {
         }
     }
 
-    /// Splits the pending groups from `mark` on by a plane, and adds a weight to the values of those inside it.
+    /// Splits the pending groups from `mark` on by a plane, and adds a weight to the values of those inside
+    /// it.
     pub(super) fn split_pending(&mut self, mark: usize, plane: Lanes, weight: u32) {
         let pending = &mut self.diagram.pending;
         for position in mark..pending.len() {
@@ -451,7 +454,8 @@ impl<'b, 'm> Batch<'b, 'm> {
         terms.positions().try_for_each(|position| self.require(self.diagram.terms.items[position], lanes))
     }
 
-    /// Fails unless a term has a value in these lanes. A split function or a collection is not built for that.
+    /// Fails unless a term has a value in these lanes. A split function or a collection is not built for
+    /// that.
     #[inline]
     pub(super) fn require(&mut self, id: TermId, lanes: Lanes) -> Learned<()> {
         if self.diagram.terms[id].is_total { Ok(()) } else { self.require_partial(id, lanes) }

@@ -1,6 +1,7 @@
 //! One thread's copy of a layout's dictionary, with which it converts between values and rows.
 //!
-//! Invariant: every codec of a layout assigns the same bits, because it registers the same entries in the same order.
+//! Invariant: every codec of a layout assigns the same bits, because it registers the same entries in the
+//! same order.
 
 use std::sync::{Arc, Weak};
 

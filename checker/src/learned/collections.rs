@@ -1,5 +1,5 @@
-//! Evaluates sets and functions by their *entries*: each element, or key with its value, has the lanes in which it
-//! occurs. A batch has far fewer distinct entries than distinct collections.
+//! Evaluates sets and functions by their *entries*: each element, or key with its value, has the lanes in
+//! which it occurs. A batch has far fewer distinct entries than distinct collections.
 
 use std::ops::Range;
 
@@ -71,6 +71,12 @@ impl Batch<'_, '_> {
                     Ok(())
                 })
             }
+            Term::Tail(sequence) => self.for_each_entry(sequence, kind, lanes, |this, entry| {
+                if entry.key != Id::count(1) {
+                    this.push_entry(Id(entry.key.0 - 1), entry.value, entry.lanes);
+                }
+                Ok(())
+            }),
             Term::Edit(edit, _, base, changes) => {
                 self.require(id, lanes)?;
                 let (first, second) = if edit == Edit::Add { (base, changes) } else { (changes, base) };
@@ -140,8 +146,8 @@ impl Batch<'_, '_> {
         Ok(found)
     }
 
-    /// Adds a pending group for each value that a collection has for a key, and returns their lanes. The collection
-    /// must have been required.
+    /// Adds a pending group for each value that a collection has for a key, and returns their lanes. The
+    /// collection must have been required.
     pub(super) fn push_lookup(&mut self, id: TermId, key: Id, lanes: Lanes) -> Learned<Lanes> {
         let (info, mut found) = (&self.diagram.terms[id], Lanes::NONE);
         match (info.term, info.collection) {
@@ -248,8 +254,8 @@ impl Batch<'_, '_> {
         Ok(truth)
     }
 
-    /// Tries the values of a quantifier or of `CHOOSE` until one decides it, and returns the lanes in which none does.
-    /// The chosen values become pending groups.
+    /// Tries the values of a quantifier or of `CHOOSE` until one decides it, and returns the lanes in which
+    /// none does. The chosen values become pending groups.
     fn search(&mut self, id: TermId, domain: TermId, binder: Binder, mut open: Lanes) -> Learned<Lanes> {
         let (decisive, is_of_values) =
             (matches!(binder, Binder::Exists | Binder::Choose), binder == Binder::ForallValues);
@@ -306,7 +312,8 @@ impl Batch<'_, '_> {
         let [left, right] = [self.entries(sides[0], kind, lanes)?, self.entries(sides[1], kind, lanes)?];
         let mut lists = [&self.diagram.groups[left], &self.diagram.groups[right]];
         let (mut same, mut doubtful) = (lanes, Lanes::NONE);
-        // For each side, the least elements that only the other has. The closures compare those with its next element.
+        // For each side, the least elements that only the other has. The closures compare those with its next
+        // element.
         let mut unmatched: [Vec<(Id, Lanes)>; 2] = Default::default();
 
         while let Some(key) = lists
@@ -397,7 +404,8 @@ impl Batch<'_, '_> {
         Ok(())
     }
 
-    /// Builds each distinct collection once, by splitting the lanes at each entry that only some of them have.
+    /// Builds each distinct collection once, by splitting the lanes at each entry that only some of them
+    /// have.
     fn push_collections(&mut self, id: TermId, kind: Collection, lanes: Lanes) -> Learned<()> {
         let entries = self.entries(id, kind, lanes)?;
         let (mut waiting, mut chosen) =

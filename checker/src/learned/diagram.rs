@@ -147,7 +147,7 @@ impl Diagram {
         let is_in_order = match term {
             Term::Const(_) | Term::Facts(..) => true,
             Term::Slot(_) => !has_entries,
-            Term::Bind(Binder::Filter, ..) => has_entries,
+            Term::Bind(Binder::Filter, ..) => has_entries && terms[answer.subject.0].collection.is_some(),
             _ => false,
         };
         if is_in_order && answer.groups.is_empty() {

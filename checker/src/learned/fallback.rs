@@ -1,6 +1,7 @@
 //! Chooses between the diagram of a quantifier and its closure, by the time that each has taken.
 //!
-//! A closure wins where the quantifier has very many instances, but the variables that it reads have few values.
+//! A closure wins where the quantifier has very many instances, but the variables that it reads have few
+//! values.
 
 use std::time::{Duration, Instant};
 

@@ -52,8 +52,8 @@ impl Lanes {
         }
     }
 
-    /// Takes a word for each lane, and gives each of its bits a *plane*: the lanes in which that bit is set. Returns the
-    /// bits that are set in some lane.
+    /// Takes a word for each lane, and gives each of its bits a *plane*: the lanes in which that bit is set.
+    /// Returns the bits that are set in some lane.
     pub(crate) fn transpose(words: impl Iterator<Item = u64>, planes: &mut [Self; 64]) -> u64 {
         let mut any = 0;
         planes.fill(Self::NONE);

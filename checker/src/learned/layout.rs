@@ -1,8 +1,9 @@
 //! Divides the variables into *places*, by the values that they have in sampled states.
 //!
-//! A function with a fixed domain is split into a place for each key. A large set, or a function whose domain changes,
-//! has a bit for each *fact*: an element, or a key with its value. Any other place is a *slot*, whose values are
-//! numbered. A layout affects only the speed of a search. If a value does not fit, the search makes another.
+//! A function with a fixed domain is split into a place for each key. A large set, or a function whose domain
+//! changes, has a bit for each *fact*: an element, or a key with its value. Any other place is a *slot*,
+//! whose values are numbered. A layout affects only the speed of a search. If a value does not fit, the
+//! search makes another.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -57,7 +58,8 @@ pub(super) enum Collection {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Misfit(u64);
 
-/// The values of slots and the facts, in the order in which any thread met them. That order decides their bits.
+/// The values of slots and the facts, in the order in which any thread met them. That order decides their
+/// bits.
 pub(super) struct Dictionary {
     pub(super) heap: Heap,
     /// A place, a key and a value. The value of a slot counts as a key.
@@ -108,6 +110,10 @@ impl Layout {
 
     pub(super) fn dictionary(&self) -> MutexGuard<'_, Dictionary> {
         self.dictionary.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn n_entries(&self) -> usize {
+        self.dictionary().entries.len()
     }
 
     /// The memory of the dictionary, whose vectors double.

@@ -1,6 +1,7 @@
 //! States as rows of words: first the sums for their fingerprints, then the bits that a codec has assigned.
 //!
-//! A codec assigns more bits as it meets more values. A row that was built before has zeros there, or ends early.
+//! A codec assigns more bits as it meets more values. A row that was built before has zeros there, or ends
+//! early.
 
 #[derive(Clone, Debug)]
 pub(crate) struct Rows {
@@ -52,7 +53,9 @@ impl Rows {
         let copies = [copy::<1>, copy::<2>, copy::<3>, copy::<4>, copy::<5>, copy::<6>, copy::<7>, copy::<8>];
         match copies.get(self.width - 1) {
             _ if self.width > from.width => {
-                positions.iter().for_each(|it| self.extend(from.row(*it as usize), from.width))
+                for it in positions {
+                    self.extend(from.row(*it as usize), from.width);
+                }
             }
             Some(copy) => copy(&mut self.words, &from.words, positions),
             None => positions.iter().for_each(|it| self.words.extend_from_slice(from.row(*it as usize))),

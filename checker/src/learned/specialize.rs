@@ -1,7 +1,7 @@
 //! Partial evaluation: turns a node of the graph into a term, given terms for its inputs. It reads no state.
 //!
-//! Invariant: a term fails wherever the closure of its node does. A rule that drops an operand therefore *requires* it,
-//! which puts a [`Term::After`] around the result.
+//! Invariant: a term fails wherever the closure of its node does. A rule that drops an operand therefore
+//! *requires* it, which puts a [`Term::After`] around the result.
 
 use super::layout::{Collection, MAX_KEYS, Shape};
 use super::terms::{Instance, Operation, Part, Support, Term, TermId, Terms};

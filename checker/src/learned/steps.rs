@@ -48,7 +48,8 @@ pub(super) struct Branch {
     action: Option<u32>,
 }
 
-/// The steps for the values that have occurred. The next conjunct of the branch is the one that needs the value.
+/// The steps for the values that have occurred. The next conjunct of the branch is the one that needs the
+/// value.
 pub(super) struct Choices {
     pub(super) branch: Branch,
     pub(super) steps: Map<Id, StepId>,

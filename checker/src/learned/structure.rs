@@ -1,4 +1,5 @@
-//! The rules that keep split functions and collections in parts, so that a term reads only the places that matter.
+//! The rules that keep split functions and collections in parts, so that a term reads only the places that
+//! matter.
 
 use super::layout::{Collection, MAX_KEYS};
 use super::specialize::Specializer;
@@ -110,7 +111,7 @@ impl Specializer<'_, '_> {
                 let keys = self.terms.add(Term::Keys(function));
                 Term::SameEntries { kind: Set, sides: [keys, domain], is_strict: false }
             }
-            (P::IsSequence | P::Len | P::Append | P::Head, &[function, ..])
+            (P::IsSequence | P::Len | P::Append | P::Head | P::Tail, &[function, ..])
                 if self.is(Function, function) =>
             {
                 return Some(self.on_sequence(primitive, operands));
@@ -135,9 +136,15 @@ impl Specializer<'_, '_> {
         let checked = self.terms.add(Term::If(is_sequence, TermId::TRUE, TermId::RETREAT));
         self.require(checked);
 
+        let head = Term::Lookup { function, key: self.constant(Id::count(1)) };
         let term = match primitive {
             P::Len => return length,
-            P::Head => Term::Lookup { function, key: self.constant(Id::count(1)) },
+            P::Head => head,
+            P::Tail => {
+                let head = self.terms.add(head);
+                self.require(head);
+                Term::Tail(function)
+            }
             _ => {
                 let key = self.apply(Operation::Successor, &[length]);
                 Term::Edit(
@@ -293,7 +300,8 @@ impl Specializer<'_, '_> {
         }
     }
 
-    /// Compares a split function with another, or with a constant. Only the first parts that differ must be comparable.
+    /// Compares a split function with another, or with a constant. Only the first parts that differ must be
+    /// comparable.
     fn equal_functions(&mut self, left: TermId, right: TermId, is_strict: bool) -> Option<TermId> {
         let other = self.split_domain(left).map(|_| right).or(self.split_domain(right).map(|_| left))?;
         if self.terms.constant(other).is_some_and(|it| self.m.heap.arena.class(it) != Class::Function) {

@@ -1,5 +1,5 @@
-//! Runs the diagram of an action on a batch. Each successor is a copy of its parent's row, in which the bits and the
-//! sums of the changed places are replaced.
+//! Runs the diagram of an action on a batch. Each successor is a copy of its parent's row, in which the bits
+//! and the sums of the changed places are replaced.
 
 use super::batch::Batch;
 use super::codec::{Column, Field};
@@ -58,7 +58,7 @@ impl Successors {
             }
         } else {
             lanes.for_each(|lane| {
-                visit(&mut words[(positions[lane] as usize).wrapping_mul(width)..][..width])
+                visit(&mut words[(positions[lane] as usize).wrapping_mul(width)..][..width]);
             });
         }
     }
@@ -305,8 +305,8 @@ impl<'m> Batch<'_, 'm> {
                 match (self.plane(false, field.word, bit), code % 2) {
                     (None, 0) => {}
                     (None, _) => return Lanes::NONE,
-                    (Some(plane), 0) => lanes -= plane,
-                    (Some(plane), _) => lanes &= plane,
+                    (Some(ones), 0) => lanes -= ones,
+                    (Some(ones), _) => lanes &= ones,
                 }
                 code /= 2;
             }

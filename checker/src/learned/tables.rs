@@ -1,4 +1,5 @@
-//! Looks up a term that depends on one slot by the code of that slot, so that it is evaluated once for each value.
+//! Looks up a term that depends on one slot by the code of that slot, so that it is evaluated once for each
+//! value.
 
 use std::ops::Range;
 

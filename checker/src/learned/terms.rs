@@ -1,5 +1,5 @@
-//! The nodes of a diagram: expressions over places, in which all bound variables have values. Equal terms are stored
-//! once, so a batch evaluates a test once for all actions and invariants that have it.
+//! The nodes of a diagram: expressions over places, in which all bound variables have values. Equal terms are
+//! stored once, so a batch evaluates a test once for all actions and invariants that have it.
 
 use std::ops::{Index, Range};
 
@@ -72,6 +72,8 @@ pub(super) enum Term {
     After(List, TermId),
     /// The domain of a function that is evaluated by entries.
     Keys(TermId),
+    /// The tail of a nonempty sequence that is evaluated by entries.
+    Tail(TermId),
     /// A collection, changed by the entries of another.
     Edit(Edit, Collection, TermId, TermId),
     Contains {
@@ -289,6 +291,7 @@ impl Terms {
         match term {
             Term::Facts(_, kind) | Term::Edit(_, kind, ..) => Some(kind),
             Term::Keys(_) => Some(Collection::Set),
+            Term::Tail(_) => Some(Collection::Function),
             Term::Bind(_, domain, _) => self[domain].collection.and(term.entry_kind()),
             Term::After(_, it) => self[it].collection,
             Term::If(_, then, otherwise) => common(&[then, otherwise]),
@@ -320,7 +323,7 @@ impl Term {
         match self {
             Self::Facts(_, kind) | Self::Edit(_, kind, ..) => Some(kind),
             Self::Keys(_) | Self::Bind(Binder::Filter | Binder::Map, ..) => Some(Collection::Set),
-            Self::Bind(Binder::Function, ..) => Some(Collection::Function),
+            Self::Tail(_) | Self::Bind(Binder::Function, ..) => Some(Collection::Function),
             _ => None,
         }
     }

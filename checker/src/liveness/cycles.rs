@@ -52,7 +52,8 @@ pub(super) fn find_accepted_path(
     Ok(Some(AcceptedPath { prefix, cycle: cycle.iter().map(|arc| arc.edge as usize).collect() }))
 }
 
-/// The labels in each strongly connected component of the state graph. They exclude most cases without a product.
+/// The labels in each strongly connected component of the state graph. They exclude most cases without a
+/// product.
 ///
 /// Soundness: the loop of a lasso lies in one component, so each literal that it needs occurs there.
 pub(super) struct ComponentLabels(IndexSet<Summary, FxBuildHasher>);

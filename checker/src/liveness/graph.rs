@@ -106,7 +106,8 @@ impl StateGraph {
         }
     }
 
-    /// Gives the targets of the added edges their numbers. A target that is beyond the limit on states is left out.
+    /// Gives the targets of the added edges their numbers. A target that is beyond the limit on states is
+    /// left out.
     pub(crate) fn resolve_edges(&mut self, threads: &Threads) {
         let (index, width) = (Index::new(&self.fingerprints, threads), self.label_width);
         let n_edges = self.unresolved.iter().map(|it| it.targets.len()).sum();
@@ -174,8 +175,8 @@ impl StateGraph {
     }
 }
 
-/// Finds the number of a fingerprint, with linear probing. A slot has the low half of the fingerprint, and 1 more than
-/// the number.
+/// Finds the number of a fingerprint, with linear probing. A slot has the low half of the fingerprint, and 1
+/// more than the number.
 struct Index<'g> {
     fingerprints: &'g [u64],
     slots: Vec<AtomicU64>,

@@ -1,5 +1,5 @@
-//! Compares the diagram's results for a sample of states with those of the closures, since a wrong diagram would hide
-//! states without any sign.
+//! Compares the diagram's results for a sample of states with those of the closures, since a wrong diagram
+//! would hide states without any sign.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
-//! Expands a job with the learned diagram, batch by batch. It has the findings of the closures, or else it retreats.
+//! Expands a job with the learned diagram, batch by batch. It has the findings of the closures, or else it
+//! retreats.
 
 use std::ops::Range;
 use std::sync::Arc;
-use std::time::Instant;
 
 use super::expansion::Discovery;
 use super::learning::Plan;
@@ -70,8 +70,6 @@ impl Worker<'_> {
         super::audit::tests::corrupt(&mut diagram);
 
         diagram.max_bytes = self.m.budget.bytes / DIAGRAM_DIVISOR;
-        self.m.deadline =
-            Some(Instant::now() + plan.max_time + plan.time_per_state * job.numbers.len() as u32);
         let (mut result, first_number) = (std::mem::take(&mut self.batch_result), job.numbers.start);
         let mut expander = BatchExpander {
             worker: self,
@@ -84,7 +82,7 @@ impl Worker<'_> {
         let rows = expander.expand_all(&mut result, seen);
 
         self.m.discard_partial_results();
-        (self.m.deadline, self.m.effects.counters.level) = (None, job.level());
+        self.m.effects.counters.level = job.level();
         (self.diagram, self.batch_result) = (Some(diagram), result);
         rows
     }
@@ -108,7 +106,11 @@ impl<'a> BatchExpander<'_, 'a> {
         for first in (0..self.parents.len()).step_by(N_LANES) {
             self.positions = first..self.parents.len().min(first + N_LANES);
             self.expand_batch(result, seen)?;
-            audited = audited.and(self.audit(result)?);
+            audited = self.audit(result)?;
+            if audited.is_err() {
+                self.worker.m.deadline = None;
+                break;
+            }
         }
 
         // A violation that the audit has met is a difference only if the diagram misses it.
@@ -201,7 +203,8 @@ impl<'a> BatchExpander<'_, 'a> {
         new.clear();
         new.extend(0..fingerprints.len() as u32);
 
-        // A known fingerprint shows that a state satisfies the constraints, unless it stands for other states too.
+        // A known fingerprint shows that a state satisfies the constraints, unless it stands for other states
+        // too.
         let are_known_inside = formulas.view.is_none()
             && self.worker.fingerprinter.symmetry.is_none()
             && formulas.action_constraints.is_empty()

@@ -1,9 +1,9 @@
 //! Writes a search between two rounds as a stream of bytes, and restores it from one.
 //!
-//! The stream is a list of records, each after its length: an empty one, the header, the graph, the pieces of the
-//! fingerprints, the volumes of the origins, and the queue. Queued states are written as parcels, so nothing depends on
-//! what was learned. The [`Storage`](crate::Storage) makes sure that a stream is complete, and is for the same model and
-//! the same build.
+//! The stream is a list of records, each after its length: an empty one, the header, the graph, the pieces of
+//! the fingerprints, the volumes of the origins, and the queue. Queued states are written as parcels, so
+//! nothing depends on what was learned. The [`Storage`](crate::Storage) makes sure that a stream is complete,
+//! and is for the same model and the same build.
 
 mod first_format;
 

@@ -1,7 +1,7 @@
 //! Divides jobs among the workers.
 //!
-//! Any worker can take a job of rows. A job of values belongs to the worker in whose heap they are, since copying them
-//! is costly; that worker releases a copy when another is about to run out of work.
+//! Any worker can take a job of rows. A job of values belongs to the worker in whose heap they are, since
+//! copying them is costly; that worker releases a copy when another is about to run out of work.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::ControlFlow;

@@ -1,4 +1,5 @@
-//! Expands the states of a job, with the learned diagram or with the closures. That changes nothing that threads share.
+//! Expands the states of a job, with the learned diagram or with the closures. That changes nothing that
+//! threads share.
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex};
@@ -98,8 +99,8 @@ impl Findings {
 }
 
 impl Worker<'_> {
-    /// Generates and checks the initial states. They come in growing batches, so that a violation is found before
-    /// a huge set is enumerated.
+    /// Generates and checks the initial states. They come in growing batches, so that a violation is found
+    /// before a huge set is enumerated.
     pub(super) fn discover_initial(&mut self, ledger: &Ledger<'_>) -> Expansion {
         self.m.effects.counters.level = 1;
         self.m.wanted_initial = 0..FIRST_INITIAL_STATES;
@@ -112,6 +113,10 @@ impl Worker<'_> {
             self.m.wanted_initial = end..end.saturating_mul(INITIAL_STATES_FACTOR);
         };
 
+        // Those beyond the first that exceeds the limit would only be dropped.
+        let n_wanted = self.options.limits.states.saturating_add(1);
+        self.found.discovered.truncate(n_wanted);
+        self.discovered_values.truncate(n_wanted.saturating_mul(self.m.n_variables));
         self.recent = Recent::new();
         Expansion { event, ..self.end_expansion(0..0, 0, None, 1) }
     }
@@ -141,8 +146,8 @@ impl Worker<'_> {
         if job.level() > self.options.limits.depth {
             return Err(Event::stateless(Finding::Limit(Limit::Depth)));
         }
-        // A state belongs to the first parent that has it as a successor, so the discoveries of later parents must be
-        // forgotten. Those of earlier rounds are in the table, or were dropped.
+        // A state belongs to the first parent that has it as a successor, so the discoveries of later parents
+        // must be forgotten. Those of earlier rounds are in the table, or were dropped.
         if round.index != self.last_job.0 || job.numbers.start < self.last_job.1 {
             self.recent.clear();
         }
@@ -153,8 +158,14 @@ impl Worker<'_> {
         self.plan_memory(round, ledger.origins.len());
         self.collect_garbage();
 
-        if let Some(plan) = &round.plan {
-            match self.expand_learned(job, plan, &ledger.seen) {
+        if let Some(plan) = round.plan.as_ref().filter(|it| !it.max_time().is_zero()) {
+            let started = Instant::now();
+            self.m.deadline = Some(started + plan.max_time());
+            let result = self.expand_learned(job, plan, &ledger.seen);
+            self.m.deadline = None;
+            plan.charge(started.elapsed(), if result.is_ok() { job.numbers.len() } else { 0 });
+
+            match result {
                 Ok(audited) => return audited.map(Some).inspect_err(|_| _ = self.take_findings()),
                 Err(Retreat::Misfit(misfit)) => cost.misfit = Some(misfit),
                 Err(Retreat::Undecided) => {}

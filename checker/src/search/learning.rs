@@ -1,10 +1,12 @@
 //! Decides when a search uses learned diagrams, and with which layout. No result depends on these decisions.
 //!
-//! It keeps a *balance*: the time that the closures would have taken, less the time that was taken. Learning may lose a
-//! small share of the time that the search is expected to take. Beyond that the search returns to the closures, until
-//! it has grown enough to afford another attempt.
+//! It keeps a *balance*: the time that the closures would have taken, less the time that was taken. Learning
+//! may lose a small share of the time so far, the *allowance*. When that is used up, even within a job, the
+//! search returns to the closures until the allowance has grown. So it is never much slower than they are,
+//! whenever it ends.
 
 use std::collections::BTreeSet;
+use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
@@ -16,19 +18,19 @@ use crate::heap::{Id, mix};
 use crate::learned::{Layout, Misfit};
 use crate::options::Learning;
 
-/// Learning may lose this share of the expected time, but at most this share of the time so far, since a violation can
-/// end the search early. It starts with at least this allowance, in seconds.
-const SHARE_OF_EXPECTED: f64 = 0.04;
-const SHARE_OF_SPENT: f64 = 0.15;
-const MIN_ALLOWANCE: f64 = 0.005;
-/// The allowance of a search that always learns.
-const TESTING_ALLOWANCE: f64 = 10.0;
-/// The first rounds with a layout learn most of its diagram, and may exceed the allowance by this factor. Another
-/// attempt needs an allowance of as many times the loss.
-const N_FIRST_ROUNDS: usize = 4;
-const LOSS_FACTOR: f64 = 3.0;
-/// Each queued state is expected to lead to this many more.
-const EXPECTED_DESCENDANTS: usize = 4;
+/// The allowance is this share of the first seconds, and then a smaller one.
+const FIRST_SHARE: f64 = 0.08;
+const FIRST_SECONDS: f64 = 1.0;
+const LATER_SHARE: f64 = 0.03;
+/// An attempt begins with at least this many seconds to lose, and a search that always learns has this many.
+const MIN_CREDIT: f64 = 0.005;
+const TESTING_CREDIT: f64 = 30.0;
+/// Earlier gains cover losses of at most this many allowances.
+const MAX_SAVINGS: f64 = 4.0;
+/// When the search has taken this many times as long as before a layout was made, it has better samples. It
+/// replaces the layout if that is unused, or its dictionary has an entry for every few states.
+const LAYOUT_LIFETIME: f64 = 6.0;
+const MIN_STATES_PER_ENTRY: usize = 32;
 /// Learning needs this many queued states for its batches, and this much memory for each thread.
 const MIN_QUEUED: usize = 256;
 const MIN_BYTES: usize = 48 << 20;
@@ -39,11 +41,12 @@ const MAX_ORDER: usize = 1024;
 const DICTIONARY_DIVISOR: usize = 8;
 /// The time of the closures is averaged over about this many seconds.
 const RECENT_TIME: f64 = 0.02;
-/// That time is at first too high, while the memo tables fill. Unless the diagrams seem this many times as fast, the
-/// closures take over whenever their share of the time has fallen to this, until it has doubled.
+/// That time is at first too high, while the memo tables fill. Unless the diagrams seem this many times as
+/// fast, the closures take over whenever their share of the time has fallen to this, until it has doubled.
 const CERTAIN_RATIO: f64 = 6.0;
 const MIN_CLOSURE_SHARE: f64 = 0.015;
-/// A layout is made from this many queued states, and from walks of this length that have at most this many steps in all.
+/// A layout is made from this many queued states, and from walks of this length that have at most this many
+/// steps in all.
 const N_SAMPLES: usize = 64;
 const WALK_STEPS: usize = 32;
 const MAX_SAMPLING_STEPS: usize = 1024;
@@ -51,9 +54,31 @@ const MAX_SAMPLING_STEPS: usize = 1024;
 /// How the jobs of a round use diagrams.
 pub(super) struct Plan {
     pub(super) layout: Arc<Layout>,
-    /// A job retreats after this time, and this much more for each of its states.
-    pub(super) max_time: Duration,
-    pub(super) time_per_state: Duration,
+    /// The nanoseconds that the jobs may still lose together.
+    credit: AtomicI64,
+    n_threads: u64,
+    /// The time of the closures for a state.
+    closure_time: Duration,
+}
+
+impl Plan {
+    /// The time after which a job retreats.
+    pub(super) fn max_time(&self) -> Duration {
+        Duration::from_nanos(self.credit.load(Relaxed).max(0) as u64 / self.n_threads)
+    }
+
+    /// The states that the closures would expand in that time.
+    pub(super) fn max_states(&self) -> usize {
+        (self.max_time().as_nanos() / self.closure_time.as_nanos().max(1)) as usize
+    }
+
+    /// Records that a diagram has taken this time to expand this many states.
+    pub(super) fn charge(&self, time: Duration, n_states: usize) {
+        self.credit.fetch_add(
+            (self.closure_time * n_states as u32).as_nanos() as i64 - time.as_nanos() as i64,
+            Relaxed,
+        );
+    }
 }
 
 #[derive(Default)]
@@ -65,13 +90,12 @@ pub(super) struct Controller {
     /// All layouts that may still have queued states.
     layouts: Vec<Weak<Layout>>,
     misfits: BTreeSet<Misfit>,
-    /// In seconds: the time of all jobs, that of the closures, the balance, and its change in the last round.
+    /// In seconds: the time of all jobs, that of the closures, the first of these when the layout was made,
+    /// and the balance.
     spent: f64,
     spent_on_closures: f64,
+    spent_before_layout: f64,
     balance: f64,
-    gain: f64,
-    /// The rounds with the present layout.
-    n_rounds: usize,
     /// The recent time of the closures, the states that they expanded in it, and those with their successors.
     closure_time: f64,
     n_closure_states: f64,
@@ -88,15 +112,8 @@ impl Controller {
         self.layouts.iter().filter_map(Weak::upgrade).map(|it| it.n_bytes()).sum()
     }
 
-    /// The seconds that the closures take for this many states.
-    fn time_of(&self, n_states: usize) -> f64 {
-        n_states as f64 * self.closure_time / self.n_closure_states.max(1.0)
-    }
-
     pub(super) fn record(&mut self, expansions: &[Expansion]) {
-        let spent_before = self.spent;
-        self.gain = 0.0;
-        self.n_rounds += 1;
+        let (spent_before, balance_before) = (self.spent, self.balance);
         for expansion @ Expansion { numbers, cost, form, found, .. } in expansions {
             let n_visits = (numbers.len() + expansion.n_successors()) as f64;
             let mut expected = n_visits * self.closure_time / self.n_closure_visits.max(1.0);
@@ -109,7 +126,7 @@ impl Controller {
                 self.n_closure_visits = weight * self.n_closure_visits + n_visits;
             }
             self.spent += cost.time.as_secs_f64();
-            self.gain += if self.is_active { expected - cost.time.as_secs_f64() } else { 0.0 };
+            self.balance += if self.is_active { expected - cost.time.as_secs_f64() } else { 0.0 };
 
             if let Some(misfit) = cost.misfit {
                 self.misfits.insert(misfit);
@@ -119,7 +136,7 @@ impl Controller {
             self.n_audited += found.n_audited;
         }
 
-        let is_certain = self.gain > (CERTAIN_RATIO - 1.0) * (self.spent - spent_before);
+        let is_certain = self.balance - balance_before > (CERTAIN_RATIO - 1.0) * (self.spent - spent_before);
         let wanted_share = if self.is_comparing { 2.0 * MIN_CLOSURE_SHARE } else { MIN_CLOSURE_SHARE };
         self.is_comparing = !is_certain && self.spent_on_closures < wanted_share * self.spent;
     }
@@ -145,36 +162,50 @@ impl Search<'_> {
             return None;
         }
         let (limits, controller) = (self.options.limits, &mut self.learning);
-        let (n_states, n_expanded) = (self.ledger.origins.len(), self.ledger.totals.n_expanded);
-        let n_queued = n_states - n_expanded;
+        let n_queued = self.ledger.origins.len() - self.ledger.totals.n_expanded;
+        let allowance = LATER_SHARE * controller.spent
+            + (FIRST_SHARE - LATER_SHARE) * controller.spent.min(FIRST_SECONDS);
+        controller.balance = controller.balance.min(MAX_SAVINGS * allowance);
 
-        // At the limit on states, the same share of them as now will be expanded.
-        let n_allowed = (limits.states / n_states).saturating_mul(n_expanded);
-        let expected = controller.time_of((n_states + EXPECTED_DESCENDANTS * n_queued).min(n_allowed));
-        let mut allowance = (SHARE_OF_EXPECTED * expected).min(SHARE_OF_SPENT * controller.spent);
-        controller.balance = (controller.balance + controller.gain).min(LOSS_FACTOR * allowance);
+        if self.options.learning != Learning::Always
+            && controller.spent > LAYOUT_LIFETIME * controller.spent_before_layout
+        {
+            controller.layout.take_if(|it| {
+                !controller.is_active || it.n_entries() * MIN_STATES_PER_ENTRY > self.ledger.origins.len()
+            });
+        }
 
-        controller.is_active = if self.options.learning == Learning::Always {
-            (allowance, controller.is_comparing) = (TESTING_ALLOWANCE, false);
-            true
+        if self.options.learning == Learning::Always {
+            (controller.is_active, controller.is_comparing, controller.balance) =
+                (true, false, TESTING_CREDIT);
         } else if controller.is_active {
-            let factor = if controller.n_rounds < N_FIRST_ROUNDS { LOSS_FACTOR } else { 1.0 };
-            controller.gain > 0.0 || controller.balance > -factor * allowance
+            controller.is_active = allowance + controller.balance > 0.0;
         } else {
             let has_room = n_queued >= MIN_QUEUED && limits.memory / self.threads.count >= MIN_BYTES;
-            has_room && allowance >= MIN_ALLOWANCE.max(-LOSS_FACTOR * controller.balance)
-        };
+            controller.is_active =
+                has_room && allowance + controller.balance >= MIN_CREDIT.max(allowance / 3.0);
+        }
 
         let max_bytes = limits.memory / DICTIONARY_DIVISOR / (self.workers.len() + 1);
-        controller.layout.take_if(|it| !controller.is_active || it.n_bytes() > max_bytes);
+        controller.layout.take_if(|it| it.n_bytes() > max_bytes);
         controller.is_active &= controller.layout.is_some() || controller.n_bytes() <= max_bytes;
         if controller.is_active && controller.layout.is_none() {
-            self.lay_out(Duration::from_secs_f64(allowance / 2.0));
+            let time = Duration::from_secs_f64((allowance + controller.balance) / 3.0);
+            self.lay_out(time);
         }
+
+        let Controller { layout: Some(layout), is_active: true, is_comparing: false, balance, .. } =
+            &self.learning
+        else {
+            return None;
+        };
         Some(Plan {
-            layout: self.learning.layout.clone().filter(|_| !self.learning.is_comparing)?,
-            max_time: Duration::from_secs_f64(LOSS_FACTOR * allowance),
-            time_per_state: Duration::from_secs_f64(self.learning.time_of(2)),
+            layout: Arc::clone(layout),
+            credit: AtomicI64::new((1e9 * (allowance + balance)) as i64),
+            n_threads: self.threads.count as u64,
+            closure_time: Duration::from_secs_f64(
+                self.learning.closure_time / self.learning.n_closure_states.max(1.0),
+            ),
         })
     }
 
@@ -194,7 +225,7 @@ impl Search<'_> {
         controller.layouts.push(Arc::downgrade(&layout));
         controller.layout = Some(layout);
         controller.n_layouts += 1;
-        controller.n_rounds = 0;
+        controller.spent_before_layout = controller.spent;
         controller.balance -= started.elapsed().as_secs_f64();
     }
 }

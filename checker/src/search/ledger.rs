@@ -1,7 +1,7 @@
 //! The record of a breadth-first search: which states exist, their numbers and their parents.
 //!
-//! Expansions are committed in the order of their states, so nothing here depends on the number of threads. The work
-//! for each state is done in parallel; only that for each expansion is serial.
+//! Expansions are committed in the order of their states, so nothing here depends on the number of threads.
+//! The work for each state is done in parallel; only that for each expansion is serial.
 
 use std::ops::Range;
 
@@ -194,7 +194,8 @@ impl<'a> Ledger<'a> {
         self.options.limits.memory.saturating_sub(n_bytes)
     }
 
-    /// Records the expansions of the next states, and queues their new states. If there are several, they are ordinary.
+    /// Records the expansions of the next states, and queues their new states. If there are several, they are
+    /// ordinary.
     pub(super) fn commit(&mut self, expansions: Vec<Expansion>, queue: &mut Queue, threads: &Threads) {
         let table = &mut self.seen.table;
         let n_discovered = expansions.iter().map(|it| it.found.discovered.len()).sum();
@@ -297,6 +298,9 @@ impl<'a> Ledger<'a> {
     /// The event that ended the search, after the last check for lassos.
     pub(super) fn finish(&mut self, threads: &Threads) -> Option<Event> {
         let limit = |limit| Event::stateless(Finding::Limit(limit));
+        // The states beyond the limit take memory too.
+        self.event
+            .take_if(|it| self.overflow.is_some() && matches!(it.finding, Finding::Limit(Limit::Memory)));
         let event = self.event.take().or(self.overflow.map(|_| limit(Limit::States)));
         if event.as_ref().is_some_and(|event| !matches!(event.finding, Finding::Limit(_))) {
             return event;

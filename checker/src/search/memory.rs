@@ -1,4 +1,5 @@
-//! Keeps a search within its memory: it collects the garbage of the workers' heaps, and moves the queue to disk.
+//! Keeps a search within its memory: it collects the garbage of the workers' heaps, and moves the queue to
+//! disk.
 
 use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex, Weak};
@@ -13,8 +14,9 @@ use crate::learned::{Codec, Diagram};
 use crate::memo::Memo;
 use crate::threads::lock;
 
-/// A collection empties the memo tables and drops the diagram, so it should be rare. The heaps together may have this
-/// much garbage for each state, up to this fraction of the memory. A search with few states keeps its garbage small.
+/// A collection empties the memo tables and drops the diagram, so it should be rare. The heaps together may
+/// have this much garbage for each state, up to this fraction of the memory. A search with few states keeps
+/// its garbage small.
 const GARBAGE_BYTES_PER_STATE: usize = 512;
 const GARBAGE_DIVISOR: usize = 16;
 const MIN_GARBAGE_BYTES: usize = 3 << 19;
@@ -26,8 +28,8 @@ pub(super) const DIAGRAM_DIVISOR: usize = 4;
 pub(super) const STORED_STATES: usize = 2048;
 
 impl Search<'_> {
-    /// Prepares for a round, and returns the memory of each worker. For a state that `needs_all`, the workers give up
-    /// what they can, and the reserves of the others and of the ledger are not charged.
+    /// Prepares for a round, and returns the memory of each worker. For a state that `needs_all`, the workers
+    /// give up what they can, and the reserves of the others and of the ledger are not charged.
     pub(super) fn make_room(&mut self, needs_all: bool) -> usize {
         self.ledger.make_room(&self.threads);
         let (n_free_bytes, has_disk) = (self.ledger.n_free_bytes(), self.ledger.disk.storage.is_some());

@@ -162,7 +162,7 @@ mod tests {
         for parent in [NO_PARENT, first, first + 100] {
             let mut block = Block::default();
             (0..100).for_each(|check| {
-                block.push(if parent == NO_PARENT { parent } else { parent + check / 2 }, check as u32)
+                block.push(if parent == NO_PARENT { parent } else { parent + check / 2 }, check as u32);
             });
             origins.push(block);
         }

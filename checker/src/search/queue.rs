@@ -1,7 +1,8 @@
 //! The states that are not expanded yet, in the order of their numbers.
 //!
-//! A *chunk* has states that one expansion has discovered. They stay in the form in which it built them, until a
-//! worker needs another form or the memory runs short. A *job* refers to consecutive states, which it leaves in the queue.
+//! A *chunk* has states that one expansion has discovered. They stay in the form in which it built them,
+//! until a worker needs another form or the memory runs short. A *job* refers to consecutive states, which it
+//! leaves in the queue.
 
 use std::collections::VecDeque;
 use std::ops::Range;
@@ -203,8 +204,8 @@ impl Job {
         self
     }
 
-    /// The states of each chunk, with the positions of those that belong to the job. They are still stored only after a
-    /// failure of the disk.
+    /// The states of each chunk, with the positions of those that belong to the job. They are still stored
+    /// only after a failure of the disk.
     fn parts(&self) -> impl Iterator<Item = (MutexGuard<'_, States>, Range<usize>)> {
         self.chunks.iter().map(|Chunk { numbers, form, states, .. }| {
             let mut states = lock(states);

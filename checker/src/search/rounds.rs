@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use super::Search;
 use super::expansion::{Expansion, Round};
+use super::learning::Plan;
 use super::worker::{Event, Finding};
 use crate::learned::N_LANES;
 use crate::options::{Limit, Storage};
@@ -18,8 +19,8 @@ const CLOSURE_JOB_STATES: usize = 128;
 const LEARNED_JOB_STATES: usize = 2048;
 /// A job has about this many successors at most.
 const JOB_SUCCESSORS: usize = 1 << 15;
-/// Several threads get this many jobs each, so that they wait for a small part of a round. The jobs are made smaller
-/// if they would take longer than this.
+/// Several threads get this many jobs each, so that they wait for a small part of a round. The jobs are made
+/// smaller if they would take longer than this.
 const JOBS_PER_THREAD: usize = 32;
 const JOB_TIME: Duration = Duration::from_millis(2);
 /// The discoveries of a round take about this fraction of the free memory at most.
@@ -34,11 +35,11 @@ struct Pace {
 
 impl Search<'_> {
     pub(super) fn explore(mut self) -> Report {
-        let (disk, mut pace) = (
-            self.ledger.disk,
-            Pace { n_successors: JOB_SUCCESSORS / MIN_JOB_STATES, time: Duration::ZERO, n_bytes: 0 },
-        );
+        let disk = self.ledger.disk;
         disk.checked(self.start());
+
+        let mut pace =
+            Pace { n_successors: JOB_SUCCESSORS / MIN_JOB_STATES, time: Duration::ZERO, n_bytes: 0 };
         let mut index = 0;
         while !self.ledger.is_over() {
             let expansions = self.expand_round(index, &pace);
@@ -80,7 +81,7 @@ impl Search<'_> {
         let (n_bytes, plan) = (self.make_room(needs_all), self.plan_learning().filter(|_| !needs_all));
         let max_states = (n_bytes / ROUND_DIVISOR / pace.n_bytes.max(1)).max(1);
 
-        let size = self.job_size(pace, plan.is_some(), numbers.len()).min(max_states);
+        let size = self.job_size(pace, plan.as_ref(), numbers.len()).min(max_states);
         let n_jobs = if n_threads == 1 { 1 } else { n_threads * JOBS_PER_THREAD.min(max_states / size) };
 
         let end = numbers.end.min(numbers.start + n_jobs * size);
@@ -109,33 +110,36 @@ impl Search<'_> {
         })
     }
 
-    fn job_size(&self, pace: &Pace, is_learned: bool, n_queued: usize) -> usize {
+    fn job_size(&self, pace: &Pace, plan: Option<&Plan>, n_queued: usize) -> usize {
         // `TLCGet` must see the figures after each state.
         if self.model.is_sequential {
             return 1;
         }
 
         let (unit, mut size) =
-            if is_learned { (N_LANES, LEARNED_JOB_STATES) } else { (MIN_JOB_STATES, CLOSURE_JOB_STATES) };
-        if is_learned || self.threads.count > 1 {
+            if plan.is_some() { (N_LANES, LEARNED_JOB_STATES) } else { (MIN_JOB_STATES, CLOSURE_JOB_STATES) };
+        if plan.is_some() || self.threads.count > 1 {
             size = size.min((JOB_TIME.as_nanos() / pace.time.as_nanos().max(1)) as usize);
         }
-        if is_learned && self.threads.count > 1 {
+        if plan.is_some() && self.threads.count > 1 {
             size = size.min(n_queued / self.threads.count / JOBS_PER_THREAD);
         }
 
-        let most = (JOB_SUCCESSORS / pace.n_successors.max(1)).max(1);
+        let most =
+            (JOB_SUCCESSORS / pace.n_successors.max(1)).min(plan.map_or(usize::MAX, Plan::max_states)).max(1);
         size.max(1).next_multiple_of(unit).min(if most > unit { most - most % unit } else { most })
     }
 
     /// Commits as many expansions at once as cannot end the search. Those that are dropped stay in the queue.
     fn commit_round(&mut self, mut expansions: Vec<Expansion>) {
         self.learning.record(&expansions);
-        // A state that an earlier job has found in another form must not be checked, so a finding is first confirmed.
+
+        // A successor is not checked if an earlier job has found it in another form, so such a job is
+        // repeated.
         let has_other_forms =
             self.model.code.view.is_some() || self.workers[0].fingerprinter.symmetry.is_some();
         if has_other_forms && expansions.len() > 1 {
-            expansions.pop_if(|it| it.event.is_some());
+            expansions.pop_if(|it| it.event.as_ref().is_some_and(|event| event.successor.is_some()));
         }
 
         self.postpone_large_state(&mut expansions);
@@ -157,8 +161,8 @@ impl Search<'_> {
         }
     }
 
-    /// A worker that has run out of memory had only its share, which the earlier states of the round had filled. So the
-    /// search ends only if the state also fails in a round of its own, with the queue on disk.
+    /// A worker that has run out of memory had only its share, which the earlier states of the round had
+    /// filled. So the search ends only if the state also fails in a round of its own, with the queue on disk.
     fn postpone_large_state(&mut self, expansions: &mut Vec<Expansion>) {
         let Some(Expansion {
             numbers,

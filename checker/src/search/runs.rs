@@ -1,7 +1,8 @@
 //! The fingerprints on disk: a few sorted files, the *runs*, behind a Bloom filter in memory.
 //!
-//! The filter answers for most new states, and most duplicates are recent and still in memory. So few lookups read a
-//! file. A run has a *piece* for each range of fingerprints, and threads sort and merge those independently.
+//! The filter answers for most new states, and most duplicates are recent and still in memory. So few lookups
+//! read a file. A run has a *piece* for each range of fingerprints, and threads sort and merge those
+//! independently.
 
 use std::sync::Arc;
 
@@ -65,8 +66,8 @@ impl Runs {
                 .any(|run| run.pieces[range_of(fingerprint, N_PIECES)].contains(fingerprint))
     }
 
-    /// Adds `len` new fingerprints, given by pieces. They are merged with the runs that are not much longer, so that
-    /// there are logarithmically many runs.
+    /// Adds `len` new fingerprints, given by pieces. They are merged with the runs that are not much longer,
+    /// so that there are logarithmically many runs.
     pub(super) fn add(
         &mut self,
         new: impl Fn(usize) -> Vec<u64> + Sync,

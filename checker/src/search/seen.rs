@@ -1,4 +1,5 @@
-//! The fingerprints of all states: the recent ones in a table, and those that exceed its memory in runs on disk.
+//! The fingerprints of all states: the recent ones in a table, and those that exceed its memory in runs on
+//! disk.
 //!
 //! Threads read it while they expand states, and it changes only in between.
 
@@ -15,8 +16,8 @@ pub(super) struct Seen {
 }
 
 impl Seen {
-    /// An empty set. If it is given the memory of the search, the table takes up to a third of that, and the filter of
-    /// the runs a quarter. Otherwise nothing goes to disk.
+    /// An empty set. If it is given the memory of the search, the table takes up to a third of that, and the
+    /// filter of the runs a quarter. Otherwise nothing goes to disk.
     pub(super) fn new(memory: Option<usize>) -> Self {
         let max_segments = memory.map_or(usize::MAX, |it| 1 << (it / 3 / SEGMENT_BYTES).max(1).ilog2());
         Self { table: Table::new(), runs: None, max_segments, n_filter_bytes: memory.unwrap_or(0) / 4 }
@@ -73,7 +74,8 @@ impl Seen {
         true
     }
 
-    /// Adds fingerprints that are known to be new. Unless there is room for all that follow, they must be spread evenly.
+    /// Adds fingerprints that are known to be new. Unless there is room for all that follow, they must be
+    /// spread evenly.
     pub(super) fn add(&mut self, fingerprints: &[u64], threads: &Threads) {
         self.table.reserve(fingerprints.len(), threads);
         for mut whole in self.table.shards(1) {
@@ -106,8 +108,8 @@ impl Seen {
         pieces.for_each(|piece| self.add(&piece, threads));
     }
 
-    /// The memory to set aside, for a table that has just doubled. The share of the filter grows with it, so that the
-    /// workers have made room when that is needed.
+    /// The memory to set aside, for a table that has just doubled. The share of the filter grows with it, so
+    /// that the workers have made room when that is needed.
     pub(super) fn n_peak_bytes(&self) -> usize {
         let n_final_bytes =
             self.max_segments.saturating_mul(SEGMENT_BYTES).saturating_add(self.n_filter_bytes);
@@ -119,7 +121,8 @@ impl Seen {
     }
 }
 
-/// Keeps some positions of fingerprints, without a branch. The test also gets a later fingerprint, to prefetch.
+/// Keeps some positions of fingerprints, without a branch. The test also gets a later fingerprint, to
+/// prefetch.
 #[inline]
 pub(super) fn retain_by(
     fingerprints: &[u64],

@@ -1,8 +1,8 @@
 //! The fingerprints in memory: a hash table in which a lookup usually reads one cache line.
 //!
-//! The highest bits of a fingerprint select its *segment*, and the lowest its bucket. A *shard* is a range of segments,
-//! which one thread at a time changes. The table doubles by moving half of each segment into a new one, so no memory is
-//! freed, which the allocator would keep.
+//! The highest bits of a fingerprint select its *segment*, and the lowest its bucket. A *shard* is a range of
+//! segments, which one thread at a time changes. The table doubles by moving half of each segment into a new
+//! one, so no memory is freed, which the allocator would keep.
 
 use prefetch_index::prefetch_index;
 
@@ -11,8 +11,8 @@ use crate::threads::Threads;
 const N_BUCKETS: usize = 1024;
 const BUCKET_SLOTS: usize = 7;
 pub(super) const SEGMENT_BYTES: usize = size_of::<[Bucket; N_BUCKETS]>();
-/// With more fingerprints for each segment on average, the table should grow; and with more than these, it must. A
-/// segment overflows only 13 standard deviations later.
+/// With more fingerprints for each segment on average, the table should grow; and with more than these, it
+/// must. A segment overflows only 13 standard deviations later.
 pub(super) const SEGMENT_LOAD: usize = 5 * N_BUCKETS;
 const MAX_SEGMENT_LOAD: usize = 6 * N_BUCKETS;
 /// A bucket is requested from memory this many lookups before it is read.
@@ -194,7 +194,8 @@ impl Shard<'_> {
     }
 }
 
-/// The fingerprints that one thread has met in a round: a small table with linear probing, in which 0 is a free slot.
+/// The fingerprints that one thread has met in a round: a small table with linear probing, in which 0 is a
+/// free slot.
 pub(super) struct Recent {
     slots: Vec<u64>,
     len: usize,

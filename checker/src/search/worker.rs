@@ -1,5 +1,5 @@
-//! One thread of a search: it generates the successors of a state with the closures, and checks them in the order in
-//! which TLC does.
+//! One thread of a search: it generates the successors of a state with the closures, and checks them in the
+//! order in which TLC does.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, Weak};
@@ -27,8 +27,8 @@ use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
 
-/// The buckets of more successors would not stay in the cache.
-const MAX_PREFETCHED: usize = 1024;
+/// The lookups of this many successors overlap.
+const MAX_PREFETCHED: usize = 64;
 
 /// A reason to end the search.
 #[derive(Clone, Debug)]
@@ -339,17 +339,23 @@ impl<'a> Worker<'a> {
         Ok(())
     }
 
-    /// Computes the fingerprints of some successors, if that is cheap, and requests their buckets. The processor
-    /// then waits for all of them at once.
+    /// Computes the fingerprints of some successors, if that is cheap, and requests their buckets. The
+    /// processor then waits for all of them at once.
     #[inline]
     fn prefetch(&mut self, produced: &[Id], seen: &Seen) {
         self.fingerprints.clear();
         self.fingerprinter.rebase(&mut self.m.heap, &self.current);
+
         let (n, code) = (self.m.n_variables, &self.model.code);
         if code.view.is_none() && (self.fingerprinter.symmetry.is_none() || code.constraints.is_empty()) {
             for row in produced.chunks_exact(n + 1).take(MAX_PREFETCHED) {
+                // An initial state is most like the one before.
+                if self.current.is_empty() {
+                    self.fingerprinter.rebase(&mut self.m.heap, &row[..n]);
+                }
                 let Ok(fingerprint) = self.fingerprint(&row[..n]) else { break };
                 seen.prefetch(fingerprint);
+                self.recent.prefetch(fingerprint);
                 self.fingerprints.push(fingerprint);
             }
         }
@@ -362,20 +368,20 @@ impl<'a> Worker<'a> {
         let produced = std::mem::take(&mut self.m.produced);
         let liveness = self.model.liveness().filter(|_| !is_initial);
         self.successors.clear();
-        self.prefetch(&produced, seen);
+
         for (position, row) in produced.chunks_exact(n + 1).enumerate() {
             let (state, action) = (&row[..n], row[n].0);
-            if is_initial {
-                self.n_initial += 1;
-                self.fingerprinter.rebase(&mut self.m.heap, state);
+            if position % MAX_PREFETCHED == 0 {
+                self.prefetch(&produced[position * (n + 1)..], seen);
             }
+            self.n_initial += u64::from(is_initial);
             self.found.transitions[action as usize] += u64::from(!is_initial);
             let n_discovered = self.found.discovered.len();
             let mut visit = || {
                 self.m.tick().map_err(|_| self.limit())?;
                 let mut is_new = true;
                 if self.is_in_model(state, is_initial)? {
-                    let known = self.fingerprints.get(position).copied();
+                    let known = self.fingerprints.get(position % MAX_PREFETCHED).copied();
                     let fingerprint = known.map_or_else(|| self.fingerprint(state), Ok)?;
                     is_new = !seen.contains(fingerprint) && self.recent.insert(fingerprint);
                     if is_new {

@@ -3,9 +3,9 @@
 //! In a template, `$K` is a subexpression of kind `K`, `#` is a fresh name, and `$K:L` is a subexpression of
 //! kind `K` in whose scope that name has kind `L`. The kinds are `B` (Boolean), `I` (integer), `S` (set of
 //! integers), `P` (set of such sets), `Q` (sequence of integers), `M` (model value), `N` (set of model
-//! values), `F` (function from `Node` to integers), `R` (record), `T` (string), `G` (function from some sets of
-//! integers to integers), `H` (function from `Node` to records), and the actions `X`, `Y` and `A`,
-//! which assign `x`, `s` and both.
+//! values), `F` (function from `Node` to integers), `R` (record), `T` (string), `G` (function from some sets
+//! of integers to integers), `H` (function from `Node` to records), and the actions `X`, `Y` and `A`, which
+//! assign `x`, `s` and both.
 
 /// The declarations that generated expressions use.
 pub(crate) const PRELUDE: &str = r"EXTENDS Integers, Sequences, FiniteSets, TLC

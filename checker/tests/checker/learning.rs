@@ -126,6 +126,7 @@ fn no_error_is_skipped() {
         r#"y.set # {<<"a">>, <<"b">>, <<"c">>, <<"d">>}"#,
         r#"y.map # [k \in -1..2 |-> "a"]"#,
         "x = 3 => Len(y.map) > 0",
+        r"Len(Tail([k \in {i \in DOMAIN y.map \cup {1} : i = 1 /\ x # 3} |-> 0])) = 0",
     ];
     for formula in formulas {
         let body = format!(
@@ -169,4 +170,14 @@ fn each_line_is_printed_once() {
 
     let report = check(&model, &Options { print: &print, learning: Learning::Always, ..Options::default() });
     assert_eq!((printed.into_inner().unwrap(), report.effort.n_learned), (vec!["4".to_owned()], 9));
+}
+
+/// The entries of a set that is looked up by a slot come from several values, and must be merged before a comparison.
+#[test]
+fn a_function_is_compared_with_a_domain_from_a_table() {
+    let body = r"Init == x = 0 /\ y = <<>>
+Next == x' \in 2..5 /\ y' = [k \in 2..x' |-> 0]
+Other == x = 0 \/ y \notin [{k \in 2..9 : k <= x} -> {0}]";
+    let report = check_both(&counter(body, "CONSTRAINT Other"), &Options::default(), body);
+    assert_eq!((report.n_states, report.effort.n_learned), (1, 1));
 }

@@ -95,3 +95,33 @@ fn an_invariant_without_a_value_is_listed() {
     assert_accepted(&report);
     assert_eq!(report["unsettled_invariants"], serde_json::json!(["Endless"]));
 }
+
+/// In a large set, only the new elements are tested, unless the step can falsify the formula for an old one.
+#[test]
+fn a_step_that_falsifies_an_old_element_is_found() {
+    let rows = [
+        (r"g \in paid", "Seat", 500),
+        (r"g \in paid", "Refund", 7),
+        (r"g + 493 \notin paid", "Pay", 500),
+        (r"g + 493 \in paid => FALSE", "Pay", 500),
+        (r"IF g + 493 \in paid THEN FALSE ELSE g > 0", "Pay", 500),
+        (r"\A other \in paid : other < g + 200", "Pay", 500),
+        (r"Cardinality({other \in paid : other >= g}) <= 80", "Pay", 500),
+        (r"paid \subseteq 1..g + 200", "Pay", 500),
+        (r"(g + 493 \in paid) = FALSE", "Pay", 500),
+    ];
+    let line = |action: &str, guest: u32| format!("{{'action': '{action}', 'args': [{guest}]}}\n");
+    let start: String = (1..=80).flat_map(|guest| [line("Pay", guest), line("Seat", guest)]).collect();
+
+    for (formula, action, guest) in rows {
+        let next =
+            "Refund(g) == paid' = paid \\ {g} /\\ UNCHANGED seated\nNext == \\E g \\in Nat : Refund(g) \\/";
+        let module = SEATS.replace(r"Next == \E g \in Nodes :", next).replace("Paid Roomy", "Paid");
+        let module = module.replace(r"seated \subseteq paid", &format!(r"\A g \in seated : {formula}"));
+        assert_violates(
+            &validate(&module, &[&(start.clone() + &line(action, guest))], &[]),
+            1,
+            &[("Paid", 161)],
+        );
+    }
+}

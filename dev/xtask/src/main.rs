@@ -28,7 +28,7 @@ cargo xtask tidy   check the repository's conventions; fast
 cargo xtask bless  accept the current snapshots, and rewrite the baselines and the generated files
 cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
-cargo xtask tlc TLA2TOOLS [CFG...] compare `model-check` with TLC (a jar or class path), as a Markdown table
+cargo xtask tlc TLA2TOOLS [CFG[=TLA]...] compare `model-check` with warm TLC (a jar or class path), as a table and a plot
 cargo xtask resolver [TLA2TOOLS N [FIRST_SEED]] compare name resolution with TLC, or with its recorded answers
 cargo xtask resolver record TLA2TOOLS record those answers again, after a change of the generator
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table

@@ -1,169 +1,192 @@
-//! Benchmarks `paxprove model-check` against TLC, and checks that both find the same number of distinct
-//! states.
+//! Benchmarks `paxprove model-check` against TLC after its warm-up, on one thread each.
 //!
-//! Each figure is from one run of a whole process, so it includes parsing and the start of the JVM.
+//! TLC's *warm time* is what it would have taken for its states at the rate of the second half of its run.
+//! Our times are those of whole processes that find as many states. If TLC finishes, the two numbers of
+//! states must be equal.
 
+use std::fmt::Write as _;
 use std::fs;
+use std::io::{BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use nix::sys::resource::{UsageWho, getrusage};
-use nix::sys::time::TimeValLike as _;
-
-use crate::{Problem, build_release, print_message};
+use crate::{Problem, build_release, print_message, target};
 
 const MODELS: &str = "checker/benches/models";
+/// TLC is stopped at its first report after this many seconds.
+const TLC_SECONDS: f64 = 50.0;
+/// Each of our times is the median of this many runs.
+const N_RUNS: usize = 3;
 const HEADER: &str = "\
-| model | distinct states | TLC, CPU s | paxprove, CPU s | CPU time ratio | bytes per state | without start-up | speed-up on 2 threads |
-| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |";
+| model | distinct states | TLC, warm, s | closures alone, s | paxprove, s | ratio to TLC |
+| --- | ---: | ---: | ---: | ---: | ---: |";
 
-/// A finished process.
-struct Run {
-    stdout: String,
-    stderr: String,
-    cpu_seconds: f64,
-    wall_seconds: f64,
+/// One of TLC's reports of its progress.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Progress {
+    seconds: f64,
+    n_generated: f64,
+    n_states: u64,
 }
 
-/// The measurements of one model.
+/// The measurements of one model, in elapsed seconds.
 struct Row {
     name: String,
     n_states: u64,
-    tlc_seconds: f64,
-    paxprove_seconds: f64,
-    /// Peak resident memory: all of it, and the part above that of a run that stops at the first state.
-    bytes_per_state: [Option<f64>; 2],
-    speed_up: f64,
+    tlc: f64,
+    closures: f64,
+    paxprove: f64,
 }
 
-/// Measures the models of this repository and those of the `further` configurations, and prints a Markdown
-/// table. `Foo.cfg` belongs to the `Foo.tla` in the same folder.
+/// Measures the given models, or else those of this repository. Prints a Markdown table, and writes a plot. A
+/// model is `Foo.cfg`, which belongs to `Foo.tla`, or `Foo.cfg=Bar.tla` for another module in the same
+/// folder.
 #[expect(clippy::print_stdout, reason = "the table is this task's output")]
-pub(crate) fn compare(root: &Path, class_path: &str, further: &[&str]) -> Result<(), Problem> {
+pub(crate) fn compare(root: &Path, class_path: &str, given: &[&str]) -> Result<(), Problem> {
     let program = match std::env::var_os("PAXPROVE_PROGRAM") {
         Some(program) => PathBuf::from(program),
         None => build_release()?.0,
     };
-    let entries = fs::read_dir(root.join(MODELS)).map_err(|error| format!("{MODELS}: {error}"))?;
-    let mut configs: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
-    configs.retain(|path| path.extension().is_some_and(|extension| extension == "cfg"));
-    configs.sort();
-    configs.extend(further.iter().map(PathBuf::from));
+    let mut models: Vec<String> = given.iter().map(|it| (*it).to_owned()).collect();
+    if models.is_empty() {
+        let entries = fs::read_dir(root.join(MODELS)).map_err(|error| format!("{MODELS}: {error}"))?;
+        let configs =
+            entries.flatten().map(|it| it.path()).filter(|it| it.extension().is_some_and(|it| it == "cfg"));
+        models = configs.map(|it| it.display().to_string()).collect();
+        models.sort();
+    }
+
     let (mut rows, mut problems) = (Vec::new(), Vec::new());
-    for config in configs {
-        print_message(&config.to_string_lossy());
-        match measure(&program, class_path, &config) {
+    for model in models {
+        print_message(&model);
+        match measure(&program, class_path, &model) {
             Ok(row) => rows.push(row),
-            Err(problem) => problems.push(format!("{}: {problem}", config.display())),
+            Err(problem) => problems.push(format!("{model}: {problem}")),
         }
     }
+
     if !rows.is_empty() {
-        println!("{}", render_table(&rows));
+        let plot = target()?.join("tlc.svg");
+        fs::write(&plot, render_plot(&rows)).map_err(|error| format!("`{}`: {error}", plot.display()))?;
+        println!("{}\n\nThe plot is in `{}`.", render_table(&rows), plot.display());
     }
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }
 }
 
-#[expect(clippy::cast_precision_loss, reason = "state counts are far below 2^52")]
-fn measure(program: &Path, class_path: &str, config: &Path) -> Result<Row, Problem> {
-    let (n_states, tlc) = run_tlc(class_path, config)?;
-    let model_check = |options: &[&str]| {
+fn measure(program: &Path, class_path: &str, model: &str) -> Result<Row, Problem> {
+    let (config, module) =
+        model.split_once('=').map_or((model, None), |(config, module)| (config, Some(module)));
+    let config = std::path::absolute(config).map_err(|error| error.to_string())?;
+    let module = module.map_or(config.with_extension("tla"), |it| config.with_file_name(it));
+
+    let (reports, is_complete) = run_tlc(class_path, &config, &module)?;
+    let (tlc, n_states) = warm_time(&reports).ok_or("TLC ends too soon to have a rate")?;
+    let run = |learning: &str| {
         let mut command = Command::new(program);
-        command.arg("model-check").arg(config.with_extension("tla")).arg("--config").arg(config);
-        let run = time(command.args(["--format", "json"]).args(options))?;
-        let report: serde_json::Value = serde_json::from_str(&run.stdout).unwrap_or_default();
-        Ok::<_, Problem>((run, report))
-    };
-    let run_paxprove = |threads: &str| {
-        let (run, report) = model_check(&["-j", threads])?;
-        if report["exit_code"] != 0 {
-            return Err(format!("paxprove -j {threads} did not succeed:\n{}{}", run.stdout, run.stderr));
+        command
+            .arg("model-check")
+            .arg(&module)
+            .arg("--config")
+            .arg(&config)
+            .env("PAXPROVE_LEARNING", learning);
+        command.args(["--format", "json", "-j", "1", "--max-states", &n_states.to_string()]);
+
+        let started = Instant::now();
+        let output =
+            command.output().map_err(|error| format!("cannot run {}: {error}", program.display()))?;
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+        if report["states"] != n_states || (is_complete && !output.status.success()) {
+            return Err(format!("TLC finds {n_states} states, but paxprove reports {report:#}"));
         }
-        if report["states"] != n_states {
-            return Err(format!("TLC finds {n_states} states, paxprove -j {threads} {}", report["states"]));
-        }
-        Ok((run, report["peak_memory_kb"].as_f64()))
+        Ok(started.elapsed().as_secs_f64())
     };
-    let ((single, peak_kb), (double, _)) = (run_paxprove("1")?, run_paxprove("2")?);
-    let start_kb = model_check(&["-j", "1", "--max-states", "1"])?.1["peak_memory_kb"].as_f64();
-    let growth_kb = peak_kb.zip(start_kb).map(|(peak, start)| peak - start);
-    Ok(Row {
-        name: config.file_stem().unwrap_or_default().to_string_lossy().into_owned(),
-        n_states,
-        tlc_seconds: tlc.cpu_seconds,
-        paxprove_seconds: single.cpu_seconds,
-        bytes_per_state: [peak_kb, growth_kb].map(|kb| Some(kb? * 1024.0 / n_states as f64)),
-        speed_up: single.wall_seconds / double.wall_seconds,
-    })
+    let median = |learning: &str| {
+        let mut times = (0..N_RUNS).map(|_| run(learning)).collect::<Result<Vec<f64>, Problem>>()?;
+        times.sort_by(f64::total_cmp);
+        Ok::<_, Problem>(times[N_RUNS / 2])
+    };
+
+    let name = config.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    Ok(Row { name, n_states, tlc, paxprove: median("adaptive")?, closures: median("never")? })
 }
 
-/// Runs TLC with one worker, and returns its number of distinct states.
-fn run_tlc(class_path: &str, config: &Path) -> Result<(u64, Run), Problem> {
-    let config = std::path::absolute(config).map_err(|error| error.to_string())?;
+/// Runs TLC with one worker. Returns its reports, and whether it has finished.
+fn run_tlc(class_path: &str, config: &Path, module: &Path) -> Result<(Vec<Progress>, bool), Problem> {
     let metadir = std::env::temp_dir().join(format!("xtask-tlc-{}", std::process::id()));
     let mut command = Command::new("java");
-    command.args(["-XX:+UseParallelGC", "-cp", class_path, "tlc2.TLC", "-workers", "1", "-metadir"]);
-    let run = time(command.arg(&metadir).arg("-config").arg(&config).arg(config.with_extension("tla")));
-    // TLC may have failed before it created the folder.
-    fs::remove_dir_all(&metadir).ok();
-    let run = run?;
-    let n_states = distinct_states(&run.stdout)
-        .ok_or_else(|| format!("TLC did not succeed:\n{}{}", run.stdout, run.stderr))?;
-    Ok((n_states, run))
+    command.args(["-XX:+UseParallelGC", "-Dtlc2.TLC.progressInterval=2", "-cp", class_path, "tlc2.TLC"]);
+    command.args(["-workers", "1", "-metadir"]).arg(&metadir).arg("-config").arg(config).arg(module);
+    let mut tlc =
+        command.stdout(Stdio::piped()).spawn().map_err(|error| format!("cannot run java: {error}"))?;
+
+    let (started, mut reports, mut output) = (Instant::now(), Vec::new(), String::new());
+    let is_over = |reports: &[Progress]| reports.last().is_some_and(|it| it.seconds > TLC_SECONDS);
+    for line in BufReader::new(tlc.stdout.take().expect("the output is piped")).lines().map_while(Result::ok)
+    {
+        reports.extend(parse_progress(&line, started.elapsed().as_secs_f64()));
+        output += &(line + "\n");
+        if is_over(&reports) {
+            break;
+        }
+    }
+    // TLC may have ended, even before it created the folder.
+    let _ = (tlc.kill(), tlc.wait(), fs::remove_dir_all(&metadir));
+
+    let is_complete = output.contains("No error has been found");
+    if is_complete || is_over(&reports) {
+        Ok((reports, is_complete))
+    } else {
+        Err(format!("TLC did not succeed:\n{output}"))
+    }
 }
 
-/// The number of distinct states in the output of a successful run of TLC.
-fn distinct_states(output: &str) -> Option<u64> {
-    let (_, summary) = output.split_once("No error has been found")?;
-    let (before, _) = summary.rsplit_once(" distinct states found")?;
-    before.rsplit(' ').next()?.replace(',', "").parse().ok()
+fn parse_progress(line: &str, seconds: f64) -> Option<Progress> {
+    let number_before = |words: &str| Some(line.split_once(words)?.0.rsplit(' ').next()?.replace(',', ""));
+    let n_generated = number_before(" states generated")?.parse().ok()?;
+    Some(Progress { seconds, n_generated, n_states: number_before(" distinct states found")?.parse().ok()? })
 }
 
-fn time(command: &mut Command) -> Result<Run, Problem> {
-    let (cpu_before, started) = (cpu_seconds_of_children()?, Instant::now());
-    let output = command
-        .output()
-        .map_err(|error| format!("cannot run {}: {error}", command.get_program().display()))?;
-    Ok(Run {
-        wall_seconds: started.elapsed().as_secs_f64(),
-        cpu_seconds: cpu_seconds_of_children()? - cpu_before,
-        stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
-        stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
-    })
-}
-
-/// The user and system time of all child processes that have ended.
-#[expect(clippy::cast_precision_loss, reason = "2^52 microseconds are over a century")]
-fn cpu_seconds_of_children() -> Result<f64, Problem> {
-    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).map_err(|error| format!("getrusage: {error}"))?;
-    Ok((usage.user_time() + usage.system_time()).num_microseconds() as f64 / 1e6)
+/// TLC's warm time, with its number of states.
+fn warm_time(reports: &[Progress]) -> Option<(f64, u64)> {
+    let last = reports.last()?;
+    let middle = reports.iter().rfind(|it| it.seconds <= last.seconds / 2.0)?;
+    let rate = (last.n_generated - middle.n_generated) / (last.seconds - middle.seconds);
+    Some((last.n_generated / rate, last.n_states))
 }
 
 fn render_table(rows: &[Row]) -> String {
-    let ratio = |row: &Row| row.tlc_seconds / row.paxprove_seconds;
-    let bytes = |bytes: Option<f64>| bytes.map_or_else(String::new, |bytes| format!("{bytes:.0}"));
-    let mut lines = vec![HEADER.to_owned()];
-    lines.extend(rows.iter().map(|row| {
-        let Row { name, n_states, tlc_seconds, paxprove_seconds, bytes_per_state, speed_up } = row;
-        let (ratio, bytes) = (ratio(row), bytes_per_state.map(bytes).join(" | "));
-        format!(
-            "| {name} | {n_states} | {tlc_seconds:.1} | {paxprove_seconds:.2} | {ratio:.1} | {bytes} | {speed_up:.2} |"
-        )
-    }));
-    lines.push(format!(
-        "| geometric mean | | | | {:.1} | {} | {:.2} |",
-        geometric_mean(rows.iter().map(ratio)).unwrap_or_default(),
-        [0, 1]
-            .map(|column| bytes(geometric_mean(rows.iter().filter_map(|row| row.bytes_per_state[column]))))
-            .join(" | "),
-        geometric_mean(rows.iter().map(|row| row.speed_up)).unwrap_or_default(),
-    ));
-    lines.join("\n")
+    let (mut table, mut sum, mut count) = (HEADER.to_owned(), 0.0, 0.0);
+    for Row { name, n_states, tlc, closures, paxprove } in rows {
+        let ratio = tlc / paxprove;
+        let _ = write!(
+            table,
+            "\n| {name} | {n_states} | {tlc:.1} | {closures:.2} | {paxprove:.2} | {ratio:.0} |"
+        );
+        (sum, count) = (sum + ratio.ln(), count + 1.0);
+    }
+    format!("{table}\n| geometric mean | | | | | {:.0} |", f64::exp(sum / count))
 }
 
-fn geometric_mean(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value.ln(), count + 1.0));
-    (count > 0.0).then(|| f64::exp(sum / count))
+/// A pair of bars for each model.
+fn render_plot(rows: &[Row]) -> String {
+    let scale = 380.0 / rows.iter().map(|it| it.tlc / it.paxprove.min(it.closures)).fold(1.0, f64::max);
+    let mut svg = format!(
+        r##"<svg xmlns="http://www.w3.org/2000/svg" width="640" height="{}" font-family="sans-serif" font-size="12">
+<rect width="100%" height="100%" fill="white"/>
+<text x="10" y="20">Times as fast as TLC after its warm-up: <tspan fill="#1f5fa8">paxprove</tspan> and <tspan fill="#777">its closures alone</tspan></text>
+"##,
+        40 + 34 * rows.len()
+    );
+    for (row, top) in rows.iter().zip((36..).step_by(34)) {
+        let _ = writeln!(svg, r#"<text x="200" y="{}" text-anchor="end">{}</text>"#, top + 17, row.name);
+        for (time, color, y) in [(row.paxprove, "#1f5fa8", top), (row.closures, "#777", top + 14)] {
+            let (ratio, width) = (row.tlc / time, scale * row.tlc / time);
+            let _ = writeln!(svg, r#"<rect x="208" y="{y}" width="{width:.0}" height="12" fill="{color}"/>"#);
+            let _ = writeln!(svg, r#"<text x="{:.0}" y="{}">{ratio:.0}</text>"#, width + 213.0, y + 10);
+        }
+    }
+    svg + "</svg>\n"
 }
 
 #[cfg(test)]
@@ -171,26 +194,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_successful_run_has_a_state_count() {
-        let progress =
-            "Progress(3): 1,200 states generated, 1,100 distinct states found, 9 states left on queue.\n";
-        let summary = "5000 states generated, 4000 distinct states found, 0 states left on queue.\n";
-        let success = "Model checking completed. No error has been found.\n";
-        assert_eq!(distinct_states(&[progress, success, summary].concat()), Some(4000));
-        assert_eq!(distinct_states(&[progress, "Error: Deadlock reached.\n", summary].concat()), None);
+    fn the_warm_time_leaves_out_the_first_half() {
+        let lines = [
+            ("Computing initial states...", 1.0),
+            (
+                "Progress(3): 1,000 states generated (9 s/min), 900 distinct states found, 9 states left on queue.",
+                8.0,
+            ),
+            ("5000 states generated, 4000 distinct states found, 0 states left on queue.", 16.0),
+        ];
+        let reports: Vec<Progress> =
+            lines.iter().filter_map(|(line, time)| parse_progress(line, *time)).collect();
+
+        assert_eq!(warm_time(&reports), Some((10.0, 4000)));
+        assert_eq!(warm_time(&reports[1..]), None);
     }
 
     #[test]
-    fn the_last_row_has_geometric_means() {
-        let row = |tlc_seconds, speed_up| Row {
-            name: "Model".to_owned(),
-            n_states: 1,
-            tlc_seconds,
-            paxprove_seconds: 0.5,
-            bytes_per_state: [Some(90.0), None],
-            speed_up,
-        };
-        let table = render_table(&[row(1.0, 1.0), row(4.0, 2.25)]);
-        assert!(table.ends_with("| geometric mean | | | | 4.0 | 90 |  | 1.50 |"), "{table}");
+    fn the_last_row_has_the_geometric_mean() {
+        let row = |tlc| Row { name: "Model".to_owned(), n_states: 1, tlc, closures: 1.0, paxprove: 0.5 };
+        let table = render_table(&[row(1.0), row(4.0)]);
+        assert!(table.ends_with("| geometric mean | | | | | 4 |"), "{table}");
     }
 }

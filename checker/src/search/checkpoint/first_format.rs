@@ -1,7 +1,8 @@
 //! Restores the stream of a checkpoint of release 0.2.0.
 //!
-//! Its records are the header, the fingerprints with their bits reversed, the blocks of origins, and the parcels. Its
-//! state numbers have 32 bits, and its fingerprints are not additive, so the search goes on with the closures alone.
+//! Its records are the header, the fingerprints with their bits reversed, the blocks of origins, and the
+//! parcels. Its state numbers have 32 bits, and its fingerprints are not additive, so the search goes on with
+//! the closures alone.
 
 use std::io::{self, Read};
 
@@ -68,8 +69,8 @@ impl Search<'_> {
         self.restore_parcels(parcels.len(), input)
     }
 
-    /// A parcel has the number of its chunks, each chunk after its four figures, and the arena. The chunks of different
-    /// parcels are interleaved.
+    /// A parcel has the number of its chunks, each chunk after its four figures, and the arena. The chunks of
+    /// different parcels are interleaved.
     fn restore_parcels(&mut self, n_parcels: usize, input: &mut dyn Read) -> io::Result<()> {
         let mut stored = Vec::new();
         for _ in 0..n_parcels {

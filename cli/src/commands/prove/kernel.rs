@@ -105,7 +105,7 @@ impl<'a> KernelRun<'a> {
         let found = if self.is_required { BTreeMap::new() } else { run.confirmed_by_construction() };
         let by_steps: Vec<String> =
             run.front.confirmed_by_steps().into_iter().map(|(name, _)| name).collect();
-        let is_standard = |file| run.front.library.iter().any(|it| it.standard && it.span.file == file);
+        let is_standard = |file| engine::load::is_standard_file(&run.front.library, file);
         let own: Vec<_> = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).collect();
         let is_complete = !self.is_required
             && !own.is_empty()

@@ -65,7 +65,7 @@ impl<'a> Prover<'a> {
 
     fn is_standard(&self, goal: GoalId) -> bool {
         let fact = &self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact];
-        !fact.root && self.front.library.iter().any(|it| it.standard && it.span.file == fact.span.file)
+        !fact.root && crate::load::is_standard_file(&self.front.library, fact.span.file)
     }
 
     /// The facts of some goals, and the lemmas with steps that an automatic proof of one of them may use.

@@ -15,6 +15,8 @@ use crate::value::{InfiniteSet, Value};
 
 /// The maximum number of candidates in a list.
 const MAX_CANDIDATES: usize = 4096;
+/// The maximum number of entries in a list of functions.
+const MAX_ENTRIES: usize = 32 * MAX_CANDIDATES;
 /// The maximum length of a sequence.
 const MAX_LENGTH: usize = 4;
 /// The maximum nesting depth of a recursive record sort.
@@ -219,12 +221,11 @@ fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
     let constant = values
         .iter()
         .map(|value| Value::function(domain.iter().map(|argument| (argument.clone(), value.clone()))));
-    let columns = vec![values.to_vec(); domain.len()];
-    let others = product(&columns)
-        .into_iter()
-        .map(|row| Value::function(domain.iter().cloned().zip(row).collect::<Vec<_>>()));
-    let unique: indexmap::IndexSet<Value> = constant.chain(others).collect();
-    unique.into_iter().take(MAX_CANDIDATES).collect()
+    let n_wanted = MAX_CANDIDATES.min(MAX_ENTRIES / domain.len().max(1));
+    let others = rows(vec![values; domain.len()]).map(|row| Value::function(domain.iter().cloned().zip(row)));
+
+    let unique: indexmap::IndexSet<Value> = constant.take(n_wanted).chain(others.take(n_wanted)).collect();
+    unique.into_iter().take(n_wanted).collect()
 }
 
 /// Enumerates sequences of the given values, longest first.
@@ -235,13 +236,33 @@ fn sequences(longest: usize, values: &[Value]) -> impl Iterator<Item = Value> {
 
 /// The Cartesian product of the columns, up to a limit.
 pub(super) fn product(columns: &[Vec<Value>]) -> Vec<Vec<Value>> {
-    let mut rows: Vec<Vec<Value>> = vec![Vec::new()];
-    for column in columns {
-        rows = rows
-            .iter()
-            .flat_map(|row| column.iter().map(|value| row.iter().cloned().chain([value.clone()]).collect()))
-            .take(MAX_CANDIDATES)
-            .collect();
+    rows(columns.iter().map(Vec::as_slice).collect()).take(MAX_CANDIDATES).collect()
+}
+
+/// The Cartesian product of the columns, in lexicographic order.
+fn rows(columns: Vec<&[Value]>) -> impl Iterator<Item = Vec<Value>> {
+    let n_rows = columns.iter().fold(1, |n: usize, column| n.saturating_mul(column.len()));
+    (0..n_rows).map(move |mut number| {
+        let mut row = Vec::with_capacity(columns.len());
+        for column in columns.iter().rev() {
+            row.push(column[number % column.len()].clone());
+            number /= column.len();
+        }
+
+        row.reverse();
+        row
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_domain_has_few_candidate_functions() {
+        let numbers = |n: i64| (0..n).map(Value::Int).collect::<Vec<_>>();
+
+        assert_eq!(functions(&numbers(3), &numbers(2)).len(), 8);
+        assert_eq!(functions(&numbers(4096), &numbers(4096)).len(), 32);
     }
-    rows
 }
