@@ -65,12 +65,12 @@ impl Fingerprinter {
         self.sums.as_ref().map(|it| it.hasher.depths.clone())
     }
 
-    /// Prepares for the successors of a state.
+    /// Prepares for states that are like this one. Returns its fingerprint, if that is known without more work.
     #[inline]
-    pub(crate) fn rebase(&mut self, heap: &mut Heap, state: &[Id]) {
-        if let Some(sums) = &mut self.sums {
-            sums.rebase(heap, state);
-        }
+    pub(crate) fn rebase(&mut self, heap: &mut Heap, state: &[Id]) -> Option<u64> {
+        let sums = self.sums.as_mut()?;
+        let order = sums.hasher.order;
+        of_sums(sums.rebase(heap, state), order)
     }
 
     /// Forgets all ids, for a garbage collection.

@@ -101,9 +101,20 @@ impl PathHasher {
     /// Replaces the value at the current path, which may be [`Id::UNSET`], by another. Only the parts that
     /// differ are visited.
     pub(crate) fn replace(&mut self, heap: &mut Heap, old: Id, new: Id, sums: &mut [u64]) {
+        if old != Id::UNSET && !old.is_in_arena() && !new.is_in_arena() {
+            self.add_term(heap, Role::Value, old, MINUS, sums);
+            return self.add_term(heap, Role::Value, new, PLUS, sums);
+        }
+
         let arena = &heap.arena;
         match (arena.entry(old), arena.entry(new)) {
             _ if self.n_keys == self.depth => {}
+            (Some((Kind::Sequence, a)), Some((Kind::Sequence, b))) if a.len() == b.len() => {
+                return self.replace_values(heap, old, new, sums);
+            }
+            (Some((Kind::Function, a)), Some((Kind::Function, b))) if a[0] == b[0] => {
+                return self.replace_values(heap, old, new, sums);
+            }
             (Some((Kind::Set, _)), Some((Kind::Set, _))) => return self.replace_set(heap, old, new, sums),
             (Some((Kind::Sequence | Kind::Function, _)), Some((Kind::Sequence | Kind::Function, _))) => {
                 return self.replace_function(heap, old, new, sums);
@@ -132,6 +143,25 @@ impl PathHasher {
             let (list, sign) = if is_removed { (&mut old, MINUS) } else { (&mut new, PLUS) };
             self.add_term(heap, Role::Element, heap.arena.words[list.start], sign, sums);
             list.start += 1;
+        }
+    }
+
+    /// [`Self::replace_function`] for the usual case of equal domains.
+    #[inline]
+    fn replace_values(&mut self, heap: &mut Heap, old: Id, new: Id, sums: &mut [u64]) {
+        let mut pairs = Pairs::of(heap, new);
+        let first_old = pairs.values.start - new.offset() + old.offset();
+        loop {
+            let (before, after) = (&heap.arena.words[first_old..], &heap.arena.words[pairs.values.clone()]);
+            pairs.next +=
+                before[pairs.next..].iter().zip(&after[pairs.next..]).take_while(|(a, b)| a == b).count();
+            let Some((key, after)) = pairs.first(heap) else { return };
+
+            let before = before[pairs.next];
+            self.descend(heap, key);
+            self.replace(heap, before, after, sums);
+            self.n_keys -= 1;
+            pairs.next += 1;
         }
     }
 

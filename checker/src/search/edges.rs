@@ -16,7 +16,8 @@ impl Worker<'_> {
         self.m.registers[..n].copy_from_slice(&self.current);
         self.m.registers[n..2 * n].copy_from_slice(&self.current);
         // The atoms whose value can differ from edge to edge.
-        let mut actions = Vec::new();
+        let mut actions = std::mem::take(&mut self.action_atoms);
+        actions.clear();
         for (position, atom) in liveness.atoms.iter().enumerate() {
             match atom.kind {
                 AtomKind::State => self.label_edge(stuttering, position, atom)?,
@@ -44,6 +45,7 @@ impl Worker<'_> {
                 self.label_edge(label, *position, &liveness.atoms[*position])?;
             }
         }
+        self.action_atoms = actions;
         self.found.edges.ends.push(self.found.edges.targets.len());
         Ok(())
     }

@@ -211,7 +211,7 @@ impl Recent {
     /// Adds a fingerprint; returns whether it is new.
     #[inline]
     pub(super) fn insert(&mut self, fingerprint: u64) -> bool {
-        if 3 * self.len > self.slots.len() {
+        if 2 * self.len > self.slots.len() {
             self.grow();
         }
         let last_slot = self.slots.len() - 1;
@@ -232,7 +232,7 @@ impl Recent {
 
     #[cold]
     fn grow(&mut self) {
-        let old = std::mem::replace(self, Self { slots: vec![0; 2 * self.slots.len()], len: 0 });
+        let old = std::mem::replace(self, Self { slots: vec![0; 4 * self.slots.len()], len: 0 });
         for fingerprint in old.slots.into_iter().filter(|it| *it != 0) {
             self.insert(fingerprint);
         }

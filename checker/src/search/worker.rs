@@ -83,6 +83,8 @@ pub(super) struct Worker<'a> {
     /// For the liveness check: the row in [`Machine::produced`] and the fingerprint of each successor of the
     /// current state that satisfies the constraints.
     pub(super) successors: Vec<(usize, u64)>,
+    /// Scratch space for that check.
+    pub(super) action_atoms: Vec<usize>,
     /// The initial states that were generated, duplicates included.
     pub(super) n_initial: u64,
     /// The size of the heap after the last garbage collection, and the growth that triggers the next.
@@ -123,6 +125,7 @@ impl<'a> Worker<'a> {
             diagram: None,
             batch_result: BatchResult::default(),
             successors: Vec::new(),
+            action_atoms: Vec::new(),
             n_initial: 0,
 
             fallback_labels: Vec::new(),
@@ -350,10 +353,12 @@ impl<'a> Worker<'a> {
         if code.view.is_none() && (self.fingerprinter.symmetry.is_none() || code.constraints.is_empty()) {
             for row in produced.chunks_exact(n + 1).take(MAX_PREFETCHED) {
                 // An initial state is most like the one before.
-                if self.current.is_empty() {
-                    self.fingerprinter.rebase(&mut self.m.heap, &row[..n]);
-                }
-                let Ok(fingerprint) = self.fingerprint(&row[..n]) else { break };
+                let known = if self.current.is_empty() {
+                    self.fingerprinter.rebase(&mut self.m.heap, &row[..n])
+                } else {
+                    None
+                };
+                let Ok(fingerprint) = known.map_or_else(|| self.fingerprint(&row[..n]), Ok) else { break };
                 seen.prefetch(fingerprint);
                 self.recent.prefetch(fingerprint);
                 self.fingerprints.push(fingerprint);

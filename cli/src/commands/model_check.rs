@@ -45,9 +45,9 @@ use crate::supervisor::Supervisor;
 const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
-/// Huge pages make a large search faster, and cost about 25 MB. They are used from this many states on, if
-/// the search has this many megabytes.
-const HUGE_PAGE_STATES: usize = 100_000;
+/// Huge pages make a large search faster, and cost about 25 MB. They are used after this time, if the
+/// search has this many megabytes.
+const HUGE_PAGE_DELAY: Duration = Duration::from_millis(150);
 const HUGE_PAGE_MEGABYTES: u32 = 512;
 /// The memory of the process besides a large search.
 const PROGRAM_BYTES: usize = 64 << 20;
@@ -183,20 +183,14 @@ fn search(
         supervisor.wait_for_saving();
     }
 
-    let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
+    let (started, is_large) = (Instant::now(), Once::new());
+    let deadline = started + Duration::from_secs(args.timeout.into());
     let stop = || {
-        supervisor
-            .stop
-            .is_set()
-            .then_some(Limit::Interrupted)
-            .or((Instant::now() > deadline).then_some(Limit::Time))
-    };
-    let is_large = Once::new();
-    let progress = |progress: Progress| {
-        if progress.n_states >= HUGE_PAGE_STATES && args.memory >= HUGE_PAGE_MEGABYTES {
+        let now = Instant::now();
+        if now > started + HUGE_PAGE_DELAY && args.memory >= HUGE_PAGE_MEGABYTES {
             is_large.call_once(|| _ = allow_huge_pages(true));
         }
-        (listeners.progress)(progress);
+        supervisor.stop.is_set().then_some(Limit::Interrupted).or((now > deadline).then_some(Limit::Time))
     };
 
     let options = checker::Options {
@@ -212,7 +206,7 @@ fn search(
         walks: args.walks.map(|count| Walks { count, seed: args.seed }),
         keeps_walks: args.tests.is_some() || args.itf.is_some() || args.format == TraceFormat::Itf,
         stop: &stop,
-        progress: &progress,
+        progress: listeners.progress,
         print: listeners.print,
         continues: args.continues,
         learning: args.learning,

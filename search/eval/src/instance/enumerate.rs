@@ -201,6 +201,8 @@ struct InstanceSearch<'m> {
     /// For each constant, the indices of the assumptions to check once it is assigned.
     checks: BTreeMap<ConstantId, Vec<usize>>,
     strings: Vec<Value>,
+    /// The candidates that do not depend on other constants, which each backtrack would build again.
+    by_sort: BTreeMap<ConstantId, Vec<Constant>>,
     levels: Vec<Level>,
     is_started: bool,
     /// Whether each sort must have a constant set of full size.
@@ -259,6 +261,7 @@ impl<'m> InstanceSearch<'m> {
             defined,
             checks,
             strings,
+            by_sort: BTreeMap::new(),
             levels: Vec::new(),
             is_started: false,
             full,
@@ -269,10 +272,21 @@ impl<'m> InstanceSearch<'m> {
     }
 
     /// The candidates for a constant, given the values of the earlier ones.
-    fn candidates(&self, constant: ConstantId) -> Vec<Constant> {
+    fn candidates(&mut self, constant: ConstantId) -> Vec<Constant> {
         if let Some(given) = self.sizes.given.get(&constant) {
             return vec![given.clone()];
         }
+        if let Some(values) = self.values_by_definition(constant) {
+            return values.into_iter().map(Constant::Value).collect();
+        }
+
+        if !self.by_sort.contains_key(&constant) {
+            self.by_sort.insert(constant, self.candidates_of_sort(constant));
+        }
+        self.by_sort[&constant].clone()
+    }
+
+    fn candidates_of_sort(&self, constant: ConstantId) -> Vec<Constant> {
         let enumerator = ValueEnumerator {
             module: self.module,
             members: &self.sizes.members,
@@ -282,9 +296,7 @@ impl<'m> InstanceSearch<'m> {
             outer: RefCell::default(),
         };
         let sort = &self.module.constants[constant].sort;
-        if let Some(values) = self.values_by_definition(constant) {
-            return values.into_iter().map(Constant::Value).collect();
-        }
+
         let arities = argument_sorts(self.module, constant);
         let Some(args) = arities else {
             let fresh = enumerator.fresh_strings(&self.module.constants[constant].name, sort);
