@@ -65,7 +65,8 @@ impl Fingerprinter {
         self.sums.as_ref().map(|it| it.hasher.depths.clone())
     }
 
-    /// Prepares for states that are like this one. Returns its fingerprint, if that is known without more work.
+    /// Prepares for states that are like this one. Returns its fingerprint, if that is known without more
+    /// work.
     #[inline]
     pub(crate) fn rebase(&mut self, heap: &mut Heap, state: &[Id]) -> Option<u64> {
         let sums = self.sums.as_mut()?;

@@ -209,14 +209,17 @@ impl<'a> Machine<'a> {
         (TICK - self.fuel).into()
     }
 
+    pub(crate) fn is_overdue(&self) -> bool {
+        self.deadline.is_some_and(|it| Instant::now() > it)
+    }
+
     #[cold]
     fn refuel(&mut self) -> Eval<()> {
         self.fuel = TICK;
         self.n_steps += u64::from(TICK);
         budget::Work::CompiledStep.charge(TICK.into());
         self.reserve(0)?;
-        let is_spent =
-            self.n_steps > self.budget.steps || self.deadline.is_some_and(|it| Instant::now() > it);
+        let is_spent = self.n_steps > self.budget.steps || self.is_overdue();
         let limit = if is_spent { Some(Limit::Steps) } else { (self.budget.stop)() };
         limit.map_or(Ok(()), |limit| Err(self.abort(Failure::Limit(limit))))
     }

@@ -75,7 +75,7 @@ impl Batch<'_, '_> {
 
             self.diagram.timings[position].0[0]
                 .add(started.elapsed(), if result.is_ok() { lanes.len() } else { 0 });
-            if result.is_ok() {
+            if result.is_ok() || self.m.is_overdue() {
                 return result;
             }
             self.m.discard_partial_results();

@@ -15,9 +15,6 @@ use crate::heap::Id;
 use crate::ir::Op;
 use crate::stack::with_stack;
 
-/// Specializing a node takes about as long as this many steps of the budget.
-const STEPS_PER_NODE: usize = 4;
-
 /// The successors of a batch. Those of one state are in TLC's order, but not next to each other.
 #[derive(Default)]
 pub(crate) struct Successors {
@@ -115,8 +112,13 @@ impl<'m> Batch<'_, 'm> {
         Ok(enabled)
     }
 
-    /// Extends the diagram, and charges that to the budget.
+    /// Extends the diagram, if there is time and memory left.
     pub(super) fn learn<T>(&mut self, work: impl FnOnce(&mut StepLearner<'_, 'm>) -> T) -> Learned<T> {
+        self.m.tick()?;
+        if self.m.is_overdue() || self.diagram.n_bytes() > self.diagram.max_bytes {
+            return Err(Retreat::Undecided);
+        }
+
         let (Diagram { terms, steps, env, places, .. }, has_fallback) =
             (&mut *self.diagram, self.has_fallback);
         let specializer = Specializer {
@@ -128,11 +130,7 @@ impl<'m> Batch<'_, 'm> {
             n_nodes: 1,
             has_fallback,
         };
-        let mut learner = StepLearner { specializer, steps, codec: self.codec, places };
-        let result = work(&mut learner);
-
-        (0..STEPS_PER_NODE * learner.specializer.n_nodes).try_for_each(|_| self.tick())?;
-        Ok(result)
+        Ok(work(&mut StepLearner { specializer, steps, codec: self.codec, places }))
     }
 
     /// Visits the leaves that some lanes reach from a step, with their actions and writes.

@@ -172,7 +172,8 @@ fn each_line_is_printed_once() {
     assert_eq!((printed.into_inner().unwrap(), report.effort.n_learned), (vec!["4".to_owned()], 9));
 }
 
-/// The entries of a set that is looked up by a slot come from several values, and must be merged before a comparison.
+/// The entries of a set that is looked up by a slot come from several values, and must be merged before a
+/// comparison.
 #[test]
 fn a_function_is_compared_with_a_domain_from_a_table() {
     let body = r"Init == x = 0 /\ y = <<>>

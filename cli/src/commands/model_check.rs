@@ -8,6 +8,7 @@
 mod configured;
 mod dump;
 mod export;
+mod huge_pages;
 mod instance;
 pub(crate) mod json;
 mod liveness;
@@ -19,7 +20,7 @@ mod unrolled;
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::sync::{Mutex, Once, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -28,7 +29,6 @@ use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, 
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured};
-use engine::resources::allow_huge_pages;
 use engine::stop::Reason;
 use lang::diag::{Diagnostic, Severity};
 use lang::source::SourceMap;
@@ -45,10 +45,6 @@ use crate::supervisor::Supervisor;
 const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
-/// Huge pages make a large search faster, and cost about 25 MB. They are used after this time, if the
-/// search has this many megabytes.
-const HUGE_PAGE_DELAY: Duration = Duration::from_millis(150);
-const HUGE_PAGE_MEGABYTES: u32 = 512;
 /// The memory of the process besides a large search.
 const PROGRAM_BYTES: usize = 64 << 20;
 
@@ -183,14 +179,15 @@ fn search(
         supervisor.wait_for_saving();
     }
 
-    let (started, is_large) = (Instant::now(), Once::new());
-    let deadline = started + Duration::from_secs(args.timeout.into());
+    let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
+    let huge_pages = huge_pages::Switch::new(args.memory);
     let stop = || {
-        let now = Instant::now();
-        if now > started + HUGE_PAGE_DELAY && args.memory >= HUGE_PAGE_MEGABYTES {
-            is_large.call_once(|| _ = allow_huge_pages(true));
-        }
-        supervisor.stop.is_set().then_some(Limit::Interrupted).or((now > deadline).then_some(Limit::Time))
+        huge_pages.poll();
+        supervisor
+            .stop
+            .is_set()
+            .then_some(Limit::Interrupted)
+            .or((Instant::now() > deadline).then_some(Limit::Time))
     };
 
     let options = checker::Options {
