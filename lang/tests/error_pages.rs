@@ -1,5 +1,5 @@
 //! Checks the pages of the error codes of the parser and the PlusCal translator: the first example has that
-//! code, and the second has no diagnostic.
+//! code. `tests/docs.rs` checks its repair.
 
 use lang::ids::Id;
 use lang::source::FileId;
@@ -41,14 +41,12 @@ fn codes(text: &str) -> Vec<&'static str> {
 }
 
 #[test]
-fn examples_fail_and_repairs_do_not() {
+fn examples_have_their_codes() {
     for code in CODES {
         let path = format!("{}/../docs/errors/{code}.md", env!("CARGO_MANIFEST_DIR"));
         let page = std::fs::read_to_string(&path).unwrap();
         let examples: Vec<&str> =
             page.split("```pax\n").skip(1).filter_map(|rest| rest.split("```\n").next()).collect();
-        assert_eq!(examples.len(), 2, "{code}");
         assert!(codes(examples[0]).contains(code), "{code}: {:?}", codes(examples[0]));
-        assert_eq!(codes(examples[1]), [""; 0], "{code}");
     }
 }

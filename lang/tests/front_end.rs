@@ -781,7 +781,7 @@ fn facts_without_a_name_are_numbered() {
 
 // ---- pages of errors ----
 
-/// The codes of resolution and sort errors, whose pages are checked.
+/// The codes of resolution and sort errors, whose failing examples are checked; `tests/docs.rs` checks the repairs.
 const CODES: &[&str] = &[
     "arity-mismatch",
     "double-prime",
@@ -807,11 +807,9 @@ fn error_page_examples_have_their_codes() {
         let page = std::fs::read_to_string(format!("{folder}/{code}.md")).unwrap();
         let examples: Vec<&str> =
             page.split("```pax\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
-        assert_eq!(examples.len(), 2, "{code}: one failing example, one repaired");
         let failing = front(examples[0], &[]);
         let codes: Vec<&str> = failing.diagnostics.iter().map(|diagnostic| diagnostic.code.0).collect();
         assert_eq!(codes, [*code], "{code}: {:?}", listed(&failing));
-        assert_eq!(listed(&front(examples[1], &[])), Vec::<String>::new(), "{code}: repaired");
     }
 }
 

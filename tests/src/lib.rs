@@ -294,10 +294,34 @@ pub fn read_file(path: &Path) -> String {
     std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Extracts the `pax` code blocks of a Markdown page.
+/// Extracts the `pax` code blocks of a Markdown page. A `diff` block gives an edited copy of the example before it.
+///
+/// # Panics
+/// If a diff does not apply.
 pub fn examples(page: &str) -> Vec<String> {
-    let blocks = page.split("```pax\n").skip(1);
-    blocks.filter_map(|block| block.split("```").next()).map(str::to_owned).collect()
+    let mut examples: Vec<String> = Vec::new();
+    for block in page.split("```").skip(1).step_by(2) {
+        if let Some(module) = block.strip_prefix("pax\n") {
+            examples.push(module.to_owned());
+        } else if let Some(diff) = block.strip_prefix("diff\n") {
+            examples.push(apply_diff(examples.last().expect("an example before a diff"), diff));
+        }
+    }
+    examples
+}
+
+/// Applies a unified diff without line numbers, whose hunks are separated by empty lines.
+fn apply_diff(original: &str, diff: &str) -> String {
+    let mut text = original.to_owned();
+    for hunk in diff.split("\n\n") {
+        let [old, new] = ['-', '+'].map(|sign| {
+            let lines = hunk.lines().filter_map(|line| line.strip_prefix([' ', sign]));
+            lines.flat_map(|line| [line, "\n"]).collect::<String>()
+        });
+        assert_eq!(text.matches(&old).count(), 1, "a hunk must match once:\n{hunk}");
+        text = text.replace(&old, &new);
+    }
+    text
 }
 
 /// Asserts that a generated file has this text. Under `cargo xtask bless`, writes the text instead.
