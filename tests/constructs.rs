@@ -1,4 +1,4 @@
-//! Runs the examples in `tests/constructs` and checks the table in `docs/reference/constructs.md`, which is
+//! Runs the examples in `tests/constructs` and checks the table in `specs/CONSTRUCTS.md`, which is
 //! generated from them.
 //!
 //! A page has a `## ` heading for each group of constructs and a `### ` heading for each construct, which
@@ -108,7 +108,7 @@ fn check_examples(effort: Effort) {
 
 #[test]
 fn the_table_is_up_to_date() {
-    let path = root().join("docs/reference/constructs.md");
+    let path = root().join("specs/CONSTRUCTS.md");
     let page = read_file(&path);
     let (before, rest) = page.split_once(BEGIN).expect("the start marker");
     let (_, after) = rest.split_once(END).expect("the end marker");

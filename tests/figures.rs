@@ -1,4 +1,4 @@
-//! Checks the tables in `docs/measurements.md` that are generated from the specs and their baselines, and
+//! Checks the tables in `specs/FIGURES.md` that are generated from the specs and their baselines, and
 //! that `docs/systems.md` lists every spec.
 //!
 //! The prover is not run. With `INSTA_UPDATE=always`, which `cargo xtask bless` sets, the tables are
@@ -24,7 +24,7 @@ const SPECS_HEADING: &str = "\
 /// The number of cells that [`Figures::shared_cells`] renders.
 const N_SHARED_CELLS: usize = 4;
 
-/// The size and proof cost of a spec. `docs/measurements.md` defines each figure.
+/// The size and proof cost of a spec. `specs/FIGURES.md` defines each figure.
 struct Figures {
     lines: usize,
     theorems: usize,
@@ -138,7 +138,7 @@ fn replace_table(page: &str, begin: &str, render: impl Fn(&str) -> String) -> St
 
 #[test]
 fn the_tables_are_up_to_date() {
-    let path = root().join("docs/measurements.md");
+    let path = root().join("specs/FIGURES.md");
     let page = read_file(&path);
     let expected = replace_table(&page, BEGIN_SPECS, |_| render_specs());
     let expected = replace_table(&expected, BEGIN_COMPARISON, render_comparison);

@@ -227,11 +227,12 @@ fn definitions_of_extended_modules_are_mutated_and_those_of_standard_ones_are_no
 /// Returns the name and change of each survivor that `docs/soundness/survivors.md` lists for a spec.
 fn documented_survivors(spec: &str) -> Vec<(String, String)> {
     let page = read_file(&root().join("docs/soundness/survivors.md"));
-    let chapter = page.split("\n## ").find(|chapter| chapter.lines().next() == Some(spec));
-    let rows = chapter
-        .unwrap_or_else(|| panic!("no chapter on {spec}"))
-        .lines()
-        .filter(|line| line.starts_with("| `"));
+    let names_spec = |heading: &str| heading.split(", ").any(|name| name == spec);
+    let sections: Vec<&str> =
+        page.split("\n## ").filter(|section| section.lines().next().is_some_and(names_spec)).collect();
+    assert!(!sections.is_empty(), "no section on {spec}");
+
+    let rows = sections.into_iter().flat_map(str::lines).filter(|line| line.starts_with("| `"));
     rows.map(|row| {
         let row = row.replace("\\|", "\u{1}");
         let cells: Vec<String> =

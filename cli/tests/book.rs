@@ -59,6 +59,11 @@ fn page_on_missing_conjuncts_matches_the_output() {
 }
 
 #[test]
+fn start_chapter_matches_the_output() {
+    check_chapter(include_str!("../../docs/start.md"));
+}
+
+#[test]
 fn first_chapter_matches_the_output() {
     check_chapter(include_str!("../../docs/tutorial/first.md"));
 }

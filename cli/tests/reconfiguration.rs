@@ -90,7 +90,7 @@ impl<'a> Tree<'a> {
 fn trees_match_the_traces() {
     let commands = CHAPTER.lines().filter_map(|line| line.strip_prefix("    paxprove simulate "));
     let mut drawn = 0;
-    for command in commands.filter(|command| !command.ends_with("--unroll 5")) {
+    for command in commands {
         let state = last_state(&format!("simulate {command}"));
         let mut text = String::new();
         Tree::from_state(&state).draw("root", "", "", &mut text);

@@ -1,7 +1,7 @@
 //! `cargo xtask survivors`: checks that `docs/soundness/survivors.md` lists exactly the surviving mutants of
 //! the specs: the small changes after which all theorems are still proved.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
 
@@ -33,23 +33,23 @@ pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
     if problems.is_empty() { Ok(()) } else { Err(problems.join("\n")) }
 }
 
-/// The page's section on one spec.
+/// The survivors that the page lists for one spec.
 #[derive(Debug, PartialEq, Eq)]
 struct SpecSection {
     file: String,
     survivors: BTreeSet<String>,
 }
 
-/// Parses the sections, each of which is named after a spec.
+/// Collects the survivors of each spec from the sections whose headings name it.
 fn parse_sections(page: &str) -> Vec<SpecSection> {
-    let parse = |section: &str| {
-        let survivors = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
-        SpecSection {
-            file: format!("specs/{}.pax", section.lines().next().unwrap_or_default()),
-            survivors: survivors.map(str::to_owned).collect(),
+    let mut by_file: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    for section in page.split("\n## ").skip(1) {
+        for spec in section.lines().next().unwrap_or_default().split(", ") {
+            let survivors = section.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
+            by_file.entry(format!("specs/{spec}.pax")).or_default().extend(survivors.map(str::to_owned));
         }
-    };
-    page.split("\n## ").skip(1).map(parse).collect()
+    }
+    by_file.into_iter().map(|(file, survivors)| SpecSection { file, survivors }).collect()
 }
 
 /// The differences between a section of the page and a report in the `short` format.
@@ -72,6 +72,13 @@ mod tests {
 
     const PAGE: &str =
         "# Survivors\n\n## a\n\n| mutant | change |\n| --- | --- |\n| `A.1.drop` | x | why |\n";
+
+    #[test]
+    fn a_section_may_name_several_specs() {
+        let sections = parse_sections(&format!("{PAGE}\n## a, b\n\n| `B.drop` | x | why |\n"));
+        let counts: Vec<_> = sections.iter().map(|it| (it.file.as_str(), it.survivors.len())).collect();
+        assert_eq!(counts, [("specs/a.pax", 2), ("specs/b.pax", 1)]);
+    }
 
     #[test]
     fn a_page_is_compared_with_a_report() {

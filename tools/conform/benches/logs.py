@@ -1,4 +1,4 @@
-"""Writes the logs that docs/reference/logs.md measures: `logs.py KIND STEPS`."""
+"""Writes the logs that docs/measurements.md measures: `logs.py KIND STEPS`."""
 
 import itertools
 import json
