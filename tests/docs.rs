@@ -23,6 +23,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "module-name",
     "no-proof-rule",
     "not-assigned",
+    "assigned-and-unchanged",
     "not-confirmed",
     "not-evaluated",
     "not-honored",

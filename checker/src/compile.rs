@@ -32,7 +32,7 @@ use self::operand::Form;
 pub(crate) use self::operand::Operand;
 pub(crate) use self::tlc::HASH_BITS;
 use crate::heap::{Heap, Id};
-use crate::ir::{Graph, Infinite, Node, NodeId, Op};
+use crate::ir::{Graph, Node, NodeId, Op};
 use crate::machine::{Budget, Eval, Failure, Machine, Reg, Routine};
 use crate::memo::{Memo, MemoSite, memoize};
 use crate::options::Settings;
@@ -183,13 +183,7 @@ impl<'a> Compiler<'a> {
             }),
             Op::Fail(kind, message) => Form::failure(*kind, message.to_string(), span),
             Op::Infinite(set) => {
-                let name = match set {
-                    Infinite::Nat => "Nat",
-                    Infinite::Int => "Int",
-                    Infinite::String => "STRING",
-                    Infinite::Sequences => "Seq(...)",
-                    Infinite::Any => "Any",
-                };
+                let name = set.name();
                 Form::failure(
                     ErrorKind::Infinite,
                     format!("`{name}` is infinite, so it cannot be enumerated"),

@@ -52,6 +52,18 @@ pub(crate) enum Infinite {
     Any,
 }
 
+impl Infinite {
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Nat => "Nat",
+            Self::Int => "Int",
+            Self::String => "STRING",
+            Self::Sequences => "Seq(...)",
+            Self::Any => "Any",
+        }
+    }
+}
+
 /// A temporal operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) enum Modality {
@@ -115,7 +127,10 @@ pub(crate) enum Primitive {
     RandomSubset,
     /// A number that differs from state to state.
     StateSalt,
-    Print,
+    /// The first operand is the message, or its text.
+    Print {
+        is_text: bool,
+    },
     GetRegister,
     SetRegister,
     /// `TLCGet("level")`, or the level of the next state.
@@ -132,7 +147,7 @@ impl Primitive {
     pub(crate) fn is_volatile(self) -> bool {
         matches!(
             self,
-            Self::StateSalt | Self::Print | Self::GetRegister | Self::SetRegister | Self::Level { .. }
+            Self::StateSalt | Self::Print { .. } | Self::GetRegister | Self::SetRegister | Self::Level { .. }
         ) || matches!(self, Self::Native(native) if native.is_volatile())
     }
 }
@@ -330,7 +345,7 @@ impl Graph {
             _ => false,
         };
         let is_observable =
-            matches!(op, Op::Primitive(P::AssertionFailed | P::Print)) || any(|it| it.is_observable);
+            matches!(op, Op::Primitive(P::AssertionFailed | P::Print { .. })) || any(|it| it.is_observable);
         let is_temporal = matches!(op, Op::Temporal(_)) || any(|it| it.is_temporal);
         for arg in &args {
             self.nodes[*arg].n_uses += 1;

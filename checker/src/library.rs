@@ -28,7 +28,7 @@ pub fn override_standard_modules(library: &mut [Module], sources: &mut SourceMap
     let mut files = Vec::new();
     for module in library.iter_mut().filter(|module| module.standard) {
         files.push(module.span.file);
-        let Some((name, text)) = OVERRIDES.iter().find(|(name, _)| *name == module.name.text) else {
+        let Some((name, text)) = OVERRIDES.iter().find(|(name, _)| *name == module.standard_name()) else {
             continue;
         };
         let path = format!("stdlib/overrides/{name}.tla");

@@ -18,6 +18,7 @@ mod cycles;
 mod formula;
 mod graph;
 
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use lang::source::Span;
@@ -169,21 +170,26 @@ impl Liveness {
         threads: &Threads,
     ) -> Result<Option<Lasso>, Limit> {
         let properties = self.properties.iter().enumerate();
-        let mut cases: Vec<(usize, &Case)> =
+        let cases: Vec<(usize, &Case)> =
             properties.flat_map(|(position, it)| it.cases.iter().map(move |case| (position, case))).collect();
-        if cases.len() > MANY_CASES * threads.count
-            && let Some(labels) = cycles::ComponentLabels::of(graph, allowance)
-        {
-            cases.retain(|(_, case)| labels.allow(case));
-        }
-
         let n_threads = threads.count.min(cases.len()).max(1);
         let (share, first_found) =
             (Allowance { n_bytes: allowance.n_bytes / n_threads, ..allowance }, AtomicUsize::new(usize::MAX));
 
+        let (n_nodes, labels) = (AtomicUsize::new(0), OnceLock::new());
         let results = threads.map(cases.iter().enumerate(), |(position, (_, case))| {
+            // The labels cost as much as a large product, so they pay only if the products are large.
+            if n_nodes.load(Relaxed) >= graph.n_expanded() / 2
+                && cases.len() - position >= MANY_CASES * n_threads
+            {
+                labels.get_or_init(|| cycles::ComponentLabels::of(graph, share));
+            }
+            if matches!(labels.get(), Some(Some(labels)) if !labels.allow(case)) {
+                return Some(Ok(None));
+            }
+
             let result = (position < first_found.load(Relaxed))
-                .then(|| cycles::find_accepted_path(graph, case, share))?;
+                .then(|| cycles::find_accepted_path(graph, case, share, &n_nodes))?;
             if !matches!(result, Ok(None)) {
                 first_found.fetch_min(position, Relaxed);
             }
@@ -193,7 +199,7 @@ impl Liveness {
         // A case for which a share of the memory was too little gets all of it.
         for ((property, case), result) in cases.into_iter().zip(results) {
             if let Some(path) =
-                result.unwrap_or_else(|| cycles::find_accepted_path(graph, case, allowance))?
+                result.unwrap_or_else(|| cycles::find_accepted_path(graph, case, allowance, &n_nodes))?
             {
                 return Ok(Some(self.shorten(graph, property, &path)));
             }

@@ -9,6 +9,7 @@ mod actions;
 mod builtins;
 mod functions;
 mod membership;
+mod printing;
 mod recursion;
 mod temporal;
 
@@ -19,7 +20,7 @@ use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, ConstantId, Quantifier, Time};
 
 pub(crate) use self::actions::ActionTable;
-use self::recursion::Footprint;
+use self::recursion::{Footprint, Specialization};
 use crate::heap::{Heap, Id};
 use crate::ir::{Binder, Graph, Infinite, Modality, NodeId, Op, Primitive};
 use crate::machine::Reg;
@@ -48,7 +49,7 @@ pub(crate) struct Lowering<'m> {
     /// The definitions being inlined; meeting one of them again is recursion.
     open: IndexSet<DefId>,
     /// The recursive operators, in the order of [`Graph::routines`].
-    routines: IndexSet<DefId>,
+    routines: Vec<Specialization>,
     footprints: IndexMap<DefId, Footprint>,
 }
 
@@ -89,7 +90,7 @@ impl<'m> Lowering<'m> {
             inlined: IndexMap::new(),
             substituted: IndexMap::new(),
             open: IndexSet::new(),
-            routines: IndexSet::new(),
+            routines: Vec::new(),
             footprints: IndexMap::new(),
         }
     }

@@ -4,6 +4,7 @@ mod configured;
 pub(crate) mod description;
 mod fair_actions;
 mod temporal;
+mod unchanged;
 
 use std::sync::Arc;
 

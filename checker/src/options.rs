@@ -11,7 +11,7 @@ use lang::source::{FileId, SourceMap};
 use lang::typed::ConstantId;
 
 use crate::report::EvaluationError;
-use crate::trace::Step;
+use crate::trace::{Label, Step, Trace};
 use crate::value::Value;
 
 /// Everything besides the module that determines the meaning of a model.
@@ -107,6 +107,12 @@ pub struct Options<'a> {
     pub walks: Option<Walks>,
     /// Whether [`crate::Report::walks`] is wanted.
     pub keeps_walks: bool,
+    /// Called with each random walk, in order.
+    pub walk_observer: Option<&'a (dyn Fn(&Trace) + Sync)>,
+    /// Whether a step of a random walk generates and checks one random successor, instead of all.
+    pub samples_steps: bool,
+    /// The order of a search of all states.
+    pub traversal: Traversal,
     /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
     /// go.
     pub stop: &'a (dyn Fn() -> Option<Limit> + Sync),
@@ -126,6 +132,15 @@ pub struct Options<'a> {
     pub learning: Learning,
 }
 
+/// Which of the discovered states is expanded next.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Traversal {
+    /// The oldest, so that a trace is a shortest one.
+    BreadthFirst,
+    /// The newest. That search takes one thread, learns nothing and writes no checkpoints.
+    DepthFirst,
+}
+
 /// When a search uses learned diagrams in the place of the closures.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Learning {
@@ -142,6 +157,8 @@ pub enum Learning {
 pub struct Arrival<'a> {
     /// The fingerprint of the state before the step, and the name of its action.
     pub from: Option<(u64, &'a str)>,
+    /// The action of a step with its arguments.
+    pub label: Option<Label>,
     /// The fingerprint of the state.
     pub to: u64,
     /// The values of the variables, if the state is new.
@@ -155,6 +172,9 @@ impl Default for Options<'_> {
             threads: 1,
             walks: None,
             keeps_walks: false,
+            walk_observer: None,
+            samples_steps: false,
+            traversal: Traversal::BreadthFirst,
             stop: &|| None,
             progress: &|_| {},
             fallback: None,
@@ -212,7 +232,7 @@ pub enum Limit {
     Time,
     /// The user's interrupt.
     Interrupted,
-    /// The model itself, by `TLCSet("exit", TRUE)`.
+    /// An orderly end, by `TLCSet("exit", TRUE)` or by the caller, after which the postconditions are checked.
     Exit,
 }
 

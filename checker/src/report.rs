@@ -97,6 +97,8 @@ pub struct Violation {
     pub bindings: Vec<(String, Value)>,
     /// For a lasso: the weak fairness conditions that would exclude it if they were strong.
     pub starved: Vec<Starved>,
+    /// For an assertion outside the actions: the kind of the formula that has it.
+    pub within: Option<ViolationKind>,
 }
 
 /// A fairness condition `WF_v(A)` of the specification whose action is enabled somewhere in a loop, but never
@@ -216,7 +218,7 @@ impl Violation {
     /// An unconfirmed violation of the first formula of its kind.
     pub fn new(kind: ViolationKind, name: String, span: Span, trace: Trace) -> Self {
         let (confirmation, bindings, starved) = (Confirmation::Partial(span), Vec::new(), Vec::new());
-        Self { kind, position: 0, name, span, trace, confirmation, bindings, starved }
+        Self { kind, position: 0, name, span, trace, confirmation, bindings, starved, within: None }
     }
 
     /// A short name for the violated formula.

@@ -22,6 +22,7 @@ mod batches;
 mod checkpoint;
 mod conclude;
 mod cover;
+mod depth_first;
 mod disk;
 mod dispatch;
 mod edges;
@@ -51,7 +52,7 @@ use self::queue::Queue;
 use self::worker::{Event, Finding, Worker};
 use crate::fingerprint::Fingerprinter;
 use crate::model::Model;
-use crate::options::{Limit, Options};
+use crate::options::{Limit, Options, Traversal};
 use crate::report::{Outcome, Report};
 use crate::threads::{STACK_BYTES, Threads};
 
@@ -74,8 +75,12 @@ struct Search<'a> {
 
 /// Checks a model.
 pub fn check(model: &Model, options: &Options<'_>) -> Report {
-    let n_threads =
-        if model.is_sequential || options.observer.is_some() { 1 } else { options.threads.max(1) };
+    let is_depth_first = options.traversal == Traversal::DepthFirst;
+    let n_threads = if model.is_sequential || is_depth_first || options.observer.is_some() {
+        1
+    } else {
+        options.threads.max(1)
+    };
     let disk = Disk::new(options.storage);
     let run = || {
         let (started, threads) = (Instant::now(), Threads::new(n_threads));
@@ -88,6 +93,7 @@ pub fn check(model: &Model, options: &Options<'_>) -> Report {
             (Err(finding), _) => search.conclude(Some(Event::stateless(finding))),
             _ if model.generators.is_none() => search.conclude(None),
             (Ok(()), Some(walks)) => search.walk(walks),
+            (Ok(()), None) if is_depth_first => search.explore_depth_first(),
             (Ok(()), None) => search.explore(),
         }
     };

@@ -9,6 +9,7 @@ mod conform;
 mod conjuncts;
 mod extract;
 mod help;
+pub(crate) mod ignored;
 mod kernel;
 
 use std::ops::RangeInclusive;
@@ -32,7 +33,7 @@ pub use conform::Conform;
 pub use conjuncts::{AnswerFormat, Conjuncts, Try};
 pub use extract::Extract;
 pub use kernel::{Confirm, KernelOptions};
-pub use model_check::{DeadlockPolicy, ModelCheck};
+pub use model_check::{DeadlockPolicy, DotStyle, ModelCheck};
 pub use prove::Prove;
 pub use translate::Translate;
 
@@ -93,6 +94,12 @@ pub enum Command {
     ModelCheck(ModelCheck),
     /// Model check with the command line, the output and the exit codes of TLC
     Tlc,
+    /// Translate PlusCal with the command line and the output of `pcal.trans`
+    Pcal,
+    /// Parse modules with the command line and the output of SANY
+    Sany,
+    /// Create the commands `tlc`, `pcal`, `sany` and `java` in a folder
+    Link,
     /// Infer conjuncts that make an invariant inductive, and prove it
     Infer(Infer),
     /// Judge conjuncts of your own: false, not inductive, not proved, or proved

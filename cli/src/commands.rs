@@ -103,15 +103,18 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Table(args)) => table::run(args, style, supervisor),
         Some(Command::ModelCheck(args)) => model_check::run(args, style, supervisor),
         Some(Command::Tlc) => Err(anyhow::anyhow!("`tlc` must be the first argument")),
+        Some(Command::Pcal) => Err(anyhow::anyhow!("`pcal` must be the first argument")),
+        Some(Command::Sany) => Err(anyhow::anyhow!("`sany` must be the first argument")),
+        Some(Command::Link) => Err(anyhow::anyhow!("`link` must be the first argument")),
         Some(Command::Infer(args)) => infer::run(args, style, supervisor),
         Some(Command::Try(args)) => conjuncts::run(args, style, supervisor),
-        Some(Command::Report(args)) => report::run(args, supervisor),
+        Some(Command::Report(args)) => report::run(args, style, supervisor),
         Some(Command::Graph(args)) => graph::run(args, style, supervisor),
         Some(Command::Vacuity(args)) => vacuity::run(args, style, supervisor),
         Some(Command::Mutate(args)) => mutate::run(args, style, supervisor),
         Some(Command::Stability(args)) => stability::run(args, style, supervisor),
         Some(Command::Certify(args)) => certify::run(args, style, supervisor),
-        Some(Command::Confirm(args)) => confirm::run(args, supervisor),
+        Some(Command::Confirm(args)) => confirm::run(args, style, supervisor),
         Some(Command::Conform(args)) => conform::run(args, style, supervisor),
         Some(Command::Extract(args)) => extract::run(args, style, supervisor),
         Some(Command::Cache(args)) => cache::run(args),
@@ -171,7 +174,7 @@ pub(crate) fn is_dumb_terminal() -> bool {
 }
 
 /// Writes to standard output. A closed pipe, as in `paxprove ... | head`, is not an error.
-fn write_stdout(text: &str) -> Result<()> {
+pub(crate) fn write_stdout(text: &str) -> Result<()> {
     let mut out = io::stdout().lock();
     match out.write_all(sanitize_for_terminal(text).as_bytes()).and_then(|()| out.flush()) {
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => Ok(()),

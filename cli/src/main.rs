@@ -9,7 +9,7 @@ use engine::resources::allow_huge_pages;
 fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.
     let were_allowed = allow_huge_pages(false);
-    if let Some(code) = cli::commands::model_check::tlc::run_if_asked() {
+    if let Some(code) = cli::java_tools::run_if_asked() {
         return code.into();
     }
 

@@ -241,6 +241,19 @@ fn saving_proves_the_document_and_marks_results() {
 }
 
 #[test]
+fn an_unnamed_theorem_is_shown_by_its_line() {
+    let mut editor =
+        Editor::open("---- MODULE Example ----\nEXTENDS Integers\nCONSTANT N\nTHEOREM N + 0 = N\n====\n");
+    let marks = editor.wait_for(MARKERS, |marks| marks.to_string().contains("THEOREM"));
+    let published = editor.wait_for(PUBLISH, |found| codes(found).contains(&"implicit-assumption"));
+
+    for shown in [marks, published] {
+        assert!(shown.to_string().contains("the `THEOREM` at line 4"), "{shown}");
+    }
+    editor.end();
+}
+
+#[test]
 fn an_added_assumption_is_shown() {
     let mut editor =
         Editor::open("---- MODULE Example ----\nEXTENDS Integers\nCONSTANT N\nTHEOREM N + 0 = N\n====\n");

@@ -4,6 +4,8 @@
 use std::fs;
 use std::path::PathBuf;
 
+use clap::CommandFactory as _;
+use cli::args::Cli;
 use serde_json::Value;
 
 use crate::program::{command, empty_folder, root, run_in};
@@ -173,15 +175,24 @@ fn a_constant_that_is_its_own_model_value_is_reported() {
 
 #[test]
 fn commands_keep_their_options() {
+    let mut root = Cli::command();
+    root.build();
+
     for release in &RELEASES[1..] {
         for line in read(release, "flags.txt").lines() {
             let (name, options) = line.split_once(": ").expect("a command with its options");
             let args: Vec<&str> = name.split(' ').chain(["--help"]).collect();
             let help = succeed(release, &args);
 
+            // The help omits the options that have no effect on a command.
+            let command =
+                name.split(' ').fold(&root, |it, name| it.find_subcommand(name).expect("a command"));
+            let accepted: Vec<&str> = command.get_arguments().filter_map(clap::Arg::get_long).collect();
+
             let listed: Vec<&str> = help.split(|c: char| !c.is_alphanumeric() && c != '-').collect();
             for option in options.split(' ') {
-                assert!(listed.contains(&option), "{release}: `{name}` has lost `{option}`");
+                let is_kept = listed.contains(&option) || accepted.contains(&option.trim_start_matches('-'));
+                assert!(is_kept, "{release}: `{name}` has lost `{option}`");
             }
         }
     }

@@ -52,6 +52,7 @@ use crate::search::stored::StoredProof;
 use crate::search::{self, Conclusion, Findings, Request, Results};
 use crate::select::Selection;
 use crate::stop::Reason;
+use crate::unnamed::UnnamedFacts;
 use crate::vacuity::contradiction::{self, Contradiction};
 use crate::vacuity::switched_off;
 use crate::verdict::checks::{CheckKind, Failure, SideCheck};
@@ -83,6 +84,8 @@ pub struct Front {
     pub ast: ast::Module,
     /// The modules that it refers to, directly or not.
     pub library: Vec<ast::Module>,
+    /// Its unnamed assumptions and theorems, for messages.
+    pub unnamed: UnnamedFacts,
     /// The module with sorts, unless an earlier stage found an error.
     pub typed: Option<typed::Module>,
     /// The model of its TLC configuration, if it has one.
@@ -114,6 +117,7 @@ impl Front {
             sources: self.sources.clone(),
             ast: self.ast.clone(),
             library: self.library.clone(),
+            unnamed: self.unnamed.clone(),
             typed: self.typed.clone(),
             model: self.model.clone(),
             decomposition: None,
@@ -388,6 +392,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     diagnostics.dedup();
     let mut front = Front {
         file: file.to_owned(),
+        unnamed: UnnamedFacts::new(&resolved.value, &sources, root.name.span.file),
         sources,
         ast: root,
         library,

@@ -40,6 +40,7 @@ pub mod state_folder;
 pub mod stdlib;
 pub mod texts;
 pub mod unfinished;
+pub mod unnamed;
 pub mod vacuity;
 pub mod verdict;
 pub mod wording;

@@ -23,8 +23,11 @@ use crate::model::ConfiguredModel;
 use crate::stdlib;
 use crate::texts::{SearchPath, SourceProvider, Text};
 
+mod community;
 mod official;
 mod recovery;
+
+pub use self::community::use_built_in_operators;
 
 /// The warning that TLC would replace definitions of a module by Java code.
 pub const JAVA_OVERRIDE: Code = Code("java-override");
@@ -91,6 +94,11 @@ pub fn find_module(argument: &Path) -> Result<PathBuf> {
 /// Loads the main module of a file: the one with the file's name, or else the first.
 pub fn load(file: &Path, include: &[PathBuf]) -> Result<LoadedModule> {
     Ok(ParsedFile::open(file, include).main())
+}
+
+/// [`load`], with another order of looking for modules.
+pub fn load_with(file: &Path, texts: &dyn SourceProvider) -> LoadedModule {
+    ParsedFile::open_with(file, ModuleLookup::Texts(texts)).main()
 }
 
 /// Reads the main module of a file, and each other module in it that has theorems.
@@ -169,7 +177,10 @@ impl<'t> ParsedFile<'t> {
     fn open(file: &Path, include: &[PathBuf]) -> Self {
         let folder = file.parent().unwrap_or(Path::new("")).to_owned();
         let folders = std::iter::once(folder).chain(include.iter().cloned()).collect();
-        let lookup = ModuleLookup::Folders(SearchPath(folders));
+        Self::open_with(file, ModuleLookup::Folders(SearchPath(folders)))
+    }
+
+    fn open_with(file: &Path, lookup: ModuleLookup<'t>) -> Self {
         // Standard input has no file name to compare with the module's name.
         let stem = file.file_stem().and_then(|stem| stem.to_str()).filter(|stem| *stem != "-");
         match Text::from_file(file) {
@@ -262,9 +273,11 @@ impl<'t> ParsedFile<'t> {
             pending.extend(module.referenced_modules().into_iter().rev());
             library.push(module);
         }
-        let of_file =
-            self.diagnostics.iter().filter(|found| self.is_reported_with(found, position, &used_modules));
-        let of_file: Vec<Diagnostic> = of_file.cloned().collect();
+        let of_file: Vec<Diagnostic> = self
+            .diagnostics
+            .iter()
+            .filter_map(|found| self.reported(found, position, &used_modules))
+            .collect();
         for position in used_modules {
             let value = self.modules[position].clone();
             let within = of_file.iter().filter(|found| span_contains(value.span, found.primary.span));
@@ -273,21 +286,33 @@ impl<'t> ParsedFile<'t> {
         }
         diagnostics.splice(0..0, of_file);
         let nonstandard = std::iter::once(&root).chain(&library).filter(|module| !module.standard);
-        diagnostics.extend(nonstandard.filter_map(|module| java_override_warning(&sources, module)));
+        diagnostics.extend(
+            nonstandard.filter_map(|module| {
+                java_override_warning(&sources, module, self.texts.texts().class_path())
+            }),
+        );
         lost.any |= diagnostics.iter().any(pluscal::prevents_translation);
         LoadedModule { sources, root, library, diagnostics, lost, configuration: None, model: None }
     }
 
-    /// Whether a diagnostic of the file is reported with the module at `position`, whose run uses the modules
-    /// in `used_modules`. A diagnostic that belongs to no module with a separate run is reported with the
-    /// main module.
-    fn is_reported_with(&self, diagnostic: &Diagnostic, position: usize, used_modules: &[usize]) -> bool {
+    /// A diagnostic of the file, if it is reported with the module at `position`, whose run uses the modules
+    /// in `used_modules`. One that belongs to no module with a separate run is reported with the main module.
+    /// It is only a warning in an unused module after that, where people keep drafts.
+    fn reported(
+        &self,
+        diagnostic: &Diagnostic,
+        position: usize,
+        used_modules: &[usize],
+    ) -> Option<Diagnostic> {
         let at = diagnostic.primary.span;
-        let module = self.modules.iter().position(|module| span_contains(module.span, at));
-        match module {
-            Some(module) if used_modules.contains(&module) => true,
-            Some(module) => position == self.main && !self.has_separate_run(module),
-            None => position == self.main,
+        match self.modules.iter().position(|module| span_contains(module.span, at)) {
+            Some(module) if used_modules.contains(&module) => Some(diagnostic.clone()),
+            Some(module) if self.has_separate_run(module) => None,
+            _ if position != self.main => None,
+            Some(module) if module > self.main && diagnostic.severity == Severity::Error => {
+                Some(diagnostic.clone().warning().note("this module is not used, so it is ignored"))
+            }
+            Some(_) | None => Some(diagnostic.clone()),
         }
     }
 }
@@ -390,12 +415,17 @@ pub fn import_core_modules(sources: &mut SourceMap, root: &mut ast::Module, libr
     }
 }
 
-/// A warning if a Java class with the name of a module is beside its file.
-fn java_override_warning(sources: &SourceMap, module: &ast::Module) -> Option<Diagnostic> {
+/// A warning if a Java class with the name of a module is beside its file, or on the class path.
+fn java_override_warning(
+    sources: &SourceMap,
+    module: &ast::Module,
+    class_path: &[PathBuf],
+) -> Option<Diagnostic> {
     let name = &module.name.text;
-    let class = Path::new(&sources.files[module.span.file].name).with_file_name(format!("{name}.class"));
+    let folder = Path::new(&sources.files[module.span.file].name).parent();
+    let folders = folder.into_iter().chain(class_path.iter().map(PathBuf::as_path));
 
-    class.is_file().then(|| {
+    folders.map(|it| it.join(format!("{name}.class"))).find(|it| it.is_file()).map(|class| {
         let message = format!("the Java override `{}` is ignored", class.display());
         Diagnostic::error(JAVA_OVERRIDE, message, module.name.span, "its TLA+ definitions are used instead")
             .help("define the operators in TLA+, and remove the class file")

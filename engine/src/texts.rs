@@ -18,6 +18,11 @@ pub trait SourceProvider {
     fn read_from_parent(&self, _module: &str) -> Result<Option<Text>> {
         Ok(None)
     }
+
+    /// The folders in which TLC would look for Java overrides.
+    fn class_path(&self) -> &[PathBuf] {
+        &[]
+    }
 }
 
 /// The raw contents of a source file, with the name that messages use for it.

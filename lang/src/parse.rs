@@ -79,9 +79,10 @@ pub fn parse_all(file: FileId, text: &str) -> Checked<Vec<ast::Module>> {
         if let Some(first) = modules.iter().find(|first| first.name.text == name.text) {
             let (at, first) = (name.span, first.name.span);
             errors.push(ParseError::SecondModule { name: name.text.clone(), at, first });
+        } else {
+            errors.extend(parsed.errors);
+            modules.push(parsed.value);
         }
-        errors.extend(parsed.errors);
-        modules.push(parsed.value);
         from = parsed.end;
     }
     checked(modules, errors)

@@ -32,7 +32,7 @@ mod tree;
 mod validate;
 mod writer;
 
-pub use options::{Fairness, Options};
+pub use options::{Fairness, Options, has_option};
 pub use origins::Origins;
 
 use source::Source;
@@ -72,6 +72,18 @@ pub fn parse_modules(file: FileId, text: &str) -> Checked<Vec<Module>> {
         parsed.diagnostics.extend(found);
     }
     parsed
+}
+
+/// The warning of [`parse_modules`] that the written translation was edited, if its checksum shows that.
+pub fn edit_warning(file: FileId, text: &str) -> Option<Diagnostic> {
+    stale::edit_warning(&Source::find(file, text)?)
+}
+
+/// Whether a text has a written translation that was edited, or that has no checksum to exclude it.
+pub fn may_be_edited(file: FileId, text: &str) -> bool {
+    Source::find(file, text).filter(Source::has_written_translation).is_some_and(|source| {
+        source.recorded_checksum(checksum::TLA).is_none() || stale::edit_warning(&source).is_some()
+    })
 }
 
 /// Whether [`parse_modules`] translates an algorithm of this text.

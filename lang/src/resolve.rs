@@ -434,7 +434,7 @@ impl<'a> Resolver<'a> {
                     &meaning,
                     (module.standard && self.is_model_checking()) || modules::is_random(module, def),
                 ) {
-                    let (name, module) = (&def.name.text, &module.name.text);
+                    let (name, module) = (&def.name.text, module.standard_name());
                     self.out.defs[*id].builtin = Some(format!("{module}!{name}"));
                     if is_stub {
                         let construct = format!("`{name}` of the module `{module}`");

@@ -51,15 +51,16 @@ impl Compiler<'_> {
                     }
                     is_enough = m.n_initial == m.wanted_initial.end;
                 }
-                if let Some((in_scope, of_states)) = &mut m.witnesses {
-                    of_states.push(in_scope.clone());
-                }
+
                 if let Some(sampling) = &mut m.sampling {
                     if target == Target::Next && m.registers[..n] == m.registers[n..2 * n] {
                         return Ok(false);
                     }
                     sampling.n_wanted -= 1;
                     is_enough = sampling.n_wanted == 0;
+                }
+                if let Some((in_scope, of_states)) = &mut m.witnesses {
+                    of_states.push(in_scope.clone());
                 }
                 m.produced.extend_from_slice(&m.registers[registers.clone()]);
                 m.produced.push(Id(m.action));
@@ -75,7 +76,10 @@ impl Compiler<'_> {
         Form::test(move |m| {
             let saved = m.registers[next.clone()].to_vec();
             m.registers[next.clone()].fill(Id::UNSET);
+            // A sample could miss the only solution.
+            let sampling = m.sampling.take();
             let is_enabled = code(m);
+            m.sampling = sampling;
             m.registers[next.clone()].copy_from_slice(&saved);
             is_enabled
         })
@@ -159,7 +163,7 @@ impl Compiler<'_> {
                         let candidates = candidates.as_ref().filter(|_| m.sampling.is_none());
                         return candidates.unwrap_or(&domain).choose(m, register, |m, _| body(m));
                     }
-                    domain.any(m, register, |m, value| {
+                    domain.choose(m, register, |m, value| {
                         with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &body)
                     })
                 })

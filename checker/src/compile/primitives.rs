@@ -211,7 +211,7 @@ impl Compiler<'_> {
             P::StateSalt => self.strict(node, |m, []| Ok(tlc::state_salt(m))),
             P::RandomSubset => self.strict(node, tlc::random_subset),
             P::AssertionFailed => self.strict(node, tlc::fail_assertion),
-            P::Print => self.variadic(node, |m, args| Ok(tlc::print(m, args))),
+            P::Print { is_text } => self.variadic(node, move |m, args| Ok(tlc::print(m, args, is_text))),
             P::GetRegister => {
                 let given = self.settings.configuration.clone();
                 self.variadic(node, move |m, args| tlc::get(m, args[0], args.get(1).copied(), &given))

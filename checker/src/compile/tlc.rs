@@ -41,9 +41,12 @@ pub(super) fn fail_assertion(m: &mut Machine<'_>, [message]: [Id; 1]) -> Eval<Id
 }
 
 /// `Print(message, value)`, or `PrintT(message)`.
-pub(super) fn print(m: &Machine<'_>, args: &[Id]) -> Id {
+pub(super) fn print(m: &Machine<'_>, args: &[Id], is_text: bool) -> Id {
     if !m.effects.is_repeating {
-        let texts: Vec<String> = args.iter().map(|arg| m.heap.export(*arg).to_string()).collect();
+        let mut texts: Vec<String> = args.iter().map(|arg| m.heap.export(*arg).to_string()).collect();
+        if is_text {
+            texts[0] = m.heap.text(args[0]).unwrap_or_default();
+        }
         (m.print)(&texts.join("  "));
     }
     args.get(1).copied().unwrap_or(Id::TRUE)

@@ -378,7 +378,7 @@ impl Flow<'_> {
             | P::SetRegister
             | P::Fails => BOOL,
             P::ToString => STRING,
-            P::Print => args.get(1).copied().unwrap_or(BOOL),
+            P::Print { .. } => args.get(1).copied().unwrap_or(BOOL),
             P::OutsideDomain | P::AssertionFailed => NOTHING,
             P::GetRegister | P::Native(_) => UNKNOWN,
         }

@@ -10,6 +10,7 @@
 
 use std::collections::VecDeque;
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
@@ -32,14 +33,16 @@ pub(super) struct AcceptedPath {
 }
 
 /// A lasso that satisfies the case, a disjunct of `Fairness /\ ~Property`. Its prefix is a shortest path to
-/// its loop; the loop need not be the shortest.
+/// its loop; the loop need not be the shortest. The size of its product is added to `n_explored`.
 pub(super) fn find_accepted_path(
     graph: &StateGraph,
     case: &Case,
     allowance: Allowance<'_>,
+    n_explored: &AtomicUsize,
 ) -> Result<Option<AcceptedPath>, Limit> {
     let product = Product::explore(graph, &case.automaton, allowance)?;
     let n_nodes = product.nodes.len();
+    n_explored.fetch_add(n_nodes, Relaxed);
     let mut search = CycleSearch::new(&product, allowance);
     let nodes: Vec<u32> = (0..n_nodes as u32).filter(|node| !product.arcs_of(*node).is_empty()).collect();
     let Some(cycle) = search.among(&nodes, &[], &case.acceptance)? else { return Ok(None) };

@@ -53,6 +53,10 @@ pub(crate) struct Edges {
 }
 
 impl Edges {
+    pub(crate) fn n_bytes(&self) -> usize {
+        8 * (self.ends.capacity() + self.targets.capacity()) + 4 * self.labels.capacity()
+    }
+
     #[inline]
     pub(crate) fn push(&mut self, target: u64, label: &[u32]) {
         self.targets.push(target);
@@ -91,11 +95,15 @@ impl StateGraph {
         self.n_initial += if are_initial { fingerprints.len() } else { 0 };
     }
 
+    /// The fingerprint of a state.
+    pub(crate) fn fingerprint(&self, state: u32) -> u64 {
+        self.fingerprints[state as usize]
+    }
+
     /// Adds the edges of the next states.
     pub(crate) fn add_edges(&mut self, edges: Edges) {
         self.is_constrained |= edges.is_constrained;
-        self.n_unresolved_bytes +=
-            8 * (edges.ends.capacity() + edges.targets.capacity()) + 4 * edges.labels.capacity();
+        self.n_unresolved_bytes += edges.n_bytes();
         match self.unresolved.last_mut() {
             Some(last) if last.targets.len() + edges.targets.len() < MIN_LIST_EDGES => {
                 last.ends.extend(edges.ends.iter().map(|end| last.targets.len() + end));

@@ -48,8 +48,8 @@ impl Lowering<'_> {
             ("TLCExt!TLCFP", _) => P::Fingerprint,
             ("TLC!@@", _) => P::Merge,
             ("TLC!Permutations", _) => P::Permutations,
-            ("TLC!ToString", _) => P::ToString,
-            ("TLC!Print" | "TLC!PrintT", _) => P::Print,
+            ("TLC!ToString", &[value]) => return Some(self.text_of(value, span)),
+            ("TLC!Print" | "TLC!PrintT", _) => return Some(self.print(args, span)),
             ("TLCExt!AssertError", &[_, expression]) => {
                 return Some(self.primitive(P::Fails, [expression], span));
             }

@@ -8,7 +8,18 @@ use lang::source::Span;
 use lang::typed::Time;
 
 use super::{Env, Lowering, builtins};
+use crate::heap::Id;
 use crate::ir::{Binder, NodeId, Op, Recursive};
+
+/// A recursion that builds ever larger infinite sets gets no more copies than this.
+const MAX_SPECIALIZATIONS: usize = 16;
+
+/// A copy of a recursive definition. An infinite set has no value to pass, so a constant one is built into it.
+pub(super) struct Specialization {
+    def: DefId,
+    /// The positions of those arguments, with their nodes.
+    fixed: Vec<(usize, NodeId)>,
+}
 
 /// The dependencies of a definition, including those of the definitions that it uses.
 #[derive(Clone, Debug, Default)]
@@ -56,8 +67,8 @@ impl Lowering<'_> {
     /// Calls a recursive definition. A recursive function `f[x \in S] == e` is `[x \in S |-> F(x)]` for a
     /// recursive operator `F`, so applying it computes only the values that are needed.
     pub(super) fn call(&mut self, id: DefId, mut args: Vec<NodeId>, caller: &Env, span: Span) -> NodeId {
-        let (routine, is_new) = self.routines.insert_full(id);
-        if is_new {
+        let routine = self.specialize(id, &args);
+        if routine == self.graph.routines.len() {
             let (module, n) = (self.module, self.graph.n_variables);
             let params = self.routine_params(id);
             let params =
@@ -73,13 +84,45 @@ impl Lowering<'_> {
                 is_volatile: footprint.has_effects,
             });
         }
+
+        let given = args.clone();
+        for (position, _) in self.routines[routine].fixed.clone() {
+            args[position] = self.constant(Id::FALSE, span);
+        }
         let ExprKind::Function(bound, _) = &self.module.defs[id].body.kind else {
             return self.add(Op::Call(routine), args, span);
         };
-        let mut env = self.callee_env(id, &args, caller, span);
+        let mut env = self.callee_env(id, &given, caller, span);
         self.binders(Binder::Function, std::slice::from_ref(bound), &mut env, [span; 2], |this, env| {
             args.extend(env.salt.last());
             this.add(Op::Call(routine), args, span)
+        })
+    }
+
+    /// The position of the copy of a definition for some arguments.
+    fn specialize(&mut self, def: DefId, args: &[NodeId]) -> usize {
+        let graph = &self.graph;
+        let find = |fixed: &[(usize, NodeId)]| {
+            self.routines.iter().position(|it| {
+                it.def == def
+                    && it.fixed.len() == fixed.len()
+                    && it.fixed.iter().zip(fixed).all(|(a, b)| a.0 == b.0 && graph.is_same(a.1, b.1))
+            })
+        };
+
+        let mut fixed: Vec<_> = args.iter().copied().enumerate().collect();
+        fixed.retain(|(_, it)| {
+            graph[*it].is_infinite && graph[*it].inputs.is_empty() && !graph[*it].is_volatile
+        });
+        if find(&fixed).is_none()
+            && self.routines.iter().filter(|it| it.def == def).count() >= MAX_SPECIALIZATIONS
+        {
+            fixed.clear();
+        }
+
+        find(&fixed).unwrap_or_else(|| {
+            self.routines.push(Specialization { def, fixed });
+            self.routines.len() - 1
         })
     }
 
@@ -93,12 +136,16 @@ impl Lowering<'_> {
     /// Lowers the bodies of the recursive operators that were called so far.
     pub(super) fn lower_routines(&mut self) {
         while let Some(routine) = self.graph.routines.iter().position(|routine| routine.body.is_none()) {
-            let id = self.routines[routine];
+            let id = self.routines[routine].def;
             let def = &self.module.defs[id];
             let registers = self.graph.routines[routine].params.clone();
             let salt: Vec<NodeId> =
                 registers.into_iter().map(|param| self.add(Op::Param(param), [], def.span)).collect();
-            let locals = self.routine_params(id).into_iter().zip(salt.iter().copied()).collect();
+            let mut locals: Vec<_> = self.routine_params(id).into_iter().zip(salt.iter().copied()).collect();
+            for (position, set) in &self.routines[routine].fixed {
+                locals[*position].1 = *set;
+            }
+
             // Random choices in a recursive operator depend on its arguments only.
             let mut env = Env { locals, salt, is_constant: true, ..Env::default() };
             self.open.insert(id);

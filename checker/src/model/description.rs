@@ -69,6 +69,11 @@ impl Model {
         coverage
     }
 
+    /// The location of the first action with a name.
+    pub fn span_of_action(&self, name: &str) -> Option<Span> {
+        self.actions.keys().find(|it| it.0 == name).map(|it| it.1)
+    }
+
     /// The body of the definition that an action is, or else the action's own text.
     pub fn body_of_action(&self, name: &str, span: Span) -> Span {
         let definition = self.module.defs.iter().find(|it| it.span == span && it.name == name);

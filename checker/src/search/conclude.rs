@@ -34,6 +34,11 @@ impl Search<'_> {
     pub(super) fn report(mut self, finding: Option<Finding>, trace: Trace) -> Report {
         let is_finished = matches!(finding, None | Some(Finding::Limit(Limit::Exit)));
         let is_liveness_checked = finding.is_none();
+        if is_finished && (self.options.stop)() == Some(Limit::Exit) {
+            // The postconditions are checked after the caller has ended the search.
+            self.workers[0].m.budget.stop = &|| None;
+        }
+
         let finding = is_finished.then(|| self.check_postconditions().err()).flatten().or(finding);
         let outcome = match finding {
             None => Outcome::Complete,
@@ -41,7 +46,7 @@ impl Search<'_> {
             Some(Finding::Error(error)) if error.kind == ErrorKind::Assertion => {
                 let confirmation = confirm(self.model, &trace, None).0;
                 let violation = Violation::new(ViolationKind::Assertion, error.message, error.span, trace);
-                Outcome::Violation(Violation { confirmation, ..violation })
+                Outcome::Violation(Violation { confirmation, within: error.formula, ..violation })
             }
             Some(Finding::Lasso(lasso)) => self.lasso_outcome(*lasso, trace),
             Some(Finding::Error(error)) => Outcome::EvaluationError(error, trace),
@@ -109,7 +114,7 @@ impl Search<'_> {
         impossible.map_or(Ok(()), |position| Err(Finding::Violated(ViolationKind::Impossible, position)))
     }
 
-    fn violation(&self, kind: ViolationKind, position: usize, trace: Trace) -> Violation {
+    pub(super) fn violation(&self, kind: ViolationKind, position: usize, trace: Trace) -> Violation {
         let task = &self.model.task;
         let Named { name, formula } = match (kind, task.deadlock) {
             (ViolationKind::Deadlock, Deadlock::Forbid(span)) => {

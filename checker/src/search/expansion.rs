@@ -30,6 +30,8 @@ pub(super) struct Round {
     pub(super) n_bytes: usize,
     /// Present if the diagrams are to be used.
     pub(super) plan: Option<Plan>,
+    /// Whether the jobs are timed. With very few queued states, the clock would cost much and decide nothing.
+    pub(super) is_timed: bool,
 }
 
 /// The result of expanding a job, or of generating the initial states.
@@ -122,7 +124,8 @@ impl Worker<'_> {
     }
 
     pub(super) fn expand_job(&mut self, job: &Job, round: &Round, ledger: &Ledger<'_>) -> Expansion {
-        let (started, n_heap_bytes, mut cost) = (Instant::now(), self.m.heap.n_used_bytes(), Cost::default());
+        let (started, n_heap_bytes, mut cost) =
+            (round.is_timed.then(Instant::now), self.m.heap.n_used_bytes(), Cost::default());
         let (rows, event) = match self.discover(job, round, ledger, &mut cost) {
             Ok(rows) => (rows, None),
             Err(event) => (None, Some(event)),
@@ -131,7 +134,11 @@ impl Worker<'_> {
         let learned = rows.zip(round.plan.as_ref());
         let expansion = self.end_expansion(job.numbers.clone(), job.level(), learned, round.n_shards);
         cost.n_bytes = expansion.cost.n_bytes + self.m.heap.n_used_bytes().saturating_sub(n_heap_bytes);
-        Expansion { event, cost: Cost { time: started.elapsed(), ..cost }, ..expansion }
+        Expansion {
+            event,
+            cost: Cost { time: started.map_or(Duration::ZERO, |it| it.elapsed()), ..cost },
+            ..expansion
+        }
     }
 
     /// Returns the rows of the discoveries, unless the closures have found them.
@@ -177,14 +184,14 @@ impl Worker<'_> {
 
         self.m.reserve(0).map_err(|_| Event::stateless(self.limit()))?;
         self.parents = self.values_of(job).ok_or(Event::stateless(Finding::Limit(Limit::Disk)))?;
-        let (started, n) = (Instant::now(), self.m.n_variables);
+        let (started, n) = (round.is_timed.then(Instant::now), self.m.n_variables);
         for (position, number) in job.numbers.clone().enumerate() {
             self.current.clear();
             self.current.extend_from_slice(&self.parents[position * n..][..n]);
             self.collect_garbage();
             self.expand(number, &ledger.seen)?;
         }
-        cost.closure_time = Some(started.elapsed());
+        cost.closure_time = started.map(|it| it.elapsed());
         Ok(None)
     }
 

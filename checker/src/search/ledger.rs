@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::NO_PARENT;
 use super::disk::Disk;
-use super::expansion::{Discovery, Expansion};
+use super::expansion::{Discovery, Expansion, Findings};
 use super::origins::{Block, Origins};
 use super::queue::{Chunk, Queue};
 use super::seen::Seen;
@@ -23,7 +23,7 @@ use crate::threads::{Threads, lock};
 use crate::value::Value;
 
 /// Progress is reported after this many states at the earliest, and at each new level.
-const PROGRESS_STATES: usize = 128;
+pub(super) const PROGRESS_STATES: usize = 128;
 /// After the limit on states is reached, about this many more states of that level are expanded, so that
 /// their successors are still checked. No job is as long.
 const LOOKAHEAD_STATES: usize = 32 * PROGRESS_STATES;
@@ -32,7 +32,7 @@ const LOOKAHEAD_STATES: usize = 32 * PROGRESS_STATES;
 const FIRST_LASSO_CHECK: usize = 1 << 16;
 const LASSO_CHECK_FACTOR: usize = 8;
 /// Of the violations after which a search goes on, this many get a trace.
-const MAX_PASSED: usize = 1000;
+pub(super) const MAX_PASSED: usize = 1000;
 
 /// An expansion with only those of its discoveries that get a number.
 struct Numbered {
@@ -284,6 +284,24 @@ impl<'a> Ledger<'a> {
             None => numbers.end,
         };
         self.event = event;
+    }
+
+    /// Records what a depth-first search has found from one state of a level. It keeps the origins itself.
+    pub(super) fn record_without_origins(&mut self, found: &Findings, level: usize, threads: &Threads) {
+        self.make_room(threads);
+        self.seen.add(&found.discovered.iter().map(|it| it.fingerprint).collect::<Vec<_>>(), threads);
+        self.origins.skip(found.discovered.len());
+
+        let totals = &mut self.totals;
+        totals.n_expanded += usize::from(level > 0);
+        totals.n_passed += found.passed.len();
+        for discovery in &found.discovered {
+            totals.depth = totals.depth.max(level);
+            totals.n_initial += usize::from(level == 0);
+            totals.discoveries[discovery.action as usize] += u64::from(level > 0);
+        }
+        add_counts(&mut totals.transitions, &found.transitions);
+        add_counts(&mut self.witnessed, &found.witnessed);
     }
 
     /// Looks for a lasso if that is due.

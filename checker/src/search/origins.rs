@@ -60,6 +60,11 @@ impl Origins {
         }
     }
 
+    /// Counts states whose origins are never asked for.
+    pub(super) fn skip(&mut self, n_states: usize) {
+        self.len += n_states;
+    }
+
     /// Moves all blocks to disk.
     pub(super) fn spill(&mut self, disk: &Disk<'_>, threads: &Threads) {
         let file = self.file.get_or_insert_with(|| disk.create());

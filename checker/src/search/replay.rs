@@ -58,15 +58,15 @@ impl Search<'_> {
         for (depth, waypoint) in path.iter().enumerate() {
             worker.m.effects.counters.level = depth.max(1);
             worker.m.witnesses = Some((Vec::new(), Vec::new()));
-            if let Waypoint::Position(_, salt) = waypoint {
-                worker.m.effects.walk = *salt;
-            }
             if let (0, Waypoint::State(wanted)) = (depth, waypoint) {
                 // There may be too many initial states to generate.
                 worker.m.produced = wanted.iter().map(|it| worker.m.heap.import(it)).chain([Id(0)]).collect();
             } else {
                 // A failure after the wanted successor does not matter.
-                let _ = worker.generate(depth == 0);
+                let _ = match waypoint {
+                    Waypoint::Position(_, random) => worker.generate_for_walk(depth == 0, *random),
+                    Waypoint::Check(_) | Waypoint::State(_) => worker.generate(depth == 0),
+                };
             }
             let (produced, witnesses) =
                 (std::mem::take(&mut worker.m.produced), worker.m.witnesses.take().unwrap_or_default().1);
@@ -100,7 +100,7 @@ impl Search<'_> {
 }
 
 impl Worker<'_> {
-    fn label(&self, action: u32, witnesses: &[Witness]) -> Label {
+    pub(super) fn label(&self, action: u32, witnesses: &[Witness]) -> Label {
         let Some(((name, _), info)) = self.model.actions.get_index(action as usize) else {
             return Label::default();
         };

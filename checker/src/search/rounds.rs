@@ -97,8 +97,13 @@ impl Search<'_> {
         } else {
             4 * n_threads.next_power_of_two()
         };
-        let round =
-            Round { index, n_shards: n_shards.min(self.ledger.seen.table.n_segments()), n_bytes, plan };
+        let round = Round {
+            index,
+            n_shards: n_shards.min(self.ledger.seen.table.n_segments()),
+            n_bytes,
+            is_timed: plan.is_some() || numbers.len() >= MIN_JOB_STATES,
+            plan,
+        };
 
         self.dispatch(jobs, |worker, job, ledger| {
             let expansion = worker.expand_job(job, &round, ledger);

@@ -13,7 +13,7 @@ use super::worker::{Finding, Worker};
 use super::{Search, walk_graph};
 use crate::heap::{Id, mix, mix_pair};
 use crate::liveness::Allowance;
-use crate::machine::Counters;
+use crate::machine::{Counters, Sampling};
 use crate::model::Deadlock;
 use crate::options::{Limit, Progress, Walks};
 use crate::report::{Report, ViolationKind};
@@ -50,6 +50,9 @@ impl Search<'_> {
             for walk in self.take_walks(first..walks.count.min(first.saturating_add(size)), walks.seed) {
                 n_states += walk.path.len();
                 self.record(&walk);
+                if let Some(observer) = self.options.walk_observer {
+                    observer(&self.replay(&walk.path));
+                }
                 if self.options.keeps_walks {
                     cover.offer(&walk.path, &walk.actions);
                 }
@@ -143,7 +146,7 @@ impl Worker<'_> {
         let n = self.m.n_variables;
         (self.m.effects.counters.level, self.m.effects.walk) = (1, 0);
         if self.parents.is_empty() {
-            let (produced, inside) = self.checked_successors(walk)?;
+            let (produced, inside) = self.checked_successors(walk, 0)?;
             walk.n_other_states = if number == 0 { (produced.len() / (n + 1)) as u64 } else { 0 };
             for position in inside {
                 self.parents.extend_from_slice(&produced[position * (n + 1)..][..n]);
@@ -171,10 +174,8 @@ impl Worker<'_> {
         self.m.tick().map_err(|_| self.limit())?;
         self.collect_garbage();
         self.m.effects.counters.level = walk.path.len();
-        // A loop can be repeated only if the draws in a state are the same at each visit.
-        self.m.effects.walk = if liveness.is_some() { 0 } else { random };
 
-        let (produced, mut inside) = self.checked_successors(walk)?;
+        let (produced, mut inside) = self.checked_successors(walk, random)?;
         walk.is_stuck = produced.is_empty();
         walk.n_other_states += (produced.len() / (n + 1)) as u64 - u64::from(!inside.is_empty());
         let action_of = |position: &usize| produced[position * (n + 1) + n].0;
@@ -193,17 +194,34 @@ impl Worker<'_> {
             walk.visited.push(fingerprint);
         }
 
-        walk.path.push(Waypoint::Position(position, self.m.effects.walk));
+        walk.path.push(Waypoint::Position(position, random));
         walk.actions.push(action);
         self.current = state.to_vec();
         Ok(true)
     }
 
+    /// Generates the states among which a walk chooses.
+    pub(super) fn generate_for_walk(&mut self, is_initial: bool, random: u64) -> Result<(), Finding> {
+        // A loop can be repeated only if the draws in a state are the same at each visit.
+        self.m.effects.walk = if self.model.liveness().is_some() { 0 } else { random };
+
+        if self.options.samples_steps && !is_initial {
+            self.m.sampling = Some(Sampling { random, n_wanted: 1 });
+            let result = self.generate(false);
+            self.m.sampling = None;
+            // A sample omits stuttering steps and most of a large set, so an empty one shows no deadlock.
+            if result.is_err() || !self.m.produced.is_empty() {
+                return result;
+            }
+        }
+        self.generate(is_initial)
+    }
+
     /// Generates and checks the states that may come next. Returns them, and the positions of those that
     /// satisfy the constraints.
-    fn checked_successors(&mut self, walk: &mut Walk) -> Result<(Vec<Id>, Vec<usize>), Finding> {
+    fn checked_successors(&mut self, walk: &mut Walk, random: u64) -> Result<(Vec<Id>, Vec<usize>), Finding> {
         let (n, is_initial) = (self.m.n_variables, walk.path.is_empty());
-        self.generate(is_initial)?;
+        self.generate_for_walk(is_initial, random)?;
         let produced = std::mem::take(&mut self.m.produced);
 
         let mut inside = Vec::new();
@@ -212,7 +230,7 @@ impl Worker<'_> {
             let checked = self
                 .check(&row[..n], is_initial, true)
                 .and_then(|()| self.is_in_model(&row[..n], is_initial));
-            if checked.inspect_err(|_| walk.path.push(Waypoint::Position(position, self.m.effects.walk)))? {
+            if checked.inspect_err(|_| walk.path.push(Waypoint::Position(position, random)))? {
                 inside.push(position);
             }
         }

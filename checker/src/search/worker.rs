@@ -19,7 +19,7 @@ use crate::fingerprint::Fingerprinter;
 use crate::heap::{Id, Symmetry};
 use crate::learned::{Codec, Diagram};
 use crate::liveness::Lasso;
-use crate::machine::{Budget, Failure, Machine};
+use crate::machine::{Budget, Failure, Machine, Witness};
 use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Model};
 use crate::options::{Arrival, Fallback, Limit, Options};
@@ -298,7 +298,7 @@ impl<'a> Worker<'a> {
 
     /// Tells the observer of a state that the current one leads to, or of an initial state.
     #[cold]
-    fn observe(&mut self, row: &[Id], to: u64, is_new: bool) -> Result<(), Finding> {
+    fn observe(&mut self, row: &[Id], witnesses: &[Witness], to: u64, is_new: bool) -> Result<(), Finding> {
         let (model, n) = (self.model, self.m.n_variables);
         let action = model.actions.get_index(row[n].0 as usize).map_or("", |((name, _), _)| name);
         let from = if self.current.is_empty() {
@@ -308,7 +308,8 @@ impl<'a> Worker<'a> {
         };
 
         let state = is_new.then(|| self.export(&row[..n]));
-        self.options.observer.inspect(|observer| observer(Arrival { from, to, state }));
+        let label = from.map(|_| self.label(row[n].0, witnesses));
+        self.options.observer.inspect(|observer| observer(Arrival { from, label, to, state }));
         Ok(())
     }
 
@@ -369,7 +370,9 @@ impl<'a> Worker<'a> {
     /// Generates and checks the successors of [`Self::current`], whose number is `parent`.
     pub(super) fn expand(&mut self, parent: usize, seen: &Seen) -> Result<(), Event> {
         let (n, is_initial) = (self.m.n_variables, parent == NO_PARENT);
+        self.m.witnesses = self.options.observer.map(|_| Default::default());
         let generated = self.generate(is_initial);
+        let witnesses = self.m.witnesses.take();
         let produced = std::mem::take(&mut self.m.produced);
         let liveness = self.model.liveness().filter(|_| !is_initial);
         self.successors.clear();
@@ -396,8 +399,13 @@ impl<'a> Worker<'a> {
                     if liveness.is_some() {
                         self.successors.push((position, fingerprint));
                     }
-                    if self.options.observer.is_some() {
-                        self.observe(row, fingerprint, is_new)?;
+                    if let Some((_, witnesses)) = &witnesses {
+                        self.observe(
+                            row,
+                            witnesses.get(position).map_or(&[], Vec::as_slice),
+                            fingerprint,
+                            is_new,
+                        )?;
                     }
                 } else {
                     self.found.edges.is_constrained = true;

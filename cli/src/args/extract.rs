@@ -13,7 +13,7 @@ pub struct Extract {
     #[command(flatten)]
     pub input: Input,
     /// Write the crate to this directory
-    #[arg(long, value_name = "DIR", conflicts_with = "only")]
+    #[arg(long, value_name = "DIR")]
     pub out: PathBuf,
     /// The specification to extract [default: `Spec`, or the configuration's]
     #[arg(long, value_name = "NAME")]

@@ -3,20 +3,20 @@
 //! Invariant: each command is in exactly one group, and is described by the first line of its own help.
 
 use std::fmt::Write as _;
+use std::io::{self, Write as _};
 
 use clap::builder::StyledStr;
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
-use super::Cli;
+use super::{Cli, ignored};
 
 /// The commands, grouped by purpose.
-const GROUPS: [(&str, &[&str]); 6] = [
-    ("Main commands", &["prove", "explain", "model-check", "infer", "try"]),
+const GROUPS: [(&str, &[&str]); 5] = [
+    ("Main commands", &["prove", "try", "model-check", "tlc", "translate", "explain"]),
     ("Inspect a proof", &["check", "list", "show", "report", "graph", "table"]),
     ("Validate a proof", &["vacuity", "mutate", "stability", "certify", "confirm", "conform", "extract"]),
-    ("Maintain a proof", &["baseline", "merge", "cache", "schema"]),
-    ("Editor and shell", &["lsp", "mcp", "completions"]),
-    ("Other", &["tlc", "translate", "doctor", "man", "help"]),
+    ("Maintain a proof", &["infer", "baseline", "merge", "cache", "schema"]),
+    ("Other tools", &["pcal", "sany", "link", "lsp", "mcp", "completions", "doctor", "man", "help"]),
 ];
 
 /// The layout of `-h` and `--help`.
@@ -25,14 +25,19 @@ const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before
 impl Cli {
     /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
     pub fn parse_or_exit() -> Self {
-        let arguments = command().get_matches();
+        let mut command = command();
+        let arguments = command.get_matches_mut();
+
+        for warning in ignored::warnings(&command, &arguments) {
+            let _ = writeln!(io::stderr(), "warning: {warning}");
+        }
         Self::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit())
     }
 }
 
 /// Builds the clap command, with the subcommands listed in groups.
 fn command() -> Command {
-    let command = Cli::command();
+    let command = ignored::hide(Cli::command());
     let (short, long) = (render_command_groups(&command, false), render_command_groups(&command, true));
     // Clap would list them under one heading.
     let command = command.mut_subcommands(|command| command.hide(true));

@@ -37,6 +37,15 @@ pub struct ModelCheck {
     /// Take N random walks instead of searching every state
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     pub walks: Option<u64>,
+    /// In each step of a walk, generate and check one random successor instead of all
+    #[arg(long, requires = "walks")]
+    pub sample_steps: bool,
+    /// Write each walk to a file whose name begins with PREFIX, as TLC does
+    #[arg(long, value_name = "PREFIX", requires = "walks")]
+    pub walk_files: Option<PathBuf>,
+    /// Search depth-first, on one thread; a trace is then no shortest one
+    #[arg(long, conflicts_with_all = ["walks", "unroll", "depth", "checkpoint", "resume"])]
+    pub depth_first: bool,
     /// Explore at most D steps from an initial state; default for walks: 100
     #[arg(long, value_name = "D")]
     pub depth: Option<usize>,
@@ -52,6 +61,9 @@ pub struct ModelCheck {
     /// Give up after S seconds
     #[arg(long, value_name = "S", default_value_t = 60, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
+    /// Whether the search then ends as by `TLCSet("exit", TRUE)`, without a failure.
+    #[arg(skip)]
+    pub is_timeout_planned: bool,
     /// Use at most MB megabytes of memory; further states go to disk
     #[arg(long, value_name = "MB", default_value_t = 4096, value_parser = clap::value_parser!(u32).range(1..))]
     pub memory: u32,
@@ -82,6 +94,9 @@ pub struct ModelCheck {
     /// Write the state graph to this file, in the DOT language of Graphviz
     #[arg(long, value_name = "FILE", conflicts_with_all = ["walks", "unroll", "dump"])]
     pub dot: Option<PathBuf>,
+    /// What the edges of that graph show besides the action; may be repeated
+    #[arg(long, value_enum, value_name = "STYLE", requires = "dot")]
+    pub dot_style: Vec<DotStyle>,
     /// Number of threads; default: all cores
     #[arg(short, long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..))]
     pub jobs: Option<u16>,
@@ -114,6 +129,15 @@ pub enum DeadlockPolicy {
     Error,
     /// It is not reported.
     Allow,
+}
+
+/// The values of `--dot-style`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum DotStyle {
+    /// The arguments of the action.
+    Arguments,
+    /// A color for each action.
+    Colors,
 }
 
 fn learning(text: &str) -> Result<Learning, &'static str> {

@@ -15,7 +15,7 @@ use engine::wording::counted;
 use indexmap::IndexMap;
 use report::json::millis;
 use report::schema_enums;
-use report::text::{Style, render_diagnostics, verdict_line};
+use report::text::{Style, module_diagnostics, verdict_line};
 use schemars::JsonSchema;
 use serde::Serialize;
 use solver::cvc5::Cvc5;
@@ -115,7 +115,7 @@ fn tallies(certified: &[CrossCheck]) -> IndexMap<&'static str, Tally> {
 
 fn render_text(module: &CrossCheckedModule, version: &str, style: Style) -> String {
     let run = &module.run;
-    let mut out = render_diagnostics(&run.front.sources, &run.front.diagnostics, style);
+    let mut out = module_diagnostics(&run.front, &run.front.diagnostics, style);
     let _ = writeln!(out, "{}: Z3: {}", run.front.file.display(), verdict_line(run, exit(run)));
     let tallies = tallies(&module.certified);
     if style.detail > 0 {

@@ -6,12 +6,13 @@ use anyhow::Result;
 use engine::driver::{self, Run, Until};
 use engine::wording::counted;
 use report::short::format_diagnostic;
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 use report::{Request, combined_exit_status, json};
 use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::Output;
+use super::mcp::Details;
 use crate::args::{Check, ReportFormat};
 use crate::emit;
 
@@ -25,6 +26,8 @@ pub fn run(args: &Check, style: Style) -> Result<Output> {
     }
     let include = args.input.include.clone();
     let request = Request { include, is_check: true, ..Request::default() };
+    Details::send(|| Details::of_runs(&runs, &request));
+
     let render = |format, style| match format {
         ReportFormat::Human => Ok(render_human(&runs, style)),
         ReportFormat::Short => Ok(render_short(&runs)),
@@ -46,7 +49,7 @@ fn render_human(runs: &[Run], style: Style) -> String {
     let mut out = String::new();
     for Run { front, .. } in runs {
         if style.detail > 0 {
-            out.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
+            out.push_str(&module_diagnostics(front, &front.diagnostics, style));
         }
         let conclusion = if front.has_errors() {
             counted(front.diagnostics.len(), "diagnostic")
@@ -62,7 +65,8 @@ fn render_short(runs: &[Run]) -> String {
     let mut out = String::new();
     for Run { front, .. } in runs {
         for diagnostic in &front.diagnostics {
-            let _ = writeln!(out, "{}", format_diagnostic(&front.sources, diagnostic));
+            let _ =
+                writeln!(out, "{}", front.unnamed.describe(&format_diagnostic(&front.sources, diagnostic)));
         }
     }
     out

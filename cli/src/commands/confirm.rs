@@ -17,12 +17,14 @@ use engine::resources::StageTimes;
 use engine::select::Selection;
 use engine::solvers::{Backends, SolverPool};
 use engine::stop::Stop;
+use engine::unnamed::UnnamedFacts;
 use engine::wording::listed;
 use engine::{driver, load, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
 use lang::diag::Severity;
 use lang::source::Span;
+use report::text::Style;
 
 use super::Output;
 use crate::args::{Confirm, TableFormat};
@@ -30,7 +32,7 @@ use crate::prover::{session, worker_command};
 use crate::supervisor::Supervisor;
 
 /// Checks a saved certificate against a module, without the prover.
-pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
+pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let [file] = &args.input.files[..] else { bail!("`confirm` takes one module") };
     let name = args.certificate.display();
     let bytes =
@@ -85,10 +87,12 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
         bail!("`{name}` adds `{assumption}`, which `--strict` forbids");
     }
     let status = confirmation.status();
+    let verdict = if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" };
     let text = match args.format {
         TableFormat::Json => {
             serde_json::to_string_pretty(&report::kernel::Kernel::from(&confirmation))? + "\n"
         }
+        TableFormat::Text if style.detail == 0 => verdict.to_owned(),
         TableFormat::Text => {
             let mut text = String::new();
             for theorem in &confirmation.theorems {
@@ -102,8 +106,10 @@ pub fn run(args: &Confirm, supervisor: &Supervisor) -> Result<Output> {
                 let _ = writeln!(text, "kernel: without {}", listed(&dropped));
             }
             text.extend(untested.and_then(|names| report::model::untested_line(&names)));
-            text + &report::kernel::text(&confirmation)
-                + if status == ExitStatus::Proved { "CONFIRMED\n" } else { "NOT CONFIRMED\n" }
+            text += &report::kernel::text(&confirmation);
+
+            let module = lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost).value;
+            UnnamedFacts::new(&module, &loaded.sources, loaded.root.name.span.file).describe(&text) + verdict
         }
     };
     Ok(Output { text, status })

@@ -20,6 +20,7 @@ use engine::files::{self, InputKind};
 use engine::load::{LoadedModule, load_configured};
 use engine::model_check::{Prepared, prepare};
 use engine::stop::Reason;
+use engine::unnamed::UnnamedFacts;
 use lang::diag::{Code, Diagnostic, Severity};
 use report::text::Style;
 
@@ -58,14 +59,14 @@ pub fn run(args: &Conform, style: Style, supervisor: &Supervisor) -> Result<Outp
     let logs = args.logs.iter().map(|log| open(log)).collect::<Result<Vec<_>>>()?;
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
-    let mut unevaluated_assumptions = Vec::new();
-    let report = match compile(&mut loaded, args, &mut unevaluated_assumptions)? {
+    let (mut unnamed, mut unevaluated_assumptions) = (UnnamedFacts::default(), Vec::new());
+    let report = match compile(&mut loaded, args, &mut unnamed, &mut unevaluated_assumptions)? {
         Ok(program) => Ok(search(&program, &loaded, logs, args, supervisor)?),
         Err(errors) => Err(errors),
     };
     let validation = Validation { args, loaded, unevaluated_assumptions, report, time: started.elapsed() };
     let text = match args.format {
-        ExplanationFormat::Human => text::render(&validation, style),
+        ExplanationFormat::Human => unnamed.describe(&text::render(&validation, style)),
         ExplanationFormat::Json => json::render(&validation)?,
     };
     Ok(Output { text, status: validation.status() })
@@ -88,6 +89,7 @@ fn open(log: &Path) -> Result<Log<'static>> {
 fn compile(
     loaded: &mut LoadedModule,
     args: &Conform,
+    unnamed: &mut UnnamedFacts,
     unevaluated: &mut Vec<String>,
 ) -> Result<Result<Program, Vec<Diagnostic>>> {
     if loaded.diagnostics.iter().any(|found| found.severity == Severity::Error) {
@@ -103,6 +105,8 @@ fn compile(
     let compiled =
         prepare(&mut loaded.sources, &loaded.root, &loaded.library, &config).and_then(|prepared| {
             let Prepared { mut module, settings } = prepared;
+            *unnamed = UnnamedFacts::new(&module, &loaded.sources, at.file);
+
             let mut task = Task::configured(&mut module, &config, &settings)?;
             // The theorems of the module are not checked, so these are taken first.
             let invariants = if args.no_invariants { Vec::new() } else { task.invariants.clone() };

@@ -18,6 +18,7 @@ use report::conjuncts::{Shown, render_json, render_rest};
 use report::text::Style;
 
 use super::Output;
+use super::mcp::Details;
 use super::stored_report::StoredReport;
 use crate::args::{AnswerFormat, Conjuncts, Try};
 use crate::emit;
@@ -87,13 +88,14 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         AnswerFormat::Human => render_rest(&judgment, shown, &request, backup.as_deref(), style),
         AnswerFormat::Json => render_json(&judgment, backup.as_deref())?,
     };
+    let details = Details::send(|| Details::of_judgment(&judgment, &request));
 
     // A run that has reached a limit gets further when it is repeated.
     let status = judgment.exit().and(saved);
     let is_finished =
         !supervisor.has_stopped() && judgment.run.proof.iter().all(|proof| proof.limit.is_none());
     if let Some((stored, cache)) = stored.filter(|_| is_finished) {
-        stored.store(cache, &[judgment.run], &Output { text: printed + &text, status });
+        stored.store(cache, &[judgment.run], &Output { text: printed + &text, status }, details);
     }
     Ok(Output { text, status })
 }

@@ -20,11 +20,12 @@ use report::explanation::drop_hypotheses::retry_without_each_hypothesis;
 use report::explanation::explain;
 use report::explanation::find::{LookupError, find_obligation};
 use report::explanation::text as explanation;
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 use vcgen::decompose::{Decomposition, UNTYPED};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use super::Output;
+use super::mcp::Details;
 use crate::args::{Explain, ExplanationFormat};
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -67,9 +68,6 @@ fn find_and_explain(
     style: Style,
     supervisor: &Supervisor,
 ) -> Result<Output> {
-    if !args.solving.only.is_empty() {
-        bail!("`explain` does not accept `--only`: the ID argument selects the obligation");
-    }
     if Path::new(pattern).is_file() && !file.is_file() {
         bail!(
             "`{pattern}` is a file, but the id comes first: `paxprove explain {} {pattern}`",
@@ -85,7 +83,8 @@ fn find_and_explain(
     };
     for front in driver::read_all(file, &wanted, Until::Trails)? {
         let Some(decomposition) = &front.decomposition else {
-            let text = render_diagnostics(&front.sources, &front.diagnostics, style);
+            Details::send(|| Details::of_diagnostics(&front.sources, &front.diagnostics));
+            let text = module_diagnostics(&front, &front.diagnostics, style);
             return Ok(Output { text, status: ExitStatus::Usage });
         };
         super::warn_of_ignored_code(&front.diagnostics)?;
@@ -199,8 +198,10 @@ fn explain_in_run(
         retry_without_each_hypothesis(decomposition, obligation_idx, &attempt, &proof.withdrawn, solving)?;
     let explanation =
         explain(run, obligation_idx, &attempt, &needed, request).context("the module was not decomposed")?;
+    Details::send(|| Details::of_explanation(run, &explanation));
+
     let text = match format {
-        ExplanationFormat::Human => explanation::render(&explanation, style),
+        ExplanationFormat::Human => run.front.unnamed.describe(&explanation::render(&explanation, style)),
         ExplanationFormat::Json => serde_json::to_string_pretty(&explanation)? + "\n",
     };
     let kind = &decomposition.tree.obligations[obligation_idx].kind;

@@ -10,7 +10,7 @@ use engine::exit::ExitStatus;
 use engine::files;
 use engine::select::Selection;
 use extract::{Extraction, MAIN_FILE, Options, Runtime, THEOREM_PREFIX};
-use report::text::{Style, render_diagnostics, verdict_line};
+use report::text::{Style, module_diagnostics, verdict_line};
 
 use super::Output;
 use super::prove::report_request;
@@ -30,7 +30,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
     let wanted = args.input.wanted(&only);
     let (front, extraction) = extract::extract(file, driver::load_main(file, &wanted)?, &options);
     let Some(extraction) = extraction.filter(|_| !front.has_errors()) else {
-        let text = render_diagnostics(&front.sources, &front.diagnostics, style);
+        let text = module_diagnostics(&front, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     };
     super::warn_of_ignored_code(&front.diagnostics)?;
@@ -56,7 +56,7 @@ pub fn run(args: &Extract, style: Style, supervisor: &Supervisor) -> Result<Outp
                 text +=
                     &report::render(ReportFormat::Human.into(), std::slice::from_ref(&run), &request, style)?;
             }
-            text += &render_diagnostics(&run.front.sources, &errors, style);
+            text += &module_diagnostics(&run.front, &errors, style);
             let status = if status == ExitStatus::Proved { ExitStatus::Undecided } else { status };
             return Ok(Output { text: text + "NOT EXTRACTED: some theorem is not proved\n", status });
         }

@@ -9,7 +9,7 @@ use engine::exit::ExitStatus;
 use report::graph::{Drawing, Graphs, Matrices, arcs, dot, grid, json, layered, svg};
 use report::picture::graphs::{self, conjunct_graphs};
 use report::picture::matrix::{Matrix, matrices};
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 
 use super::Output;
 use super::prove::prove_cached;
@@ -21,8 +21,7 @@ pub fn run(args: &Graph, style: Style, supervisor: &Supervisor) -> Result<Output
     let wanted = args.input.wanted(&args.solving.only);
     let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, supervisor)?;
     for run in &runs {
-        io::stderr()
-            .write_all(render_diagnostics(&run.front.sources, &run.front.diagnostics, style).as_bytes())?;
+        io::stderr().write_all(module_diagnostics(&run.front, &run.front.diagnostics, style).as_bytes())?;
     }
     let text = match args.of {
         GraphOf::Proof => {
@@ -79,10 +78,12 @@ fn render_graphs(
 ) -> Result<String> {
     let GraphKind { of, find, draw } = kind;
     let found: Vec<Vec<graphs::Graph>> = runs.iter().map(find).collect();
-    let all = || found.iter().flatten();
+    let all = || {
+        runs.iter().zip(&found).flat_map(|(run, of_run)| of_run.iter().map(|it| it.clone().described(run)))
+    };
     Ok(match format {
-        GraphFormat::Svg => svg(&all().map(|it| draw(title(&it.subject), it)).collect::<Vec<_>>()),
-        GraphFormat::Dot => all().map(|it| dot::graph(&title(&it.subject), it)).collect(),
+        GraphFormat::Svg => svg(&all().map(|it| draw(title(&it.subject), &it)).collect::<Vec<_>>()),
+        GraphFormat::Dot => all().map(|it| dot::graph(&title(&it.subject), &it)).collect(),
         GraphFormat::Json => {
             let names: Vec<(String, &str)> = runs.iter().map(file_and_module).collect();
             let modules = names.iter().zip(&found).map(|((file, module), graphs)| {
@@ -95,10 +96,14 @@ fn render_graphs(
 
 fn render_matrices(runs: &[Run], format: GraphFormat) -> Result<String> {
     let found: Vec<Vec<Matrix>> = runs.iter().map(matrices).collect();
-    let all = || found.iter().flatten();
+    let all = || {
+        runs.iter()
+            .zip(&found)
+            .flat_map(|(run, of_run)| of_run.iter().map(|it| (run.front.unnamed.describe(&it.theorem), it)))
+    };
     Ok(match format {
-        GraphFormat::Svg => svg(&all().map(|it| grid::draw(it.theorem.clone(), it)).collect::<Vec<_>>()),
-        GraphFormat::Dot => all().map(|it| dot::matrix(&it.theorem, it)).collect(),
+        GraphFormat::Svg => svg(&all().map(|(title, it)| grid::draw(title, it)).collect::<Vec<_>>()),
+        GraphFormat::Dot => all().map(|(title, it)| dot::matrix(&title, it)).collect(),
         GraphFormat::Json => {
             let names: Vec<(String, &str)> = runs.iter().map(file_and_module).collect();
             let modules = names

@@ -13,7 +13,7 @@ use engine::exit::ExitStatus;
 use engine::options::{Options, ProofRequest};
 use engine::session::Session;
 use report::infer::{InferenceReport, render_json, render_short, render_text, status};
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 
 use super::Output;
 use crate::args::{Format, Infer};
@@ -33,7 +33,7 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
 
     super::note_ignored_modules(&args.file, &front.sources, &front.ast)?;
     if front.has_errors() && front.model.is_none() {
-        let text = render_diagnostics(&front.sources, &front.diagnostics, style);
+        let text = module_diagnostics(&front, &front.diagnostics, style);
         return Ok(Output { text, status: ExitStatus::Usage });
     }
     super::warn_of_ignored_code(&front.diagnostics)?;
@@ -84,8 +84,8 @@ pub fn run(args: &Infer, style: Style, supervisor: &Supervisor) -> Result<Output
     let file = front.file.display().to_string();
     let inference = InferenceReport { file: &file, answer: &answer, written: backup.as_deref() };
     let text = match args.format {
-        Format::Human => render_text(inference, style),
-        Format::Short => render_short(inference),
+        Format::Human => front.unnamed.describe(&render_text(inference, style)),
+        Format::Short => front.unnamed.describe(&render_short(inference)),
         Format::Json => render_json(inference)?,
     };
     Ok(Output { text, status: status(&answer).and(saved) })

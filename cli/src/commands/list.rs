@@ -6,7 +6,7 @@ use anyhow::Result;
 use engine::driver::{self, Until};
 use engine::exit::ExitStatus;
 use engine::select::Selection;
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 use vcgen::print;
 
 use super::Output;
@@ -23,7 +23,7 @@ pub fn run(args: &List, style: Style) -> Result<Output> {
         fronts.extend(driver::read_all(file, &args.input.wanted(&[]), Until::Obligations)?);
     }
     for front in &fronts {
-        text.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
+        text.push_str(&module_diagnostics(front, &front.diagnostics, style));
         let Some(decomposition) = &front.decomposition else {
             status = status.and(ExitStatus::Usage);
             continue;

@@ -12,6 +12,7 @@ mod huge_pages;
 mod instance;
 pub(crate) mod json;
 mod liveness;
+mod notation;
 mod storage;
 mod text;
 pub mod tlc;
@@ -25,7 +26,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Walks};
+use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Traversal, Walks};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured};
@@ -169,6 +170,9 @@ fn search(
         ("--dot", args.dot.is_some()),
         ("--dump", args.dump.is_some()),
         ("--resume", args.resume),
+        ("--depth-first", args.depth_first),
+        ("--sample-steps", args.sample_steps),
+        ("--walk-files", args.walk_files.is_some()),
     ];
     for (option, is_given) in configured_options {
         ensure!(loaded.configuration.is_some() || !is_given, "`{option}` needs a TLC configuration");
@@ -180,6 +184,7 @@ fn search(
     }
 
     let deadline = Instant::now() + Duration::from_secs(args.timeout.into());
+    let at_deadline = if args.is_timeout_planned { Limit::Exit } else { Limit::Time };
     let huge_pages = huge_pages::Switch::new(args.memory);
     let stop = || {
         huge_pages.poll();
@@ -187,7 +192,7 @@ fn search(
             .stop
             .is_set()
             .then_some(Limit::Interrupted)
-            .or((Instant::now() > deadline).then_some(Limit::Time))
+            .or((Instant::now() > deadline).then_some(at_deadline))
     };
 
     let options = checker::Options {
@@ -202,6 +207,8 @@ fn search(
             .map_or_else(|| thread::available_parallelism().map_or(1, std::num::NonZero::get), usize::from),
         walks: args.walks.map(|count| Walks { count, seed: args.seed }),
         keeps_walks: args.tests.is_some() || args.itf.is_some() || args.format == TraceFormat::Itf,
+        samples_steps: args.sample_steps,
+        traversal: if args.depth_first { Traversal::DepthFirst } else { Traversal::BreadthFirst },
         stop: &stop,
         progress: listeners.progress,
         print: listeners.print,

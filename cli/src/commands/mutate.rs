@@ -74,11 +74,12 @@ pub fn run(args: &Mutate, style: Style, supervisor: &Supervisor) -> Result<Outpu
         Format::Json => text = mutate::render_json(&outcomes, status.code())?,
         Format::Human | Format::Short => {
             for outcome in &outcomes {
-                text.push_str(&match args.format {
+                let report = match args.format {
                     _ if args.list => mutate::list(outcome),
                     Format::Human => mutate::render_text(outcome, style.detail),
                     Format::Short | Format::Json => mutate::render_short(outcome),
-                });
+                };
+                text.push_str(&outcome.subject.run.front.unnamed.describe(&report));
             }
         }
     }
@@ -112,7 +113,7 @@ fn render_unproved(subject: &MutationTarget, args: &Mutate, style: Style) -> Str
     let run = &subject.run;
     let mut out = String::new();
     if style.detail > 0 {
-        out.push_str(&text::render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
+        out.push_str(&text::module_diagnostics(&run.front, &run.front.diagnostics, style));
     }
     let conclusion = text::verdict_line(run, exit(run));
     let _ = writeln!(out, "{}: {conclusion}", run.front.file.display());

@@ -6,12 +6,12 @@ use clap_complete::Shell;
 use engine::exit::ExitStatus;
 
 use super::Output;
-use crate::args::Cli;
+use crate::args::{Cli, ignored};
 
 /// Generates the completion script for a shell.
 pub fn completions(shell: Shell) -> Output {
     let mut text = Vec::new();
-    clap_complete::generate(shell, &mut Cli::command(), "paxprove", &mut text);
+    clap_complete::generate(shell, &mut ignored::hide(Cli::command()), "paxprove", &mut text);
     Output { text: String::from_utf8_lossy(&text).into_owned(), status: ExitStatus::Proved }
 }
 

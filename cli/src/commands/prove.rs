@@ -29,6 +29,7 @@ use report::{Request, json};
 use self::kernel::{KernelRun, write_certificate};
 use self::stream::ReportStream;
 use super::Output;
+use super::mcp::Details;
 use super::stored_report::StoredReport;
 use crate::args::{CacheOptions, OutputOptions, Prove, ReportFormat};
 use crate::bundle;
@@ -110,8 +111,10 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
     if is_streamed {
         output.text = rest;
     }
+
+    let details = Details::send(|| Details::of_runs(&runs, &request));
     if let Some((stored, cache)) = stored.zip(session.cache()).filter(|_| !supervisor.has_stopped()) {
-        stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output });
+        stored.store(cache, &runs, &Output { text: printed_text + &output.text, ..output }, details);
     }
     Ok(Output { status: output.status.and(status), ..output })
 }
@@ -232,7 +235,6 @@ pub fn prove_files(
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
     };
-    let on_proof = |theorem: &str| watcher.show_proof(theorem);
     let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
@@ -242,7 +244,6 @@ pub fn prove_files(
         let stop = supervisor.next_file_stop();
         let solving = Solving {
             on_counterexample: &on_counterexample,
-            on_proof: &on_proof,
             steps: *steps,
             ..session.solving(&stop, &on_event)
         };
@@ -257,7 +258,10 @@ pub fn prove_files(
             // After an interrupt, the remaining files get no obligations and are reported as not tried.
             let saved = proofs.iter().find(|it| it.file == front.file && it.module == front.ast.name.text);
             (front.extras, front.stored) = (until.extras(), saved.map(|it| it.proof.clone()));
-            let mut run = driver::prove(front, &selection, &solving)?;
+
+            let unnamed = front.unnamed.clone();
+            let on_proof = |theorem: &str| watcher.show_proof(&unnamed.describe(theorem));
+            let mut run = driver::prove(front, &selection, &Solving { on_proof: &on_proof, ..solving })?;
             if *is_rechecked {
                 recheck(&mut run, &solving)?;
             }

@@ -7,7 +7,7 @@ use engine::driver::exit;
 use engine::exit::ExitStatus;
 use engine::files;
 use report::graph::state::{DrawError, operator};
-use report::text::verdict_line;
+use report::text::{Style, verdict_line};
 use report::{Request, html};
 
 use super::Output;
@@ -16,7 +16,7 @@ use crate::args::Report;
 use crate::supervisor::Supervisor;
 
 /// Proves each file, and writes one page for all of them.
-pub fn run(args: &Report, supervisor: &Supervisor) -> Result<Output> {
+pub fn run(args: &Report, style: Style, supervisor: &Supervisor) -> Result<Output> {
     let wanted = args.input.wanted(&args.solving.only);
     let runs = prove_cached(&wanted, &args.solving.options(), &args.caching, supervisor)?;
     let mut modules = runs.iter().filter_map(|run| run.front.typed.as_ref());
@@ -32,9 +32,14 @@ pub fn run(args: &Report, supervisor: &Supervisor) -> Result<Output> {
     let mut text = String::new();
     for run in &runs {
         super::warn_of_ignored_code(&run.front.diagnostics)?;
+        if style.detail > 1 {
+            text += &report::text::render_results(run, &request, style);
+        }
         let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     }
-    let _ = writeln!(text, "the report is in {}", args.html.display());
+    if style.detail > 0 {
+        let _ = writeln!(text, "the report is in {}", args.html.display());
+    }
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
     Ok(Output { text, status })
 }

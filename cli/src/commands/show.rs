@@ -8,7 +8,7 @@ use engine::driver::{self, Front, Until};
 use engine::exit::ExitStatus;
 use engine::select::Selection;
 use engine::verdict::is_selected_with_owner;
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 use vcgen::decompose::Decomposition;
 use vcgen::obligation::ObligationIdx;
 
@@ -39,7 +39,7 @@ pub fn run(args: &Show, style: Style) -> Result<Output> {
                 Some(shown) if shown.is_empty() => status = status.and(ExitStatus::NothingSelected),
                 Some(shown) => text.push_str(&shown),
                 None => {
-                    text.push_str(&render_diagnostics(&front.sources, &front.diagnostics, style));
+                    text.push_str(&module_diagnostics(&front, &front.diagnostics, style));
                     status = status.and(ExitStatus::Usage);
                 }
             }

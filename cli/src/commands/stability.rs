@@ -9,7 +9,7 @@ use engine::event::Event;
 use engine::exit::ExitStatus;
 use engine::select::Selection;
 use engine::wording::counted;
-use report::text::{Style, render_diagnostics, verdict_line};
+use report::text::{Style, module_diagnostics, verdict_line};
 use schemars::JsonSchema;
 use serde::Serialize;
 use studies::stability::{Stability, stability};
@@ -66,7 +66,7 @@ fn status(run: &Run, trials: Option<&[Stability]>) -> ExitStatus {
 }
 
 fn render_text(module: &ModuleTrials, style: Style) -> String {
-    let mut out = render_diagnostics(&module.run.front.sources, &module.run.front.diagnostics, style);
+    let mut out = module_diagnostics(&module.run.front, &module.run.front.diagnostics, style);
     let _ = writeln!(
         out,
         "{}: {}",

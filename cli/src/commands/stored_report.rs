@@ -19,6 +19,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::args::{Prove, ReportFormat};
 use crate::commands::Output;
+use crate::commands::mcp::Details;
 
 /// The exit statuses of the reports that are stored.
 const FAILURES: [ExitStatus; 3] = [ExitStatus::Refuted, ExitStatus::Undecided, ExitStatus::Vacuous];
@@ -39,6 +40,9 @@ struct StoredOutput {
     reads: FileReads,
     /// A proof that another command has found since may change the result.
     proofs: Vec<Option<String>>,
+    /// Present if the run was a call of `paxprove mcp`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    details: Option<Details>,
 }
 
 impl StoredReport {
@@ -67,13 +71,18 @@ impl StoredReport {
 
     /// The stored output, if there is one.
     pub(super) fn load(&self, cache: &Cache) -> Option<Output> {
-        let StoredOutput { exit_code, text, reads, proofs } =
+        let StoredOutput { exit_code, text, reads, proofs, details } =
             serde_json::from_str(&cache.report(&self.name)?).ok()?;
         let status = FAILURES.into_iter().find(|status| status.code() == exit_code)?;
         if proofs != self.proofs(cache)
             || self.wanted.files.iter().any(|module| reads.first_changed(module).is_some())
         {
             return None;
+        }
+
+        if Details::are_wanted() {
+            let details = details?;
+            Details::send(|| details);
         }
 
         let _ = writeln!(
@@ -84,7 +93,7 @@ impl StoredReport {
     }
 
     /// Stores the output if the run failed, and would fail in the same way again.
-    pub(super) fn store(&self, cache: &Cache, runs: &[Run], output: &Output) {
+    pub(super) fn store(&self, cache: &Cache, runs: &[Run], output: &Output, details: Option<Details>) {
         let is_repeatable = |verdict: &ObligationVerdict| {
             !matches!(verdict, ObligationVerdict::Failed(_))
                 && !matches!(verdict, ObligationVerdict::Undecided(reason) if !is_deterministic(reason))
@@ -100,6 +109,7 @@ impl StoredReport {
                 text,
                 reads: self.recording.reads(),
                 proofs: self.proofs(cache),
+                details,
             }) {
                 cache.store_report(&self.name, &stored);
             }

@@ -10,14 +10,14 @@ use engine::driver::{exit, needed};
 use engine::exit::ExitStatus;
 use lang::ast::{Module, UnitKind};
 use lang::ids::{Id, IdVec};
-use report::text::{Style, render_diagnostics, verdict_line};
+use report::text::{Style, module_diagnostics, verdict_line};
 use studies::size::size;
 use vcgen::decompose::Decomposition;
 use vcgen::lower::hypothesis_of;
 use vcgen::obligation::{Node, NodeId, ObligationIdx, Source};
 
 use super::Output;
-use super::prove::prove_uncached;
+use super::prove::{prove_uncached, report_request};
 use crate::args::Table;
 use crate::supervisor::Supervisor;
 
@@ -55,23 +55,30 @@ const PUBLISHED: [(&str, &str, &[u32]); 9] = [
 
 /// Proves each file and prints its column.
 pub fn run(args: &Table, style: Style, supervisor: &Supervisor) -> Result<Output> {
-    let runs = prove_uncached(&args.input.wanted(&args.solving.only), &args.solving.options(), supervisor)?;
+    let (wanted, options) = (args.input.wanted(&args.solving.only), args.solving.options());
+    let runs = prove_uncached(&wanted, &options, supervisor)?;
     let status = runs.iter().map(exit).fold(ExitStatus::Proved, ExitStatus::and);
     let mut text = String::new();
     let mut columns: Vec<(String, Vec<String>)> = Vec::new();
     for run in &runs {
         let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
-            text.push_str(&render_diagnostics(&run.front.sources, &run.front.diagnostics, style));
+            text.push_str(&module_diagnostics(&run.front, &run.front.diagnostics, style));
             continue;
         };
         super::warn_of_ignored_code(&run.front.diagnostics)?;
+        if style.detail > 1 {
+            text += &report::text::render_results(run, &report_request(&wanted, &options, true), style);
+        }
+
         let name = stem(&run.front.file);
         columns.push((name.clone(), measured_column(run, proof, decomposition)));
         if let Some((_, by, figures)) = PUBLISHED.iter().find(|(file, _, _)| *file == name) {
             columns.push((format!("{by}, published"), published_column(figures)));
         }
     }
-    text.push_str(&render(&columns));
+    if style.detail > 0 {
+        text.push_str(&render(&columns));
+    }
     for run in &runs {
         let _ = writeln!(text, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     }

@@ -9,7 +9,7 @@ use engine::exit::ExitStatus;
 use engine::files::SourceEdit;
 use lang::diag::{Code, Diagnostic};
 use lang::pluscal::{self, Options};
-use lang::source::SourceMap;
+use lang::source::{FileId, SourceMap};
 use report::text::{Style, render_diagnostics};
 
 use super::Output;
@@ -31,18 +31,11 @@ pub fn run(args: &Translate, style: Style) -> Output {
 }
 
 /// Translates one file. It is replaced atomically, and only if its translation changes.
-pub(super) fn translate_file(
-    file: &Path,
-    options: &Options,
-    only_checks: bool,
-    style: Style,
-) -> Result<Output> {
+fn translate_file(file: &Path, options: &Options, only_checks: bool, style: Style) -> Result<Output> {
     let name = file.display().to_string();
-    let bytes = fs::read(file).with_context(|| format!("cannot read `{name}`"))?;
     let mut sources = SourceMap::default();
-    let read = lang::read::read(&mut sources, &name, &bytes);
-    ensure!(!read.has_errors(), "`{name}` is not a text file");
-    let (id, old) = (read.value, &*sources.files[read.value].text);
+    let id = read_text(&mut sources, file)?;
+    let old = &*sources.files[id].text;
 
     let (diagnostics, result, status) = if only_checks {
         let checked = pluscal::is_current(id, old, options);
@@ -54,11 +47,11 @@ pub(super) fn translate_file(
         };
         (checked.diagnostics, result, status)
     } else {
-        let translated = pluscal::translate(id, old, options);
+        let mut translated = pluscal::translate(id, old, options);
         let (result, status) = match translated.value {
             Some(new) if new == old => ("the translation is current", ExitStatus::Proved),
             Some(new) => {
-                SourceEdit { path: file, old, new: &new }.save()?;
+                translated.diagnostics.extend(save(SourceEdit { path: file, old, new: &new }, id, false)?);
                 ("translated", ExitStatus::Proved)
             }
             None => ("not changed", ExitStatus::Usage),
@@ -69,4 +62,26 @@ pub(super) fn translate_file(
         text: format!("{}{name}: {result}\n", render_diagnostics(&sources, &diagnostics, style)),
         status,
     })
+}
+
+pub(crate) fn read_text(sources: &mut SourceMap, file: &Path) -> Result<FileId> {
+    let name = file.display().to_string();
+    let bytes = fs::read(file).with_context(|| format!("cannot read `{name}`"))?;
+    let read = lang::read::read(sources, &name, &bytes);
+    ensure!(!read.has_errors(), "`{name}` is not a text file");
+    Ok(read.value)
+}
+
+/// Saves a new translation. The module is first copied to `.old` if that is wanted, or if the old translation
+/// may be edited. Returns a warning if it was.
+pub(crate) fn save(edit: SourceEdit<'_>, file: FileId, wants_copy: bool) -> Result<Option<Diagnostic>> {
+    if !wants_copy && !pluscal::may_be_edited(file, edit.old) {
+        return edit.save().map(|()| None);
+    }
+
+    let copy = edit.path.with_extension("old");
+    ensure!(copy != edit.path, "`{}` has the name of its own backup; rename it", copy.display());
+    edit.save_with_copy(&copy)?;
+    Ok(pluscal::edit_warning(file, edit.old)
+        .map(|it| it.help(format!("it is replaced; the edits are in `{}`", copy.display()))))
 }

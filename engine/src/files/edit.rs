@@ -34,6 +34,13 @@ impl SourceEdit<'_> {
         self.save_after(|bytes| write_backup(self.path, bytes))
     }
 
+    /// Changes the file after copying it to `copy`, which is replaced.
+    pub fn save_with_copy(self, copy: &Path) -> Result<()> {
+        self.save_after(|bytes| {
+            write_copy(self.path, copy, WriteMode::Replace, bytes).with_context(|| write_failure(copy))
+        })
+    }
+
     /// Passes the old bytes to `prepare`, and then replaces them.
     fn save_after<T>(self, prepare: impl FnOnce(&[u8]) -> Result<T>) -> Result<T> {
         let save = || -> Result<T> {
@@ -90,17 +97,20 @@ fn apply(edit: SourceEdit<'_>, bytes: &[u8]) -> Option<Vec<u8>> {
 fn write_backup(file: &Path, bytes: &[u8]) -> Result<PathBuf> {
     for number in std::iter::once(String::new()).chain((2..u32::MAX).map(|it| it.to_string())) {
         let path = PathBuf::from(format!("{}.orig{number}", file.display()));
-        let written = OutputFile::open(&path, WriteMode::Create).and_then(|mut backup| {
-            copy_access(&fs::metadata(file)?, &backup.file)?;
-            backup.write_all(bytes)?;
-            backup.finish()
-        });
+        let written = write_copy(file, &path, WriteMode::Create, bytes);
 
         if !written.as_ref().is_err_and(|error| error.kind() == ErrorKind::AlreadyExists) {
             return written.with_context(|| write_failure(&path)).map(|()| path);
         }
     }
     bail!("there is no unused name for a backup")
+}
+
+fn write_copy(file: &Path, copy: &Path, mode: WriteMode<'_>, bytes: &[u8]) -> std::io::Result<()> {
+    let mut output = OutputFile::open(copy, mode)?;
+    copy_access(&fs::metadata(file)?, &output.file)?;
+    output.write_all(bytes)?;
+    output.finish()
 }
 
 #[cfg(test)]

@@ -115,6 +115,14 @@ fn local_mut<'a>(unit: &'a mut Unit, found: &mut Vec<&'a mut Expr>) {
 }
 
 impl Module {
+    /// Ends the name of a standard module that is loaded beside a user's module of the same name.
+    pub const BUILT_IN_SUFFIX: &str = "_BuiltIn";
+
+    /// The name of a standard module without that suffix.
+    pub fn standard_name(&self) -> &str {
+        self.name.text.strip_suffix(Self::BUILT_IN_SUFFIX).unwrap_or(&self.name.text)
+    }
+
     /// The modules that this one extends or instantiates, except those nested in it.
     pub fn referenced_modules(&self) -> Vec<String> {
         let mut found = Vec::new();

@@ -197,10 +197,11 @@ impl From<ParseError> for Diagnostic {
                 Code("duplicate-name"),
                 format!("the file has two modules named `{name}`"),
                 at,
-                "second module",
+                "this one is ignored",
             )
             .because(first, "first module")
-            .help("rename one of them, or comment it out"),
+            .help("rename one of them, or comment it out")
+            .warning(),
             ParseError::MissingModuleEnd { at, name } => Self::error(
                 Code("missing-module-end"),
                 format!("module `{name}` is not terminated"),

@@ -157,3 +157,9 @@ fn parse_version(text: &str) -> Option<(u32, u32)> {
     let (major, minor) = text.split_once('.').unwrap_or((text, "0"));
     Some((major.parse().ok()?, minor.parse().ok()?))
 }
+
+/// Whether the `PlusCal options (...)` of a text have this one, with or without a dash.
+pub fn has_option(text: &str, name: &str) -> bool {
+    let mut words = find_list(text).unwrap_or_default().split(',').flat_map(str::split_whitespace);
+    words.any(|word| word.trim_start_matches('-') == name)
+}

@@ -22,28 +22,17 @@ pub(super) fn warnings(source: &Source<'_>) -> Vec<Diagnostic> {
     let (Some(written), Some(name)) = (source.written.clone(), source.tokens.first()) else {
         return Vec::new();
     };
-    let differs = |recorded: &Range<usize>, checksum| {
-        u32::from_str_radix(&source.text[recorded.clone()], 16) != Ok(checksum)
-    };
     let warn =
         |message: String, span, label| Diagnostic::error(STALE, message, span, label).help(HELP).warning();
 
-    let mut warnings = Vec::new();
-    if let Some(recorded) = source.recorded_checksum(checksum::TLA)
-        && differs(&recorded, checksum::of_translation(&source.text[written.clone()]))
-    {
-        let message = format!("the translation of `{}` was edited after it was generated", name.text);
-        let label = "this checksum does not match the translation";
-        warnings.push(warn(message, span_of(source.file, recorded), label));
-    }
-
+    let mut warnings = Vec::from_iter(edit_warning(source));
     let checksum = checksum::of_algorithm(source);
     // TLC ignores the checksum of an algorithm that is outside a comment, before the module.
     let is_before = |span: Span| (span.start as usize) < written.start;
     let is_bare = is_before(name.span) && source.tokens.last().is_some_and(|last| !is_before(last.span));
     let recorded = source.recorded_checksum(checksum::PCAL).filter(|_| !is_bare);
     let is_mismatch =
-        recorded.as_ref().is_some_and(|recorded| checksum.is_none_or(|it| differs(recorded, it)));
+        recorded.as_ref().is_some_and(|recorded| checksum.is_none_or(|it| differs(source, recorded, it)));
     if recorded.is_some() && !is_mismatch && !source.is_fair {
         return warnings;
     }
@@ -71,6 +60,21 @@ pub(super) fn warnings(source: &Source<'_>) -> Vec<Diagnostic> {
     let message = format!("the PlusCal algorithm `{}` was changed after its translation", name.text);
     warnings.push(warn(message, span, label));
     warnings
+}
+
+/// The warning that the written translation does not have its recorded checksum.
+pub(super) fn edit_warning(source: &Source<'_>) -> Option<Diagnostic> {
+    let (written, name) = (source.written.clone()?, source.tokens.first()?);
+    let checksum = checksum::of_translation(&source.text[written]);
+    let recorded = source.recorded_checksum(checksum::TLA).filter(|it| differs(source, it, checksum))?;
+
+    let message = format!("the translation of `{}` was edited after it was generated", name.text);
+    let label = "this checksum does not match the translation";
+    Some(Diagnostic::error(STALE, message, span_of(source.file, recorded), label).help(HELP).warning())
+}
+
+fn differs(source: &Source<'_>, recorded: &Range<usize>, checksum: u32) -> bool {
+    u32::from_str_radix(&source.text[recorded.clone()], 16) != Ok(checksum)
 }
 
 /// The error for the first declaration in which the written translation differs from `fresh`, if any does.

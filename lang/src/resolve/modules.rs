@@ -133,7 +133,7 @@ pub(crate) fn providing_module(operator: &str) -> Option<&'static str> {
 pub(crate) fn is_signature_stub(module: &ast::Module, def: &ast::OperatorDef) -> bool {
     let is_empty =
         |expr: &ast::Expr| matches!(expr.kind.as_ref(), ast::ExprKind::SetEnum(items) if items.is_empty());
-    module.standard && MODULES_WITH_STUBS.contains(&module.name.text.as_str()) && is_empty(&def.body)
+    module.standard && MODULES_WITH_STUBS.contains(&module.standard_name()) && is_empty(&def.body)
 }
 
 /// Whether a standard module defines an operator by `CHOOSE` that a model checker evaluates at random.

@@ -142,6 +142,7 @@ impl<'a> Resolver<'a> {
         let (given, level) = match to {
             Replacement::Value(_) => (args.len(), Level::Constant),
             Replacement::Constant => (arity, Level::Constant),
+            Replacement::Definition(by) if is_truth_value(by) => (arity, Level::Constant),
             Replacement::Definition(by) => {
                 let is_replaced = |other: &Binding| {
                     other.name.text == by.text
@@ -360,6 +361,9 @@ impl<'a> Resolver<'a> {
             let params = self.out.defs[id].params.clone();
             let span = binding.name.span;
             let body = match &binding.to {
+                Replacement::Definition(by) if is_truth_value(by) => {
+                    self.literal(&Value::Bool(by.text == "TRUE"), span)
+                }
                 Replacement::Definition(by) => {
                     let meaning = self
                         .root_scope()
@@ -415,6 +419,11 @@ impl<'a> Resolver<'a> {
         };
         Expr::new(kind, Level::Constant, span)
     }
+}
+
+/// As in TLC, `TRUE` and `FALSE` can replace an operator with any number of parameters.
+fn is_truth_value(name: &ast::Name) -> bool {
+    matches!(name.text.as_str(), "TRUE" | "FALSE")
 }
 
 /// Whether the binding is `a = a`.

@@ -154,7 +154,8 @@ fn constants(shared: &mut Shared<'_>) -> Outcome<String> {
                     /// assumptions, which the code does not check.\n"
             .to_owned();
     for fact in terms.module.facts.iter().filter(|it| it.kind == FactKind::Assumption) {
-        let _ = writeln!(text, "/// - `{}`, {}", fact.name, location(terms, fact.span));
+        let name = if fact.name.contains('@') { "ASSUME" } else { &fact.name };
+        let _ = writeln!(text, "/// - `{name}`, {}", location(terms, fact.span));
     }
     text += "pub struct Constants {\n";
     for ((id, symbol), name) in terms.module.constants.iter_enumerated().zip(&shared.constant_names) {

@@ -15,7 +15,7 @@ use studies::baseline::compare::{Change, Comparison, Finding, Kind, Level};
 
 use crate::Request;
 use crate::findings::proof_diagnostics;
-use crate::text::{Style, render_diagnostics, verdict_line};
+use crate::text::{Style, module_diagnostics, verdict_line};
 
 /// Maximum number of notes of one kind shown by default.
 const N_NOTES: usize = 5;
@@ -117,9 +117,9 @@ pub fn render_write_result(
 
 /// Renders the diagnostics and the verdict line of `prove`.
 fn proof_text(run: &Run, request: &Request, style: Style) -> String {
-    let mut out = render_diagnostics(&run.front.sources, &run.front.diagnostics, style);
+    let mut out = module_diagnostics(&run.front, &run.front.diagnostics, style);
     if style.detail > 0 {
-        out.push_str(&render_diagnostics(&run.front.sources, &proof_diagnostics(run, request), style));
+        out.push_str(&module_diagnostics(&run.front, &proof_diagnostics(run, request), style));
     }
     let _ = writeln!(out, "{}: {}", run.front.file.display(), verdict_line(run, exit(run)));
     out
@@ -151,7 +151,7 @@ pub fn render_comparison(module: &BaselineCheck, show_all: bool, request: &Reque
             let _ = writeln!(out, "{}", comparison_verdict(comparison, is_proved));
         }
     }
-    out
+    module.run.as_ref().map(|run| run.front.unnamed.describe(&out)).unwrap_or(out)
 }
 
 /// The last line for several modules, so that it is not the verdict on the last one alone.

@@ -15,7 +15,7 @@ use crate::counterexample::brief::{step_lines, trace_lines};
 use crate::counterexample::cut;
 use crate::json::SCHEMA_VERSION;
 use crate::model::family_text;
-use crate::text::{Style, render_diagnostics};
+use crate::text::{Style, module_diagnostics};
 use crate::{Request, short};
 
 /// The most characters of a conjunct that its line repeats.
@@ -148,7 +148,7 @@ impl Shown {
         let Explained { reason, evidence, obligation, .. } = explained;
         let first = self.evidence.entry((reason, evidence.clone())).or_insert_with(|| judged.name.clone());
         if *first != judged.name && !evidence.is_empty() {
-            return format!("{out}, as for `{first}`\n");
+            return front.unnamed.describe(&format!("{out}, as for `{first}`\n"));
         }
 
         let is_step = matches!(judged.answer, Answer::NotInductive(_));
@@ -157,7 +157,7 @@ impl Shown {
             let lines = evidence.into_iter().chain(obligation.map(|id| format!("id: {id}")));
             out.extend(lines.map(|line| format!("\n    {line}")));
         }
-        out + "\n"
+        front.unnamed.describe(&out) + "\n"
     }
 }
 
@@ -183,7 +183,7 @@ pub fn render_rest(
     if style.detail > 0 {
         let is_shown = |it: &&Diagnostic| style.detail > 1 || it.code == Code("impossible-string");
         let warnings: Vec<Diagnostic> = run.front.diagnostics.iter().filter(is_shown).cloned().collect();
-        out += &render_diagnostics(&run.front.sources, &[warnings, errors_of_proof(run)].concat(), style);
+        out += &module_diagnostics(&run.front, &[warnings, errors_of_proof(run)].concat(), style);
 
         let selected: Vec<&Judged> = judged.iter().filter(|it| is_selected(run, it)).collect();
         out.extend(selected.iter().map(|it| shown.render(&run.front, it, style)));
@@ -204,7 +204,7 @@ pub fn render_rest(
         );
         out = out + "next: " + &next_step(judgment, request, backup.is_some()) + "\n";
     }
-    out + &summary(judgment) + "\n"
+    run.front.unnamed.describe(&(out + &summary(judgment))) + "\n"
 }
 
 /// Whether `--only` is absent, or names a formula or its obstacle.
@@ -233,7 +233,7 @@ pub fn render_json(judgment: &Judgment, backup: Option<&str>) -> Result<String> 
 }
 
 /// The findings that withhold a verdict: contradictions, and facts that are false of the model.
-fn errors_of_proof(run: &Run) -> Vec<Diagnostic> {
+pub fn errors_of_proof(run: &Run) -> Vec<Diagnostic> {
     let codes = [
         "contradiction",
         "no-initial-state",
@@ -281,7 +281,7 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
 }
 
 /// The last line.
-fn summary(judgment: &Judgment) -> String {
+pub fn summary(judgment: &Judgment) -> String {
     let Judgment { run, judged, .. } = judgment;
     let status = judgment.exit();
     if judged.is_empty() || matches!(status, ExitStatus::Internal | ExitStatus::Vacuous) {

@@ -382,7 +382,7 @@ fn truncate(text: &str) -> String {
 }
 
 /// A text with at most this many characters.
-pub(crate) fn cut(text: &str, max_chars: usize) -> String {
+pub fn cut(text: &str, max_chars: usize) -> String {
     if text.chars().count() <= max_chars {
         return text.to_owned();
     }

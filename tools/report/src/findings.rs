@@ -101,7 +101,10 @@ pub fn all_findings(run: &Run, request: &Request) -> Vec<Finding> {
     let of_proof = detailed_findings(run, request).into_iter().map(|finding| finding.flatten(request));
     let of_kernel =
         crate::kernel::diagnostics(run).into_iter().map(|it| Finding::new(&it.message, None, it.clone()));
-    leading.chain(of_proof).chain(of_kernel).collect()
+
+    let describe =
+        |it: Finding| Finding { diagnostic: run.front.unnamed.describe_diagnostic(&it.diagnostic), ..it };
+    leading.chain(of_proof).chain(of_kernel).map(describe).collect()
 }
 
 /// All findings of several runs, sorted by priority.

@@ -69,7 +69,7 @@ impl Row {
             result,
             states: run.model.as_ref().map(|it| it.check.n_states.to_string()).unwrap_or_default(),
             proved: proved.unwrap_or_default(),
-            detail,
+            detail: run.front.unnamed.describe(&detail),
             has_warnings: !caveats::warnings(run).is_empty(),
             has_checks_not_run: !caveats::checks_not_run(run).is_empty(),
             status: if has_passed { ExitStatus::Proved } else { status },

@@ -13,7 +13,9 @@ use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use engine::driver::Run;
+use engine::unnamed::UnnamedFacts;
 use engine::wording::counted;
+use minijinja::value::ValueKind;
 use minijinja::{AutoEscape, Environment, Value, context};
 use serde::Serialize;
 use sha2::{Digest as _, Sha256};
@@ -38,6 +40,8 @@ const TEMPLATES: [(&str, &str); 5] = [
 ];
 /// If more obligations of a module than this went to the solver, the script renders their details on demand.
 const MAX_INLINE: usize = 1_500;
+/// The fields of the template data that are link targets, or markup that the templates do not escape.
+const VERBATIM_FIELDS: [&str; 6] = ["id", "path", "anchor", "obligation", "svg", "drawings"];
 
 /// The template data for one run.
 #[derive(Serialize)]
@@ -90,8 +94,12 @@ struct NeighborRow {
 pub fn render(runs: &[Run], request: &Request) -> Result<String> {
     let pictures: Vec<Picture> = runs.iter().map(|run| picture(run, request)).collect();
     let prefixes = prefixes(&pictures);
-    let modules: Vec<Module> =
-        pictures.into_iter().zip(prefixes).map(|(picture, prefix)| module(picture, prefix)).collect();
+    let modules = pictures.into_iter().zip(prefixes).map(|(picture, prefix)| module(picture, prefix));
+    let modules: Vec<Value> = modules
+        .zip(runs)
+        .map(|(it, run)| describe_texts(&Value::from_serialize(it), &run.front.unnamed))
+        .collect();
+
     let environment = environment()?;
     let hash = BASE64_STANDARD.encode(Sha256::digest(SCRIPT));
     let costs: Vec<(usize, String)> =
@@ -100,7 +108,7 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
         Mark::ALL.iter().map(|mark| (class_of(*mark), mark.label(), mark.css_class())).collect();
     let page = environment.get_template("page.html").and_then(|page| {
         page.render(context! {
-            modules => Value::from_serialize(&modules),
+            modules => modules,
             colours => palette::page_css(),
             style => STYLE,
             graph_style => graph::STYLE,
@@ -114,6 +122,23 @@ pub fn render(runs: &[Run], request: &Request) -> Result<String> {
         })
     });
     page.context("cannot render the HTML report")
+}
+
+/// Replaces the internal names of unnamed assumptions and theorems in all texts of the template data.
+fn describe_texts(data: &Value, unnamed: &UnnamedFacts) -> Value {
+    let items = || data.try_iter().into_iter().flatten();
+    let field = |key: Value| {
+        let value = data.get_item(&key).unwrap_or_default();
+        let is_verbatim = key.as_str().is_some_and(|it| VERBATIM_FIELDS.contains(&it));
+        (key, if is_verbatim { value } else { describe_texts(&value, unnamed) })
+    };
+
+    match (data.as_str(), data.kind()) {
+        (Some(text), _) => unnamed.describe(text).into(),
+        (_, ValueKind::Seq) => items().map(|it| describe_texts(&it, unnamed)).collect(),
+        (_, ValueKind::Map) => items().map(field).collect(),
+        _ => data.clone(),
+    }
 }
 
 fn module(picture: Picture, prefix: String) -> Module {

@@ -13,20 +13,23 @@ use super::{Request, text};
 
 /// Renders the report of all runs.
 pub fn render(runs: &[Run], request: &Request) -> String {
+    runs.iter().map(|run| render_run(run, request)).collect()
+}
+
+fn render_run(run: &Run, request: &Request) -> String {
     let mut out = String::new();
-    for run in runs {
-        for diagnostic in
-            run.front.diagnostics.iter().chain(&added_notes(run)).chain(&proof_diagnostics(run, request))
-        {
-            let _ = writeln!(out, "{}", format_diagnostic(&run.front.sources, diagnostic));
-        }
-        let file = run.front.file.display();
-        for remark in run.proof.iter().flat_map(run_level_problems) {
-            let _ = writeln!(out, "{file}: {remark}");
-        }
-        let _ = writeln!(out, "{file}: {}", text::verdict_line(run, exit(run)));
+    for diagnostic in
+        run.front.diagnostics.iter().chain(&added_notes(run)).chain(&proof_diagnostics(run, request))
+    {
+        let _ = writeln!(out, "{}", format_diagnostic(&run.front.sources, diagnostic));
     }
-    out
+
+    let file = run.front.file.display();
+    for remark in run.proof.iter().flat_map(run_level_problems) {
+        let _ = writeln!(out, "{file}: {remark}");
+    }
+    let _ = writeln!(out, "{file}: {}", text::verdict_line(run, exit(run)));
+    run.front.unnamed.describe(&out)
 }
 
 /// Renders a diagnostic on one line.

@@ -9,7 +9,7 @@ use codespan_reporting::diagnostic as codespan;
 use codespan_reporting::files::SimpleFiles;
 use codespan_reporting::term;
 use codespan_reporting::term::termcolor::Buffer;
-use engine::driver::{Proof, Run, exit, exit_of_proof};
+use engine::driver::{Front, Proof, Run, exit, exit_of_proof};
 use engine::exit::ExitStatus;
 use engine::imported;
 use engine::model::CheckEnd;
@@ -67,7 +67,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
         let is_short = style.detail == 1 && first_failure::applies(run, request);
         let (brief, full): (Vec<Diagnostic>, Vec<Diagnostic>) =
             run.front.diagnostics.iter().cloned().partition(|it| is_short && it.severity != Severity::Error);
-        out.push_str(&render_diagnostics(&run.front.sources, &full, style));
+        out.push_str(&module_diagnostics(&run.front, &full, style));
         for diagnostic in &brief {
             first_failure::write_headline(&mut out, diagnostic);
         }
@@ -87,7 +87,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
                 first.and_then(|it| Some((it.obligation?, it.priority)))
             } else {
                 let Digest { full, n_others, first } = select_findings(run, request, style.detail > 1);
-                out.push_str(&render_diagnostics(&run.front.sources, &full, style));
+                out.push_str(&module_diagnostics(&run.front, &full, style));
                 if n_others > 0 {
                     let _ = writeln!(out, "`-v` shows {}\n", counted(n_others, "more finding"));
                 }
@@ -99,7 +99,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
                 first.and_then(|first| next_step(run, request, first)).map(|it| format!("next: {it}\n")),
             );
         } else if let Some(outcome) = &run.model {
-            out.push_str(&render_diagnostics(&run.front.sources, &outcome.diagnostics, style));
+            out.push_str(&module_diagnostics(&run.front, &outcome.diagnostics, style));
         }
     }
     if let Some(rechecked) = run.proof.as_ref().and_then(|proof| proof.recheck.as_ref()) {
@@ -108,7 +108,7 @@ pub fn render_results(run: &Run, request: &Request, style: Style) -> String {
     if style.detail == 0 {
         write_added_assumptions(&mut out, run);
     }
-    out
+    run.front.unnamed.describe(&out)
 }
 
 /// The rest of the report: the kernel's result and the verdict line.
@@ -117,7 +117,7 @@ pub fn render_conclusion(run: &Run, style: Style) -> String {
     if let Some(confirmation) = crate::kernel::of(run) {
         if confirmation.is_required {
             if style.detail > 0 {
-                out += &render_diagnostics(&run.front.sources, &crate::kernel::diagnostics(run), style);
+                out += &module_diagnostics(&run.front, &crate::kernel::diagnostics(run), style);
             }
             out += &crate::kernel::text(confirmation);
         } else if style.detail > 0 {
@@ -128,7 +128,7 @@ pub fn render_conclusion(run: &Run, style: Style) -> String {
         let _ = writeln!(out, "{remark}");
     }
     let _ = writeln!(out, "{}", verdict_line(run, exit(run)));
-    out
+    run.front.unnamed.describe(&out)
 }
 
 /// The first line of a report: the result of the model check, unless it is a violation.
@@ -153,7 +153,7 @@ pub fn verdict_line(run: &Run, status: ExitStatus) -> String {
     if !lists_assumptions(run, status) {
         line += &added_suffix(run);
     }
-    line + &caveats::suffix(run, status)
+    run.front.unnamed.describe(&(line + &caveats::suffix(run, status)))
 }
 
 /// With a configuration, the verdict line names the models that the proof covers, and so lists the assumptions.
@@ -663,6 +663,13 @@ pub fn format_resource_units(rlimit: u64) -> String {
 /// Formats a duration in seconds.
 pub(super) fn format_seconds(time: Duration) -> String {
     format!("{:.2} s", time.as_secs_f64())
+}
+
+/// Like [`render_diagnostics`], with the module's unnamed assumptions and theorems described by their lines.
+pub fn module_diagnostics(front: &Front, diagnostics: &[Diagnostic], style: Style) -> String {
+    let described: Vec<Diagnostic> =
+        diagnostics.iter().map(|it| front.unnamed.describe_diagnostic(it)).collect();
+    render_diagnostics(&front.sources, &described, style)
 }
 
 /// Renders diagnostics with source snippets, in the style of rustc.

@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use studies::vacuity::{VacuityKind, VacuityResult, VacuityRow};
 
-use super::text::{Style, render_diagnostics};
+use super::text::{Style, module_diagnostics};
 use super::{json, schema_enums, short};
 
 /// A module with the results of its vacuity checks.
@@ -90,7 +90,7 @@ pub fn render_text(checked: &[VacuityRun], style: Style) -> String {
         let mut out = String::new();
         let front = &checked.run.front;
         if style.detail > 0 {
-            out.push_str(&render_diagnostics(&front.sources, &checked.findings(), style));
+            out.push_str(&module_diagnostics(front, &checked.findings(), style));
             if checked.run.proof.is_some() {
                 let _ = writeln!(out, "{}: module {}\n", front.file.display(), front.ast.name.text);
                 write_table(&mut out, &checked.rows, style);
@@ -100,7 +100,7 @@ pub fn render_text(checked: &[VacuityRun], style: Style) -> String {
             let _ = writeln!(out, "internal error: {problem}");
         }
         let _ = writeln!(out, "{}", checked.verdict_line());
-        out
+        front.unnamed.describe(&out)
     };
     checked.iter().map(one).collect::<Vec<_>>().join("\n")
 }
@@ -171,8 +171,8 @@ fn describe_result(answer: &VacuityResult) -> (&'static str, Option<&str>) {
 
 /// Renders the short format: one line per finding.
 pub fn render_short(checked: &[VacuityRun]) -> String {
-    let mut out = String::new();
-    for checked in checked {
+    let one = |checked: &VacuityRun| {
+        let mut out = String::new();
         for finding in checked.findings() {
             let _ = writeln!(out, "{}", short::format_diagnostic(&checked.run.front.sources, &finding));
         }
@@ -186,8 +186,9 @@ pub fn render_short(checked: &[VacuityRun]) -> String {
             let _ = writeln!(out, "{file}: internal error: {problem}");
         }
         let _ = writeln!(out, "{file}: {}", checked.verdict_line());
-    }
-    out
+        checked.run.front.unnamed.describe(&out)
+    };
+    checked.iter().map(one).collect()
 }
 
 /// The report of `vacuity --format json`.

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use engine::driver::Front;
 use gen_lsp_types::{Code, Diagnostic, DiagnosticRelatedInformation, DiagnosticSeverity, Location, Message};
 use lang::diag::{self, Severity};
 use lang::source::{FileId, SourceMap, Span};
@@ -14,12 +15,10 @@ const SOURCE: &str = "paxprove";
 
 /// Converts a diagnostic for display in the root module. One that belongs to another module is shown at the
 /// root module's name.
-pub(crate) fn diagnostic(
-    sources: &SourceMap,
-    documents: &Documents,
-    root: Span,
-    found: &diag::Diagnostic,
-) -> Diagnostic {
+pub(crate) fn diagnostic(front: &Front, documents: &Documents, found: &diag::Diagnostic) -> Diagnostic {
+    let (sources, root) = (&front.sources, front.ast.name.span);
+    let found = front.unnamed.describe_diagnostic(found);
+
     let is_here = found.primary.span.file == root.file;
     let at = if is_here { found.primary.span } else { root };
     let mut message = found.message.clone();

@@ -173,7 +173,7 @@ pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
         whole: range(&front.sources, declaration(front, span).unwrap_or(span)),
         status: Status::Progress,
         kind: THEOREM,
-        hover: format!("`{name}` is being proved"),
+        hover: front.unnamed.describe(&format!("`{name}` is being proved")),
         parts: Vec::new(),
     };
     root_plans.map(|plan| mark(plan.span, &plan.name)).collect()
@@ -230,7 +230,7 @@ pub(crate) fn of_conjuncts(Judgment { run, judged, .. }: &Judgment) -> (Vec<Mark
     let (mut marks, mut diagnostics) = (Vec::new(), Vec::new());
     for conjunct in judged.iter().filter(|it| it.origin == Origin::Definition) {
         let explained = Explained::of(run, conjunct);
-        let hover = format!("`{}`: {}", conjunct.name, explained.headline());
+        let hover = run.front.unnamed.describe(&format!("`{}`: {}", conjunct.name, explained.headline()));
 
         let code = match conjunct.answer {
             Answer::Violated(_) | Answer::False(_) => Some(Code("violated")),
@@ -276,7 +276,7 @@ impl MarkBuilder<'_> {
                     | TheoremStatus::Blocked { .. }
                     | TheoremStatus::Vacuous => Status::Failed,
                 };
-                let hover = format!("`{}`: {}", plan.name, mark.hover);
+                let hover = self.run.front.unnamed.describe(&format!("`{}`: {}", plan.name, mark.hover));
                 Mark { status, hover, ..mark }
             })
             .collect()
@@ -353,14 +353,14 @@ impl MarkBuilder<'_> {
             prover: "paxprove",
             meth: "",
             status,
-            reason,
+            reason: reason.map(|it| self.run.front.unnamed.describe(&it)),
             obligation: (status == Status::Failed).then(|| claim.to_owned()),
         };
         Part {
             role: "main",
             range: range(&self.run.front.sources, obligation.span),
             status,
-            normalized,
+            normalized: self.run.front.unnamed.describe(&normalized),
             results: vec![result],
         }
     }

@@ -165,11 +165,9 @@ impl ProofJob {
         };
         let on_counterexample = |found: EarlyCounterexample<'_>| {
             if let Some(violation) = findings::early_violation(found, &Request::default()) {
-                let (sources, root) = (&found.front.sources, found.front.ast.name.span);
                 self.send(ProofEvent::Violated(Box::new(diagnostic(
-                    sources,
+                    found.front,
                     &self.documents,
-                    root,
                     &violation,
                 ))));
             }
@@ -180,7 +178,6 @@ impl ProofJob {
         if let Some(answers) = self.session.cache() {
             answers.finish_run();
         }
-        let (sources, root) = (&run.front.sources, run.front.ast.name.span);
         let new_diagnostics = run.front.diagnostics.iter().filter(|found| !known.contains(found)).cloned();
         // Show counterexamples in full, because an editor has no way to request more detail.
         let whole = Request { show_all: true, ..Request::default() };
@@ -190,7 +187,7 @@ impl ProofJob {
             .chain(found.map(|finding| finding.flatten(&whole).diagnostic));
         Ok(ProofResult {
             diagnostics: found
-                .map(|found| diagnostic(sources, &self.documents, root, &found))
+                .map(|found| diagnostic(&run.front, &self.documents, &found))
                 .chain(of_conjuncts)
                 .collect(),
             marks: [marks::marks(&run), conjunct_marks].concat(),
@@ -207,7 +204,7 @@ impl ProofJob {
         };
 
         let (front, (marks, found)) = (&judgment.run.front, marks::of_conjuncts(&judgment));
-        let convert = |found| diagnostic(&front.sources, &self.documents, front.ast.name.span, found);
+        let convert = |found| diagnostic(front, &self.documents, found);
         Ok((marks, found.iter().map(convert).collect()))
     }
 }

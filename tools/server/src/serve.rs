@@ -273,10 +273,9 @@ impl Server<'_> {
         else {
             return Ok(());
         };
-        let (sources, root) = (&known.front.sources, known.front.ast.name.span);
         let front_diagnostics = known.front.diagnostics.iter();
         let front_diagnostics =
-            front_diagnostics.map(|found| diagnostic(sources, &self.documents, root, found));
+            front_diagnostics.map(|found| diagnostic(&known.front, &self.documents, found));
         let all = front_diagnostics.chain(known.found.iter().cloned()).collect();
         self.publish_diagnostics(path, document.uri.clone(), Some(document.version), all)
     }

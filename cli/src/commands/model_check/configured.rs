@@ -7,7 +7,7 @@ use anyhow::{Result, anyhow, bail};
 use checker::{Deadlock, Model, Task};
 use engine::configuration::module_path;
 use engine::driver::{self, Until};
-use engine::load::LoadedModule;
+use engine::load::{LoadedModule, use_built_in_operators};
 use engine::model_check::{Prepared, prepare};
 use engine::module_files::ModuleFiles;
 use engine::resources::StageTimes;
@@ -16,6 +16,7 @@ use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
 use lang::resolved::{ExprKind, Level, Module};
 
+use super::notation::Notation;
 use super::{ModelCheckResult, SearchRequest, SetupErrors, WALK_DEPTH, dump, typed};
 use crate::args::{DeadlockPolicy, ModelCheck};
 
@@ -42,9 +43,9 @@ pub(super) fn check(
         Err(errors) => return Ok(Err(SetupErrors { sources: loaded.sources, errors })),
     };
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
-    let warnings = loaded.diagnostics.clone();
+    let warnings = [loaded.diagnostics.clone(), model.unchanged_warnings()].concat();
     if args.unroll.is_none() && args.picture.is_none() {
-        let report = dump::check(&model, request)?;
+        let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
         return Ok(Ok(ModelCheckResult {
             configuration: name,
             warnings,
@@ -80,7 +81,7 @@ pub(super) fn check(
         }
         typed::check_instance(&front, typed, found, names, request)?
     } else {
-        let report = dump::check(&model, request)?;
+        let report = dump::check(Notation { model: &model, sources: &sources }, request)?;
         typed::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
         ModelCheckResult::new(sources, model, report)
     };
@@ -92,12 +93,15 @@ pub(super) fn compile(
     config: &Config,
     args: &ModelCheck,
 ) -> Result<Result<Model, Vec<Diagnostic>>> {
+    let is_untyped = loaded.configuration.is_some() && args.unroll.is_none() && args.picture.is_none();
+    let built_in_files = if is_untyped { use_built_in_operators(loaded) } else { Vec::new() };
     let Prepared { mut module, mut settings } =
         match prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {
             Ok(prepared) => prepared,
             Err(errors) => return Ok(Err(errors)),
         };
     (settings.seed, settings.compares_parts) = (args.seed, true);
+    settings.standard_files.extend(built_in_files);
     settings.sources = Some(loaded.sources.clone());
     let files = ModuleFiles::new(&module_path(&args.file), args.allow_writes).with_memory(args.memory);
     settings.files = Some(Arc::new(files));
@@ -127,14 +131,16 @@ pub(super) fn compile(
 /// The fields of `TLCGet("config")`.
 fn search_configuration(args: &ModelCheck, deadlock: Deadlock) -> Vec<(&'static str, checker::Value)> {
     use checker::Value::{Bool, Int, Str};
-    let mut fields =
-        vec![("deadlock", Bool(deadlock != Deadlock::Allow)), ("seed", Str(args.seed.to_string()))];
+    let mut fields = vec![
+        ("deadlock", Bool(deadlock != Deadlock::Allow)),
+        ("seed", Str(args.seed.cast_signed().to_string())),
+    ];
     if let Some(n_walks) = args.walks {
         // TLC has -1 for no limit.
         let depth = i64::try_from(args.depth.unwrap_or(WALK_DEPTH)).unwrap_or(-1);
         let n_walks = i64::try_from(n_walks).unwrap_or(-1);
         fields.extend([
-            ("mode", Str("simulate".to_owned())),
+            ("mode", Str(if args.sample_steps { "generate" } else { "simulate" }.to_owned())),
             ("depth", Int(depth)),
             ("traces", Int(n_walks)),
         ]);
@@ -171,7 +177,7 @@ pub(super) fn apply_check_option(
 }
 
 /// Gives a name from the command line its own source file, so that diagnostics can show it.
-fn name_with_span(loaded: &mut LoadedModule, option: &str, name: &str) -> Name {
+pub(super) fn name_with_span(loaded: &mut LoadedModule, option: &str, name: &str) -> Name {
     let span = lang::source::Span {
         file: loaded.sources.add(option, name),
         start: 0,
@@ -191,19 +197,24 @@ pub(in crate::commands) fn constant_binding(
     if let (false, [_]) = (parsed.has_errors(), &parsed.value.bindings[..]) {
         return Ok(parsed.value.bindings.remove(0));
     }
-    let module = format!("---- MODULE Constant ----\nValue == {text}\n====\n");
-    let parsed = lang::parse::parse(loaded.sources.add("--constant", module.as_str()), &module);
-    let (None, Ok([mut unit])) = (parsed.diagnostics.first(), <[_; 1]>::try_from(parsed.value.units)) else {
+    let Some(value) = define(loaded, "--constant", format!("value of {name}"), text) else {
         bail!("`--constant {name}={text}`: expected a single value or expression");
     };
-    let UnitKind::Operator(def) = &mut unit.kind else {
-        bail!("`--constant {name}={text}`: expected an expression")
-    };
-    // No identifier has a space, so this name is fresh.
-    def.name.text = format!("value of {name}");
-    let to = Replacement::Definition(def.name.clone());
-    loaded.root.units.push(unit);
+    let to = Replacement::Definition(value);
     Ok(Binding { name: name_with_span(loaded, "--constant", name), module: None, args: Vec::new(), to })
+}
+
+/// Adds a definition to the module, if the text of an option is one expression. A name with a space is fresh.
+pub(super) fn define(loaded: &mut LoadedModule, option: &str, name: String, text: &str) -> Option<Name> {
+    let module = format!("---- MODULE Constant ----\nValue == {text}\n====\n");
+    let parsed = lang::parse::parse(loaded.sources.add(option, module.as_str()), &module);
+    let [mut unit] = <[_; 1]>::try_from(parsed.value.units).ok().filter(|_| parsed.diagnostics.is_empty())?;
+    let UnitKind::Operator(def) = &mut unit.kind else { return None };
+
+    def.name.text = name;
+    let name = def.name.clone();
+    loaded.root.units.push(unit);
+    Some(name)
 }
 
 /// `--size NAME=N`: a number becomes `N`; a set keeps its first `N` elements, and gains more of their kind.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, anyhow};
 use checker::{Options, Outcome};
-use engine::load::LoadedModule;
+use engine::load::{LoadedModule, is_standard_file};
 use engine::module_environment::hash_environment;
 use engine::state_folder::{Checkpoints, StateFolder};
 
@@ -27,7 +27,7 @@ pub(super) fn with_storage(
     let path = args.state_dir.clone().unwrap_or_else(std::env::temp_dir);
     let failure = || format!("cannot use the state folder `{}`", path.display());
     let checkpoints = (args.checkpoint.is_some() || args.resume).then(|| Checkpoints {
-        identity: identity(version(), &loaded, args),
+        identity: identity(version(), &loaded, args, if may_draw(&loaded, args) { args.seed } else { 0 }),
         format_1_identities: format_1_identities(&loaded, args),
         module: args.file.clone(),
         interval: args.checkpoint.map(Duration::from_secs),
@@ -50,13 +50,22 @@ pub(super) fn with_storage(
 }
 
 /// What determines the states and the checks of a search. Its limits, its threads and the paths may change.
-fn identity(version: &str, loaded: &LoadedModule, args: &ModelCheck) -> String {
+fn identity(version: &str, loaded: &LoadedModule, args: &ModelCheck, seed: u64) -> String {
     let texts: Vec<&str> = loaded.sources.files.iter().map(|file| &*file.text).collect();
-    let ModelCheck { instance, check, seed, no_symmetry, deadlock, continues, .. } = args;
+    let ModelCheck { instance, check, no_symmetry, deadlock, continues, .. } = args;
     let constants = instance.constant.iter().map(|(_, text)| text.as_str());
     let environment = hash_environment(texts.iter().copied().chain(constants));
 
     format!("{:?}{environment}", (version, texts, instance, check, seed, no_symmetry, deadlock, continues))
+}
+
+/// Whether the seed may matter. The name of each operator that draws at random begins with `Random`.
+fn may_draw(loaded: &LoadedModule, args: &ModelCheck) -> bool {
+    let own =
+        loaded.sources.files.iter_enumerated().filter(|(id, _)| !is_standard_file(&loaded.library, *id));
+    let mut texts =
+        own.map(|(_, file)| &*file.text).chain(args.instance.constant.iter().map(|it| it.1.as_str()));
+    texts.any(|text| text.contains("Random") || text.contains("seed"))
 }
 
 /// Format 1 does not record the files that a module has read, so it is accepted only if there can be none.
@@ -64,5 +73,5 @@ fn format_1_identities(loaded: &LoadedModule, args: &ModelCheck) -> Vec<String> 
     if loaded.library.iter().any(|module| READING_MODULES.contains(&&*module.name.text)) {
         return Vec::new();
     }
-    FORMAT_1_VERSIONS.iter().map(|version| identity(version, loaded, args)).collect()
+    FORMAT_1_VERSIONS.iter().map(|version| identity(version, loaded, args, args.seed)).collect()
 }

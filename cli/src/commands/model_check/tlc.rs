@@ -1,13 +1,12 @@
 //! `paxprove tlc`: `model-check` with the command line, the defaults, the output and the exit codes of TLC.
 
 mod arguments;
-mod java;
 mod messages;
+mod properties;
 mod results;
+mod setup;
 
-use std::ffi::OsString;
 use std::io::Write as _;
-use std::path::Path;
 use std::sync::atomic::{AtomicU8, Ordering};
 use std::sync::{Arc, Mutex, Once, PoisonError};
 use std::time::{Duration, Instant};
@@ -16,7 +15,6 @@ use anyhow::{Context as _, Result};
 use checker::Progress;
 use engine::exit::ExitStatus;
 use engine::files::{OutputFile, WriteMode, write_failure};
-use engine::load::{LoadedModule, load_configured};
 use engine::wording::counted;
 use lang::diag::Severity;
 use report::text::{Style, render_diagnostics};
@@ -24,6 +22,7 @@ use report::text::{Style, render_diagnostics};
 use self::arguments::Invocation;
 use self::messages::{Console, code, now};
 use super::{Listeners, SetupErrors, search};
+use crate::java_tools::jvm_options::JvmOptions;
 use crate::supervisor::Supervisor;
 
 /// The time between two progress lines.
@@ -46,26 +45,15 @@ mod exit {
     pub(super) const OTHER: u8 = 255;
 }
 
-/// If this process is `paxprove tlc`, or was started under the name `java`, runs it and returns its exit code.
+/// If this process takes the place of a Java tool, runs that and returns its exit code.
+#[deprecated = "use `cli::java_tools::run_if_asked`"]
 pub fn run_if_asked() -> Option<u8> {
-    let words: Vec<OsString> = std::env::args_os().collect();
-    let (program, arguments) = words.split_first()?;
-    let is_java = Path::new(program).file_stem().is_some_and(|name| name == "java");
-    let arguments = if is_java { arguments } else { arguments.strip_prefix(&[OsString::from("tlc")])? };
-
-    let texts: Option<Vec<String>> = arguments.iter().map(|it| it.to_str().map(str::to_owned)).collect();
-    let result = texts
-        .context("an argument is not valid UTF-8")
-        .and_then(|words| if is_java { java::run(&words) } else { run(&words) });
-    Some(result.unwrap_or_else(|error| {
-        Console::default().error(code::GENERAL, &format!("{error:#}"));
-        exit::OTHER
-    }))
+    crate::java_tools::run_if_asked()
 }
 
 /// Runs TLC's command line, and returns its exit code.
-fn run(words: &[String]) -> Result<u8> {
-    let Some(invocation) = Invocation::parse(words)? else {
+pub(crate) fn run(options: &JvmOptions, words: &[String]) -> Result<u8> {
+    let Some(invocation) = Invocation::parse(options, words)? else {
         Console::default().line(arguments::USAGE);
         return Ok(exit::SUCCESS);
     };
@@ -94,10 +82,7 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     console.opening(args);
     invocation.warnings.iter().for_each(|text| console.warning(code::GENERAL, text));
 
-    console.tool_only(code::PARSING_STARTS, "Starting SANY...");
-    let loaded = load_configured(&args.file, &args.include, args.config.as_deref())?;
-    list_modules(*console, &loaded);
-    console.tool_only(code::PARSING_ENDS, "SANY finished.");
+    let loaded = setup::load(invocation)?;
     let configuration = loaded.configuration.as_ref().map(|it| it.span.file);
     if configuration.is_none() && loaded.diagnostics.iter().all(|it| it.severity != Severity::Error) {
         console.error(code::GENERAL, "The module has no configuration; name one with -config.");
@@ -155,19 +140,6 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
             Ok(exit::MODULE)
         }
     }
-}
-
-/// Names the user's modules as TLC's parser does. Editors take the paths from these lines.
-fn list_modules(console: Console, LoadedModule { sources, root, library, .. }: &LoadedModule) {
-    let modules = || library.iter().filter(|it| !it.standard).chain([root]);
-    for module in modules().rev() {
-        let name = &sources.files[module.span.file].name;
-        console.line(&format!(
-            "Parsing file {}",
-            std::path::absolute(name).unwrap_or_else(|_| name.into()).display()
-        ));
-    }
-    modules().for_each(|module| console.line(&format!("Semantic processing of module {}", module.name.text)));
 }
 
 fn initial_states(console: Console, n_states: usize) {

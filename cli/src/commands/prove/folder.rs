@@ -11,11 +11,12 @@ use engine::folder::{self, Entry, Model};
 use engine::options::ProofRequest;
 use engine::session::Session;
 use report::folder::{Row, exit_status, render_table, summary};
-use report::text::{Style, render_diagnostics};
+use report::text::{Style, module_diagnostics};
 
 use super::kernel::KernelRun;
 use super::{ProveSettings, prove_files, report_request, report_runs};
 use crate::args::{Prove, ReportFormat};
+use crate::commands::mcp::Details;
 use crate::commands::{Output, write_stdout};
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -56,11 +57,7 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
             if is_human && style.detail > u8::from(row.status == ExitStatus::Proved) {
                 write_stdout(&(report::text::render(&run, &request, style) + "\n"))?;
             } else if is_human && style.detail > 0 {
-                write_stdout(&render_diagnostics(
-                    &run.front.sources,
-                    &report::caveats::warnings(&run),
-                    style,
-                ))?;
+                write_stdout(&module_diagnostics(&run.front, &report::caveats::warnings(&run), style))?;
             }
             rows.push(row);
             reported.extend((!is_expected).then_some(run));
@@ -69,6 +66,7 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
 
     let request = report_request(&args.input.wanted(&[]), &args.solving.options(), style.detail > 1);
     let Output { text, status } = report_runs(&reported, &request, &args.output, style)?;
+    Details::send(|| Details::of_runs(&reported, &request).with_verdict(&summary(&rows)));
     let table = if style.detail > 0 && !rows.is_empty() { render_table(&rows) } else { String::new() };
 
     // Only a report that could not be written adds to the status of the rows.

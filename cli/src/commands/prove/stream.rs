@@ -8,7 +8,7 @@ use engine::driver::{Front, Run};
 use engine::event::EarlyCounterexample;
 use engine::model::outcome::ModelOutcome;
 use report::findings::early_violation;
-use report::text::{Style, model_line, render_conclusion, render_diagnostics, render_results};
+use report::text::{Style, model_line, module_diagnostics, render_conclusion, render_results};
 use report::{PrintedViolation, Request};
 
 use crate::commands::write_stdout;
@@ -58,8 +58,7 @@ impl<'a> ReportStream<'a> {
             return;
         }
         if let Some(diagnostic) = early_violation(found, self.request) {
-            let text =
-                render_diagnostics(&found.front.sources, std::slice::from_ref(&diagnostic), self.style);
+            let text = module_diagnostics(found.front, std::slice::from_ref(&diagnostic), self.style);
             // If standard output is not writable, writing the report fails too, and says so.
             watcher.suspend(|| drop(write_stdout(&text)));
             printed.text.push_str(&text);

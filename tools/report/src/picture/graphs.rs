@@ -84,6 +84,15 @@ enum NodeKey {
 type EdgeCounts = BTreeMap<(NodeKey, NodeKey), (usize, usize)>;
 
 impl Graph {
+    /// The graph for a drawing, in which unnamed assumptions and theorems are labeled by their lines.
+    #[must_use]
+    pub fn described(mut self, run: &Run) -> Self {
+        for name in self.nodes.iter_mut().map(|node| &mut node.name).chain([&mut self.subject]) {
+            *name = run.front.unnamed.describe(name);
+        }
+        self
+    }
+
     /// The nodes that a node uses, and the nodes that use it.
     pub fn neighbors(&self, node: usize) -> (Vec<usize>, Vec<usize>) {
         let helpers = self.edges.iter().filter(|edge| edge.to == node).map(|edge| edge.from);

@@ -1,17 +1,19 @@
 //! Reads TLC's command line, and turns it into that of `model-check`.
 //!
-//! Invariant: an option is honored, cannot change the result, or is an error.
+//! Invariant: an option is honored, cannot change the result, or is named in a warning or an error.
 
-use std::iter::Peekable;
+use std::hash::{BuildHasher as _, RandomState};
+use std::num::NonZero;
 use std::path::{Path, PathBuf};
-use std::slice::Iter;
-use std::time::SystemTime;
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use clap::Parser as _;
 
 use super::messages::{Console, now};
+use super::properties::Properties;
 use crate::args::{Cli, Command, Global, ModelCheck};
+use crate::java_tools::asks_for_help;
+use crate::java_tools::jvm_options::{JvmOptions, megabytes};
 
 pub(super) const USAGE: &str = "\
 Model check with the command line, the output and the exit codes of TLC
@@ -21,13 +23,18 @@ Usage: paxprove tlc [OPTIONS] MODULE
   -config FILE            The configuration; default: MODULE.cfg
   -workers N|auto         The number of threads; default: 1
   -deadlock               Allow deadlocks
-  -simulate [num=N]       Take random walks, by default without end
+  -simulate [num=N,file=PREFIX]
+                          Take N random walks for each worker, and write them; default: no end
+  -generate [...]         The same, but each step generates only one successor
   -depth N                The steps of each walk; default: 100
-  -seed N                 The seed of walks and random draws
+  -seed N                 The seed of walks and random draws; default: a new one
+  -inv FORMULA            Check this invariant too
+  -invlevel N             Report the first trace of N states
+  -postCondition M!NAME   Check this postcondition too
   -continue               Go on after a violation of an invariant or an action property
   -coverage MINUTES       Print the counts of each action at the end
   -difftrace              Print only the variables that each step changes
-  -dump [dot] FILE        Write every state, or the state graph
+  -dump [dot] FILE        Write every state, or the state graph; also dot,actionlabels,colorize
   -dumpTrace json FILE    Write the trace of a violation
   -userFile FILE          Write the lines of Print there
   -metadir DIR            The parent of this run's folder for states; default: states
@@ -36,12 +43,16 @@ Usage: paxprove tlc [OPTIONS] MODULE
   -tool                   Mark each message with its code, for editors
   -allowWrites            Let the module write files
   -XmxSIZE                The memory, such as 4g; default: half of the machine's
-  -DTLA-Library=DIRS      Folders with further modules
+  -DTLA-Library=DIRS      Folders with further modules; so are those of -cp
+  -Dtlc2.TLC.stopAfter=SECONDS
+                          End the search after this time
+  -Dtlc2.tool.queue.IStateQueue=StateDeque
+                          Search depth-first
 
 Options that only tune Java or the storage of TLC are accepted.";
 
 /// The options that change no result here: those without a value, and those with one.
-const IGNORED_FLAGS: [&str; 13] = [
+const IGNORED_FLAGS: [&str; 10] = [
     "-modelcheck",
     "-cleanup",
     "-gzip",
@@ -52,30 +63,25 @@ const IGNORED_FLAGS: [&str; 13] = [
     "-note",
     "-nogeneratespectebin",
     "-notebin",
-    "-ea",
-    "-server",
-    "tlc2.tlc",
 ];
-const IGNORED_VALUES: [&str; 10] = [
-    "-lncheck",
-    "-fp",
-    "-fpmem",
-    "-fpbits",
-    "-maxsetsize",
-    "-aril",
-    "-tespecoutdir",
-    "-cp",
-    "-classpath",
-    "-jar",
-];
+const IGNORED_VALUES: [&str; 7] =
+    ["-lncheck", "-fp", "-fpmem", "-fpbits", "-maxsetsize", "-aril", "-tespecoutdir"];
 /// The memory for a search if that of the machine is unknown, in megabytes.
 const DEFAULT_MEMORY_MB: u64 = 4096;
 const CHECKPOINT_MINUTES: u32 = 30;
+/// Precedes the seed in the name of the folder of a run, from which `-recover` takes it.
+const SEED_MARK: &str = "-seed";
 
 /// What a command line asks for.
 pub(super) struct Invocation {
     pub(super) args: ModelCheck,
     pub(super) global: Global,
+    pub(super) jvm: JvmOptions,
+    /// The texts of further formulas to check.
+    pub(super) invariants: Vec<String>,
+    pub(super) postconditions: Vec<String>,
+    /// The file of `-dumpTrace tlc`, which is not written.
+    pub(super) binary_trace_file: Option<String>,
     pub(super) console: Console,
     pub(super) has_coverage: bool,
     pub(super) shows_changes_only: bool,
@@ -86,16 +92,20 @@ pub(super) struct Invocation {
 }
 
 /// The words that are not read yet, and what the others have said.
+#[derive(Default)]
 struct Reader<'w> {
-    words: Peekable<Iter<'w, String>>,
+    words: &'w [String],
     /// The options of `model-check`.
     options: Vec<String>,
     module: Option<&'w str>,
     flags: Vec<String>,
-    workers: &'w str,
+    workers: Option<NonZero<usize>>,
+    n_walks: Option<u64>,
     depth: Option<&'w str>,
     seed: Option<i64>,
-    memory_mb: Option<u64>,
+    invariants: Vec<String>,
+    postconditions: Vec<String>,
+    binary_trace_file: Option<String>,
     folders: Folders<'w>,
     trace_file: Option<PathBuf>,
     user_file: Option<PathBuf>,
@@ -112,14 +122,14 @@ struct Folders<'w> {
 
 impl Folders<'_> {
     /// As in TLC, each run has a folder that is named by its time.
-    fn options(&self, module: &str) -> Vec<String> {
+    fn options(&self, module: &str, seed: i64, can_save: bool) -> Vec<String> {
         let parent = self.parent.map_or_else(|| Path::new(module).with_file_name("states"), PathBuf::from);
-        let name = format!("{}-{}", now().replace([' ', ':'], "-"), std::process::id());
+        let name = format!("{}-{}{SEED_MARK}{seed}", now().replace([' ', ':'], "-"), std::process::id());
         let folder = self.recovered.map_or_else(|| parent.join(name), PathBuf::from);
         let minutes = u64::from(self.checkpoint_minutes.unwrap_or(CHECKPOINT_MINUTES));
 
         let mut options = vec![format!("--state-dir={}", folder.display())];
-        options.extend((minutes > 0).then(|| format!("--checkpoint={}", 60 * minutes)));
+        options.extend((can_save && minutes > 0).then(|| format!("--checkpoint={}", 60 * minutes)));
         options.extend(self.recovered.map(|_| "--resume".to_owned()));
         options
     }
@@ -127,42 +137,32 @@ impl Folders<'_> {
 
 impl Invocation {
     /// `None` if the words ask for help. Of an option that is repeated, the last counts.
-    pub(super) fn parse(words: &[String]) -> Result<Option<Self>> {
-        if words.is_empty() || words.iter().any(|it| ["-h", "-help", "--help"].contains(&it.as_str())) {
+    pub(super) fn parse(jvm: &JvmOptions, words: &[String]) -> Result<Option<Self>> {
+        if asks_for_help(words) {
             return Ok(None);
         }
-        let (options, module, flags, depth, seed, trace_file, user_file, warnings) = Default::default();
-        let words = words.iter().peekable();
-        let mut reader = Reader {
-            words,
-            options,
-            module,
-            flags,
-            workers: "1",
-            memory_mb: None,
-            folders: Folders::default(),
-            depth,
-            seed,
-            trace_file,
-            user_file,
-            warnings,
-        };
-        while let Some(word) = reader.words.next() {
+        let mut reader = Reader { words, ..Reader::default() };
+        while let Some(word) = reader.next_if(|_| true) {
             reader.read(word)?;
         }
+        let properties = Properties::read(jvm, &mut reader.warnings)?;
 
-        let parsed = Cli::try_parse_from(reader.command_line()?).map_err(|error| {
+        let parsed = Cli::try_parse_from(reader.command_line(jvm, &properties)?).map_err(|error| {
             anyhow!("{}", error.to_string().lines().next().unwrap_or_default().trim_start_matches("error: "))
         })?;
         let Some(Command::ModelCheck(args)) = parsed.command else {
             unreachable!("the command is `model-check`")
         };
         Ok(Some(Self {
-            args,
+            args: ModelCheck { is_timeout_planned: properties.stop_after_seconds.is_some(), ..args },
+            jvm: jvm.clone(),
             global: parsed.global,
             console: Console { is_tool: reader.has("-tool"), hides_warnings: reader.has("-nowarning") },
             has_coverage: reader.has("-coverage"),
             shows_changes_only: reader.has("-difftrace"),
+            invariants: reader.invariants,
+            postconditions: reader.postconditions,
+            binary_trace_file: reader.binary_trace_file,
             trace_file: reader.trace_file,
             user_file: reader.user_file,
             warnings: reader.warnings,
@@ -175,8 +175,14 @@ impl<'w> Reader<'w> {
         self.flags.iter().any(|it| it == flag)
     }
 
+    fn next_if(&mut self, is_wanted: impl Fn(&str) -> bool) -> Option<&'w str> {
+        let (word, rest) = self.words.split_first().filter(|(word, _)| is_wanted(word))?;
+        self.words = rest;
+        Some(word)
+    }
+
     fn value(&mut self, option: &str) -> Result<&'w str> {
-        self.words.next().map(String::as_str).with_context(|| format!("{option} needs a value."))
+        self.next_if(|_| true).with_context(|| format!("{option} needs a value."))
     }
 
     fn set(&mut self, option: &str, value: &str) {
@@ -189,17 +195,29 @@ impl<'w> Reader<'w> {
         match name.as_str() {
             "-deadlock" | "-continue" | "-difftrace" | "-tool" | "-nowarning" | "-allowwrites" => {}
             "-config" => self.value(word).map(|file| self.set("--config", file))?,
-            "-workers" => self.workers = self.value(word)?,
+            "-workers" => {
+                self.workers = match self.value(word)? {
+                    "auto" => std::thread::available_parallelism().ok(),
+                    number => Some(number.parse().context("-workers needs a positive number, or auto")?),
+                };
+            }
+            "-inv" => self.value(word).map(|text| self.invariants.push(text.to_owned()))?,
+            "-invlevel" => {
+                let level: u32 = self.value(word)?.parse().context("-invlevel needs a number")?;
+                self.invariants
+                    .push(format!("LET _T == INSTANCE TLC IN _T!TLCGet(\"level\") # {}", level.max(1)));
+            }
+            "-postcondition" => self.value(word).map(|name| self.postconditions.push(name.to_owned()))?,
             "-depth" => self.depth = Some(self.value(word)?),
             "-seed" => self.seed = Some(self.value(word)?.parse().context("-seed needs an integer")?),
             "-userfile" => self.user_file = Some(self.value(word)?.into()),
             "-coverage" => drop(self.value(word)?),
-            "-simulate" => self.read_simulation()?,
+            "-simulate" | "-generate" => self.read_simulation()?,
             "-dump" => self.read_dump()?,
             "-dumptrace" => match (self.value(word)?, self.value(word)?) {
                 ("json", file) => self.trace_file = Some(file.into()),
                 // The editor always asks for this format, which only TLC reads.
-                ("tlc", _) => {}
+                ("tlc", file) => self.binary_trace_file = Some(file.to_owned()),
                 (format, _) => bail!("-dumpTrace {format} is not supported; use json."),
             },
             "-checkpoint" => {
@@ -210,20 +228,11 @@ impl<'w> Reader<'w> {
             "-metadir" => self.folders.parent = Some(self.value(word)?),
             "-recover" => self.folders.recovered = Some(self.value(word)?),
             "-generatespecte" => {
-                self.words.next_if(|it| *it == "nomonolith");
+                self.next_if(|it| it == "nomonolith");
                 self.warnings.push("No trace exploration module is written.".to_owned());
             }
-            _ if word.starts_with("-Xmx") => {
-                self.memory_mb =
-                    Some(megabytes(&name["-Xmx".len()..]).with_context(|| format!("{word} is no size."))?);
-            }
             _ if IGNORED_VALUES.contains(&name.as_str()) => drop(self.value(word)?),
-            _ if IGNORED_FLAGS.contains(&name.as_str()) || word.starts_with("-X") => {}
-            _ if word.starts_with("-D") => {
-                let folders = word.strip_prefix("-DTLA-Library=").into_iter().flat_map(std::env::split_paths);
-                self.options
-                    .extend(folders.filter(|it| it.is_dir()).map(|it| format!("--include={}", it.display())));
-            }
+            _ if IGNORED_FLAGS.contains(&name.as_str()) => {}
             _ if word.starts_with('-') => {
                 bail!("The option {word} is not supported; -help lists those that are.")
             }
@@ -234,63 +243,87 @@ impl<'w> Reader<'w> {
     }
 
     fn read_simulation(&mut self) -> Result<()> {
-        self.set("--walks", &u64::MAX.to_string());
-        let settings = self.words.next_if(|it| !it.starts_with('-') && it.contains('='));
+        let settings = self.next_if(|it| !it.starts_with('-') && it.contains('='));
+        let mut has_files = false;
         for setting in settings.into_iter().flat_map(|it| it.split(',')) {
-            let count = setting.strip_prefix("num=");
-            self.set("--walks", count.with_context(|| format!("-simulate {setting} is not supported."))?);
+            match setting.split_once('=') {
+                Some(("num", count)) => self.n_walks = Some(count.parse().context("num needs a number")?),
+                Some(("file", prefix)) => {
+                    self.set("--walk-files", prefix);
+                    has_files = true;
+                }
+                _ => bail!("-simulate {setting} is not supported."),
+            }
         }
+
+        ensure!(!has_files || self.n_walks.is_some(), "-simulate file= needs num=, as in num=5,file=walk.");
         Ok(())
     }
 
     /// As TLC does, it adds the extension of the format.
     fn read_dump(&mut self) -> Result<()> {
-        let is_graph = self.words.next_if(|it| it.split(',').any(|part| part == "dot")).is_some();
-        let (option, extension) = if is_graph { ("--dot", ".dot") } else { ("--dump", ".dump") };
+        let graph = self.next_if(|it| it.split(',').any(|part| part == "dot")).map(str::to_lowercase);
+        for setting in graph.iter().flat_map(|it| it.split(',')) {
+            match setting {
+                "dot" => {}
+                "actionlabels" => self.options.push("--dot-style=arguments".to_owned()),
+                "colorize" => self.options.push("--dot-style=colors".to_owned()),
+                _ => self.warnings.push(format!("-dump dot,{setting} is not supported, and is ignored.")),
+            }
+        }
+
+        let (option, extension) = if graph.is_some() { ("--dot", ".dot") } else { ("--dump", ".dump") };
         let file = self.value("-dump")?;
         self.set(option, &format!("{}{extension}", file.strip_suffix(extension).unwrap_or(file)));
         Ok(())
     }
 
-    /// The equivalent command, which has no limit on time or states.
-    fn command_line(&self) -> Result<Vec<String>> {
-        let is_simulation = self.has("-simulate");
-        let random = || SystemTime::UNIX_EPOCH.elapsed().map_or(0, |time| time.subsec_nanos().into());
-        let seed = self.seed.unwrap_or_else(|| if is_simulation { random() } else { 0 });
+    /// A recovered run keeps its seed, which is 0 if the name of its folder has none.
+    fn seed(&self) -> i64 {
+        let of_folder =
+            |folder: &str| Path::new(folder).file_name()?.to_str()?.rsplit_once(SEED_MARK)?.1.parse().ok();
+        let recovered = self.folders.recovered.map(|it| of_folder(it).unwrap_or(0));
+        self.seed.or(recovered).unwrap_or_else(|| RandomState::new().hash_one(0).cast_signed())
+    }
+
+    /// The equivalent command, which has no limit on states.
+    fn command_line(&self, jvm: &JvmOptions, properties: &Properties) -> Result<Vec<String>> {
+        let module = self.module.context("Missing input TLA+ module.")?;
+        let (seed, n_workers) = (self.seed(), self.workers.map_or(1, NonZero::get));
+        let is_simulation = self.has("-simulate") || self.has("-generate");
 
         let mut words = ["paxprove", "model-check", "--progress=none"].map(str::to_owned).to_vec();
         words.extend([
-            format!("--timeout={}", u32::MAX),
+            format!("--timeout={}", properties.stop_after_seconds.unwrap_or(u32::MAX)),
             format!("--max-states={}", usize::MAX),
-            format!("--memory={}", self.memory_mb.unwrap_or_else(default_memory_mb)),
+            format!("--memory={}", jvm.memory_mb.unwrap_or_else(default_memory_mb)),
             format!("--seed={}", seed.cast_unsigned()),
+            format!("--jobs={n_workers}"),
             format!("--deadlock={}", if self.has("-deadlock") { "allow" } else { "error" }),
         ]);
-        words.extend((self.workers != "auto").then(|| format!("--jobs={}", self.workers)));
-        // TLC ignores the depth of a breadth-first search, and takes -1 for no limit.
-        let depth = self.depth.filter(|_| is_simulation);
-        words.extend(
-            depth.map(
-                |it| if it == "-1" { format!("--depth={}", usize::MAX) } else { format!("--depth={it}") },
-            ),
-        );
-        words.extend(self.has("-continue").then(|| "--continue".to_owned()));
-        words.extend(self.has("-allowwrites").then(|| "--allow-writes".to_owned()));
+        let flags = [
+            ("--continue", self.has("-continue")),
+            ("--allow-writes", self.has("-allowwrites")),
+            ("--no-symmetry", properties.ignores_symmetry),
+            ("--depth-first", properties.is_depth_first && !is_simulation),
+            ("--sample-steps", is_simulation && (properties.samples_steps || self.has("-generate"))),
+        ];
+        words.extend(flags.into_iter().filter(|it| it.1).map(|it| it.0.to_owned()));
 
-        let module = self.module.context("Missing input TLA+ module.")?;
-        if !is_simulation {
-            words.extend(self.folders.options(module));
+        if is_simulation {
+            words.push(format!(
+                "--walks={}",
+                self.n_walks.unwrap_or(u64::MAX).saturating_mul(n_workers as u64)
+            ));
+            // TLC ignores the depth of other searches, and takes -1 for no limit.
+            words.extend(self.depth.map(|it| {
+                if it == "-1" { format!("--depth={}", usize::MAX) } else { format!("--depth={it}") }
+            }));
+        } else {
+            words.extend(self.folders.options(module, seed, !properties.is_depth_first));
         }
         Ok([&words[..], &self.options, &["--".to_owned(), module.to_owned()]].concat())
     }
-}
-
-/// A size as Java takes it, in lower case.
-fn megabytes(size: &str) -> Option<u64> {
-    let units = [('k', 10), ('m', 20), ('g', 30), ('t', 40)];
-    let scaled = units.into_iter().find_map(|(unit, shift)| Some((size.strip_suffix(unit)?, shift)));
-    let (number, shift) = scaled.unwrap_or((size, 0));
-    Some(number.parse::<u64>().ok()?.checked_mul(1 << shift)? >> 20)
 }
 
 /// Half of the memory of the machine or the container. The rest caches the states on disk.

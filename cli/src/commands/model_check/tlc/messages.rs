@@ -127,6 +127,7 @@ impl Console {
             .map_or_else(|| "all cores".to_owned(), |n| engine::wording::counted(n.into(), "worker"));
         let (code, mode) = match args.walks {
             Some(_) => (code::MODE_SIMULATION, "Random Simulation"),
+            None if args.depth_first => (code::MODE_SEARCH, "depth-first search Model-Checking"),
             None => (code::MODE_SEARCH, "breadth-first search Model-Checking"),
         };
         self.message(code, &format!("Running {mode} with seed {} with {workers}.", args.seed.cast_signed()));

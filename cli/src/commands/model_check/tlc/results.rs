@@ -7,25 +7,30 @@ use checker::{
 };
 use engine::files;
 use engine::load::JAVA_OVERRIDE;
-use lang::source::Span;
 use report::text::render_diagnostics;
 
 use super::arguments::Invocation;
 use super::messages::{Console, code, now};
 use super::{PLAIN, exit};
 use crate::commands::model_check::ModelCheckResult;
-use crate::commands::model_check::dump::conjunction;
+use crate::commands::model_check::notation::{Notation, conjunction};
 
 struct Writer<'a> {
     checked: &'a ModelCheckResult,
     invocation: &'a Invocation,
     console: Console,
+    notation: Notation<'a>,
 }
 
 /// Writes the result, and returns the exit code.
 pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Result<u8> {
     let (report, console) = (&checked.report, invocation.console);
-    let writer = Writer { checked, invocation, console };
+    let writer = Writer {
+        checked,
+        invocation,
+        console,
+        notation: Notation { model: &checked.model, sources: &checked.sources },
+    };
     for warning in &checked.warnings {
         console.warning(
             code::GENERAL,
@@ -43,7 +48,7 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
     let exit_code = match &report.outcome {
         Outcome::Violation(violation) => writer.violation(violation),
         Outcome::EvaluationError(error, trace) => {
-            let place = writer.place(error.span, "Line", "column", "in");
+            let place = writer.notation.place(error.span, "Line", "column", "in");
             console.error(
                 code::GENERAL,
                 &format!("An expression cannot be evaluated: {}\n0. {place}", error.message),
@@ -73,6 +78,9 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
         files::write(file, to_json(&writer.trace_as_value(trace)))?;
         console.line(&format!("\"CounterExample written: {}\"", file.display()));
     }
+    if let Some((file, _)) = invocation.binary_trace_file.as_ref().zip(trace) {
+        console.warning(code::GENERAL, &format!("{file} is not written: -dumpTrace supports only json."));
+    }
     if invocation.has_coverage {
         writer.coverage();
     }
@@ -97,21 +105,25 @@ impl Writer<'_> {
             return exit::OTHER;
         }
 
-        if self.invocation.args.walks.is_none() {
+        let args = &self.invocation.args;
+        if args.walks.is_none() && args.is_timeout_planned && matches!(report.outcome, Outcome::Stopped(_)) {
+            self.console
+                .message(code::SUCCESS, "Model checking stopped early. No error has been found so far.");
+        } else if args.walks.is_none() {
             self.console.message(code::SUCCESS, "Model checking completed. No error has been found.");
         }
         exit::SUCCESS
     }
 
     /// Writes a violation with its trace, and returns its exit code.
-    fn violation(&self, Violation { kind, name, span, trace, confirmation, .. }: &Violation) -> u8 {
+    fn violation(&self, Violation { kind, name, span, trace, confirmation, within, .. }: &Violation) -> u8 {
         if matches!(confirmation, Confirmation::Denied(_)) {
             self.console
                 .error(code::GENERAL, "The reference interpreter rejects a trace; please report this bug.");
             return exit::OTHER;
         }
 
-        let place = self.location(*span);
+        let place = self.notation.location(*span);
         let initially =
             || format!("is violated by the initial state:\n{}\n", self.state(None, &trace.steps[0]));
         let is_initial = trace.steps.len() == 1;
@@ -142,11 +154,17 @@ impl Writer<'_> {
             ViolationKind::Deadlock => (code::DEADLOCK, "Deadlock reached.".to_owned(), exit::DEADLOCK),
             ViolationKind::Assertion => {
                 let text = "The first argument of Assert evaluated to FALSE; the second argument was:";
-                (code::ASSERTION, format!("{text}\n{}", Value::Str(name.clone())), exit::ASSERTION)
+                let is_in_invariant = *within == Some(ViolationKind::Invariant) && !is_initial;
+                let exit_code = if is_in_invariant { exit::INVARIANT_EVALUATION } else { exit::ASSERTION };
+                (code::ASSERTION, format!("{text}\n{}", Value::Str(name.clone())), exit_code)
             }
         };
 
         self.console.error(code, &text);
+        if *kind == ViolationKind::Liveness && !self.console.is_tool {
+            // Scripts search for the wording of earlier versions of TLC.
+            self.console.error(code, "Temporal properties were violated.\n");
+        }
         if ![code::INVARIANT_INITIAL, code::PROPERTY_INITIAL].contains(&code) {
             self.behavior(trace);
         }
@@ -164,8 +182,8 @@ impl Writer<'_> {
 
         for (position, step) in steps.iter().enumerate() {
             let before = position.checked_sub(1).map(|it| &steps[it]);
-            let action =
-                before.map_or_else(|| "<Initial predicate>".to_owned(), |_| self.action(&step.label));
+            let action = before
+                .map_or_else(|| "<Initial predicate>".to_owned(), |_| self.notation.action(&step.label));
             self.console.state(
                 code::STATE,
                 position + 1,
@@ -173,7 +191,9 @@ impl Writer<'_> {
             );
         }
         match cycle.as_ref().map(|it| (it.start, &it.closing)) {
-            Some((start, Some(step))) => self.console.back_to_state(start + 1, &self.action(&step.label)),
+            Some((start, Some(step))) => {
+                self.console.back_to_state(start + 1, &self.notation.action(&step.label))
+            }
             Some((_, None)) => self.console.state(code::STUTTERING, steps.len() + 1, "Stuttering"),
             None => {}
         }
@@ -195,33 +215,6 @@ impl Writer<'_> {
         conjunction(all.iter().copied().filter(|it| !hidden.contains(it)), all.len())
     }
 
-    /// The name of an action, in which a disjunct of `Next` has that of `Next`, and its text.
-    fn definition<'n>(&self, action: &'n str) -> (&'n str, Span) {
-        let ModelCheckResult { report, model, .. } = self.checked;
-        let known = report.coverage.iter().find(|it| it.action == action).map(|it| it.span);
-        let span =
-            known.or(model.task().behavior.as_ref().map(|it| it.next.span)).expect("a step has an action");
-
-        (action.split('.').next().unwrap_or(action), model.body_of_action(action, span))
-    }
-
-    fn action(&self, Label { action, args, .. }: &Label) -> String {
-        let (name, span) = self.definition(action);
-        let values: Vec<String> = args.iter().map(|(_, value)| value.to_string()).collect();
-        let values = if values.is_empty() { String::new() } else { format!("({})", values.join(",")) };
-        format!("<{name}{values} {}>", self.location(span))
-    }
-
-    /// A location, in either of TLC's wordings.
-    fn place(&self, span: Span, first_word: &str, column: &str, before_module: &str) -> String {
-        let Location { begin: (a, b), end: (c, d), module } = Location::new(&self.checked.sources, span);
-        format!("{first_word} {a}, {column} {b} to line {c}, {column} {d} {before_module} {module}")
-    }
-
-    fn location(&self, span: Span) -> String {
-        self.place(span, "line", "col", "of module")
-    }
-
     /// A trace as the record that TLC writes as JSON.
     fn trace_as_value(&self, Trace { steps, cycle }: &Trace) -> Value {
         let number = |n: usize| Value::Int(i64::try_from(n).unwrap_or(i64::MAX));
@@ -230,7 +223,7 @@ impl Writer<'_> {
             Value::sequence([number(position + 1), Value::record(fields)])
         };
         let edge = |from: usize, Label { action, args, .. }: &Label, to: usize| {
-            let (name, span) = self.definition(action);
+            let (name, span) = self.notation.definition(action);
             let location = Location::new(&self.checked.sources, span).to_value();
             let mut action = vec![("name", Value::Str(name.to_owned())), ("location", location)];
             if !args.is_empty() {
@@ -262,13 +255,17 @@ impl Writer<'_> {
         if let Some(behavior) = &model.task().behavior {
             let (name, span) = model.body_of(&behavior.init);
             let n_generated = report.progress.n_generated.saturating_sub(report.n_transitions);
-            let text =
-                format!("<{name} {}>: {}:{n_generated}", self.location(span), report.progress.n_initial);
+            let text = format!(
+                "<{name} {}>: {}:{n_generated}",
+                self.notation.location(span),
+                report.progress.n_initial
+            );
             self.console.message(code::COVERAGE_OF_INIT, &text);
         }
 
         for action in &report.coverage {
-            let (name, place) = (self.definition(&action.action).0, self.location(action.span));
+            let (name, place) =
+                (self.notation.definition(&action.action).0, self.notation.location(action.span));
             let name = name.rsplit('!').next().unwrap_or(name);
             self.console.message(
                 code::COVERAGE_OF_ACTION,

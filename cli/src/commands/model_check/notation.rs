@@ -1,0 +1,55 @@
+//! States, actions and locations as TLC writes them.
+
+use checker::{Label, Location, Model, Value};
+use lang::source::{SourceMap, Span};
+
+#[derive(Clone, Copy)]
+pub(super) struct Notation<'a> {
+    pub(super) model: &'a Model,
+    pub(super) sources: &'a SourceMap,
+}
+
+impl Notation<'_> {
+    /// The name of an action, and its text.
+    pub(super) fn definition(self, action: &str) -> (&str, Span) {
+        let next = self.model.task().behavior.as_ref().map(|it| it.next.span);
+        let span = self.model.span_of_action(action).or(next).expect("a step has an action");
+        (action_name(action), self.model.body_of_action(action, span))
+    }
+
+    pub(super) fn action(self, label: &Label) -> String {
+        format!("<{} {}>", call(label), self.location(self.definition(&label.action).1))
+    }
+
+    /// A location, in either of TLC's wordings.
+    pub(super) fn place(self, span: Span, first_word: &str, column: &str, before_module: &str) -> String {
+        let Location { begin: (a, b), end: (c, d), module } = Location::new(self.sources, span);
+        format!("{first_word} {a}, {column} {b} to line {c}, {column} {d} {before_module} {module}")
+    }
+
+    pub(super) fn location(self, span: Span) -> String {
+        self.place(span, "line", "col", "of module")
+    }
+
+    pub(super) fn state(self, values: &[Value]) -> String {
+        conjunction(self.model.variables().zip(values), values.len())
+    }
+}
+
+/// A disjunct of an action has the name of that action.
+pub(super) fn action_name(action: &str) -> &str {
+    action.split('.').next().unwrap_or(action)
+}
+
+/// An action with its arguments.
+pub(super) fn call(Label { action, args, .. }: &Label) -> String {
+    let (name, values): (_, Vec<String>) =
+        (action_name(action), args.iter().map(|(_, value)| value.to_string()).collect());
+    if values.is_empty() { name.to_owned() } else { format!("{name}({})", values.join(",")) }
+}
+
+/// Some of the `n_all` variables of a state, as TLC writes them.
+pub(super) fn conjunction<'v>(fields: impl Iterator<Item = (&'v str, &'v Value)>, n_all: usize) -> String {
+    let bullet = if n_all > 1 { "/\\ " } else { "" };
+    fields.map(|(name, value)| format!("{bullet}{name} = {value}")).collect::<Vec<_>>().join("\n")
+}
