@@ -1,11 +1,13 @@
-//! Tests `paxprove mcp` on large messages, and with the client of the protocol's Python SDK.
+//! Tests `paxprove mcp` with raw messages, and with the client of the protocol's Python SDK.
 
-use std::io::{BufRead as _, BufReader, Write as _};
-use std::process::{Command, Stdio};
+use std::io::{BufRead as _, BufReader, Lines, Write as _};
+use std::path::Path;
+use std::process::{Child, ChildStdout, Command, Stdio};
 
-use serde_json::json;
+use serde_json::{Value, json};
 
-use crate::program::{command, project, python_with, root};
+use crate::program::{WEAK, command, project, python_with, root};
+use crate::schema::Schema;
 
 /// A model whose search does not end.
 const ENDLESS: &str = "---- MODULE Endless ----
@@ -15,6 +17,134 @@ Init == n = 0
 Next == n' = n + 1 /\\ \\A i \\in 1..100000 : i + n > 0
 ====
 ";
+
+const VERSION: &str = "io.modelcontextprotocol/protocolVersion";
+const CAPABILITIES: &str = "io.modelcontextprotocol/clientCapabilities";
+
+/// A running server, with a cache of its own.
+struct Server {
+    child: Child,
+    responses: Lines<BufReader<ChildStdout>>,
+}
+
+impl Server {
+    fn start(folder: &Path) -> Self {
+        let mut server = command(&["mcp"]);
+        server
+            .current_dir(folder)
+            .env("PAXPROVE_CACHE", "rw")
+            .env("PAXPROVE_CACHE_DIR", folder.join("cache"));
+
+        let mut child =
+            server.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().expect("the program starts");
+        let responses = BufReader::new(child.stdout.take().expect("its output")).lines();
+        Self { child, responses }
+    }
+
+    fn ask(&mut self, method: &str, params: &Value) -> Value {
+        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params }).to_string();
+        writeln!(self.child.stdin.as_mut().expect("its input"), "{request}").expect("the server listens");
+
+        serde_json::from_str(&self.responses.next().expect("a response").expect("text")).expect("JSON")
+    }
+
+    /// The structured result of a tool, which must fit the schema and agree with the text.
+    fn call(&mut self, tool: &str, arguments: &Value) -> Value {
+        let tools = self.ask("tools/list", &json!({}))["result"]["tools"].take();
+        let listed = tools.as_array().into_iter().flatten().find(|it| it["name"] == tool).expect("a tool");
+        let result =
+            self.ask("tools/call", &json!({ "name": tool, "arguments": arguments }))["result"].take();
+
+        let (structured, text) =
+            (&result["structuredContent"], result["content"][0]["text"].as_str().expect("text"));
+        Schema::new(listed["outputSchema"].clone()).assert_valid(tool, structured);
+        assert_eq!(structured["text"], text);
+        assert!(
+            structured["verdict"].as_str().is_none_or(|it| text.lines().last() == Some(it)),
+            "{structured}"
+        );
+        assert!(!text.contains("has no effect") && !text.contains("details: "), "{text}");
+        structured.clone()
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        // This closes its input first.
+        let _ = self.child.wait();
+    }
+}
+
+#[test]
+fn each_request_is_served_in_its_own_revision() {
+    let mut server = Server::start(&project("revisions", &[]));
+    let latest = json!({ "_meta": { VERSION: "2026-07-28", CAPABILITIES: {} } });
+
+    for method in ["server/discover", "tools/list"] {
+        let result = server.ask(method, &latest)["result"].take();
+        assert_eq!([&result["resultType"], &result["cacheScope"]], ["complete", "public"]);
+        assert_eq!(result["_meta"]["io.modelcontextprotocol/serverInfo"]["name"], "paxprove");
+        assert!(result["ttlMs"].is_u64());
+    }
+
+    for (asked, agreed) in [("2024-11-05", "2024-11-05"), ("2026-07-28", "2025-11-25")] {
+        let response = server.ask("initialize", &json!({ "protocolVersion": asked }));
+        assert_eq!(response["result"]["protocolVersion"], agreed);
+    }
+    assert_eq!(server.ask("ping", &json!({}))["result"], json!({}));
+    assert_eq!(server.ask("ping", &latest)["error"]["code"], -32601);
+}
+
+#[test]
+fn unknown_revisions_and_incomplete_metadata_are_rejected() {
+    let mut server = Server::start(&project("metadata", &[]));
+
+    let error =
+        server.ask("tools/list", &json!({ "_meta": { VERSION: "2099-01-01", CAPABILITIES: {} } }))["error"]
+            .take();
+    assert_eq!(error["code"], -32022);
+    assert_eq!([&error["data"]["requested"], &error["data"]["supported"][0]], ["2099-01-01", "2026-07-28"]);
+
+    for meta in [json!({}), json!({ VERSION: "2026-07-28" }), json!({ CAPABILITIES: {} })] {
+        assert_eq!(server.ask("server/discover", &json!({ "_meta": meta }))["error"]["code"], -32602);
+    }
+}
+
+#[test]
+fn results_are_structured_also_from_the_cache() {
+    let mut server = Server::start(&project("structured", &[("Example.tla", WEAK)]));
+
+    for (tool, status) in [("prove", "refuted"), ("try", "false")] {
+        let [first, second] = [(); 2].map(|()| server.call(tool, &json!({ "file": "Example.tla" })));
+        assert!(second["text"].to_string().contains("this report is cached"), "{second}");
+
+        for result in [first, second] {
+            let formula = &result["formulas"][0];
+            assert_eq!(
+                [&result["outcome"], &formula["name"], &formula["status"]],
+                ["refuted", "Inv", status]
+            );
+            assert!(result["verdict"].is_string() && result["exit_code"] == 1, "{result}");
+        }
+    }
+
+    let explained = server.call("explain", &json!({ "what": "Inv.init", "file": "Example.tla" }));
+    assert_eq!([&explained["outcome"], &explained["formulas"][0]["status"]], ["success", "proved"]);
+    assert_eq!(server.call("prove", &json!({}))["outcome"], "invalid-input");
+}
+
+#[test]
+fn diagnostics_are_located_and_bounded() {
+    let definitions: Vec<String> = (0..90).map(|it| format!("A{it} == unknown{it}")).collect();
+    let text = format!("---- MODULE Many ----\n{}\n====", definitions.join("\n"));
+    let result =
+        Server::start(&project("many", &[("Many.tla", &text)])).call("check", &json!({ "file": "Many.tla" }));
+
+    let found = result["diagnostics"].as_array().unwrap();
+    assert_eq!([&found[0]["code"], &found[0]["file"]], ["unknown-name", "Many.tla"]);
+    assert_eq!([&found[0]["line"], &found[0]["column"]], [2, 7]);
+    assert!(found.len() < 90 && result["left_out"] == 90 - found.len(), "{result}");
+}
 
 #[test]
 fn the_official_client_works_through_the_loop() {
@@ -47,19 +177,11 @@ Few == disk[1] < 40
         "bounded",
         &[("Step.tla", step), ("Wide.tla", wide), ("Wide.cfg", "INIT Init NEXT Next INVARIANT Few")],
     );
-    let mut server =
-        command(&["mcp"]).current_dir(folder).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
-    let mut answers = BufReader::new(server.stdout.take().unwrap()).lines();
-    let mut ask = |method: &str, params: serde_json::Value| {
-        let request = json!({ "jsonrpc": "2.0", "id": 1, "method": method, "params": params }).to_string();
-        writeln!(server.stdin.as_mut().unwrap(), "{request}").unwrap();
-        answers.next().unwrap().unwrap()
-    };
+    let mut server = Server::start(&folder);
 
-    let refusal = ask("ping", json!({ "padding": "x".repeat(1 << 20) }));
-    let result = ask("tools/call", json!({ "name": "model-check", "arguments": { "file": "Wide.tla" } }));
-    let proof = ask("tools/call", json!({ "name": "prove", "arguments": { "file": "Step.tla" } }));
-    server.wait().unwrap();
+    let refusal = server.ask("ping", &json!({ "padding": "x".repeat(1 << 20) })).to_string();
+    let result = server.call("model-check", &json!({ "file": "Wide.tla" })).to_string();
+    let proof = server.call("prove", &json!({ "file": "Step.tla" })).to_string();
 
     assert!(proof.contains("false-step") && proof.contains("Step.tla:4"), "{proof}");
     assert!(refusal.contains("at most 256 KB"), "{refusal}");

@@ -4,31 +4,25 @@
 //! limits and results, and canceling it ends only that process.
 
 mod call;
+mod details;
 mod lines;
+mod protocol;
+mod result;
 mod tools;
 
 use std::collections::BTreeMap;
 use std::io::{self, Write as _};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
 
 use engine::exit::ExitStatus;
 use serde_json::{Value, json};
 
 use self::call::Call;
+pub(crate) use self::details::Details;
 use self::lines::{MAX_LINE_BYTES, bounded_lines};
+use self::protocol::{INVALID_PARAMS, INVALID_REQUEST, PARSE_ERROR, RequestError, Revision, UNKNOWN_METHOD};
 use super::Output;
-
-/// The versions of the protocol, the latest first. They do not differ in what this server uses.
-const VERSIONS: [&str; 4] = ["2025-11-25", "2025-06-18", "2025-03-26", "2024-11-05"];
-/// The page of the book that teaches the tools.
-const INSTRUCTIONS: &str = include_str!("../../../docs/missing-conjuncts.md");
-
-/// The error codes of JSON-RPC.
-const PARSE_ERROR: i32 = -32700;
-const INVALID_REQUEST: i32 = -32600;
-const UNKNOWN_METHOD: i32 = -32601;
-const INVALID_PARAMS: i32 = -32602;
 
 /// The running calls, by the id of their request.
 type Calls = Mutex<BTreeMap<String, Arc<Call>>>;
@@ -40,7 +34,7 @@ pub fn run() -> Output {
         for line in bounded_lines(io::stdin().lock()) {
             if line.len() > MAX_LINE_BYTES {
                 let message = format!("a message may have at most {} KB", MAX_LINE_BYTES >> 10);
-                reply(&Value::Null, Err((INVALID_REQUEST, message)));
+                reply(&Value::Null, Err(RequestError::new(INVALID_REQUEST, message)));
                 continue;
             }
             if line.trim_ascii().is_empty() {
@@ -48,10 +42,10 @@ pub fn run() -> Output {
             }
             match serde_json::from_slice(&line) {
                 Ok(message) => handle(&message, &calls, scope),
-                Err(error) => reply(&Value::Null, Err((PARSE_ERROR, error.to_string()))),
+                Err(error) => reply(&Value::Null, Err(RequestError::new(PARSE_ERROR, error.to_string()))),
             }
         }
-        let running = std::mem::take(&mut *calls.lock().unwrap_or_else(PoisonError::into_inner));
+        let running = std::mem::take(&mut *running(&calls));
         for call in running.values() {
             call.cancel();
         }
@@ -61,49 +55,58 @@ pub fn run() -> Output {
 
 fn handle<'s>(message: &Value, calls: &'s Calls, scope: &'s thread::Scope<'s, '_>) {
     let (id, params) = (&message["id"], &message["params"]);
-    let running = || calls.lock().unwrap_or_else(PoisonError::into_inner);
-
-    match message["method"].as_str() {
+    let method = match message["method"].as_str() {
         Some("notifications/cancelled") => {
-            running().remove(&params["requestId"].to_string()).inspect(|call| call.cancel());
+            running(calls).remove(&params["requestId"].to_string()).inspect(|call| call.cancel());
+            return;
         }
         // Other notifications need no answer.
-        Some(_) if id.is_null() => {}
-        Some("initialize") => reply(id, Ok(capabilities(params))),
-        Some("ping") => reply(id, Ok(json!({}))),
-        Some("tools/list") => reply(id, Ok(json!({ "tools": tools::list() }))),
-        Some("tools/call") => {
-            let Some(tool) = tools::find(params["name"].as_str().unwrap_or_default()) else {
-                return reply(id, Err((INVALID_PARAMS, format!("there is no tool {}", params["name"]))));
-            };
-            let call = match tool.command_line(&params["arguments"]).and_then(|words| Call::start(&words)) {
-                Ok(call) => Arc::new(call),
-                Err(error) => return reply(id, Ok(call::result(&format!("error: {error:#}"), true))),
-            };
+        Some(_) if id.is_null() => return,
+        Some(method) => method,
+        None => return reply(id, Err(RequestError::new(INVALID_REQUEST, "the message has no method"))),
+    };
 
-            let (id, token) = (id.clone(), params["_meta"]["progressToken"].clone());
-            running().insert(id.to_string(), Arc::clone(&call));
-            scope.spawn(move || {
-                let result = call.finish(&|n_events, message| report_progress(&token, n_events, message));
-                // A canceled request gets no response.
-                if calls.lock().unwrap_or_else(PoisonError::into_inner).remove(&id.to_string()).is_some() {
-                    reply(&id, Ok(result));
-                }
-            });
-        }
-        Some(method) => reply(id, Err((UNKNOWN_METHOD, format!("there is no method `{method}`")))),
-        None => reply(id, Err((INVALID_REQUEST, "the message has no method".to_owned()))),
-    }
+    let result = match (method, Revision::of(method, params)) {
+        (_, Err(error)) => Err(error),
+        ("initialize", Ok(Revision::Handshake)) => Ok(protocol::initialize(params)),
+        ("ping", Ok(Revision::Handshake)) => Ok(json!({})),
+        ("server/discover", Ok(_)) => Ok(protocol::discover()),
+        ("tools/list", Ok(revision)) => Ok(revision.cacheable_result(json!({ "tools": tools::list() }))),
+        ("tools/call", Ok(revision)) => return call_tool(message, revision, calls, scope),
+        (_, Ok(_)) => Err(RequestError::new(UNKNOWN_METHOD, format!("there is no method `{method}`"))),
+    };
+    reply(id, result);
 }
 
-fn capabilities(params: &Value) -> Value {
-    let version = VERSIONS.into_iter().find(|it| params["protocolVersion"] == *it).unwrap_or(VERSIONS[0]);
-    json!({
-        "protocolVersion": version,
-        "capabilities": { "tools": {} },
-        "serverInfo": { "name": "paxprove", "version": env!("CARGO_PKG_VERSION") },
-        "instructions": INSTRUCTIONS,
-    })
+/// Starts a tool, and a thread that replies when it has ended.
+fn call_tool<'s>(message: &Value, revision: Revision, calls: &'s Calls, scope: &'s thread::Scope<'s, '_>) {
+    let (id, params) = (message["id"].clone(), &message["params"]);
+    let Some(tool) = tools::find(params["name"].as_str().unwrap_or_default()) else {
+        let message = format!("there is no tool {}", params["name"]);
+        return reply(&id, Err(RequestError::new(INVALID_PARAMS, message)));
+    };
+
+    let call = match tool.command_line(&params["arguments"]).and_then(|words| Call::start(&words)) {
+        Ok(call) => Arc::new(call),
+        Err(error) => {
+            let result = result::render(&format!("error: {error:#}"), ExitStatus::Usage, Details::default());
+            return reply(&id, Ok(revision.result(result)));
+        }
+    };
+
+    let token = params["_meta"]["progressToken"].clone();
+    running(calls).insert(id.to_string(), Arc::clone(&call));
+    scope.spawn(move || {
+        let result = call.finish(&|n_events, message| report_progress(&token, n_events, message));
+        // A canceled request gets no response.
+        if running(calls).remove(&id.to_string()).is_some() {
+            reply(&id, Ok(revision.result(result)));
+        }
+    });
+}
+
+fn running(calls: &Calls) -> MutexGuard<'_, BTreeMap<String, Arc<Call>>> {
+    calls.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn report_progress(token: &Value, n_events: usize, message: &str) {
@@ -113,12 +116,12 @@ fn report_progress(token: &Value, n_events: usize, message: &str) {
     }
 }
 
-fn reply(id: &Value, result: Result<Value, (i32, String)>) {
+fn reply(id: &Value, result: Result<Value, RequestError>) {
     send(&match result {
         Ok(result) => json!({ "jsonrpc": "2.0", "id": id, "result": result }),
-        Err((code, message)) => {
-            json!({ "jsonrpc": "2.0", "id": id, "error": { "code": code, "message": message } })
-        }
+        // Unlike JSON-RPC, the protocol has no null id.
+        Err(error) if id.is_null() => json!({ "jsonrpc": "2.0", "error": error }),
+        Err(error) => json!({ "jsonrpc": "2.0", "id": id, "error": error }),
     });
 }
 

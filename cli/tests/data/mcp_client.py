@@ -14,6 +14,7 @@ async def call(client: Client, tool: str, is_error: bool = False, **arguments: o
     [content] = result.content
     assert isinstance(content, TextContent)
     assert result.is_error == is_error, content.text
+    assert result.structured_content["text"] == content.text
     return content.text
 
 
@@ -76,9 +77,15 @@ async def cancel_search(client: Client) -> None:
 
 
 async def main() -> None:
-    """Runs all parts in one session."""
+    """Runs all parts in the latest revision, and some in the last one with a handshake."""
     server = StdioServerParameters(command=sys.argv[1], args=["mcp"], env={"PAXPROVE_CACHE": "off"})
+    async with Client(server, mode="legacy") as client:
+        assert client.protocol_version == "2025-11-25"
+        await call(client, "check", file="Tickets")
+        await make_mistakes(client)
+
     async with Client(server) as client:
+        assert client.protocol_version == "2026-07-28"
         assert "# Finding missing conjuncts" in (client.instructions or "")
         tools = (await client.list_tools()).tools
         assert [tool.name for tool in tools] == ["check", "model-check", "prove", "try", "explain"]

@@ -8,9 +8,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use engine::exit::ExitStatus;
-use serde_json::{Value, json};
+use serde_json::Value;
 
+use super::details::{self, Details};
 use super::lines::{Excerpt, bounded_lines};
+use super::result;
+use crate::args::ignored::is_ignored;
 
 /// The least time between two progress notifications.
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
@@ -26,7 +29,8 @@ impl Call {
     pub(super) fn start(words: &[String]) -> Result<Self> {
         let mut command =
             Command::new(std::env::current_exe().context("cannot locate the paxprove executable")?);
-        command.args(&words[..1]).args(["--progress", "json", "--color", "never"]).args(&words[1..]);
+        let progress = (!is_ignored(&words[0], "progress")).then_some("--progress=json");
+        command.arg(&words[0]).args(progress).args(&words[1..]).env(details::VARIABLE, "1");
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
         Ok(Self(Mutex::new(command.spawn().context("cannot start a process")?)))
     }
@@ -48,8 +52,10 @@ impl Call {
             (child.stdout.take(), child.stderr.take())
         };
         let (mut report, mut messages) = (Excerpt::new(MAX_REPORT_BYTES), String::new());
+        let mut details = Details::default();
         thread::scope(|scope| {
-            scope.spawn(|| messages = errors.map(|it| follow(it, on_progress)).unwrap_or_default());
+            scope
+                .spawn(|| (messages, details) = errors.map(|it| follow(it, on_progress)).unwrap_or_default());
             // A report that is cut short has no verdict, and an exit status that says so.
             for line in out.into_iter().map(BufReader::new).flat_map(bounded_lines) {
                 report.push(&line);
@@ -57,24 +63,20 @@ impl Call {
         });
 
         let code = self.child().wait().ok().and_then(|status| status.code());
-        let has_verdict = |status: ExitStatus| !matches!(status, ExitStatus::Usage | ExitStatus::Internal);
-        let is_result =
-            ExitStatus::ALL.into_iter().any(|it| has_verdict(it) && code == Some(it.code().into()));
-        result(&(messages + &report.into_text()), !is_result)
+        let status = ExitStatus::ALL.into_iter().find(|it| code == Some(it.code().into()));
+        result::render(&(messages + &report.into_text()), status.unwrap_or(ExitStatus::Internal), details)
     }
 }
 
-/// The result of a tool.
-pub(super) fn result(text: &str, is_error: bool) -> Value {
-    json!({ "content": [{ "type": "text", "text": text }], "isError": is_error })
-}
-
-/// Passes on the progress events of a command, and returns its other messages except for statistics of the cache.
-fn follow(errors: impl Read, on_progress: &dyn Fn(usize, &str)) -> String {
-    let (mut messages, mut last) = (Excerpt::new(MAX_MESSAGE_BYTES), None);
+/// Passes on the progress events of a command. Returns its other messages except for statistics of the cache, and
+/// its details.
+fn follow(errors: impl Read, on_progress: &dyn Fn(usize, &str)) -> (String, Details) {
+    let (mut messages, mut details, mut last) = (Excerpt::new(MAX_MESSAGE_BYTES), Details::default(), None);
     for (position, line) in bounded_lines(BufReader::new(errors)).enumerate() {
         let Some(event) = serde_json::from_slice::<Value>(&line).ok().filter(Value::is_object) else {
-            if !line.starts_with(b"cache") {
+            if let Some(sent) = Details::parse(&line) {
+                details = sent;
+            } else if !line.starts_with(b"cache") {
                 messages.push(&line);
             }
             continue;
@@ -87,5 +89,5 @@ fn follow(errors: impl Read, on_progress: &dyn Fn(usize, &str)) -> String {
             on_progress(position + 1, what);
         }
     }
-    messages.into_text()
+    (messages.into_text(), details)
 }

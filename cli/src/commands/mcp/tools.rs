@@ -132,6 +132,7 @@ impl Tool {
             "inputSchema": {
                 "type": "object", "properties": properties, "required": required, "additionalProperties": false,
             },
+            "outputSchema": super::result::schema(),
             "annotations": { "readOnlyHint": !may_write, "destructiveHint": false, "openWorldHint": false },
         })
     }
