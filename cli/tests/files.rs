@@ -52,6 +52,26 @@ fn modules_are_found_in_the_parent_directory() {
 }
 
 #[test]
+fn modules_are_found_in_the_folders_of_the_nearest_path_file() {
+    let project = crate::program::empty_folder("path-file");
+    let write = |name: &str, text: &str| engine::files::write(&project.join(name), text).unwrap();
+    let prove = |folder: &str, file: &str| crate::program::run_in(&project.join(folder), &[file]).0;
+
+    write("a/b/Root.tla", "---- MODULE Root ----\nEXTENDS Shared\nTHEOREM Claim\n====\n");
+    write("my library/Shared.tla", "---- MODULE Shared ----\nClaim == TRUE\n====\n");
+    write("paxprove.path", "# A comment.\r\n\r\nmissing\r\nmy library\r\n");
+    assert_eq!([prove(".", "a/b/Root.tla"), prove("a/b", "Root.tla")], [0, 0]);
+
+    write("a/paxprove.path", "");
+    assert_eq!(prove("a/b", "Root.tla"), 2);
+
+    // The parent folder comes first.
+    write("a/paxprove.path", "../my library");
+    write("a/Shared.tla", "---- MODULE Shared ----\nClaim == FALSE\n====\n");
+    assert_eq!(prove("a/b", "Root.tla"), 1);
+}
+
+#[test]
 fn one_unreadable_file_stops_no_other() {
     let folder = folder("unreadable");
     let paths = ["Missing.tla", "Binary.tla", "Good.tla"].map(|name| folder.join(name).display().to_string());

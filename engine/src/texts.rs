@@ -2,11 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Read as _};
+use std::iter::successors;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 
 use crate::files::{self, InputKind};
+
+/// The file that lists the module folders of a project: one on each line, relative to the file, with `#` before a
+/// line of comment.
+const PATH_FILE: &str = "paxprove.path";
 
 /// A provider of module sources, such as the file system, an editor's buffers or a map.
 pub trait SourceProvider {
@@ -14,7 +19,7 @@ pub trait SourceProvider {
     /// be read.
     fn read(&self, module: &str) -> Result<Option<Text>>;
 
-    /// Like [`Self::read`], in the parent directory, which is searched last.
+    /// Like [`Self::read`], in the [`outer_folders`], which are searched last.
     fn read_from_parent(&self, _module: &str) -> Result<Option<Text>> {
         Ok(None)
     }
@@ -67,8 +72,27 @@ impl SourceProvider for SearchPath {
     }
 
     fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {
-        Self(self.0.first().map(|folder| parent_folder(folder)).into_iter().collect()).read(module)
+        let Some(folder) = self.0.first() else { return Ok(None) };
+        Self(outer_folders(folder)?).read(module)
     }
+}
+
+/// The parent of a module's folder, then the folders that the nearest `paxprove.path` in or above it lists.
+pub fn outer_folders(folder: &Path) -> Result<Vec<PathBuf>> {
+    let mut folders = vec![parent_folder(folder)];
+
+    // The paths stay relative, because messages and saved runs show them.
+    let depth = std::path::absolute(folder.join(".")).map_or(1, |path| path.ancestors().count());
+    let mut ancestors = successors(Some(folder.to_owned()), |it| Some(parent_folder(it))).take(depth);
+    let Some(project) = ancestors.find(|it| it.join(PATH_FILE).is_file()) else { return Ok(folders) };
+
+    let list = Text::from_file(&project.join(PATH_FILE))?;
+    for line in String::from_utf8_lossy(&list.bytes).lines().map(str::trim) {
+        if !line.is_empty() && !line.starts_with('#') {
+            folders.push(project.join(line).components().collect());
+        }
+    }
+    Ok(folders)
 }
 
 /// The parent of a directory.

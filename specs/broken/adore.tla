@@ -1,1 +1,0 @@
-../adore/adore.pax

@@ -1,1 +1,0 @@
-../objects/cas_lock.pax

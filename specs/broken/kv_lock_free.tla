@@ -1,1 +1,0 @@
-../objects/kv_lock_free.pax

@@ -1,1 +1,0 @@
-../adore/large/raft.pax

@@ -1,1 +1,0 @@
-../adore/large/raft_nodes.pax

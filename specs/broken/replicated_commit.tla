@@ -1,1 +1,0 @@
-../transactions/replicated_commit.pax

@@ -1,1 +1,0 @@
-../adore/sraft.pax

@@ -1,1 +1,0 @@
-../transactions/transaction.pax

@@ -1,1 +1,0 @@
-../../advert/advert.pax

@@ -1,1 +1,0 @@
-../../chain_replication.pax

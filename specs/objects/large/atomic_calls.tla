@@ -1,1 +1,0 @@
-../../atomic_calls.pax

@@ -1,1 +1,0 @@
-../../kv_primitive.pax

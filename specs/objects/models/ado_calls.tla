@@ -1,1 +1,0 @@
-../../ado_calls.pax
