@@ -19,6 +19,7 @@ const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
 /// for all stages without a depth. Mapping one to the other keeps users' caches valid. Any other change to
 /// those sources gives a new encoding hash.
 const SAME_ENCODING: (&str, &str) = ("7ab13ee1a1456bf9", "dd93ff4b85443fb7");
+const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -81,44 +82,62 @@ fn fail(problem: &str) {
 
 /// Links the prebuilt library, installing it in the data folder first if it is missing.
 fn link_prebuilt() -> Result<(), String> {
-    for name in ["PAXPROVE_Z3_WHEEL", "XDG_DATA_HOME", "HOME"] {
+    for name in ["PAXPROVE_Z3_WHEEL", "PAXPROVE_CHECK_ONLY", "XDG_DATA_HOME", "LOCALAPPDATA", "HOME"] {
         println!("cargo::rerun-if-env-changed={name}");
     }
+    // A type check for another system links nothing, and lacks the tools that prepare the library.
+    if env::var_os("PAXPROVE_CHECK_ONLY").is_some() {
+        return Ok(());
+    }
+
     let system = env::var("CARGO_CFG_TARGET_OS").map_err(|error| error.to_string())?;
     let machine = env::var("CARGO_CFG_TARGET_ARCH").map_err(|error| error.to_string())?;
-    let library = if system == "macos" { "libz3.dylib" } else { "libz3.so" };
+    let library = match system.as_str() {
+        "macos" => "libz3.dylib",
+        "windows" => "libz3.dll",
+        _ => "libz3.so",
+    };
     if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|libc| libc == "musl") {
         return Err("the prebuilt library needs glibc, but the target uses musl".to_owned());
     }
+
     let subfolder = format!("paxprove/z3-{PINNED}/{system}-{machine}");
     let data = user_folder("XDG_DATA_HOME", ".local/share");
-    let folder = data.ok_or("neither XDG_DATA_HOME nor HOME is an absolute path")?.join(&subfolder);
+    let folder =
+        data.ok_or("there is no home folder: set XDG_DATA_HOME to an absolute path")?.join(&subfolder);
     if !folder.join(library).is_file() {
         // Versions before 0.1.0 keep their download in the cache folder.
         let cached = user_folder("XDG_CACHE_HOME", ".cache").map(|cache| cache.join(&subfolder));
         fetch(&folder, &system, &machine, cached)?;
     }
     println!("cargo::rerun-if-changed={}", folder.join(library).display());
+
+    if system == "windows" {
+        return link_dll(&folder, library);
+    }
     link_folder(&folder)?;
     run_time_path(&folder);
     Ok(())
 }
 
-/// An XDG base directory: the value of `variable`, or else `default` below the home folder.
+/// An XDG base directory: the value of `variable`, or else `default` below the home folder. Windows has one
+/// folder for all local data instead.
 fn user_folder(variable: &str, default: &str) -> Option<PathBuf> {
     let absolute = |name: &str| env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    absolute(variable).or_else(|| absolute("HOME").map(|home| home.join(default)))
+    let usual =
+        if cfg!(windows) { absolute("LOCALAPPDATA") } else { absolute("HOME").map(|it| it.join(default)) };
+    absolute(variable).or(usual)
 }
 
 /// Installs the library in `folder`: a copy of the one in `cached` if there is one, and otherwise a download.
 fn fetch(folder: &Path, system: &str, machine: &str, cached: Option<PathBuf>) -> Result<(), String> {
     let script = Path::new(&env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join("fetch_z3.py");
     let arguments: [OsString; 4] = [script.into(), folder.into(), system.into(), machine.into()];
-    let output = Command::new("python3")
+    let output = Command::new(PYTHON)
         .args(arguments)
         .args(cached)
         .output()
-        .map_err(|error| format!("python3, which fetches it, does not start: {error}"))?;
+        .map_err(|error| format!("{PYTHON}, which fetches it, does not start: {error}"))?;
     if output.status.success() {
         Ok(())
     } else {
@@ -139,8 +158,46 @@ fn link_folder(folder: &Path) -> Result<(), String> {
     Ok(())
 }
 
+/// Like [`link_folder`] for Windows, with a copy, since a symlink needs privileges there.
+fn link_dll(folder: &Path, library: &str) -> Result<(), String> {
+    let out = PathBuf::from(env::var_os("OUT_DIR").unwrap_or_default());
+    fs::copy(folder.join(library), out.join(library))
+        .map_err(|error| format!("{}: {error}", out.display()))?;
+    println!("cargo::rustc-link-search=native={}", out.display());
+
+    if cfg!(windows) && !env::split_paths(&env::var_os("PATH").unwrap_or_default()).any(|it| it == folder) {
+        println!("cargo::warning=after `cargo install`, paxprove needs {} on the PATH", folder.display());
+    }
+
+    // The GNU linker reads the DLL itself.
+    if env::var("CARGO_CFG_TARGET_ENV").is_ok_and(|it| it == "msvc") {
+        write_import_library(&folder.join("libz3.def"), &out.join("libz3.lib"))?;
+    }
+    Ok(())
+}
+
+/// Writes the import library that Microsoft's linker needs, and that the wheel lacks.
+fn write_import_library(exports: &Path, library: &Path) -> Result<(), String> {
+    let output = find_msvc_tools::find("x86_64", "lib.exe")
+        .ok_or("`lib.exe` is missing: install the C++ build tools of Visual Studio")?
+        .args(["/NOLOGO", "/MACHINE:X64"])
+        .args([format!("/DEF:{}", exports.display()), format!("/OUT:{}", library.display())])
+        .output()
+        .map_err(|error| format!("`lib.exe` does not start: {error}"))?;
+
+    if output.status.success() {
+        Ok(())
+    } else {
+        Err(format!("`lib.exe` failed: {}", String::from_utf8_lossy(&output.stdout).trim()))
+    }
+}
+
 /// Sets the rpath of this package's binaries, and exports it to dependents as `DEP_PAXPROVE_Z3_LIBDIR`.
 fn run_time_path(folder: &Path) {
+    if env::var_os("CARGO_CFG_WINDOWS").is_some() {
+        return;
+    }
+
     println!("cargo::metadata=LIBDIR={}", folder.display());
     println!("cargo::rustc-link-arg=-Wl,-rpath,{}", folder.display());
 }

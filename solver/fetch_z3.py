@@ -15,6 +15,7 @@ import hashlib
 import html.parser
 import os
 import platform
+import re
 import shutil
 import ssl
 import subprocess
@@ -46,7 +47,15 @@ WHEELS = {
         "cc52843cfdd3d3f2cd24bedc62e71c18af8c8b7b23fb05e639ab60b01b5f8f2f",
         "libz3.dylib",
     ),
+    ("windows", "x86_64"): (
+        "win_amd64",
+        "eb5df383cb6a3d6b7767dbdca348ac71f6f41e82f76c9ac42002a1f55e35f462",
+        "libz3.dll",
+    ),
 }
+# The modification time of the library, in seconds since 1970. Cargo watches the file, and would build everything
+# that uses Z3 a second time if it were newer than the start of the build that fetched it.
+MODIFIED = 1_000_000_000
 
 
 class Failure(Exception):
@@ -68,7 +77,14 @@ def main() -> None:
             extract(obtain(scratch, tag, expected), f"z3/lib/{library}", fresh)
         if system == "macos":
             set_install_name(fresh)
-        install(library, directory, scratch)
+
+        companion = write_exports(fresh) if system == "windows" else link_soname(fresh)
+        os.chmod(fresh, 0o755)
+        os.utime(fresh, (MODIFIED, MODIFIED))
+
+        # The library comes last, because the build takes it for the sign of a complete installation.
+        for path in (companion, fresh):
+            os.replace(path, os.path.join(directory, os.path.basename(path)))
 
 
 def check_host(system: str, machine: str, tag: str) -> None:
@@ -160,7 +176,7 @@ def pages(settings: dict[str, str]) -> list[str]:
 
 def find(page: str, name: str, context: ssl.SSLContext, timeout: float) -> str:
     """The address of the wheel `name` as `page` gives it."""
-    folder = page[len("file://") :] if page.startswith("file://") else page
+    folder = re.sub("^file://", "", page)
     if os.path.isdir(folder):
         if not os.path.isfile(os.path.join(folder, name)):
             raise Failure("the wheel is not there")
@@ -256,17 +272,23 @@ def set_install_name(path: str) -> None:
             raise Failure(f"`{command[0]}` failed: {done.stderr.strip()}")
 
 
-def install(library: str, directory: str, scratch: str) -> None:
-    """Moves the library from `scratch` into place in one step."""
-    fresh = os.path.join(scratch, library)
-    os.chmod(fresh, 0o755)
-    # The linker looks for the plain name, the loader for the soname.
-    stem, suffix = library.split(".", 1)
-    loaded = f"{library}.4.16" if suffix == "so" else f"{stem}.4.16.{suffix}"
-    alias = os.path.join(scratch, loaded)
-    os.symlink(library, alias)
-    os.replace(alias, os.path.join(directory, loaded))
-    os.replace(fresh, os.path.join(directory, library))
+def link_soname(path: str) -> str:
+    """Returns a new link beside a library: the linker looks for the plain name, the loader for the soname."""
+    stem, suffix = os.path.splitext(path)
+    alias = f"{path}.4.16" if suffix == ".so" else f"{stem}.4.16{suffix}"
+    os.symlink(os.path.basename(path), alias)
+    return alias
+
+
+def write_exports(path: str) -> str:
+    """Returns a new module-definition file beside a DLL, with the functions from its table of exported names."""
+    with open(path, "rb") as library:
+        names = sorted(set(re.findall(rb"\0(Z3_[a-z]\w*)(?=\0)", library.read())))
+
+    exports = os.path.splitext(path)[0] + ".def"
+    with open(exports, "wb") as file:
+        file.write(b"\n".join([b"LIBRARY " + os.path.basename(path).encode(), b"EXPORTS", *names, b""]))
+    return exports
 
 
 if __name__ == "__main__":

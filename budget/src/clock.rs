@@ -6,30 +6,14 @@
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use nix::time::{ClockId, clock_gettime};
+pub use platform::clock::{process_time, time_of_process};
 
 /// The microseconds that workers have reported.
 static WORKER_TIME: AtomicU64 = AtomicU64::new(0);
 
-/// The processor time of this process alone.
-pub fn process_time() -> Duration {
-    clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).map(Duration::from).unwrap_or_default()
-}
-
 /// Records processor time that a worker has used.
 pub fn add_worker_time(time: Duration) {
     WORKER_TIME.fetch_add(u64::try_from(time.as_micros()).unwrap_or(0), Ordering::Relaxed);
-}
-
-/// The processor time of another process, if the system reports it.
-pub fn time_of_process(id: u32) -> Option<Duration> {
-    #[cfg(target_os = "linux")]
-    return nix::time::clock_getcpuclockid(nix::unistd::Pid::from_raw(id.try_into().ok()?))
-        .and_then(clock_gettime)
-        .map(Duration::from)
-        .ok();
-    #[cfg(not(target_os = "linux"))]
-    return Some(id).and(None);
 }
 
 fn total_time() -> Duration {

@@ -11,7 +11,6 @@ use std::num::NonZero;
 use std::sync::{LazyLock, Mutex, MutexGuard, PoisonError};
 use std::thread::{self, Builder};
 
-use nix::sys::resource::{Resource, getrlimit};
 use rayon::{ThreadPool, ThreadPoolBuilder};
 
 /// The size of a stack without a limit, and the least size.
@@ -22,8 +21,7 @@ const N_OTHER_THREADS: usize = 8;
 
 /// The size of each stack. All of them together take at most a third of a limit.
 pub static STACK_BYTES: LazyLock<usize> = LazyLock::new(|| {
-    let limits = [Resource::RLIMIT_DATA, Resource::RLIMIT_AS].map(getrlimit);
-    let limit = limits.into_iter().flatten().filter_map(|(soft, _)| usize::try_from(soft).ok()).min();
+    let limit = platform::memory::reservation_limit_bytes();
     let n_threads = thread::available_parallelism().map_or(1, NonZero::get) + N_OTHER_THREADS;
 
     limit.map_or(LARGE_STACK, |limit| limit / 3 / n_threads).clamp(SMALL_STACK, LARGE_STACK)

@@ -161,7 +161,10 @@ fn style(global: &Global) -> Style {
         Color::Always => true,
         Color::Never => false,
         Color::Auto => {
-            io::stdout().is_terminal() && std::env::var_os("NO_COLOR").is_none() && !is_dumb_terminal()
+            io::stdout().is_terminal()
+                && std::env::var_os("NO_COLOR").is_none()
+                && !is_dumb_terminal()
+                && platform::terminal::enable_colors()
         }
     };
     let detail = if global.quiet { 0 } else { 1 + global.verbose };

@@ -9,7 +9,6 @@ use std::panic::resume_unwind;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
@@ -18,8 +17,6 @@ use engine::exit::ExitStatus;
 use engine::options::Options;
 use engine::resources::memory_kb;
 use engine::stop::{Reason, Stop};
-use signal_hook::consts::SIGINT;
-use signal_hook::iterator::Signals;
 
 use crate::args::Global;
 use crate::progress::{ProgressForm, ProgressState};
@@ -85,19 +82,11 @@ impl Supervisor {
     /// reported.
     pub fn handle_interrupts(&self) -> Result<()> {
         let (stop, at_once) = (self.stop.clone(), Arc::clone(&self.interrupted_twice));
-        let mut interrupts = Signals::new([SIGINT]).context("cannot install the interrupt handler")?;
-        let listen = move || {
-            for _ in &mut interrupts {
-                at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
-                stop.set(Reason::Asked);
-            }
+        let handle = move || {
+            at_once.fetch_or(stop.is_set(), Ordering::Relaxed);
+            stop.set(Reason::Asked);
         };
-
-        thread::Builder::new()
-            .name("interrupts".to_owned())
-            .spawn(listen)
-            .context("cannot start a thread")?;
-        Ok(())
+        platform::terminal::on_interrupt(handle).context("cannot install the interrupt handler")
     }
 
     /// Applies the solver's time and memory limits to paxprove itself.

@@ -1,5 +1,6 @@
 //! Sets the run-time search path for the Z3 library: next to the executable, as in a release archive, or in
-//! the directory where the `solver` crate stores it.
+//! the directory where the `solver` crate stores it. Windows has no such path: it looks next to the executable,
+//! and on the `PATH`.
 
 use std::env;
 

@@ -529,10 +529,8 @@ fn file_hint_name(file: &Path) -> String {
     format!("file {}", whole.display())
 }
 
-/// The user's default cache folder, following the XDG convention. Returns `None` if the environment names
-/// neither a cache folder nor a home folder.
+/// The user's default cache folder. Returns `None` if the environment names neither a cache folder nor a home
+/// folder.
 pub fn default_folder() -> Option<PathBuf> {
-    let variable = |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());
-    let caches = variable("XDG_CACHE_HOME").or_else(|| Some(variable("HOME")?.join(".cache")));
-    caches.map(|folder| folder.join("paxprove"))
+    platform::files::cache_folder("paxprove")
 }

@@ -6,20 +6,17 @@
 mod edit;
 
 use std::collections::BTreeSet;
-use std::fs::{self, File, Metadata, Permissions};
+use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write};
-use std::os::fd::AsFd as _;
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, fchown};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
+use platform::files::{copy_access, creation_permissions, is_same_file, standard_stream};
 use tempfile::TempPath;
 
 pub use self::edit::SourceEdit;
 
-/// The mode of a new file, before the umask.
-const DEFAULT_PERMISSIONS: u32 = 0o666;
 /// Why an edit is refused.
 const CHANGED: &str = "it was changed while the command ran";
 
@@ -119,7 +116,7 @@ impl<'a> OutputFile<'a> {
             result => Some(result?),
         };
         if let Some(old) = &old {
-            if let Some(stream) = standard_stream(old) {
+            if let Some(stream) = standard_stream(path) {
                 return Ok(in_place(stream));
             }
             // A device or a pipe cannot be replaced by renaming.
@@ -138,10 +135,11 @@ impl<'a> OutputFile<'a> {
             return File::options().create(true).append(true).open(target).map(in_place);
         }
 
-        let permissions =
-            old.as_ref().map_or(Permissions::from_mode(DEFAULT_PERMISSIONS), Metadata::permissions);
-        let (file, temporary) =
-            tempfile::Builder::new().permissions(permissions).tempfile_in(folder)?.into_parts();
+        let mut builder = tempfile::Builder::new();
+        if let Some(permissions) = creation_permissions(old.as_ref()) {
+            builder.permissions(permissions);
+        }
+        let (file, temporary) = builder.tempfile_in(folder)?.into_parts();
         if let Some(old) = &old {
             copy_access(old, &file)?;
         }
@@ -180,25 +178,16 @@ fn check_permitted(path: &Path, mode: WriteMode<'_>) -> io::Result<()> {
         WriteMode::Update | WriteMode::Append => Some(InputKind::Data),
         WriteMode::Replace | WriteMode::Stream | WriteMode::Create => None,
     };
-    let Some(old) = fs::metadata(path).ok().filter(Metadata::is_file) else { return Ok(()) };
+    if !path.is_file() {
+        return Ok(());
+    }
 
     let inputs = INPUTS.lock().unwrap_or_else(PoisonError::into_inner);
     let mut protected = inputs.iter().filter(|(_, kind)| Some(*kind) != permitted);
-    if protected.any(|(input, _)| fs::metadata(input).is_ok_and(|it| is_same_file(&it, &old))) {
+    if protected.any(|(input, _)| is_same_file(input, path)) {
         return Err(io::Error::other("it is an input of this command"));
     }
     Ok(())
-}
-
-fn is_same_file(one: &Metadata, other: &Metadata) -> bool {
-    (one.dev(), one.ino()) == (other.dev(), other.ino())
-}
-
-/// Standard output or standard error, if it goes to this file. Both writers must share one position.
-fn standard_stream(file: &Metadata) -> Option<File> {
-    let streams = [io::stdout().as_fd().try_clone_to_owned(), io::stderr().as_fd().try_clone_to_owned()];
-    let mut streams = streams.into_iter().flatten().map(File::from);
-    streams.find(|stream| stream.metadata().is_ok_and(|it| is_same_file(&it, file)))
 }
 
 /// The absolute path at the end of an acyclic chain of symbolic links. It need not exist.
@@ -211,15 +200,10 @@ fn follow_links(path: &Path) -> io::Result<PathBuf> {
     Ok(path)
 }
 
-/// Gives a file the permissions of another, and as far as this user may, its group and owner.
-fn copy_access(from: &Metadata, to: &File) -> io::Result<()> {
-    let _ = (fchown(to, None, Some(from.gid())), fchown(to, Some(from.uid()), None));
-    to.set_permissions(from.permissions())
-}
-
 #[cfg(test)]
 mod tests {
-    use std::os::unix::fs::symlink;
+    use std::fs::Permissions;
+    use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 
     use super::*;
 

@@ -2,7 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use nix::sys::resource::{UsageWho, getrusage};
+pub use platform::memory::{allow_huge_pages, resident_kb as memory_kb};
+use platform::memory::{peak_kb, peak_of_children_kb};
 
 /// Wall time of each stage of one module.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -52,47 +53,5 @@ pub struct PeakMemory {
 
 /// The peak memory usage so far.
 pub fn peak_memory() -> PeakMemory {
-    PeakMemory {
-        process_kb: max_rss_kb(UsageWho::RUSAGE_SELF),
-        worker_kb: max_rss_kb(UsageWho::RUSAGE_CHILDREN).max(peak_of_children()),
-    }
-}
-
-/// The peak of the largest running child process, read from `/proc`. Solver processes stay alive between
-/// queries, so `getrusage` does not count them.
-fn peak_of_children() -> Option<u64> {
-    let tasks = std::fs::read_dir("/proc/self/task").ok()?.flatten();
-    let children = tasks.filter_map(|task| std::fs::read_to_string(task.path().join("children")).ok());
-    let peak = |pid: &str| status_kb(pid, "VmHWM:");
-    children.flat_map(|pids| pids.split_whitespace().filter_map(peak).collect::<Vec<u64>>()).max()
-}
-
-/// Reads a memory field from `/proc/<process>/status`.
-fn status_kb(process: &str, name: &str) -> Option<u64> {
-    let status = std::fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix(name))?;
-    line.split_whitespace().next()?.parse().ok()
-}
-
-/// The current memory usage of this process in kilobytes, or its peak usage if the former is unavailable.
-pub fn memory_kb() -> Option<u64> {
-    status_kb("self", "VmRSS:").or_else(|| max_rss_kb(UsageWho::RUSAGE_SELF))
-}
-
-fn max_rss_kb(who: UsageWho) -> Option<u64> {
-    let max_rss = u64::try_from(getrusage(who).ok()?.max_rss()).ok()?;
-    Some(if cfg!(target_os = "macos") { max_rss / 1024 } else { max_rss })
-}
-
-/// Allows or forbids transparent huge pages in this process, where the system has them, and returns whether
-/// they were allowed. It affects speed and memory only.
-pub fn allow_huge_pages(is_allowed: bool) -> bool {
-    #[cfg(target_os = "linux")]
-    {
-        let was_forbidden = nix::sys::prctl::get_thp_disable() == Ok(true);
-        nix::sys::prctl::set_thp_disable(!is_allowed).ok();
-        !was_forbidden
-    }
-    #[cfg(not(target_os = "linux"))]
-    is_allowed
+    PeakMemory { process_kb: peak_kb(), worker_kb: peak_of_children_kb() }
 }

@@ -13,8 +13,7 @@ use std::sync::{Mutex, OnceLock, PoisonError};
 use std::time::{Duration, Instant};
 
 use checker::Storage;
-use nix::errno::Errno;
-use nix::fcntl::{Flock, FlockArg};
+use platform::files::{FolderLock, sync_folder};
 
 use crate::files::{self, InputKind};
 use crate::module_files::{FileReads, ReadRecording};
@@ -30,8 +29,7 @@ pub struct StateFolder<'a> {
     path: PathBuf,
     checkpoints: Option<Checkpoints<'a>>,
     last_checkpoint: Mutex<Instant>,
-    /// The system releases it when the process ends.
-    lock: OnceLock<Flock<File>>,
+    lock: OnceLock<FolderLock>,
     recording: ReadRecording,
 }
 
@@ -113,11 +111,8 @@ impl<'a> StateFolder<'a> {
         let Some(checkpoints) = self.checkpoints.as_ref().filter(|_| self.lock.get().is_none()) else {
             return Ok(());
         };
-        let lock = match Flock::lock(File::open(&self.path)?, FlockArg::LockExclusiveNonblock) {
-            Ok(lock) => lock,
-            Err((_, Errno::EWOULDBLOCK)) => return Err(io::Error::other("another search is using it")),
-            Err((_, error)) => return Err(error.into()),
-        };
+        let lock =
+            FolderLock::try_new(&self.path)?.ok_or_else(|| io::Error::other("another search is using it"))?;
         if !checkpoints.resumes && self.checkpoint().exists() {
             return Err(io::Error::other("it has a checkpoint already; resume from that, or delete it"));
         }
@@ -178,7 +173,7 @@ impl Storage for StateFolder<'_> {
 
         self.write_partial(write).inspect_err(|_| drop(fs::remove_file(self.partial_checkpoint())))?;
         fs::rename(self.partial_checkpoint(), self.checkpoint())?;
-        File::open(&self.path)?.sync_all()?;
+        sync_folder(&self.path)?;
 
         *self.last_checkpoint.lock().unwrap_or_else(PoisonError::into_inner) = Instant::now();
         self.checkpoints.iter().for_each(|it| (it.on_saved)());

@@ -17,7 +17,7 @@ use divan::counter::BytesCount;
 use lang::ids::Id;
 use lang::parse::parse;
 use lang::source::FileId;
-use nix::time::{ClockId, clock_gettime};
+use platform::clock::thread_time;
 
 /// The protocols that the project proves.
 const SPECS: &[&str] = &[
@@ -115,17 +115,12 @@ fn millis(time: Duration) -> f64 {
     time.as_secs_f64() * 1000.0
 }
 
-/// The CPU time of this thread.
-fn processor_time() -> Duration {
-    clock_gettime(ClockId::CLOCK_THREAD_CPUTIME_ID).expect("a clock for this thread").into()
-}
-
 /// The fastest of several runs.
 fn shortest(text: &str) -> Duration {
     let run = || {
-        let start = processor_time();
+        let start = thread_time();
         let parsed = black_box(parse(FileId::from_index(0), black_box(text)));
-        let time = processor_time().saturating_sub(start);
+        let time = thread_time().saturating_sub(start);
         drop(parsed);
         time
     };

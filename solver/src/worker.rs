@@ -91,7 +91,7 @@ fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
     let request = postcard::from_bytes(bytes)
         .map_err(|error| SolverError::Internal(format!("the worker cannot decode the request: {error}")))?;
     let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
-    bound_address_space(limits.memory_mb)?;
+    bound_memory(limits.memory_mb)?;
 
     // The solver measures wall-clock time, so the parent enforces the limit.
     let limits = Limits { timeout: limits.timeout.saturating_mul(2 * WALL_CLOCK_FACTOR), ..limits };
@@ -101,28 +101,14 @@ fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
     }
 }
 
-/// Bounds this process's address space, as a backstop to the solver's own accounting of its memory.
-#[cfg(target_os = "linux")]
-fn bound_address_space(memory_mb: u32) -> Result<(), SolverError> {
-    use nix::sys::resource::{Resource, getrlimit, setrlimit};
-
+/// Bounds this process's memory, as a backstop to the solver's own accounting.
+fn bound_memory(memory_mb: u32) -> Result<(), SolverError> {
     if memory_mb == 0 {
         return Ok(());
     }
 
-    let failure = |error| SolverError::Internal(format!("the worker cannot limit its memory: {error}"));
-    let (current, maximum) = getrlimit(Resource::RLIMIT_AS).map_err(failure)?;
-    let allowed = maximum.min((u64::from(memory_mb) + ADDRESS_SLACK_MB) << 20);
-    if current == allowed {
-        return Ok(());
-    }
-    setrlimit(Resource::RLIMIT_AS, allowed, maximum).map_err(failure)
-}
-
-/// On other systems, only the solver's own memory accounting applies.
-#[cfg(not(target_os = "linux"))]
-fn bound_address_space(_memory_mb: u32) -> Result<(), SolverError> {
-    Ok(())
+    platform::memory::set_limit(u64::from(memory_mb) + ADDRESS_SLACK_MB)
+        .map_err(|error| SolverError::Internal(format!("the worker cannot limit its memory: {error}")))
 }
 
 /// The program that is started as a worker; it must call [`serve`] on its standard input and output.

@@ -5,7 +5,6 @@
 
 use std::fs::File;
 use std::io;
-use std::os::unix::fs::FileExt as _;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -73,13 +72,13 @@ impl<'a> Disk<'a> {
 impl ScratchFile {
     pub(super) fn append(self: &Arc<Self>, bytes: &[u8]) -> Extent {
         let offset = self.len.fetch_add(bytes.len() as u64, Ordering::Relaxed);
-        self.attempt(|file| file.write_all_at(bytes, offset));
+        self.attempt(|file| platform::files::write_all_at(file, bytes, offset));
         Extent { file: Arc::clone(self), offset, n_bytes: bytes.len() }
     }
 
     /// Fills the buffer; returns whether that succeeded.
     fn read(&self, offset: u64, buffer: &mut [u8]) -> bool {
-        self.attempt(|file| file.read_exact_at(buffer, offset))
+        self.attempt(|file| platform::files::read_exact_at(file, buffer, offset))
     }
 
     /// After a failure, a file may have holes, so nothing more is attempted.

@@ -47,8 +47,9 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "tools/report/src/",
     "cli/src/",
 ];
-/// The folder of each crate, and the workspace crates that it may depend on.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 26] = [
+/// The folder of each crate, and the workspace crates that it may depend on besides `platform`.
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 27] = [
+    ("platform", &[]),
     ("budget", &[]),
     ("lang", &[]),
     ("vcgen", &["budget", "lang"]),
@@ -174,7 +175,7 @@ const KERNEL_MAY_USE: [&str; 15] = [
 
 /// Checks all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
-    let rules: [fn(&Path) -> Vec<Problem>; 12] = [
+    let rules: [fn(&Path) -> Vec<Problem>; 14] = [
         headers,
         error_pages,
         dependencies,
@@ -182,6 +183,8 @@ pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
         spec_names,
         forbidden,
         file_writes,
+        portable_code,
+        no_linked_specs,
         markdown,
         readme_commands,
         named_files,
@@ -270,7 +273,8 @@ fn dependencies(root: &Path) -> Vec<Problem> {
             let uses = manifest.lines().any(|line| {
                 line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" ="))
             });
-            if uses && other != name && !may_use.contains(&other) {
+            let is_allowed = may_use.contains(&other) || other == "platform" && !folder.starts_with("kernel");
+            if uses && other != name && !is_allowed {
                 problems.push(format!("{folder}/Cargo.toml: `{name}` must not depend on `{other}`"));
             }
         }
@@ -324,14 +328,35 @@ fn forbidden(root: &Path) -> Vec<Problem> {
 fn file_writes(root: &Path) -> Vec<Problem> {
     let mut problems = Vec::new();
     for (path, text) in rust_files(root) {
-        let is_product =
-            GENERIC_CRATES.iter().chain(&["cli"]).any(|name| path.starts_with(&format!("{name}/src/")));
-        if is_product && !FILE_WRITERS.contains(&path.as_str()) {
+        if is_product(&path) && !FILE_WRITERS.contains(&path.as_str()) {
             let calls = FILE_WRITES.iter().filter(|call| without_tests(&text).contains(**call));
             problems.extend(calls.map(|call| format!("{path}: use `engine::files` instead of `{call}`")));
         }
     }
     problems
+}
+
+fn is_product(path: &str) -> bool {
+    GENERIC_CRATES.iter().chain(&["cli"]).any(|name| path.starts_with(&format!("{name}/src/")))
+}
+
+/// Within the product, only `platform` uses the interfaces of one system, so the rest compiles for all.
+fn portable_code(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (path, text) in rust_files(root).into_iter().filter(|(path, _)| is_product(path)) {
+        let used =
+            ["std::os::", "nix::", "target_os"].into_iter().filter(|it| without_tests(&text).contains(it));
+        problems.extend(used.map(|name| format!("{path}: code with `{name}` belongs in `platform`")));
+    }
+    problems
+}
+
+/// No spec is a symbolic link, which a checkout on Windows would lack.
+fn no_linked_specs(root: &Path) -> Vec<Problem> {
+    let links = ["tla", "pax"].iter().flat_map(|kind| files(root, kind)).filter(|path| path.is_symlink());
+    links
+        .map(|path| format!("{}: use `paxprove.path` instead of a link", relative_path(root, &path)))
+        .collect()
 }
 
 /// Markdown has no trailing whitespace.

@@ -264,9 +264,10 @@ fn write_entry(path: &Path, text: &[u8]) -> io::Result<()> {
 fn temporary_file(folder: &Path) -> io::Result<tempfile::NamedTempFile> {
     let mut builder = tempfile::Builder::new();
     builder.prefix(TEMP_PREFIX);
-    #[cfg(unix)]
     // Use ordinary permissions, limited only by the umask, so that the folder can be shared.
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
+    if let Some(permissions) = platform::files::creation_permissions(None) {
+        builder.permissions(permissions);
+    }
     builder.tempfile_in(folder)
 }
 

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
+use std::time::Duration;
 use std::{env, fs};
 
 /// Runs `fetch_z3.py` on the folders `data` and `cache` of `home`, with downloads disabled.
@@ -47,6 +48,34 @@ fn a_cached_download_is_reused_and_outlives_the_cache() {
     for name in ["libz3.so", "libz3.so.4.16"] {
         assert_eq!(fs::read_to_string(home.path().join("data").join(name)).unwrap(), "library");
     }
+}
+
+/// Installs a DLL with these bytes, and returns the home.
+fn install_dll(bytes: &str) -> tempfile::TempDir {
+    let home = tempfile::tempdir().expect("a folder");
+    fs::create_dir(home.path().join("cache")).expect("a folder");
+    fs::write(home.path().join("cache/libz3.dll"), bytes).expect("a file");
+
+    let output = fetch(home.path(), "windows", "x86_64");
+    assert!(output.status.success(), "{output:?}");
+    home
+}
+
+#[test]
+fn the_functions_of_a_dll_are_listed() {
+    let home = install_dll("\0Z3_mk_and\0Z3_mk_or\0Z3_mk_not failed\0");
+    let exports = fs::read_to_string(home.path().join("data/libz3.def")).unwrap();
+
+    assert_eq!(exports, "LIBRARY libz3.dll\nEXPORTS\nZ3_mk_and\nZ3_mk_or\n");
+}
+
+/// Otherwise Cargo takes it for changed, and the next command builds half of the program again.
+#[test]
+fn a_library_is_older_than_the_build_that_installs_it() {
+    let home = install_dll("library");
+    let modified = fs::metadata(home.path().join("data/libz3.dll")).unwrap().modified().unwrap();
+
+    assert!(modified.elapsed().unwrap() > Duration::from_secs(100_000));
 }
 
 #[test]

@@ -184,7 +184,7 @@ fn constants(shared: &mut Shared<'_>) -> Outcome<String> {
 
 /// The file name and line of a span, for a comment.
 fn location(terms: &Inliner<'_>, span: Span) -> String {
-    let file = terms.sources.files[span.file].name.rsplit('/').next().unwrap_or_default();
+    let file = terms.sources.files[span.file].name.rsplit(std::path::is_separator).next().unwrap_or_default();
     format!("{}:{}", file.escape_default(), terms.sources.line_col(span).0)
 }
 

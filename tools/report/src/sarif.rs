@@ -170,22 +170,8 @@ fn location(sources: &SourceMap, span: Span) -> Location {
         end_line: range.end.0,
         end_column: range.end.1,
     };
-    let artifact_location = ArtifactLocation { uri: uri(range.file) };
+    let artifact_location = ArtifactLocation { uri: platform::uri::from_path(Path::new(range.file)) };
     Location { id: None, physical_location: PhysicalLocation { artifact_location, region }, message: None }
-}
-
-/// Converts a path to a URI reference, which is relative if the path is.
-fn uri(file: &str) -> String {
-    let mut uri = if Path::new(file).is_absolute() { "file://".to_owned() } else { String::new() };
-    for byte in file.bytes() {
-        match byte {
-            b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'-' | b'.' | b'_' | b'~' | b'/' => {
-                uri.push(char::from(byte));
-            }
-            _ => drop(write!(uri, "%{byte:02X}")),
-        }
-    }
-    uri
 }
 
 /// Converts a counterexample to a code flow: the state, the step with its changes, and the false formula.
@@ -222,13 +208,6 @@ fn code_flow(run: &driver::Run, finding: &Finding) -> Option<CodeFlow> {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn paths_become_uri_references() {
-        assert_eq!(uri("specs/a b.pax"), "specs/a%20b.pax");
-        assert_eq!(uri("/x/100%.pax"), "file:///x/100%25.pax");
-        assert_eq!(uri("\u{e9}#.pax"), "%C3%A9%23.pax");
-    }
 
     #[test]
     fn every_code_has_a_rule_with_a_description() {

@@ -7,22 +7,8 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Result;
-use engine::texts::{SearchPath, SourceProvider, Text, parent_folder};
+use engine::texts::{SearchPath, SourceProvider, Text, outer_folders};
 use gen_lsp_types::Uri;
-use percent_encoding::{AsciiSet, CONTROLS, percent_decode_str, utf8_percent_encode};
-
-/// The characters that must be percent-encoded in the path of a URI.
-const RESERVED: &AsciiSet = &CONTROLS
-    .add(b' ')
-    .add(b'"')
-    .add(b'#')
-    .add(b'%')
-    .add(b'<')
-    .add(b'>')
-    .add(b'?')
-    .add(b'`')
-    .add(b'{')
-    .add(b'}');
 
 /// An open document.
 #[derive(Clone, Debug)]
@@ -46,11 +32,7 @@ pub(crate) struct Documents {
 
 /// The file path of a URI. For a URI that is not a file, the URI itself serves as the path.
 pub(crate) fn path_of(uri: &Uri) -> PathBuf {
-    let path = uri.0.strip_prefix("file://").map(|rest| rest.strip_prefix("localhost").unwrap_or(rest));
-    match path {
-        Some(path) => PathBuf::from(percent_decode_str(path).decode_utf8_lossy().into_owned()),
-        None => PathBuf::from(&uri.0),
-    }
+    platform::uri::to_path(&uri.0).unwrap_or_else(|| PathBuf::from(&uri.0))
 }
 
 impl Documents {
@@ -58,7 +40,7 @@ impl Documents {
     pub(crate) fn uri_of(&self, path: &Path) -> Uri {
         match self.open.get(path) {
             Some(document) => document.uri.clone(),
-            None => Uri(format!("file://{}", utf8_percent_encode(&path.to_string_lossy(), RESERVED))),
+            None => Uri(platform::uri::from_path(path)),
         }
     }
 
@@ -83,9 +65,8 @@ impl SourceProvider for DocumentLoader<'_> {
     }
 
     fn read_from_parent(&self, module: &str) -> Result<Option<Text>> {
-        let above: Vec<PathBuf> =
-            self.folders.first().map(|folder| parent_folder(folder)).into_iter().collect();
-        self.find(&above, module)
+        let Some(folder) = self.folders.first() else { return Ok(None) };
+        self.find(&outer_folders(folder)?, module)
     }
 }
 

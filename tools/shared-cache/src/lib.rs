@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::fs;
 use std::future::Future;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -293,9 +293,9 @@ fn parse_location(url: &str) -> Result<SharedLocation> {
             });
         }
     }
-    let path = Path::new(url.strip_prefix("file://").unwrap_or(url));
+    let path = platform::uri::to_path(url).unwrap_or_else(|| url.into());
     if path.is_absolute() && !url.contains('%') {
-        return Ok(SharedLocation::Folder(path.to_owned()));
+        return Ok(SharedLocation::Folder(path));
     }
     bail!(
         "`{url}` is not a valid location for a shared cache: use `s3://BUCKET/PREFIX`, `file:///FOLDER`, or \
