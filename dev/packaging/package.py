@@ -4,6 +4,7 @@
 PROGRAM is the `paxprove` that Cargo built, LIBRARY the Z3 that it is linked to.  Into FOLDER come a tarball, which
 runs wherever it is unpacked, and a wheel for pip.  Both hold `bin/paxprove` and `lib/libz3...`, where the program
 looks for the library (its run path begins with `$ORIGIN/../lib`), so neither needs anything of the builder's.
+For `paxprove.exe`, the archive is a ZIP file, and the library lies beside the program.
 
 The wheel holds no Python, and the program is built already: so it is written here, by the standard library alone,
 rather than by a tool that would build everything again.
@@ -14,6 +15,7 @@ import hashlib
 import io
 import pathlib
 import platform
+import re
 import shutil
 import stat
 import subprocess
@@ -40,23 +42,29 @@ def main() -> None:
         raise Failure("usage: package.py PROGRAM LIBRARY FOLDER")
     program, library, folder = (pathlib.Path(argument) for argument in sys.argv[1:])
     folder.mkdir(parents=True, exist_ok=True)
-    version = version_of(program)
-    with tempfile.TemporaryDirectory() as scratch:
-        files = {
-            f"bin/{NAME}": stripped(program, pathlib.Path(scratch)),
-            f"lib/{loaded_name(program)}": library.read_bytes(),
-        }
+    version = workspace_version()
     licenses = {path.name: path.read_bytes() for path in LICENSE_FILES}
-    for path in (tarball(folder, version, files | licenses), wheel(folder, version, files, licenses)):
-        print(path)
+
+    if program.suffix == ".exe":
+        system = "win_amd64"
+        files = {f"bin/{path.name}": path.read_bytes() for path in (program, library)}
+        print(zip_archive(folder, f"{NAME}-{version}-{system}", files | licenses))
+    else:
+        system = unix_system()
+        with tempfile.TemporaryDirectory() as scratch:
+            files = {f"bin/{NAME}": stripped(program, pathlib.Path(scratch))}
+        files[f"lib/{loaded_name(program)}"] = library.read_bytes()
+        print(tarball(folder, f"{NAME}-{version}-{system}", files | licenses))
+
+    print(wheel(folder, version, system, files, licenses))
 
 
-def version_of(program: pathlib.Path) -> str:
-    """The version that the program says it has."""
-    words = run([str(program), "--version"]).split()
-    if len(words) < 2 or words[0] != NAME:
-        raise Failure(f"{program} does not say its version")
-    return words[1]
+def workspace_version() -> str:
+    """The version in the manifest; a program for another system cannot be asked."""
+    found = re.search(r'^version = "(.+)"$', (ROOT / "Cargo.toml").read_text(encoding="utf-8"), re.MULTILINE)
+    if not found:
+        raise Failure("Cargo.toml has no version")
+    return found[1]
 
 
 def loaded_name(program: pathlib.Path) -> str:
@@ -91,7 +99,7 @@ def run(command: list[str]) -> str:
         raise Failure(f"`{' '.join(command)}` failed: {getattr(error, 'stderr', None) or error}") from error
 
 
-def system() -> str:
+def unix_system() -> str:
     """System and machine, as in the name of a wheel."""
     machine = platform.machine().replace("-", "_")
     if sys.platform == "darwin":
@@ -100,9 +108,17 @@ def system() -> str:
     return f"linux_{machine}"
 
 
-def tarball(folder: pathlib.Path, version: str, files: dict[str, bytes]) -> pathlib.Path:
-    """Writes `paxprove-VERSION-SYSTEM.tar.gz`."""
-    stem = f"{NAME}-{version}-{system()}"
+def zip_archive(folder: pathlib.Path, stem: str, files: dict[str, bytes]) -> pathlib.Path:
+    """Writes `STEM.zip`."""
+    path = folder / f"{stem}.zip"
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+        for name, content in files.items():
+            archive.writestr(f"{stem}/{name}", content)
+    return path
+
+
+def tarball(folder: pathlib.Path, stem: str, files: dict[str, bytes]) -> pathlib.Path:
+    """Writes `STEM.tar.gz`."""
     path = folder / f"{stem}.tar.gz"
     with tarfile.open(path, "w:gz", compresslevel=6) as archive:
         for name, content in files.items():
@@ -112,9 +128,11 @@ def tarball(folder: pathlib.Path, version: str, files: dict[str, bytes]) -> path
     return path
 
 
-def wheel(folder: pathlib.Path, version: str, files: dict[str, bytes], licenses: dict[str, bytes]) -> pathlib.Path:
+def wheel(
+    folder: pathlib.Path, version: str, system: str, files: dict[str, bytes], licenses: dict[str, bytes]
+) -> pathlib.Path:
     """Writes a wheel: `bin/` is where pip puts scripts, `lib/` lies beside it."""
-    stem, tag = f"{NAME}-{version}", f"py3-none-{system()}"
+    stem, tag = f"{NAME}-{version}", f"py3-none-{system}"
     places = {"bin/": f"{stem}.data/scripts/", "lib/": f"{stem}.data/data/lib/"}
     content = {places[name[:4]] + name[4:]: data for name, data in files.items()}
     metadata = f"Metadata-Version: 2.4\nName: {NAME}\nVersion: {version}\nSummary: {SUMMARY}\n"

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Installs the program as a user would, and proves a spec with it, outside of the checkout.
 
-`trial.py FOLDER SPEC` tries the packages of a folder, with an empty home and, where root runs this, as another user:
-what a package needs of its builder's folders is then missing.  `trial.py --git CHECKOUT SPEC` has Cargo build and
-install what was committed last, for the user who runs this.
+Packages are tried with an empty home and, where root runs this, as another user: what a package needs of its
+builder's folders is then missing.  The working folder has a space in its name.
 """
 
+import argparse
 import os
 import pathlib
 import shutil
@@ -15,38 +15,59 @@ import tarfile
 import tempfile
 import venv
 
+from installation import Failure, Installation
+from scenarios import SCENARIOS
+
 NOBODY = 65534
-
-
-class Failure(Exception):
-    """What the user is told, without a traceback."""
+LICENSES = ["LICENSE-APACHE", "LICENSE-MIT", "LICENSE-Z3"]
+IS_WINDOWS = os.name == "nt"
 
 
 def main() -> None:
-    """Tries the tarball and the wheel, or what Cargo installs."""
-    from_git = sys.argv[1:2] == ["--git"]
-    arguments = sys.argv[2 if from_git else 1 :]
-    if len(arguments) != 2:
-        raise Failure("usage: trial.py FOLDER SPEC, or trial.py --git CHECKOUT SPEC")
-    source, spec = (pathlib.Path(argument) for argument in arguments)
+    """Tries the archive and the wheel, or what Cargo installs."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("source", type=pathlib.Path, help="the folder of the packages, or the checkout")
+    parser.add_argument("spec", type=pathlib.Path)
+    parser.add_argument("--git", action="store_true", help="have Cargo install the last commit of the checkout")
+    parser.add_argument("--wine", action="store_true", help="run the packages for Windows under Wine")
+    parser.add_argument("--thorough", action="store_true", help="also try the kernel, the baseline and other commands")
+    options = parser.parse_args()
+
     with tempfile.TemporaryDirectory(prefix="paxprove-trial-") as scratch:
-        place = pathlib.Path(scratch)
+        place = pathlib.Path(scratch).resolve()
         place.chmod(0o755)
-        home = place / "home"
-        home.mkdir(mode=0o777)
-        home.chmod(0o777)
-        for module in spec.parent.glob("*.pax"):
-            shutil.copy(module, place)
-        if from_git:
-            programs = {"cargo install": built(source, place)}
+
+        if options.git:
+            folders = {"cargo install": built(options.source, place)}
         else:
-            programs = {"tarball": unpacked(source, place), "wheel": installed(source, place)}
-            for license_file in ("LICENSE-APACHE", "LICENSE-MIT", "LICENSE-Z3"):
-                only(place, f"paxprove-*/{license_file}")
-                only(place, f"venv/lib/*/site-packages/paxprove-*.dist-info/licenses/{license_file}")
-        for name, program in programs.items():
-            for argument in ("doctor", str(place / spec.name)):
-                try_out(name, [str(program), argument], None if from_git else home)
+            folders = {
+                "archive": unpacked(options.source, place, IS_WINDOWS or options.wine),
+                "wheel": installed(options.source, place, options.wine),
+            }
+
+        for name, folder in folders.items():
+            program, home = only(folder, "paxprove*"), new_home(place / f"{name} home", options.spec)
+            if options.wine:
+                installation = under_wine(program, home)
+            elif options.git:
+                installation = Installation(program, home, bare_environment(home))
+            else:
+                installation = Installation(program, home, bare_environment(home), other_user())
+            try_out(name, installation, options.spec.name, options.thorough)
+
+
+def try_out(name: str, program: Installation, spec: str, is_thorough: bool) -> None:
+    """Prints a line for each step that passes."""
+    print(f"{name}: {program.run('doctor')}")
+    print(f"{name}: {program.run(program.path(spec), prints='PROVED')}")
+    if not is_thorough:
+        return
+
+    only(program.folder, "**/paxprove/**/answers-*")
+    print(f"{name}: kernel: {program.run(spec, '--kernel', prints='confirmed by the kernel')}")
+    print(f"{name}: baseline: {program.run('baseline', 'check', spec)}")
+    for scenario in SCENARIOS:
+        print(f"{name}: {scenario.__name__}: {scenario(program)}")
 
 
 def only(folder: pathlib.Path, pattern: str) -> pathlib.Path:
@@ -57,53 +78,84 @@ def only(folder: pathlib.Path, pattern: str) -> pathlib.Path:
     return found[0]
 
 
-def unpacked(folder: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
-    """The program out of the tarball."""
-    with tarfile.open(only(folder, "*.tar.gz")) as archive:
-        archive.extractall(place, filter="data")
-    return only(place, "paxprove-*/bin/paxprove")
+def unpacked(folder: pathlib.Path, place: pathlib.Path, is_zip: bool) -> pathlib.Path:
+    """The folder of the program out of the archive."""
+    if is_zip:
+        shutil.unpack_archive(only(folder, "*.zip"), place)
+    else:
+        with tarfile.open(only(folder, "*.tar.gz")) as archive:
+            archive.extractall(place, filter="data")
+
+    for name in LICENSES:
+        only(place, f"paxprove-*/{name}")
+    return only(place, "paxprove-*/bin")
 
 
-def installed(folder: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
-    """The program as pip installs it."""
+def installed(folder: pathlib.Path, place: pathlib.Path, uses_wine: bool) -> pathlib.Path:
+    """The folder of the program as pip installs it."""
     environment = place / "venv"
     venv.create(environment, with_pip=True)
-    package = only(folder, "*.whl").resolve()
-    pip = [str(environment / "bin" / "python"), "-m", "pip", "install", "--quiet", "--no-index", str(package)]
-    subprocess.run(pip, check=True)
-    return environment / "bin" / "paxprove"
+    scripts = "Scripts" if IS_WINDOWS else "bin"
+    pip = [str(environment / scripts / "python"), "-m", "pip", "install", "--quiet", "--no-index"]
+
+    if uses_wine:
+        environment = place / "foreign"
+        pip += ["--platform", "win_amd64", "--no-deps", "--target", str(environment)]
+    subprocess.run([*pip, str(only(folder, "*.whl").resolve())], check=True)
+
+    for name in LICENSES:
+        only(environment, f"**/paxprove-*.dist-info/licenses/{name}")
+    return environment / scripts
 
 
 def built(checkout: pathlib.Path, place: pathlib.Path) -> pathlib.Path:
-    """The program as Cargo installs it out of a repository."""
+    """The folder of the program as Cargo installs it out of a repository."""
     source = ["--git", checkout.resolve().as_uri(), "--locked", "cli"]
     subprocess.run(["cargo", "install", "--quiet", "--root", str(place), *source], check=True, cwd=place)
-    return place / "bin" / "paxprove"
+    return place / "bin"
 
 
-def try_out(package: str, command: list[str], home: pathlib.Path | None) -> None:
-    """Runs a command as somebody who has nothing but this home, or else as the user who runs this."""
-    is_other = home is not None and os.geteuid() == 0
-    identity = NOBODY if is_other else None
-    groups: list[int] | None = [] if is_other else None
-    done = subprocess.run(
-        command,
-        env={"HOME": str(home or pathlib.Path.home()), "PATH": os.defpath},
-        cwd=home or tempfile.gettempdir(),
-        capture_output=True,
-        text=True,
-        check=False,
-        user=identity,
-        group=identity,
-        extra_groups=groups,
-    )
-    if done.returncode != 0:
-        raise Failure(f"{package}: `{' '.join(command)}` ends with {done.returncode}:\n{done.stdout}{done.stderr}")
-    print(f"{package}: {done.stdout.strip().splitlines()[-1]}")
+def new_home(home: pathlib.Path, spec: pathlib.Path) -> pathlib.Path:
+    """A folder that anybody can write, with the modules and baselines beside a spec."""
+    home.mkdir()
+    home.chmod(0o777)
+    for file in (*spec.parent.glob("*.pax"), *spec.parent.glob("*.baseline")):
+        shutil.copy(file, home)
+    return home
+
+
+def bare_environment(home: pathlib.Path) -> dict[str, str]:
+    """The environment of somebody who has nothing but this home."""
+    if IS_WINDOWS:
+        return {"LOCALAPPDATA": str(home), "TEMP": str(home), "SYSTEMROOT": os.environ["SYSTEMROOT"]}
+    return {"HOME": str(home), "PATH": os.defpath}
+
+
+def other_user() -> int | None:
+    """A user without rights, if this one may switch."""
+    return NOBODY if sys.platform != "win32" and os.geteuid() == 0 else None
+
+
+def under_wine(program: pathlib.Path, home: pathlib.Path) -> Installation:
+    """Sets up a new Windows inside the home."""
+    environment = {
+        "HOME": str(home),
+        "PATH": os.environ["PATH"],
+        "WINEDEBUG": "-all",
+        # Wine would otherwise offer to download .NET and a browser, and create menu entries.
+        "WINEDLLOVERRIDES": "mscoree,mshtml,winemenubuilder.exe=",
+    }
+    subprocess.run(["wine", "wineboot", "--init"], env=environment, check=True, capture_output=True)
+
+    library = home / ".wine/drive_c/windows/system32/bcryptprimitives.dll"
+    if not library.exists():
+        source = pathlib.Path(__file__).with_name("wine_random.c")
+        subprocess.run(["x86_64-w64-mingw32-gcc", "-shared", source, "-ladvapi32", "-o", library], check=True)
+    return Installation(program, home, environment, uses_wine=True)
 
 
 if __name__ == "__main__":
     try:
         main()
-    except (Failure, OSError, subprocess.CalledProcessError) as failure:
+    except (Failure, OSError, subprocess.SubprocessError) as failure:
         sys.exit(f"{failure}")

@@ -5,6 +5,7 @@ mod checks;
 mod extracted;
 mod mutants;
 mod package;
+mod platforms;
 mod resolver;
 mod scale;
 mod survivors;
@@ -33,7 +34,8 @@ cargo xtask resolver [TLA2TOOLS N [FIRST_SEED]] compare name resolution with TLC
 cargo xtask resolver record TLA2TOOLS record those answers again, after a change of the generator
 cargo xtask scale [N...] measure generated modules of about N obligations each, as a Markdown table
 cargo xtask generate A C [T [L]] print a module with A actions, C conjuncts, T theorems and L lemmas
-cargo xtask package DIR build a wheel and a tarball of paxprove, each including Z3
+cargo xtask package DIR build a wheel and an archive of the fully optimized paxprove, each including Z3
+cargo xtask platforms try the packages for Windows under Wine, and type-check macOS and arm64; slow
 cargo xtask install test `cargo install --git` of the last commit by running a proof; takes minutes
 cargo xtask mutants [K/N] check that the tests detect each mutant of paxprove, or those in shard K of N
 cargo xtask survivors check that `docs/soundness/survivors.md` lists all surviving mutants of the specs; slow
@@ -64,6 +66,7 @@ fn main() -> ExitCode {
         ["scale", obligations @ ..] => scale::scale(obligations),
         ["generate", sizes @ ..] => scale::generate(sizes),
         ["package", folder] => package::package(folder),
+        ["platforms"] => platforms::platforms(),
         ["install"] => package::install(),
         ["mutants"] => mutants::mutants(None),
         ["mutants", shard] => mutants::mutants(Some(shard)),
@@ -88,12 +91,13 @@ fn main() -> ExitCode {
 
 /// Selects all crates and features, so that one build serves all checks and measurements.
 const ALL: [&str; 3] = ["--workspace", "--features", "cli/shared-cache"];
+/// Selects the `paxprove` that the tests use. The example enables the features that the tests' dependencies add.
+/// Without it, the tests would need another build.
+const TESTED_PROGRAM: [&str; 4] = ["--bin", "paxprove", "--example", "embedding"];
 
 /// Builds the `paxprove` that the tests use, and returns its path.
 fn build_program() -> Result<PathBuf, Problem> {
-    // The example enables the features that the tests' dependencies add. Without it, the tests would need
-    // another build.
-    cargo(&[&["build"], &ALL[..], &["--bin", "paxprove", "--example", "embedding"]].concat(), &[])?;
+    cargo(&[&["build"], &ALL[..], &TESTED_PROGRAM].concat(), &[])?;
     program()
 }
 
@@ -156,8 +160,11 @@ fn run_for_json(program: &Path, root: &Path, args: &[&str]) -> Result<serde_json
 
 /// Runs cargo in the root of the workspace.
 fn cargo(args: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
-    let program = std::env::var("CARGO").unwrap_or_else(|_| "cargo".to_owned());
-    run(Path::new(&program), args, environment)
+    run(&cargo_program(), args, environment)
+}
+
+fn cargo_program() -> PathBuf {
+    std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()).into()
 }
 
 /// Runs a program in the root of the workspace.
@@ -166,6 +173,13 @@ fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<()
     let shown = format!("{name} {}", args.join(" "));
     print_message(&shown);
 
+    let status = command(program, args, environment).status();
+    let status = status.map_err(|error| format!("cannot run {name}: {error}"))?;
+    if status.success() { Ok(()) } else { Err(format!("`{shown}` failed")) }
+}
+
+/// Prepares to run a program in the root of the workspace.
+fn command(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Command {
     // `cargo run` describes this crate in the environment. Some build scripts watch those variables, and would
     // run again whenever a build by this program follows one by a plain `cargo`.
     let mut command = Command::new(program);
@@ -176,13 +190,8 @@ fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<()
         }
     }
 
-    let status = command
-        .args(args)
-        .envs(environment.iter().copied())
-        .current_dir(root())
-        .status()
-        .map_err(|error| format!("cannot run {name}: {error}"))?;
-    if status.success() { Ok(()) } else { Err(format!("`{shown}` failed")) }
+    command.args(args).envs(environment.iter().copied()).current_dir(root());
+    command
 }
 
 /// Returns the root of the workspace in which cargo runs this program. That can differ from the root at build

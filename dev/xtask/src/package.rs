@@ -1,85 +1,106 @@
-//! Builds the release packages, a wheel and a tarball that each contain the program and its Z3, and tests
+//! Builds the release packages, a wheel and an archive that each contain the program and its Z3, and tests
 //! both.
 //!
 //! Invariant: a package is tested outside the checkout, without anything from the build environment.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::Stdio;
 
-use crate::{Problem, build_program, cargo, root, target};
+use serde_json::Value;
 
-/// Builds the release program and writes its packages to `folder`.
+use crate::{ALL, Problem, TESTED_PROGRAM, cargo_program, command, print_message, run, target};
+
+pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
+/// Selects the build for packages.
+pub(crate) const DIST: [&str; 3] = ["--locked", "--profile", "dist"];
+/// The limit on the size of a released program, without Z3.
+const MAX_PROGRAM_BYTES: u64 = 40_000_000;
+
+/// Builds the fully optimized program and writes its packages to `folder`.
 pub(crate) fn package(folder: &str) -> Result<(), Problem> {
-    cargo(&["build", "--release"], &[])?;
-    pack("release", &std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?)
+    let folder = std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?;
+    let build = Build::run(&DIST, &[])?;
+
+    build.pack(&folder)?;
+    build.check_size()
 }
 
 /// Packages the build used by the tests, and installs it as a user would.
 pub(crate) fn trial() -> Result<(), Problem> {
-    build_program()?;
-    let folder = target()?.join("package-trial");
-    if folder.is_dir() {
-        std::fs::remove_dir_all(&folder).map_err(|error| format!("`{}`: {error}", folder.display()))?;
-    }
-    pack("debug", &folder)?;
-    python(&[&root().join("dev/packaging/trial.py"), &folder, &root().join("specs/voting.pax")])
+    Build::run(&[&ALL[..], &TESTED_PROGRAM].concat(), &[])?.try_out("package-trial", &["specs/voting.pax"])
 }
 
 /// Installs the latest commit with Cargo, as a user with a Rust toolchain would.
 pub(crate) fn install() -> Result<(), Problem> {
-    python(&[
-        &root().join("dev/packaging/trial.py"),
-        Path::new("--git"),
-        &root(),
-        &root().join("specs/multipaxos.pax"),
-    ])
+    python(&["dev/packaging/trial.py", "--git", ".", "specs/multipaxos.pax"])
 }
 
-fn pack(profile: &str, folder: &Path) -> Result<(), Problem> {
-    let program = target()?.join(profile).join("paxprove");
-    let library = linked(&program)?;
-    python(&[&root().join("dev/packaging/package.py"), &program, &library, folder])
+/// A program that Cargo has built.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct Build {
+    program: PathBuf,
+    /// The folders in which the linker has looked for libraries.
+    library_folders: Vec<PathBuf>,
 }
 
-/// The path of the Z3 library that the dynamic loader resolves for `program`.
-fn linked(program: &Path) -> Result<PathBuf, Problem> {
-    let library = if cfg!(target_os = "macos") {
-        let commands = inspect("otool", &["-l"], program)?;
-        run_paths(&commands).map(|folder| folder.join("libz3.dylib")).find(|path| path.is_file())
-    } else {
-        resolved_z3(&inspect("ldd", &[], program)?)
-    };
-    library.ok_or_else(|| {
-        format!("`{}` finds no shared Z3: run it to see the loader's message", program.display())
-    })
+impl Build {
+    /// Runs `cargo build` with these options.
+    pub(crate) fn run(options: &[&str], environment: &[(&str, &str)]) -> Result<Self, Problem> {
+        let args = [&["build", "--message-format=json-render-diagnostics"], options].concat();
+        let output = command(&cargo_program(), &args, environment).stderr(Stdio::inherit()).output();
+        let output = output.map_err(|error| format!("cannot run cargo: {error}"))?;
+
+        let build = Self::from_messages(&String::from_utf8_lossy(&output.stdout));
+        build
+            .filter(|_| output.status.success())
+            .ok_or_else(|| format!("`cargo build {}` failed", options.join(" ")))
+    }
+
+    fn from_messages(lines: &str) -> Option<Self> {
+        let messages: Vec<Value> = lines.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+        let program =
+            messages.iter().find(|it| it["target"]["name"] == "paxprove")?["executable"].as_str()?;
+
+        let folders = messages.iter().filter_map(|it| it["linked_paths"].as_array()).flatten();
+        let folders = folders.filter_map(|it| it.as_str()?.strip_prefix("native="));
+        Some(Self { program: program.into(), library_folders: folders.map(PathBuf::from).collect() })
+    }
+
+    pub(crate) fn check_size(&self) -> Result<(), Problem> {
+        let name = self.program.display();
+        let n_bytes = self.program.metadata().map_err(|error| format!("`{name}`: {error}"))?.len();
+        let size = format!("`{name}` has {n_bytes} bytes, and the limit is {MAX_PROGRAM_BYTES}");
+
+        if n_bytes > MAX_PROGRAM_BYTES {
+            return Err(size);
+        }
+        print_message(&size);
+        Ok(())
+    }
+
+    /// Writes the packages to a new subfolder of the target folder, and passes them to `trial.py` with `args`.
+    pub(crate) fn try_out(&self, subfolder: &str, args: &[&str]) -> Result<(), Problem> {
+        let folder = target()?.join(subfolder);
+        if folder.is_dir() {
+            std::fs::remove_dir_all(&folder).map_err(|error| format!("`{}`: {error}", folder.display()))?;
+        }
+
+        self.pack(&folder)?;
+        python(&[&["dev/packaging/trial.py", &folder.to_string_lossy()], args].concat())
+    }
+
+    fn pack(&self, folder: &Path) -> Result<(), Problem> {
+        let names = ["libz3.so", "libz3.dylib", "libz3.dll"];
+        let mut libraries = self.library_folders.iter().flat_map(|it| names.map(|name| it.join(name)));
+        let library = libraries.find(|path| path.is_file()).ok_or("the build has linked no shared Z3")?;
+
+        let [program, library, folder] = [&*self.program, &library, folder].map(Path::to_string_lossy);
+        python(&["dev/packaging/package.py", &program, &library, &folder])
+    }
 }
 
-/// The output of a tool that inspects `program`.
-fn inspect(tool: &str, options: &[&str], program: &Path) -> Result<String, Problem> {
-    let output = Command::new(tool).args(options).arg(program).output();
-    let output = output.map_err(|error| format!("cannot run `{tool}`, which packaging needs: {error}"))?;
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
-}
-
-/// The folders of the `LC_RPATH` commands in the output of `otool -l`.
-fn run_paths(commands: &str) -> impl Iterator<Item = &Path> {
-    commands.lines().filter_map(|line| {
-        let (folder, _) = line.trim_start().strip_prefix("path ")?.rsplit_once(" (offset ")?;
-        Some(Path::new(folder))
-    })
-}
-
-/// The path of Z3 in the output of `ldd`.
-fn resolved_z3(libraries: &str) -> Option<PathBuf> {
-    let line = libraries.lines().find(|line| line.contains("libz3"))?;
-    let (path, _) = line.split_once("=> ")?.1.rsplit_once(" (0x")?;
-    Some(PathBuf::from(path))
-}
-
-fn python(arguments: &[&Path]) -> Result<(), Problem> {
-    let status = Command::new("python3").args(arguments).status();
-    let status = status.map_err(|error| format!("cannot run python3: {error}"))?;
-    if status.success() { Ok(()) } else { Err(format!("`{}` failed", arguments[0].display())) }
+fn python(args: &[&str]) -> Result<(), Problem> {
+    run(Path::new(PYTHON), args, &[])
 }
 
 #[cfg(test)]
@@ -87,16 +108,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn z3_is_found_in_the_output_of_ldd() {
-        let found = "\tlibm.so.6 => /lib/libm.so.6 (0x01)\n\tlibz3.so.4.16 => /a b/libz3.so.4.16 (0x02)\n";
-        assert_eq!(resolved_z3(found), Some(PathBuf::from("/a b/libz3.so.4.16")));
-        assert_eq!(resolved_z3("\tlibz3.so.4.16 => not found\n"), None);
-    }
+    fn the_program_and_its_libraries_are_found_in_the_messages_of_cargo() {
+        let libraries = r#"{"reason": "build-script-executed", "linked_paths": ["native=/a b/z3"]}
+                           {"target": {"name": "embedding"}, "executable": "/a b/embedding"}"#;
+        let program = r#"{"target": {"name": "paxprove"}, "executable": "/a b/paxprove"}"#;
+        let expected = Build { program: "/a b/paxprove".into(), library_folders: vec!["/a b/z3".into()] };
 
-    #[test]
-    fn run_paths_are_found_in_the_output_of_otool() {
-        let commands = "   cmd LC_LOAD_DYLIB\n  name @rpath/libz3.dylib (offset 24)\n   \
-                        cmd LC_RPATH\n  path /a b/z3 (offset 12)\n";
-        assert_eq!(run_paths(commands).collect::<Vec<_>>(), [Path::new("/a b/z3")]);
+        assert_eq!(Build::from_messages(&format!("{libraries}\n{program}")), Some(expected));
+        assert_eq!(Build::from_messages(libraries), None);
     }
 }
