@@ -129,3 +129,23 @@ fn the_example_of_the_manual_is_proved_and_its_twin_is_not() {
         "{text}"
     );
 }
+
+/// Each level of definitions doubles the conditions under which `f` is applied.
+#[test]
+fn a_value_that_is_too_large_for_the_sorted_prover_stops_no_other_proof() {
+    let levels: Vec<String> =
+        (0..14).map(|n| format!("F{}(a) == IF a > {n} THEN F{n}(a + 1) ELSE F{n}(2 * a)", n + 1)).collect();
+    let module = r"---- MODULE M ----
+EXTENDS Integers
+VARIABLES f, x, n
+F0(a) == f[a]
+LEVELS
+Spec == f = <<1>> /\ x = 0 /\ n = 0 /\ [][x' = F14(x) /\ n' = n + 1 /\ f' = f]_<<f, x, n>>
+THEOREM Counted == Spec => [](n \in Nat)
+THEOREM Typed == Spec => [](x \in Int)
+====";
+    let folder = project("untyped-large", &[("M.tla", &module.replace("LEVELS", &levels.join("\n")))]);
+
+    let (code, text) = run_in(&folder, &["M.tla", "--no-infer", "--search", "0"]);
+    assert!(code == 3 && text.contains("Counted: proved") && text.contains("is too large to show"), "{text}");
+}

@@ -24,7 +24,7 @@ mod type_facts;
 mod type_text;
 mod visited;
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -78,7 +78,12 @@ pub(crate) struct Analysis<'p> {
     summaries: RefCell<Summaries>,
     /// The sources of the type facts that have turned out too large to be useful.
     large_sources: RefCell<IndexSet<Vec<AlphaEquivalent>>>,
+    /// Within [`Self::with_size_limit`], the number of scopes of conditions that may still be copied.
+    n_scopes_left: Cell<Option<usize>>,
 }
+
+/// The conditions can multiply with each level of nested definitions. This many scopes take some 100 MB.
+const MAX_COPIED_SCOPES: usize = 200_000;
 
 type Summaries = BTreeMap<(OperatorId, Demand), Rc<[Condition]>>;
 
@@ -159,6 +164,7 @@ impl<'p> Analysis<'p> {
             facts: facts.clone(),
             summaries: RefCell::default(),
             large_sources: RefCell::default(),
+            n_scopes_left: Cell::new(None),
         };
         analysis.distrust(&facts);
         for formula in always {
@@ -166,6 +172,18 @@ impl<'p> Analysis<'p> {
             analysis.facts.extend(TypeFact::all_of(program, &expr::prime(program, formula)));
         }
         analysis
+    }
+
+    /// The result of some traversals, or `None` if their conditions grow too large. The summaries are then
+    /// incomplete, and are discarded too.
+    pub(crate) fn with_size_limit<T>(&self, traverse: impl FnOnce() -> T) -> Option<T> {
+        self.n_scopes_left.set(Some(MAX_COPIED_SCOPES));
+        let result = traverse();
+        if self.n_scopes_left.take() == Some(0) {
+            self.summaries.take();
+            return None;
+        }
+        Some(result)
     }
 
     /// The conditions of an expression.
@@ -399,6 +417,12 @@ impl Walk<'_> {
         let map: BTreeMap<LocalId, Expr> =
             definition.params.iter().copied().zip(args.iter().cloned()).collect();
         for condition in self.summary(operator, demand).iter() {
+            let n_left = &self.analysis.n_scopes_left;
+            n_left.set(n_left.get().map(|it| it.saturating_sub(1 + condition.scopes.len())));
+            if n_left.get() == Some(0) {
+                break;
+            }
+
             let mut condition = condition.instantiate(program, &map, time);
             condition.is_indirect |= is_state_predicate;
             conditions.extend(self.discharge(condition));

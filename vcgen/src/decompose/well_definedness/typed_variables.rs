@@ -70,6 +70,9 @@ impl VariableTypesCache {
     ) -> Option<Diagnostic> {
         let specification = property.specification()?;
         let types = self.types_of(program, specification);
+        if let Some((variable, cause)) = types.too_large() {
+            return Some(cause.diagnostic(program, variable));
+        }
         if types.untyped.is_empty() || states_tautology(program, property) {
             return None;
         }
@@ -111,6 +114,8 @@ struct UntypedCause {
     from: Option<VariableId>,
     /// Whether the variable is assigned, but to a value that need not belong to its sort.
     is_out_of_sort: bool,
+    /// Whether the conditions of its value are too many to tell.
+    is_too_large: bool,
 }
 
 struct NamedBranch {
@@ -142,7 +147,16 @@ impl VariableTypes {
             types.next.push(branches_with_stuttering(program, action, subscript).iter().map(named).collect());
         }
         loop {
-            let found = types.newly_untyped(&types.analysis(program, specification), program);
+            let found = match types.newly_untyped(&types.analysis(program, specification), program) {
+                Ok(found) => found,
+                Err((variable, cause)) => {
+                    // The fixed point is not reached, so no variable is known to be typed.
+                    let derived = UntypedCause { from: Some(variable), is_too_large: false, ..cause.clone() };
+                    types.untyped = program.module.variables.ids().map(|id| (id, derived.clone())).collect();
+                    types.untyped.insert(variable, cause);
+                    return types;
+                }
+            };
             if found.is_empty() {
                 return types;
             }
@@ -153,6 +167,10 @@ impl VariableTypes {
     /// Returns the well-definedness analysis for formulas about the reachable states.
     pub(super) fn analysis<'p>(&self, program: &'p Program, specification: &Specification) -> Analysis<'p> {
         Analysis::new(program, self.untyped.keys().copied().collect(), &specification.always)
+    }
+
+    fn too_large(&self) -> Option<(VariableId, &UntypedCause)> {
+        self.untyped.iter().find(|(_, cause)| cause.is_too_large).map(|(id, cause)| (*id, cause))
     }
 
     pub(super) fn is_typed(&self, variable: VariableId) -> bool {
@@ -170,12 +188,12 @@ impl VariableTypes {
     }
 
     /// Performs one iteration of the fixed point: returns the remaining variables that are untyped even if
-    /// all remaining variables are typed in the pre-state.
+    /// all remaining variables are typed in the pre-state. It fails at a value that is too large.
     fn newly_untyped(
         &self,
         analysis: &Analysis<'_>,
         program: &Program,
-    ) -> BTreeMap<VariableId, UntypedCause> {
+    ) -> Result<BTreeMap<VariableId, UntypedCause>, (VariableId, UntypedCause)> {
         let causes = |branches: &Vec<NamedBranch>| {
             let mut causes = BTreeMap::new();
             for named in branches.iter().filter(|named| !is_never_taken(program, &named.branch)) {
@@ -183,19 +201,21 @@ impl VariableTypes {
                 for id in
                     program.module.variables.ids().filter(|id| self.is_typed(*id) && !named.branch.keeps(*id))
                 {
-                    if let Some(cause) = untyped_cause(&mut walk, named, id) {
+                    let found = analysis.with_size_limit(|| untyped_cause(&mut walk, named, id));
+                    if let Some(cause) = found.ok_or_else(|| (id, UntypedCause::too_large(named)))? {
                         causes.entry(id).or_insert(cause);
                     }
                 }
             }
-            causes
+            Ok(causes)
         };
         // A step satisfies every `[A]_v`, so a value from one of them suffices.
-        let of_steps = self.next.iter().map(causes).reduce(|mut first, other| {
+        let of_each: Vec<_> = self.next.iter().map(causes).collect::<Result<_, _>>()?;
+        let of_steps = of_each.into_iter().reduce(|mut first, other| {
             first.retain(|id, _| other.contains_key(id));
             first
         });
-        of_steps.unwrap_or_default().into_iter().chain(causes(&self.initial)).collect()
+        Ok(of_steps.unwrap_or_default().into_iter().chain(causes(&self.initial)?).collect())
     }
 
     /// Returns a warning for each variable that the specification mentions and that an action leaves
@@ -207,8 +227,9 @@ impl VariableTypes {
             expr::reads(program, part, Time::Now, &mut read);
             expr::reads(program, part, Time::Next, &mut read);
         }
-        let roots =
-            self.untyped.iter().filter(|(variable, cause)| cause.from.is_none() && read.contains(variable));
+        let roots = self.untyped.iter().filter(|(variable, cause)| {
+            cause.from.is_none() && !cause.is_too_large && read.contains(variable)
+        });
         roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
     }
 
@@ -243,9 +264,32 @@ impl VariableTypes {
 }
 
 impl UntypedCause {
+    fn too_large(named: &NamedBranch) -> Self {
+        Self {
+            action: named.name.clone(),
+            span: named.branch.span,
+            from: None,
+            is_out_of_sort: false,
+            is_too_large: true,
+        }
+    }
+
     fn diagnostic(&self, program: &Program, variable: VariableId) -> Diagnostic {
         let name = &program.module.variables[variable].name;
-        let Self { action, span, from: _, is_out_of_sort } = self;
+        let Self { action, span, from: _, is_out_of_sort, is_too_large } = self;
+        if *is_too_large {
+            let message = format!(
+                "the value that {action} gives `{name}` is too large to show that it is well defined"
+            );
+            return Diagnostic::error(
+                Code("unsupported-construct"),
+                message,
+                *span,
+                "its definitions are nested too deeply",
+            )
+            .help("only an untyped proof is possible; `paxprove try` judges the conjuncts that it may lack");
+        }
+
         if *is_out_of_sort {
             let message = format!("{action} gives `{name}` a value that may be outside its sort");
             return Diagnostic::error(Code("no-next-value"), message, *span, "assigns an unbounded `CHOOSE`")
@@ -269,7 +313,13 @@ fn untyped_cause(
     variable: VariableId,
 ) -> Option<UntypedCause> {
     let cause = |from, is_out_of_sort| {
-        Some(UntypedCause { action: named.name.clone(), span: named.branch.span, from, is_out_of_sort })
+        Some(UntypedCause {
+            action: named.name.clone(),
+            span: named.branch.span,
+            from,
+            is_out_of_sort,
+            is_too_large: false,
+        })
     };
     if !walk.gives_value(variable) {
         return cause(None, false);
