@@ -231,3 +231,60 @@ THEOREM Again == Spec => <>(x > LOW)
         }
     }
 }
+
+/// Only its written proof has the invariant that `Meet` needs.
+const STRIDES: &str = r"VARIABLES x, y
+Spec == x = 0 /\ y = 0 /\ [][x' = x + 3 /\ y' = y + 7]_<<x, y>>
+THEOREM Meet == Spec => [](x = 300 => y = 700)
+<1> DEFINE Inv == x \in Nat /\ y \in Nat /\ 7 * x = 3 * y
+<1>1. x = 0 /\ y = 0 => Inv
+<1>2. Inv /\ [x' = x + 3 /\ y' = y + 7]_<<x, y>> => Inv'
+<1>3. Inv => (x = 300 => y = 700)
+<1> QED";
+
+/// The theorems of a module that are proved, which must be the same when it runs again.
+fn proved_twice(folder: &std::path::Path, module: &str) -> Vec<String> {
+    let [first, second] = [(); 2].map(|()| {
+        let text =
+            run_in(folder, &[module, "--no-infer", "--search", "0", "--cache", "rw", "--cache-dir", "cache"])
+                .1;
+        text.lines().filter_map(|it| Some(it.split_once(": proved")?.0.to_owned())).collect::<Vec<_>>()
+    });
+    assert_eq!(first, second);
+    first
+}
+
+#[test]
+fn a_corollary_of_a_written_proof_needs_no_steps() {
+    let theorems = r"
+THEOREM Weaker == Spec => [](x = 300 => y > 699)
+THEOREM Stronger == Spec => [](x = 300 => y > 700)
+THEOREM FromStronger == Spec => [](x = 300 => y # 700)
+THEOREM Natural == Spec => [](x \in Nat)
+THEOREM Other == x = 0 /\ y = 0 /\ [][x' = x + 1 /\ y' = y]_<<x, y>> => [](x = 300 => y > 699)";
+    let text = format!("{STRIDES}{theorems}");
+    assert_eq!(proved_twice(&example("corollary", &text), "M.tla"), ["Meet", "Weaker", "Natural"]);
+    assert_eq!(
+        proved_twice(&example("false-premise", &text.replace("y + 7", "y + 6")), "M.tla"),
+        ["Natural"]
+    );
+}
+
+#[test]
+fn a_refinement_inherits_a_theorem_with_a_written_proof() {
+    let refining = r"---- MODULE Low ----
+EXTENDS Integers
+VARIABLES x, y
+High == INSTANCE M
+Spec == x = 0 /\ y = 0 /\ [][x < 999 /\ x' = x + 3 /\ y' = y + 7]_<<x, y>>
+THEOREM Types == Spec => [](x \in Nat /\ y \in Nat)
+THEOREM Refines == Spec => High!Spec
+THEOREM Inherited == Spec => [](x = 300 => y > 699)
+====";
+
+    for (high, low, n_proved) in [("y + 7", "y + 7", 3), ("y + 6", "y + 6", 2), ("y + 7", "y + 6", 1)] {
+        let folder = example(&format!("inherited-{n_proved}"), &STRIDES.replace("y + 7", high));
+        std::fs::write(folder.join("Low.tla"), refining.replace("y + 7", low)).expect("a writable folder");
+        assert_eq!(proved_twice(&folder, "Low.tla"), ["Types", "Refines", "Inherited"][..n_proved]);
+    }
+}

@@ -58,6 +58,47 @@ pub(crate) fn select(module: &Module, leaf: &Leaf, reach: Reach) -> Citations {
     Citations { defs: mentioned.into_iter().filter(is_expanded).collect(), ..selected.clone() }
 }
 
+/// For a temporal theorem without a proof: the assumptions, and the earlier temporal theorems that are `usable`, if one
+/// of those has a written proof. Actions and specifications stay opaque.
+pub(crate) fn for_corollary(
+    module: &Module,
+    leaf: &Leaf,
+    usable: &dyn Fn(ClaimId) -> bool,
+) -> Option<Citations> {
+    let proofs = &module.proofs;
+    let proof_of = |id: ClaimId| proofs.claims[id].leaf().map(|it| &proofs.leaves[it]);
+    let is_premise = |id: &ClaimId| {
+        let claim = &proofs.claims[*id];
+        claim.is_global()
+            && claim.formula.level == Level::Temporal
+            && claim.operators.is_empty()
+            && proof_of(*id).is_some_and(|it| it.kind != LeafKind::Omitted)
+            && usable(*id)
+    };
+    let mut claims: BTreeSet<ClaimId> =
+        proofs.claims.ids().take_while(|id| *id < leaf.theorem).filter(is_premise).collect();
+    claims
+        .iter()
+        .filter_map(|id| proof_of(*id))
+        .find(|it| it.kind == LeafKind::Cited || !it.path.is_empty())?;
+
+    claims.extend(select(module, leaf, Reach::Steps).claims);
+    let mut defs = mentioned(module, claims.iter().map(|id| &proofs.claims[*id].formula).chain([&leaf.goal]));
+    defs.retain(|id| !has_action(module, &module.defs[*id].body));
+    Some(Citations { claims, defs, ..Citations::default() })
+}
+
+fn has_action(module: &Module, expr: &Expr) -> bool {
+    if expr.level != Level::Temporal {
+        return expr.level == Level::Action;
+    }
+
+    let mut is_found =
+        matches!(expr.kind, ExprKind::Apply(id, ..) if has_action(module, &module.defs[id].body));
+    expr.kind.for_each_child(|child| is_found |= has_action(module, child));
+    is_found
+}
+
 /// The operators that the lemmas about constants among some claims apply.
 fn described(module: &Module, claims: &BTreeSet<ClaimId>) -> BTreeSet<DefId> {
     let all = claims.iter().map(|id| &module.proofs.claims[*id]);

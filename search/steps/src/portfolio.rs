@@ -120,6 +120,9 @@ pub(crate) const fn diagnosis(is_bare: bool) -> Stage {
     Stage { max_failures: 4, ..split(if is_bare { Reach::Context } else { Reach::Cited }, HEAVY) }
 }
 
+/// The only stage of a temporal theorem without a proof.
+pub(crate) const COROLLARY: Stage = whole(Reach::Everything, 1, FIRST);
+
 /// The only stage of a probe.
 pub(crate) const PROBE: Stage = whole(Reach::Definitions, 1, BRIEF);
 

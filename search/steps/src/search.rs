@@ -11,8 +11,8 @@ use lang::resolved::{Level, Module};
 use untyped::pool::Pool;
 use untyped::triggers::Selective;
 
-use crate::citations::{Reach, select};
-use crate::portfolio::{self, EARLY, EARLY_BARE, LATE, LATE_BARE, PROBE, Stage};
+use crate::citations::{Reach, for_corollary, select};
+use crate::portfolio::{self, COROLLARY, EARLY, EARLY_BARE, LATE, LATE_BARE, PROBE, Stage};
 use crate::{LeafResult, Outcome, Request, schemas};
 
 /// The number of leaves whose obligations are in memory at once.
@@ -47,12 +47,12 @@ pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
     let mut search = start(Proofs::new(module, pool, &Selective), request.leaves.to_vec());
     search.attempt_stage(request.probes, PROBE);
 
-    let mut pending = request.leaves.to_vec();
-    while !pending.is_empty() && !pool.is_exhausted() {
-        search.check(&pending, request.is_false);
-        pending = if request.is_transitive { search.needed() } else { Vec::new() };
-    }
+    search.check_with_dependencies(request.leaves.to_vec(), request);
     search.conclude_restated();
+    if request.is_transitive {
+        search.conclude_corollaries();
+        search.check_with_dependencies(search.needed(), request);
+    }
     search.report(true);
 
     let Search { kernel, mut results, undecided, .. } = search;
@@ -71,6 +71,13 @@ pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
 }
 
 impl Search<'_> {
+    fn check_with_dependencies(&mut self, mut pending: Vec<LeafId>, request: &Request<'_>) {
+        while !pending.is_empty() && !self.pool.is_exhausted() {
+            self.check(&pending, request.is_false);
+            pending = if request.is_transitive { self.needed() } else { Vec::new() };
+        }
+    }
+
     fn check(&mut self, leaves: &[LeafId], is_false: &dyn Fn(LeafId) -> bool) {
         let all = &self.module.proofs.leaves;
         self.results.extend(leaves.iter().map(|id| (*id, LeafResult::default())));
@@ -116,7 +123,7 @@ impl Search<'_> {
         self.kernel.used(leaf).is_none() && !self.pool.is_exhausted()
     }
 
-    /// Such a theorem is left to the search for an induction, unless it repeats others.
+    /// Such a theorem is left to the search for an induction, unless it follows from others.
     fn is_bare_temporal_theorem(&self, id: LeafId) -> bool {
         let leaf = &self.module.proofs.leaves[id];
         leaf.kind == LeafKind::Bare && leaf.path.is_empty() && leaf.goal.level == Level::Temporal
@@ -162,6 +169,22 @@ impl Search<'_> {
                         let _ = self.kernel.decide(id, &(&theorems | &own), &expanded);
                     }
                 }
+            }
+        }
+    }
+
+    /// Derives temporal theorems from earlier written ones, which no sorted proof may assume. Proved premises go first.
+    fn conclude_corollaries(&mut self) {
+        let bare: Vec<LeafId> =
+            self.results.keys().copied().filter(|id| self.is_bare_temporal_theorem(*id)).collect();
+        let proved = self.kernel.proved();
+
+        for (id, is_proof_needed) in bare.into_iter().flat_map(|id| [(id, true), (id, false)]) {
+            let usable = |claim| !is_proof_needed || proved.contains(&claim);
+            if self.is_open(id)
+                && let Some(selected) = for_corollary(self.module, &self.module.proofs.leaves[id], &usable)
+            {
+                self.attempt(&[(id, selected)], COROLLARY);
             }
         }
     }

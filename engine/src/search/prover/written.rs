@@ -45,6 +45,13 @@ impl<'a> Prover<'a> {
             .filter(|it| it.gaps.is_empty() && (is_exact(it) || it.facts.iter().all(is_by_steps)))
     }
 
+    /// Whether its written proof is the one that a goal should get. A corollary of open theorems may well have another.
+    fn prefers_written_proof(&self, goal: GoalId) -> bool {
+        let is_temporal = self.pool.decomposition.is_temporal(self.pool.goals[goal].fact);
+        self.written_proof(goal)
+            .is_some_and(|it| it.is_written || !is_temporal || self.is_unconditional(goal))
+    }
+
     /// Whether written proofs alone derive a goal from the assumptions.
     fn is_unconditional(&self, goal: GoalId) -> bool {
         let (mut seen, mut pending) = (BTreeSet::new(), vec![goal]);
@@ -114,7 +121,7 @@ impl<'a> Prover<'a> {
             self.settings.steps.is_required && is_written
         };
         let is_settled = |goal: &GoalId| {
-            is_final(goal) || (self.plan.may_prove_untyped && self.written_proof(*goal).is_some())
+            is_final(goal) || (self.plan.may_prove_untyped && self.prefers_written_proof(*goal))
         };
         let last_unsettled = open.iter().copied().rfind(|it| !is_settled(it));
         let is_skipped = |goal: &GoalId| {
@@ -125,7 +132,7 @@ impl<'a> Prover<'a> {
         for goal in skipped {
             self.pool.goals[goal].is_skipped = true;
         }
-        needed.retain(|goal| self.written_proof(*goal).is_some() && self.replaced() == Replaced::Constants);
+        needed.retain(|goal| self.prefers_written_proof(*goal) && self.replaced() == Replaced::Constants);
         for goal in needed.iter().copied() {
             self.pool.goals[goal].approach.written =
                 self.written_proof(goal).map(|it| it.facts.iter().copied().collect());
