@@ -18,6 +18,8 @@ const FLOOR: u64 = 10_000;
 const CEILING: u64 = 100_000;
 /// The time of a brief call. Nonlinear arithmetic may take a minute to use up a small budget.
 const BRIEF_CALL: Duration = Duration::from_secs(1);
+/// The time of a call with the full budget, as in the proof of a TLC model.
+const FULL_CALL: Duration = Duration::from_secs(10);
 
 /// How long the false twins of an example are attempted.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,7 +70,12 @@ impl TwinBudget {
             Effort::Brief => {
                 Setup { make_backend: self, timeout: Some(BRIEF_CALL), cache: Some(&self.read_only), ..usual }
             }
-            Effort::Full => Setup { learning: Some(Duration::ZERO), cache: Some(shared_cache()), ..usual },
+            Effort::Full => Setup {
+                learning: Some(Duration::ZERO),
+                timeout: Some(FULL_CALL),
+                cache: Some(shared_cache()),
+                ..usual
+            },
         }
     }
 }
