@@ -220,7 +220,7 @@ pub struct SolverLimits {
     /// Budget of the largest solver stage, in Z3 resource units; the other stages scale with it
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub rlimit: Option<u32>,
-    /// Wall-clock limit for each solver stage, in seconds, regardless of its budget
+    /// Limit on the processor time of each solver stage, in seconds, regardless of its budget
     #[arg(long, value_name = "S", default_value_t = Options::default().timeout, value_parser = clap::value_parser!(u32).range(1..))]
     pub timeout: u32,
     /// Memory limit for each solver process, in megabytes

@@ -42,7 +42,7 @@ fn each_link_runs_its_tool_without_java() {
         ("tlc Counter", 0, "2 distinct states"),
         ("java -Xmx1g -jar lib/tla2tools.jar Counter", 0, "2 distinct states"),
         ("java -cp tla2tools.jar tla2sany.SANY Counter.tla", 0, "Parsing file"),
-        ("java -cp tla2tools.jar pcal.trans -nocfg Counter.tla", 0, "Translation completed."),
+        ("java -cp tla2tools.jar pcal.trans -termination Counter.tla", 0, "Translation completed."),
         ("java -jar other.jar Counter", 255, "there is none on the PATH"),
     ];
     for (line, exit_code, expected) in rows {

@@ -69,7 +69,7 @@ fn folders(list: &str) -> Vec<PathBuf> {
 }
 
 /// A size as Java takes it, in lower case.
-pub(crate) fn megabytes(size: &str) -> Option<u64> {
+fn megabytes(size: &str) -> Option<u64> {
     let units = [('k', 10), ('m', 20), ('g', 30), ('t', 40)];
     let scaled = units.into_iter().find_map(|(unit, shift)| Some((size.strip_suffix(unit)?, shift)));
     let (number, shift) = scaled.unwrap_or((size, 0));

@@ -47,7 +47,7 @@ fn create(Link { folder, names }: &Link) -> Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("cannot create `{}`", folder.display()))?;
     for link in &links {
         if !link.exists() {
-            std::os::unix::fs::symlink(&program, link)
+            platform::files::link_program(&program, link)
                 .with_context(|| format!("cannot create `{}`", link.display()))?;
         }
         print(&format!("{} runs {}", link.display(), program.display()));

@@ -68,7 +68,10 @@ fn parse(words: &[String]) -> Result<(PathBuf, Options)> {
             "-nocfg" | "-noold" | "-unixEOL" => {}
             _ if word.starts_with('-') => bail!("The option {word} is not supported"),
             _ => {
-                ensure!(file.replace(module_path(Path::new(word))).is_none(), "More than one module is given")
+                ensure!(
+                    file.replace(module_path(Path::new(word))).is_none(),
+                    "More than one module is given"
+                );
             }
         }
     }

@@ -13,7 +13,7 @@ use super::messages::{Console, now};
 use super::properties::Properties;
 use crate::args::{Cli, Command, Global, ModelCheck};
 use crate::java_tools::asks_for_help;
-use crate::java_tools::jvm_options::{JvmOptions, megabytes};
+use crate::java_tools::jvm_options::JvmOptions;
 
 pub(super) const USAGE: &str = "\
 Model check with the command line, the output and the exit codes of TLC
@@ -328,11 +328,5 @@ impl<'w> Reader<'w> {
 
 /// Half of the memory of the machine or the container. The rest caches the states on disk.
 fn default_memory_mb() -> u64 {
-    let read = |path| std::fs::read_to_string(path).unwrap_or_default();
-    let figures = read("/proc/meminfo");
-    let of_machine =
-        figures.lines().find_map(|line| line.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB"));
-    let of_machine = of_machine.and_then(|size| megabytes(&format!("{size}k")));
-    let of_container = megabytes(read("/sys/fs/cgroup/memory.max").trim());
-    of_machine.into_iter().chain(of_container).min().map_or(DEFAULT_MEMORY_MB, |it| it / 2)
+    platform::memory::total_mb().map_or(DEFAULT_MEMORY_MB, |it| it / 2)
 }

@@ -45,7 +45,7 @@ impl Properties {
                 "tlc2.tool.impl.ModelConfig.nosymmetry" => known.ignores_symmetry = is_true,
                 _ if begins_with(&IGNORED) || !begins_with(&PACKAGES) => {}
                 _ => {
-                    warnings.push(format!("The property -D{name}={value} is not supported, and is ignored."))
+                    warnings.push(format!("The property -D{name}={value} is not supported, and is ignored."));
                 }
             }
         }

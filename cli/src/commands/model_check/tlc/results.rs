@@ -192,7 +192,7 @@ impl Writer<'_> {
         }
         match cycle.as_ref().map(|it| (it.start, &it.closing)) {
             Some((start, Some(step))) => {
-                self.console.back_to_state(start + 1, &self.notation.action(&step.label))
+                self.console.back_to_state(start + 1, &self.notation.action(&step.label));
             }
             Some((_, None)) => self.console.state(code::STUTTERING, steps.len() + 1, "Stuttering"),
             None => {}
