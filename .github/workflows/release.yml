@@ -42,6 +42,16 @@ jobs:
           path: dist/
           if-no-files-found: error
 
+  oldest-rust:
+    runs-on: ubuntu-24.04
+    steps:
+      - uses: actions/checkout@v4
+      - name: Type-check with the oldest supported Rust
+        run: |
+          version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+          rustup toolchain install "$version" --profile minimal --no-self-update
+          cargo "+$version" check --locked
+
   action:
     strategy:
       fail-fast: false
@@ -58,7 +68,7 @@ jobs:
 
   draft:
     if: github.ref_type == 'tag'
-    needs: [package, action]
+    needs: [package, oldest-rust, action]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

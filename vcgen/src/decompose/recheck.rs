@@ -433,14 +433,17 @@ fn congruences(program: &Program, of_state: &Expr) -> Vec<Expr> {
 /// Unfolds the transparent operators in an expression, and expands `\subseteq`, `\in SUBSET`, `UNCHANGED` and
 /// `[A]_v` by their TLA+ definitions.
 fn expand_definitions(program: &Program, expr: &Expr) -> Expr {
+    if let ExprKind::In(left, set) = &expr.kind
+        && let ExprKind::Powerset(right) = &set.kind
+    {
+        return expand_inclusion(program, left, right, expr);
+    }
+
     match &expr.kind {
         ExprKind::Apply(operator, args, time) if !program.is_opaque(*operator) => {
             expand_definitions(program, &program.unfold(*operator, args, *time))
         }
         ExprKind::SubsetEq(left, right) => expand_inclusion(program, left, right, expr),
-        ExprKind::In(left, set) if let ExprKind::Powerset(right) = &set.kind => {
-            expand_inclusion(program, left, right, expr)
-        }
         _ => match expr::with_primes(program, expr) {
             Some(primed) => expand_definitions(program, &primed),
             None => expr::map_children(expr, &mut |child| expand_definitions(program, child)),

@@ -183,8 +183,8 @@ pub(super) fn plan_theorem(
             let mut implied =
                 lemma::prove_from_invariants(program, out, library, index, node, specification, invariant);
             // Auxiliary invariants do not show that the steps are well defined.
-            let induction =
-                Induction { conjuncts: &[], property: Some(&split_into_leaves(program, invariant)) };
+            let leaves = split_into_leaves(program, invariant);
+            let induction = Induction { conjuncts: &[], property: Some(&leaves) };
             let conditions = prove_by_induction(program, out, library, index, node, specification, induction);
             well_definedness::add_to_implied(program, out, property, &mut implied, &conditions);
             alternatives.push(implied);

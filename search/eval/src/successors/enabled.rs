@@ -106,7 +106,8 @@ impl EnabledQuery {
                 // The action does not read the unassigned variables, so a placeholder is enough.
                 state.push(value.unwrap_or(Value::Bool(false)));
             }
-            let moment = Moment { now, next: Some(&Arc::new(state)) };
+            let next = Arc::new(state);
+            let moment = Moment { now, next: Some(&next) };
             match evaluator.formula_with(&self.action, &names, moment) {
                 Ok(true) => return Ok(()),
                 Err(stuck) if missing.is_empty() => open = stuck,

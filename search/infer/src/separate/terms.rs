@@ -356,9 +356,8 @@ impl<'m> Terms<'m> {
     /// The distinct terms that a term always evaluates, each after its arguments.
     fn subterms(&self, term: Term) -> Vec<Term> {
         let mut all = vec![term];
-        if let (op, args) = self.node(term)
-            && !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count | Op::Total)
-        {
+        let (op, args) = self.node(term);
+        if !matches!(op, Op::Bound { .. } | Op::Exists | Op::Count | Op::Total) {
             all.extend(args.iter().flat_map(|arg| self.subterms(*arg)));
         }
         all.sort_unstable();
