@@ -59,7 +59,7 @@ fn modules_are_found_in_the_folders_of_the_nearest_path_file() {
 
     write("a/b/Root.tla", "---- MODULE Root ----\nEXTENDS Shared\nTHEOREM Claim\n====\n");
     write("my library/Shared.tla", "---- MODULE Shared ----\nClaim == TRUE\n====\n");
-    write("paxprove.path", "# A comment.\r\n\r\nmissing\r\nmy library\r\n");
+    write("paxprove.path", "\u{feff}my library\r\n# A comment.\r\n\r\nmissing\r\n");
     assert_eq!([prove(".", "a/b/Root.tla"), prove("a/b", "Root.tla")], [0, 0]);
 
     write("a/paxprove.path", "");

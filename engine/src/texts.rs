@@ -87,7 +87,9 @@ pub fn outer_folders(folder: &Path) -> Result<Vec<PathBuf>> {
     let Some(project) = ancestors.find(|it| it.join(PATH_FILE).is_file()) else { return Ok(folders) };
 
     let list = Text::from_file(&project.join(PATH_FILE))?;
-    for line in String::from_utf8_lossy(&list.bytes).lines().map(str::trim) {
+    let decoded =
+        lang::decode::decode(&list.bytes).with_context(|| format!("`{}` is not a text file", list.name))?;
+    for line in decoded.text.lines().map(str::trim) {
         if !line.is_empty() && !line.starts_with('#') {
             folders.push(project.join(line).components().collect());
         }
