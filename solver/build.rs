@@ -15,10 +15,10 @@ use std::process::Command;
 const PINNED: &str = "4.16.0";
 /// The oldest version that has every function that the bindings call.
 const OLDEST_SYSTEM: [u32; 3] = [4, 13, 3];
-/// The hash of the current encoding sources, and the hash of an earlier version that gave Z3 the same terms
-/// for all stages without a depth. Mapping one to the other keeps users' caches valid. Any other change to
+/// The hash of the current encoding sources, and the hash of an earlier version that gave Z3 the same terms.
+/// Mapping one to the other keeps users' caches valid. Any other change to
 /// those sources gives a new encoding hash.
-const SAME_ENCODING: (&str, &str) = ("7ab13ee1a1456bf9", "dd93ff4b85443fb7");
+const SAME_ENCODING: (&str, &str) = ("de3edd3ab49ea2dc", "1ed3e55fe915b875");
 const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 
 fn main() {

@@ -45,14 +45,15 @@ def main() -> None:
     version = workspace_version()
     licenses = {path.name: path.read_bytes() for path in LICENSE_FILES}
 
+    with tempfile.TemporaryDirectory() as scratch:
+        files = {f"bin/{NAME}{program.suffix}": stripped(program, pathlib.Path(scratch))}
+
     if program.suffix == ".exe":
         system = "win_amd64"
-        files = {f"bin/{path.name}": path.read_bytes() for path in (program, library)}
+        files[f"bin/{library.name}"] = library.read_bytes()
         print(zip_archive(folder, f"{NAME}-{version}-{system}", files | licenses))
     else:
         system = unix_system()
-        with tempfile.TemporaryDirectory() as scratch:
-            files = {f"bin/{NAME}": stripped(program, pathlib.Path(scratch))}
         files[f"lib/{loaded_name(program)}"] = library.read_bytes()
         print(tarball(folder, f"{NAME}-{version}-{system}", files | licenses))
 
@@ -84,7 +85,12 @@ def stripped(program: pathlib.Path, scratch: pathlib.Path) -> bytes:
     """The program without what only a debugger reads."""
     copy = scratch / program.name
     shutil.copy(program, copy)
-    run(["strip", "-S", str(copy)])
+    if program.suffix != ".exe":
+        run(["strip", "-S", str(copy)])
+    elif sys.platform != "win32":
+        # MinGW's linker leaves symbols in the program, whatever the profile says.
+        run(["x86_64-w64-mingw32-strip", str(copy)])
+
     if sys.platform == "darwin":
         # Stripping may invalidate the signature, without which macOS on arm64 does not start a program.
         run(["codesign", "--force", "--sign", "-", str(copy)])

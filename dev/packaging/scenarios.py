@@ -1,5 +1,6 @@
 """The scenarios of `trial.py --thorough`, which use what differs between systems. Each returns its result."""
 
+import dataclasses
 import json
 import subprocess
 import threading
@@ -51,6 +52,15 @@ def tlc(program: Installation) -> str:
 
     write_grid(program, 10, "Inside")
     return program.run("tlc", "-workers", "2", program.path("Grid.tla"), prints=" 100 distinct states found")
+
+
+def links(program: Installation) -> str:
+    """Runs a model through the link that stands in for Java."""
+    write_grid(program, 10, "Inside")
+    program.run("link", program.path("tools"), "java")
+
+    java = dataclasses.replace(program, program=program.folder / "tools" / f"java{program.program.suffix}")
+    return java.run("-jar", "tla2tools.jar", "Grid", prints=" 100 distinct states found")
 
 
 def translate(program: Installation) -> str:
@@ -151,4 +161,4 @@ def receive(server: subprocess.Popen[bytes], is_wanted: Callable[[Any], bool]) -
     raise Failure("the language server has ended without the expected message")
 
 
-SCENARIOS = [tlc, translate, checkpoint, outputs, language_server]
+SCENARIOS = [tlc, links, translate, checkpoint, outputs, language_server]

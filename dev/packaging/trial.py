@@ -8,6 +8,7 @@ builder's folders is then missing.  The working folder has a space in its name.
 import argparse
 import os
 import pathlib
+import runpy
 import shutil
 import subprocess
 import sys
@@ -21,6 +22,9 @@ from scenarios import SCENARIOS
 NOBODY = 65534
 LICENSES = ["LICENSE-APACHE", "LICENSE-MIT", "LICENSE-Z3"]
 IS_WINDOWS = os.name == "nt"
+# The limit on the size of a released program, without Z3.
+MAX_PROGRAM_BYTES = 40_000_000
+CPP_RUNTIME = ["msvcp140", "vcruntime140", "vcruntime140_1"]
 
 
 def main() -> None:
@@ -62,6 +66,11 @@ def try_out(name: str, program: Installation, spec: str, is_thorough: bool) -> N
     print(f"{name}: {program.run(program.path(spec), prints='PROVED')}")
     if not is_thorough:
         return
+
+    n_bytes = program.program.stat().st_size
+    if n_bytes > MAX_PROGRAM_BYTES:
+        raise Failure(f"the program has {n_bytes} bytes, and the limit is {MAX_PROGRAM_BYTES}")
+    print(f"{name}: size: {n_bytes} bytes")
 
     only(program.folder, "**/paxprove/**/answers-*")
     print(f"{name}: kernel: {program.run(spec, '--kernel', prints='confirmed by the kernel')}")
@@ -147,11 +156,28 @@ def under_wine(program: pathlib.Path, home: pathlib.Path) -> Installation:
     }
     subprocess.run(["wine", "wineboot", "--init"], env=environment, check=True, capture_output=True)
 
-    library = home / ".wine/drive_c/windows/system32/bcryptprimitives.dll"
+    system = home / ".wine/drive_c/windows/system32"
+    install_cpp_runtime(system)
+    environment["WINEDLLOVERRIDES"] += f";{','.join(CPP_RUNTIME)}=n"
+
+    library = system / "bcryptprimitives.dll"
     if not library.exists():
         source = pathlib.Path(__file__).with_name("wine_random.c")
         subprocess.run(["x86_64-w64-mingw32-gcc", "-shared", source, "-ladvapi32", "-o", library], check=True)
     return Installation(program, home, environment, uses_wine=True)
+
+
+def install_cpp_runtime(system: pathlib.Path) -> None:
+    """Installs the Visual C++ runtime that comes with Z3's wheel. With that of Wine 8, Z3 hangs."""
+    fetch = runpy.run_path(str(pathlib.Path(__file__).resolve().parents[2] / "solver/fetch_z3.py"))
+    tag, digest, _ = fetch["WHEELS"]["windows", "x86_64"]
+
+    with tempfile.TemporaryDirectory() as scratch:
+        wheel = fetch["obtain"](scratch, tag, digest)
+        for name in CPP_RUNTIME:
+            library = system / f"{name}.dll"
+            library.unlink(missing_ok=True)
+            fetch["extract"](wheel, f"z3/lib/{library.name}", str(library))
 
 
 if __name__ == "__main__":

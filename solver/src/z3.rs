@@ -23,9 +23,9 @@ pub const PINNED_VERSION: &str = env!("PAXPROVE_Z3_PINNED");
 /// How Z3 was linked: `prebuilt`, `vendored` or `system`.
 pub const LINKED: &str = env!("PAXPROVE_Z3_WAY");
 
-/// The version of Z3 that runs, as the library itself gives it.
+/// The version of Z3 that runs, as the library itself gives it. The build for Windows puts its name first.
 pub fn z3_version() -> String {
-    z3::full_version().to_owned()
+    z3::full_version().trim_start_matches("Z3 ").to_owned()
 }
 
 /// Whether the Z3 that runs is the pinned one.

@@ -8,21 +8,16 @@ use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::{ALL, Problem, TESTED_PROGRAM, cargo_program, command, print_message, run, target};
+use crate::{ALL, Problem, TESTED_PROGRAM, cargo_program, command, run, target};
 
 pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 /// Selects the build for packages.
 pub(crate) const DIST: [&str; 3] = ["--locked", "--profile", "dist"];
-/// The limit on the size of a released program, without Z3.
-const MAX_PROGRAM_BYTES: u64 = 40_000_000;
 
 /// Builds the fully optimized program and writes its packages to `folder`.
 pub(crate) fn package(folder: &str) -> Result<(), Problem> {
     let folder = std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?;
-    let build = Build::run(&DIST, &[])?;
-
-    build.pack(&folder)?;
-    build.check_size()
+    Build::run(&DIST, &[])?.pack(&folder)
 }
 
 /// Packages the build used by the tests, and installs it as a user would.
@@ -64,18 +59,6 @@ impl Build {
         let folders = messages.iter().filter_map(|it| it["linked_paths"].as_array()).flatten();
         let folders = folders.filter_map(|it| it.as_str()?.strip_prefix("native="));
         Some(Self { program: program.into(), library_folders: folders.map(PathBuf::from).collect() })
-    }
-
-    pub(crate) fn check_size(&self) -> Result<(), Problem> {
-        let name = self.program.display();
-        let n_bytes = self.program.metadata().map_err(|error| format!("`{name}`: {error}"))?.len();
-        let size = format!("`{name}` has {n_bytes} bytes, and the limit is {MAX_PROGRAM_BYTES}");
-
-        if n_bytes > MAX_PROGRAM_BYTES {
-            return Err(size);
-        }
-        print_message(&size);
-        Ok(())
     }
 
     /// Writes the packages to a new subfolder of the target folder, and passes them to `trial.py` with `args`.

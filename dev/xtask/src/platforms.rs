@@ -40,8 +40,7 @@ pub(crate) fn platforms() -> Result<(), Problem> {
     }
 
     let build = Build::run(&options, &environment)?;
-    build.try_out("windows-packages", &["specs/multipaxos.pax", "--wine", "--thorough"])?;
-    build.check_size()
+    build.try_out("windows-packages", &["specs/multipaxos.pax", "--wine", "--thorough"])
 }
 
 /// Nothing is linked, so `true` stands in for the target's C tools.
