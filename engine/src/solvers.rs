@@ -1,7 +1,6 @@
 //! The pool of solver processes, and the trait that lets callers supply other backends.
 
 use std::sync::{Arc, Mutex, PoisonError};
-use std::thread;
 
 use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::script::Script;
@@ -72,17 +71,15 @@ impl SolverPool {
         Self { command, idle: Arc::default() }
     }
 
-    /// Starts processes ahead of their first use, without waiting for them. One that cannot be started is
-    /// reported when it is used.
+    /// Starts processes ahead of their first use, without waiting until they are loaded. One that cannot be started
+    /// is reported when it is used.
     pub fn warm_up(&self, n_processes: usize) {
+        // Not in the background: on Windows, a process stays suspended forever if its parent exits while creating it.
         for _ in 0..n_processes {
-            let solvers = self.clone();
-            thread::spawn(move || {
-                let mut process = solvers.new_process(&Stop::default());
-                if process.warm_up().is_ok() {
-                    solvers.release(process);
-                }
-            });
+            let mut process = self.new_process(&Stop::default());
+            if process.warm_up().is_ok() {
+                self.release(process);
+            }
         }
     }
 
