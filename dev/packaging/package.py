@@ -86,9 +86,8 @@ def stripped(program: pathlib.Path, scratch: pathlib.Path) -> bytes:
     copy = scratch / program.name
     shutil.copy(program, copy)
     if program.suffix != ".exe":
-        run(["strip", "-S", str(copy)])
+        run(["strip", str(copy)])
     elif sys.platform != "win32":
-        # MinGW's linker leaves symbols in the program, whatever the profile says.
         run(["x86_64-w64-mingw32-strip", str(copy)])
 
     if sys.platform == "darwin":

@@ -59,6 +59,10 @@ def main() -> None:
                 installation = Installation(program, home, bare_environment(home), other_user())
             try_out(name, installation, options.spec.name, options.thorough)
 
+            if options.wine:
+                # Wine writes to the home when it ends, which must be before that is deleted.
+                subprocess.run(["wineserver", "--wait"], env=installation.environment, check=True)
+
 
 def try_out(name: str, program: Installation, spec: str, is_thorough: bool) -> None:
     """Prints a line for each step that passes."""
