@@ -138,6 +138,18 @@ impl WrittenProofs {
     }
 }
 
+impl Leaf {
+    /// Whether it is more than a theorem without a proof.
+    pub fn is_written(&self) -> bool {
+        !self.path.is_empty() || matches!(self.kind, LeafKind::Cited | LeafKind::Condition)
+    }
+
+    /// Whether it is a theorem with neither a proof nor `OMITTED`.
+    pub fn is_bare_theorem(&self) -> bool {
+        self.path.is_empty() && self.kind == LeafKind::Bare
+    }
+}
+
 impl Claim {
     /// Whether it is outside all proofs.
     pub fn is_global(&self) -> bool {
