@@ -271,6 +271,24 @@ THEOREM Other == x = 0 /\ y = 0 /\ [][x' = x + 1 /\ y' = y]_<<x, y>> => [](x = 3
 }
 
 #[test]
+fn a_corollary_does_not_follow_from_a_theorem_that_the_configuration_changes() {
+    let strides = STRIDES.replace("y + 7", "y + Stride");
+    let body = format!("Stride == 7\nShort == 6\n{strides}\nEarly == x < 9\nWeaker == x = 300 => y > 699");
+
+    // The constraint hides the violation from the model check.
+    for (name, replacement) in
+        [("kept", ""), ("valued", "CONSTANT Stride = 6"), ("short", "CONSTANT Stride <- Short")]
+    {
+        let folder = example(&format!("corollary-{name}"), &body);
+        let config = format!("SPECIFICATION Spec\nINVARIANT Weaker\nCONSTRAINT Early\n{replacement}\n");
+        std::fs::write(folder.join("M.cfg"), config).expect("a writable folder");
+
+        let expected: &[&str] = if replacement.is_empty() { &["Meet", "Weaker"] } else { &[] };
+        assert_eq!(proved_twice(&folder, "M.tla"), expected, "{name}");
+    }
+}
+
+#[test]
 fn a_refinement_inherits_a_theorem_with_a_written_proof() {
     let refining = r"---- MODULE Low ----
 EXTENDS Integers

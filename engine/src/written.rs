@@ -178,7 +178,10 @@ pub fn check(
     let refuter = Mutex::new((front.without_obligations(), BTreeMap::new()));
     let is_false = |id: LeafId| {
         let (front, found) = &mut *refuter.lock().unwrap_or_else(PoisonError::into_inner);
-        let values = is_written(&module, id).then(|| sorted::refute(front, &module, id, solving)).flatten();
+        let values = module.proofs.leaves[id]
+            .is_written()
+            .then(|| sorted::refute(front, &module, id, solving))
+            .flatten();
         values.map(|it| found.insert(id, it)).is_some()
     };
     let names: BTreeMap<LeafId, String> = leaves
@@ -214,7 +217,7 @@ pub fn check(
     let theorems = theorems::proofs(&module, &facts, &outcome, &answers);
     // A theorem without a proof has a verdict of its own, and a hint need not be a proof.
     answers.retain(|id, it| {
-        is_written(&module, *id)
+        module.proofs.leaves[*id].is_written()
             || !(it.answer.holds() || facts.contains_key(&module.proofs.leaves[*id].theorem))
     });
     if !solving.steps.is_required && !has_complete_proofs(front) {
@@ -241,12 +244,6 @@ fn report_progress(name: &str, is_closed: bool, rlimit: u64, solving: &Solving<'
         name,
         QueryDone { outcome, rlimit, time: Duration::ZERO, is_cached: false },
     ));
-}
-
-/// Whether a leaf is more than a theorem without a proof.
-fn is_written(module: &Module, id: LeafId) -> bool {
-    let leaf = &module.proofs.leaves[id];
-    !leaf.path.is_empty() || matches!(leaf.kind, LeafKind::Cited | LeafKind::Condition)
 }
 
 /// Adds the goal `FALSE` after all assumptions, if there are any.
@@ -299,7 +296,8 @@ fn answer(
             .map_or(LeafAnswer::Proved, LeafAnswer::LacksCitation);
     }
 
-    result.used = is_written(module, id).then(|| sorted::prove(front, module, id, solving)).flatten();
+    result.used =
+        module.proofs.leaves[id].is_written().then(|| sorted::prove(front, module, id, solving)).flatten();
     if result.used.is_some() {
         LeafAnswer::Unconfirmed
     } else {

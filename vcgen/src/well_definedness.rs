@@ -82,7 +82,7 @@ pub(crate) struct Analysis<'p> {
     n_scopes_left: Cell<Option<usize>>,
 }
 
-/// The conditions can multiply with each level of nested definitions. This many scopes take some 100 MB.
+/// The conditions can multiply with each level of nested definitions. This bounds their memory.
 const MAX_COPIED_SCOPES: usize = 200_000;
 
 type Summaries = BTreeMap<(OperatorId, Demand), Rc<[Condition]>>;

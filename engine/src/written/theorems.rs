@@ -7,7 +7,7 @@ use lang::resolved::{Level, Module};
 use lang::source::Span;
 use steps::Outcome;
 
-use super::{CheckedLeaf, is_written, own_modules};
+use super::{CheckedLeaf, own_modules};
 use crate::driver::Front;
 
 /// The written proof of a theorem of the module.
@@ -69,7 +69,7 @@ pub(super) fn proofs(
         let Some(fact) = facts.get(&theorem) else { continue };
         let proof =
             all.entry(*fact).or_insert_with(|| dependencies(module, facts, outcome, theorem, &leaf.theorem));
-        proof.is_written |= is_written(module, *id);
+        proof.is_written |= module.proofs.leaves[*id].is_written();
         proof.leaves.extend(leaf.answer.holds().then(|| leaf.clone()));
     }
     all

@@ -77,10 +77,7 @@ pub(crate) fn for_corollary(
     };
     let mut claims: BTreeSet<ClaimId> =
         proofs.claims.ids().take_while(|id| *id < leaf.theorem).filter(is_premise).collect();
-    claims
-        .iter()
-        .filter_map(|id| proof_of(*id))
-        .find(|it| it.kind == LeafKind::Cited || !it.path.is_empty())?;
+    claims.iter().filter_map(|id| proof_of(*id)).find(|it| it.is_written())?;
 
     claims.extend(select(module, leaf, Reach::Steps).claims);
     let mut defs = mentioned(module, claims.iter().map(|id| &proofs.claims[*id].formula).chain([&leaf.goal]));

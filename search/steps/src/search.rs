@@ -97,9 +97,7 @@ impl Search<'_> {
                 self.attempt_stage(group, *stage);
             }
 
-            group.retain(|id| {
-                self.is_open(*id) && (all[*id].kind != LeafKind::Bare || !all[*id].path.is_empty())
-            });
+            group.retain(|id| self.is_open(*id) && !all[*id].is_bare_theorem());
             self.undecided.append(group);
         }
     }
@@ -126,7 +124,7 @@ impl Search<'_> {
     /// Such a theorem is left to the search for an induction, unless it follows from others.
     fn is_bare_temporal_theorem(&self, id: LeafId) -> bool {
         let leaf = &self.module.proofs.leaves[id];
-        leaf.kind == LeafKind::Bare && leaf.path.is_empty() && leaf.goal.level == Level::Temporal
+        leaf.is_bare_theorem() && leaf.goal.level == Level::Temporal
     }
 
     /// The leaves of the theorems that closed leaves use, and that have not been checked.
@@ -144,11 +142,7 @@ impl Search<'_> {
     fn conclude_restated(&mut self) {
         let (proofs, mut proved) = (&self.module.proofs, self.kernel.proved());
         proved.retain(|id| proofs.claims[*id].place == Place::Module && proofs.claims[*id].leaf().is_some());
-        let is_due = |id: &LeafId| {
-            self.is_open(*id)
-                && proofs.leaves[*id].path.is_empty()
-                && proofs.leaves[*id].kind == LeafKind::Bare
-        };
+        let is_due = |id: &LeafId| self.is_open(*id) && proofs.leaves[*id].is_bare_theorem();
 
         for id in self.results.keys().copied().filter(is_due).collect::<Vec<_>>() {
             let leaf = &proofs.leaves[id];
@@ -179,12 +173,17 @@ impl Search<'_> {
             self.results.keys().copied().filter(|id| self.is_bare_temporal_theorem(*id)).collect();
         let proved = self.kernel.proved();
 
-        for (id, is_proof_needed) in bare.into_iter().flat_map(|id| [(id, true), (id, false)]) {
-            let usable = |claim| !is_proof_needed || proved.contains(&claim);
-            if self.is_open(id)
-                && let Some(selected) = for_corollary(self.module, &self.module.proofs.leaves[id], &usable)
-            {
-                self.attempt(&[(id, selected)], COROLLARY);
+        for id in bare {
+            let leaf = &self.module.proofs.leaves[id];
+            let mut choices =
+                Vec::from_iter(for_corollary(self.module, leaf, &|claim| proved.contains(&claim)));
+            choices.extend(for_corollary(self.module, leaf, &|_| true));
+            choices.dedup_by(|one, other| one.claims == other.claims);
+
+            for selected in choices {
+                if self.is_open(id) {
+                    self.attempt(&[(id, selected)], COROLLARY);
+                }
             }
         }
     }

@@ -112,10 +112,17 @@ struct UntypedCause {
     span: Span,
     /// The untyped variable that its value is built from, if any.
     from: Option<VariableId>,
-    /// Whether the variable is assigned, but to a value that need not belong to its sort.
-    is_out_of_sort: bool,
-    /// Whether the conditions of its value are too many to tell.
-    is_too_large: bool,
+    value: AssignedValue,
+}
+
+/// What is wrong with the value that an action gives a variable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum AssignedValue {
+    Unspecified,
+    /// It need not belong to the variable's sort.
+    OutOfSort,
+    /// Its conditions are too many to tell.
+    TooLarge,
 }
 
 struct NamedBranch {
@@ -151,7 +158,11 @@ impl VariableTypes {
                 Ok(found) => found,
                 Err((variable, cause)) => {
                     // The fixed point is not reached, so no variable is known to be typed.
-                    let derived = UntypedCause { from: Some(variable), is_too_large: false, ..cause.clone() };
+                    let derived = UntypedCause {
+                        from: Some(variable),
+                        value: AssignedValue::Unspecified,
+                        ..cause.clone()
+                    };
                     types.untyped = program.module.variables.ids().map(|id| (id, derived.clone())).collect();
                     types.untyped.insert(variable, cause);
                     return types;
@@ -170,7 +181,10 @@ impl VariableTypes {
     }
 
     fn too_large(&self) -> Option<(VariableId, &UntypedCause)> {
-        self.untyped.iter().find(|(_, cause)| cause.is_too_large).map(|(id, cause)| (*id, cause))
+        self.untyped
+            .iter()
+            .find(|(_, cause)| cause.value == AssignedValue::TooLarge)
+            .map(|(id, cause)| (*id, cause))
     }
 
     pub(super) fn is_typed(&self, variable: VariableId) -> bool {
@@ -228,7 +242,7 @@ impl VariableTypes {
             expr::reads(program, part, Time::Next, &mut read);
         }
         let roots = self.untyped.iter().filter(|(variable, cause)| {
-            cause.from.is_none() && !cause.is_too_large && read.contains(variable)
+            cause.from.is_none() && cause.value != AssignedValue::TooLarge && read.contains(variable)
         });
         roots.map(|(variable, cause)| cause.diagnostic(program, *variable).warning()).collect()
     }
@@ -269,15 +283,14 @@ impl UntypedCause {
             action: named.name.clone(),
             span: named.branch.span,
             from: None,
-            is_out_of_sort: false,
-            is_too_large: true,
+            value: AssignedValue::TooLarge,
         }
     }
 
     fn diagnostic(&self, program: &Program, variable: VariableId) -> Diagnostic {
         let name = &program.module.variables[variable].name;
-        let Self { action, span, from: _, is_out_of_sort, is_too_large } = self;
-        if *is_too_large {
+        let Self { action, span, from: _, value } = self;
+        if *value == AssignedValue::TooLarge {
             let message = format!(
                 "the value that {action} gives `{name}` is too large to show that it is well defined"
             );
@@ -290,7 +303,7 @@ impl UntypedCause {
             .help("only an untyped proof is possible; `paxprove try` judges the conjuncts that it may lack");
         }
 
-        if *is_out_of_sort {
+        if *value == AssignedValue::OutOfSort {
             let message = format!("{action} gives `{name}` a value that may be outside its sort");
             return Diagnostic::error(Code("no-next-value"), message, *span, "assigns an unbounded `CHOOSE`")
                 .help("use a value of the same sort: a string such as \"none\", a number such as -1, or an element of a constant set");
@@ -312,23 +325,16 @@ fn untyped_cause(
     named: &NamedBranch,
     variable: VariableId,
 ) -> Option<UntypedCause> {
-    let cause = |from, is_out_of_sort| {
-        Some(UntypedCause {
-            action: named.name.clone(),
-            span: named.branch.span,
-            from,
-            is_out_of_sort,
-            is_too_large: false,
-        })
-    };
+    let cause =
+        |from, value| Some(UntypedCause { action: named.name.clone(), span: named.branch.span, from, value });
     if !walk.gives_value(variable) {
-        return cause(None, false);
+        return cause(None, AssignedValue::Unspecified);
     }
     let conditions = walk.repeated_value_conditions(variable, Demand::Defined);
     match conditions.iter().find_map(Condition::untyped_variable) {
-        Some((from, Time::Now)) => cause(Some(from), false),
-        Some((_, Time::Next)) => cause(None, false),
-        None if conditions.iter().any(Condition::is_impossible) => cause(None, true),
+        Some((from, Time::Now)) => cause(Some(from), AssignedValue::Unspecified),
+        Some((_, Time::Next)) => cause(None, AssignedValue::Unspecified),
+        None if conditions.iter().any(Condition::is_impossible) => cause(None, AssignedValue::OutOfSort),
         None => None,
     }
 }
