@@ -71,16 +71,20 @@ impl SolverPool {
         Self { command, idle: Arc::default() }
     }
 
-    /// Starts processes ahead of their first use, without waiting until they are loaded. One that cannot be started
+    /// Starts processes until `n_processes` are idle, without waiting until they are loaded. One that cannot be started
     /// is reported when it is used.
     pub fn warm_up(&self, n_processes: usize) {
         // Not in the background: on Windows, a process stays suspended forever if its parent exits while creating it.
-        for _ in 0..n_processes {
+        for _ in self.n_idle()..n_processes {
             let mut process = self.new_process(&Stop::default());
             if process.warm_up().is_ok() {
                 self.release(process);
             }
         }
+    }
+
+    fn n_idle(&self) -> usize {
+        self.idle.lock().unwrap_or_else(PoisonError::into_inner).len()
     }
 
     fn release(&self, process: Subprocess) {
@@ -89,5 +93,21 @@ impl SolverPool {
 
     fn new_process(&self, stop: &Stop) -> Subprocess {
         Subprocess::new(self.command.clone(), Arc::clone(stop.flag()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn warming_up_again_starts_only_the_missing_processes() {
+        let args = vec!["--version".to_owned()];
+        let pool = SolverPool::new(WorkerCommand { program: env!("CARGO").into(), args });
+
+        for (n_wanted, n_idle) in [(2, 2), (2, 2), (1, 2), (3, 3)] {
+            pool.warm_up(n_wanted);
+            assert_eq!(pool.n_idle(), n_idle);
+        }
     }
 }
