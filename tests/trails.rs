@@ -50,9 +50,24 @@ fn pages(folders: &[&str]) -> Vec<(String, String)> {
 
 #[test]
 fn obligations_are_the_same_with_trails_and_without() {
+    let mut modules = specs(&["specs", "specs/broken", "tests/golden", "tests/mutants"]);
+    modules.extend(pages(&["tests/soundness", "docs/errors"]));
+
+    let n_trails = compare_obligations(modules);
+    assert!(n_trails > 3_000, "only {n_trails} trails");
+}
+
+#[test]
+fn trails_do_not_change_an_obligation_that_shares_subexpressions() {
+    let mut modules = specs(&["specs/broken"]);
+    modules.retain(|(name, _)| name == "cas_lock_on_ado_impatient");
+    assert!(compare_obligations(modules) > 0);
+}
+
+/// Asserts that each module has the same obligations with trails as without. Returns the number of trails.
+fn compare_obligations(modules: Vec<(String, String)>) -> usize {
     let mut n_trails = 0;
-    let modules = specs(&["specs", "specs/broken", "tests/golden", "tests/mutants"]).into_iter();
-    for (name, text) in modules.chain(pages(&["tests/soundness", "docs/errors"])) {
+    for (name, text) in modules {
         let [plain, with_trails] = [Until::Rechecks, Until::Trails].map(|until| read(&name, &text, until));
         assert_eq!(plain.diagnostics, with_trails.diagnostics, "{name}");
         let (Some(plain), Some(with_trails)) = (plain.decomposition, with_trails.decomposition) else {
@@ -71,7 +86,7 @@ fn obligations_are_the_same_with_trails_and_without() {
         assert!(plain.tree.trails.is_empty(), "{name}");
         n_trails += with_trails.tree.trails.len();
     }
-    assert!(n_trails > 3_000, "only {n_trails} trails");
+    n_trails
 }
 
 /// Returns a comparable summary of an obligation: its metadata and the canonical forms of its formulas.

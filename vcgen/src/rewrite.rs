@@ -9,7 +9,7 @@
 //! NOTE(sharing): a subexpression that is shared in memory is rewritten at each occurrence, since more may be
 //! known there. After `SHARED_AFTER` steps for one obligation it is rewritten only once, with the formulas
 //! known at all its occurrences; the result is the same everywhere and is shared again. This uses fewer
-//! assumptions than it could, which is sound.
+//! assumptions than it could, which is sound. A trail has the moves of the first occurrence.
 
 mod cardinality;
 mod functions;
@@ -184,16 +184,11 @@ impl Rewriter<'_> {
         }
         self.n_levels += 1;
         let rewritten = stacker::maybe_grow(RED_ZONE, MORE_STACK, || {
-            if self.log.is_some() {
-                self.enter();
-                let rewritten = self.normal_form(expr);
-                self.leave();
-                rewritten
-            } else if program.budget().n_steps() > SHARED_AFTER {
-                self.rewrite_once(expr)
-            } else {
-                self.normal_form(expr)
-            }
+            self.enter();
+            let is_shared = program.budget().n_steps() > SHARED_AFTER;
+            let rewritten = if is_shared { self.rewrite_once(expr) } else { self.normal_form(expr) };
+            self.leave();
+            rewritten
         });
         self.n_levels -= 1;
         rewritten
