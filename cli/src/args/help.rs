@@ -25,10 +25,12 @@ const TEMPLATE: &str = "{about-with-newline}\n{usage-heading} {usage}\n\n{before
 impl Cli {
     /// Parses the process's arguments. Prints a message and exits if they are invalid or ask for help.
     pub fn parse_or_exit() -> Self {
-        let mut command = command();
-        let arguments = command.get_matches_mut();
+        // Only a message needs the layout of the help, which would add a tenth to the work for a small model.
+        let mut plain = Self::command();
+        let parsed = plain.try_get_matches_from_mut(std::env::args_os());
+        let arguments = parsed.unwrap_or_else(|_| command().get_matches());
 
-        for warning in ignored::warnings(&command, &arguments) {
+        for warning in ignored::warnings(&plain, &arguments) {
             let _ = writeln!(io::stderr(), "warning: {warning}");
         }
         Self::from_arg_matches(&arguments).unwrap_or_else(|error| error.exit())
