@@ -564,7 +564,7 @@ impl Prover<'_> {
     }
 }
 
-/// Optional settings of [`Search::attempt`].
+/// Optional settings of [`Prover::attempt`].
 #[derive(Clone, Copy, Default)]
 pub(in crate::search) struct AttemptOptions {
     /// Whether a slow solver call is ended early, if the run has a time limit.
