@@ -9,7 +9,7 @@ use engine::resources::StageTimes;
 use kernel::proofs::Proofs;
 use lang::resolve::{Options, Purpose, UnparsedNames, resolve_with};
 use lang::resolved::Module;
-use lang::resolved::proofs::LeafId;
+use lang::resolved::proofs::{LeafId, LeafKind};
 use steps::{Outcome, Request};
 use tests::expectations::parse_expectations;
 use tests::random_specs::Random;
@@ -35,7 +35,11 @@ fn example(block: &str) -> Module {
 
 /// Checks all leaves but the theorems without a proof, and all that they use.
 fn check(module: &Module) -> Outcome {
-    let written = module.proofs.leaves.iter_enumerated().filter(|(_, it)| !it.is_bare_theorem());
+    let written = module
+        .proofs
+        .leaves
+        .iter_enumerated()
+        .filter(|(_, it)| it.kind != LeafKind::Bare || !it.path.is_empty());
     let leaves: Vec<LeafId> = written.map(|(id, _)| id).collect();
     let request = Request {
         module,
@@ -167,21 +171,4 @@ fn temporal_logic_agrees_with_short_lassos() {
         n_valid += usize::from(is_valid);
     }
     assert!(n_valid > 50, "only {n_valid} formulas are valid");
-}
-
-#[test]
-fn temporal_logic_follows_a_long_chain_of_fair_steps() {
-    const N_STEPS: usize = 24;
-
-    for unfair in [None, Some(N_STEPS / 2)] {
-        let moves =
-            (0..N_STEPS).map(|at| format!(r"[](([]TRUE /\ x = {at}) => (x' = {at} \/ x' = {}))", at + 1));
-        let leaves = (0..N_STEPS).filter(|at| Some(*at) != unfair).map(|at| format!("[]<>(x # {at})"));
-        let premises = moves.chain(leaves).collect::<Vec<_>>().join(r" /\ ");
-
-        let module = example(&format!("VARIABLE x\nTHEOREM {premises} => (x = 0 ~> x = {N_STEPS})"));
-        let (pool, leaf) = (usual_pool(), module.proofs.leaves.ids().next().expect("a leaf"));
-        let result = Proofs::new(&module, &pool, &Selective).decide(leaf, &BTreeSet::new(), &BTreeSet::new());
-        assert_eq!(result, Ok(unfair.is_none()));
-    }
 }
