@@ -10,10 +10,12 @@ mod temporal;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use indexmap::IndexSet;
 use lang::resolved::proofs::{Basis, ClaimId, LeafId};
 use lang::resolved::{DefId, Expr, Module};
 
 pub use self::obligation::{Lambda, Obligation, Subgoal, claim_of};
+pub use self::propositional::unprimed;
 use crate::Result;
 use crate::certificate::Attempt;
 use crate::discharge::{Answer, Discharger, Solver};
@@ -101,12 +103,13 @@ impl<'a> Proofs<'a> {
         results.into_iter().map(|(answer, _)| answer).collect()
     }
 
-    /// Closes a leaf if propositional temporal logic derives its goal from some claims.
+    /// Closes a leaf if propositional temporal logic derives its goal from some claims. `atoms_of` is not trusted.
     pub fn decide(
         &mut self,
         leaf: LeafId,
         claims: &BTreeSet<ClaimId>,
         expanded: &BTreeSet<DefId>,
+        atoms_of: fn(&Term) -> IndexSet<Term>,
     ) -> Result<bool> {
         let mut conjuncts = vec![not(&self.formula(&self.module.proofs.leaves[leaf].goal, expanded)?)];
         let hypotheses = self.hypotheses(leaf, claims, expanded);
@@ -114,7 +117,8 @@ impl<'a> Proofs<'a> {
             conjuncts.push(if self.holds_always(*id) { unary(Op::Always, formula) } else { formula.clone() });
         }
 
-        let is_valid = propositional::is_satisfiable(&and(conjuncts)) == Some(false);
+        let negation = and(conjuncts);
+        let is_valid = propositional::is_satisfiable(&negation, &atoms_of(&negation)) == Some(false);
         self.closed.extend(is_valid.then(|| (leaf, hypotheses.iter().map(|it| it.0).collect())));
         Ok(is_valid)
     }

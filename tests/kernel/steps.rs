@@ -9,8 +9,8 @@ use engine::resources::StageTimes;
 use kernel::proofs::Proofs;
 use lang::resolve::{Options, Purpose, UnparsedNames, resolve_with};
 use lang::resolved::Module;
-use lang::resolved::proofs::{LeafId, LeafKind};
-use steps::{Outcome, Request};
+use lang::resolved::proofs::LeafId;
+use steps::{Outcome, Request, ordered_atoms};
 use tests::expectations::parse_expectations;
 use tests::random_specs::Random;
 use tests::{examples, files, read_file, root};
@@ -35,11 +35,7 @@ fn example(block: &str) -> Module {
 
 /// Checks all leaves but the theorems without a proof, and all that they use.
 fn check(module: &Module) -> Outcome {
-    let written = module
-        .proofs
-        .leaves
-        .iter_enumerated()
-        .filter(|(_, it)| it.kind != LeafKind::Bare || !it.path.is_empty());
+    let written = module.proofs.leaves.iter_enumerated().filter(|(_, it)| !it.is_bare_theorem());
     let leaves: Vec<LeafId> = written.map(|(id, _)| id).collect();
     let request = Request {
         module,
@@ -167,8 +163,39 @@ fn temporal_logic_agrees_with_short_lassos() {
     let (mut kernel, mut n_valid) = (Proofs::new(&module, &pool, &Selective), 0);
     for (leaf, (formula, meaning)) in module.proofs.leaves.ids().zip(&formulas) {
         let is_valid = lassos.iter().all(|it| meaning(it, 0));
-        assert_eq!(kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new()), Ok(is_valid), "{formula}");
+        assert_eq!(
+            kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), ordered_atoms),
+            Ok(is_valid),
+            "{formula}"
+        );
         n_valid += usize::from(is_valid);
+
+        let with_wrong_atoms = kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), |it| {
+            it.subterms().into_iter().skip(1).collect()
+        });
+        assert!(is_valid || with_wrong_atoms == Ok(false), "{formula}");
     }
     assert!(n_valid > 50, "only {n_valid} formulas are valid");
+}
+
+#[test]
+fn temporal_logic_follows_a_long_chain_of_fair_steps() {
+    const N_STEPS: usize = 24;
+
+    for unfair in [None, Some(N_STEPS / 2)] {
+        let moves =
+            (0..N_STEPS).map(|at| format!(r"[](([]TRUE /\ x = {at}) => (x' = {at} \/ x' = {}))", at + 1));
+        let leaves = (0..N_STEPS).filter(|at| Some(*at) != unfair).map(|at| format!("[]<>(x # {at})"));
+        let premises = moves.chain(leaves).collect::<Vec<_>>().join(r" /\ ");
+
+        let module = example(&format!("VARIABLE x\nTHEOREM {premises} => (x = 0 ~> x = {N_STEPS})"));
+        let (pool, leaf) = (usual_pool(), module.proofs.leaves.ids().next().expect("a leaf"));
+        let result = Proofs::new(&module, &pool, &Selective).decide(
+            leaf,
+            &BTreeSet::new(),
+            &BTreeSet::new(),
+            ordered_atoms,
+        );
+        assert_eq!(result, Ok(unfair.is_none()));
+    }
 }

@@ -43,8 +43,9 @@ impl Diagrams {
         self.apply(Operation::Shift, [diagram, TRUE, FALSE])
     }
 
-    /// The conjunction, for some values of the odd variables.
-    pub(super) fn preimage(&mut self, step: Diagram, next: Diagram) -> Option<Diagram> {
+    /// The states with a step to one of `states`. A step has the odd variables for its second state.
+    pub(super) fn predecessors(&mut self, step: Diagram, states: Diagram) -> Option<Diagram> {
+        let next = self.shifted(states)?;
         self.apply(Operation::Preimage, [step, next, FALSE])
     }
 

@@ -7,6 +7,7 @@
 //! Only `search`'s copying of the kernel's results is trusted. The rest chooses hypotheses, instances and solver settings.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few operators matter for the choices")]
 
+mod atoms;
 mod citations;
 mod portfolio;
 mod relevance;
@@ -18,6 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::resolved::proofs::{ClaimId, LeafId};
 use lang::resolved::{DefId, Module};
 use untyped::pool::Pool;
+
+pub use self::atoms::ordered_atoms;
 
 /// What a search is to check.
 pub struct Request<'a> {

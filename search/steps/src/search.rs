@@ -7,13 +7,13 @@ use kernel::term::Term;
 use kernel::{Hypothesis, Solver as _};
 use lang::ids::Id;
 use lang::resolved::proofs::{Citations, ClaimId, LeafId, LeafKind, Place};
-use lang::resolved::{Level, Module};
+use lang::resolved::{DefId, Level, Module};
 use untyped::pool::Pool;
 use untyped::triggers::Selective;
 
 use crate::citations::{Reach, for_corollary, select};
 use crate::portfolio::{self, COROLLARY, EARLY, EARLY_BARE, LATE, LATE_BARE, PROBE, Stage};
-use crate::{LeafResult, Outcome, Request, schemas};
+use crate::{LeafResult, Outcome, Request, ordered_atoms, schemas};
 
 /// The number of leaves whose obligations are in memory at once.
 const BATCH: usize = 64;
@@ -160,7 +160,7 @@ impl Search<'_> {
                     similar.clone().map(|it| BTreeSet::from([it])).chain([similar.clone().collect()])
                 {
                     if self.is_open(id) {
-                        let _ = self.kernel.decide(id, &(&theorems | &own), &expanded);
+                        self.close_temporally(id, &(&theorems | &own), &expanded);
                     }
                 }
             }
@@ -169,8 +169,8 @@ impl Search<'_> {
 
     /// Derives temporal theorems from earlier written ones, which no sorted proof may assume. Proved premises go first.
     fn conclude_corollaries(&mut self) {
-        let bare: Vec<LeafId> =
-            self.results.keys().copied().filter(|id| self.is_bare_temporal_theorem(*id)).collect();
+        let is_due = |id: &LeafId| self.is_open(*id) && self.is_bare_temporal_theorem(*id);
+        let bare: Vec<LeafId> = self.results.keys().copied().filter(is_due).collect();
         let proved = self.kernel.proved();
 
         for id in bare {
@@ -200,21 +200,23 @@ impl Search<'_> {
             }
 
             let mut selected = select(self.module, leaf, reach);
-            if self.kernel.decide(id, &selected.claims, &selected.defs) != Ok(true) {
+            if !self.close_temporally(id, &selected.claims, &selected.defs) {
                 self.note_unboxed(id);
                 continue;
             }
             // The procedure has no cores.
             for claim in &selected.claims - &leaf.citations.claims {
                 selected.claims.remove(&claim);
-                selected.claims.extend(
-                    (self.kernel.decide(id, &selected.claims, &selected.defs) != Ok(true)).then_some(claim),
-                );
+                if !self.close_temporally(id, &selected.claims, &selected.defs) {
+                    selected.claims.insert(claim);
+                }
             }
-            self.note_missing(id, selected, &|this, it| {
-                this.kernel.decide(id, &it.claims, &it.defs) == Ok(true)
-            });
+            self.note_missing(id, selected, &|this, it| this.close_temporally(id, &it.claims, &it.defs));
         }
+    }
+
+    fn close_temporally(&mut self, id: LeafId, claims: &BTreeSet<ClaimId>, defs: &BTreeSet<DefId>) -> bool {
+        self.kernel.decide(id, claims, defs, ordered_atoms) == Ok(true)
     }
 
     fn note_unboxed(&mut self, id: LeafId) {
