@@ -329,9 +329,6 @@ impl Rewriter<'_> {
 
     /// Rewrites an expression whose children are in normal form already.
     fn head(&mut self, expr: &Expr) -> Expr {
-        if self.log.is_none() {
-            return self.by_form(expr);
-        }
         self.apply_rule_in_frame(Rule::Form, || expr.clone(), |this| this.by_form(expr))
     }
 

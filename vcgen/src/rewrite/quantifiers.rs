@@ -30,6 +30,7 @@ const MAX_PARTS: u64 = 5_000;
 fn n_body_copies(domain: &Expr) -> u64 {
     match &domain.kind {
         ExprKind::SetEnum(items) => u64::try_from(items.len()).unwrap_or(u64::MAX),
+        ExprKind::Builtin(BuiltinSet::Boolean) => 2,
         ExprKind::Union(left, right) => n_body_copies(left).saturating_add(n_body_copies(right)),
         ExprKind::If(_, then, otherwise) => n_body_copies(then).saturating_add(n_body_copies(otherwise)),
         _ => 1,
@@ -295,6 +296,9 @@ impl Rewriter<'_> {
                 Some(expr::formula(K::If(condition.clone(), up_to(then), up_to(otherwise)), span))
             }
             K::SetEnum(items) => Some(join(items.iter().map(with).collect())),
+            K::Builtin(BuiltinSet::Boolean) => {
+                Some(join([true, false].map(|it| with(&expr::bool(it, span))).into()))
+            }
             K::Union(left, right) => Some(join(vec![over_set(left, None), over_set(right, None)])),
             K::Minus(left, right) => {
                 Some(over_set(left, Some(expr::not(&expr::is_in(&bound_variable, right)))))
