@@ -146,7 +146,11 @@ fn find_and_explain(
     match find_obligation(&decomposition.tree, pattern) {
         Ok(obligation_idx) => explain_in_run(&run, obligation_idx, &solving, &request, args.format, style),
         Err(why) => {
-            Ok(Output { text: render_not_found(pattern, file, &why), status: ExitStatus::NothingSelected })
+            let mut text = render_not_found(pattern, file, &why);
+            if run.proof.as_ref().is_some_and(|proof| proof.limit.is_some()) {
+                text.push_str("note: the search reached a limit, and some obligations exist only once a proof is found\n");
+            }
+            Ok(Output { text, status: ExitStatus::NothingSelected })
         }
     }
 }
