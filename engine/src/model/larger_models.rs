@@ -131,7 +131,8 @@ impl<'a> LargerModels<'a> {
         &self.model.family().values
     }
 
-    /// Searches for a witness for each increase. After the first, one may be too large to evaluate.
+    /// Searches for a witness for each increase. After the first, an assumption may be too large to evaluate, since
+    /// the syntactic analysis has accepted it. Nothing else tests the initial predicate.
     fn enlarge(&mut self, constants: &[String], assumptions: &[String], beyond: i64) -> CheckResult {
         let [first, second] = INCREASES;
         for increase in INCREASES.into_iter().chain((beyond > second).then_some(beyond)) {
@@ -156,7 +157,8 @@ impl<'a> LargerModels<'a> {
             if obstacle.is_false && is_flat {
                 return Failure::Limited(reason).into();
             }
-            if increase == first || (obstacle.is_false && increase == second) || self.stop.is_set() {
+            let is_needed = increase == first || (obstacle.is_false && increase == second);
+            if is_needed || obstacle.source == Source::Module || self.stop.is_set() {
                 return CheckResult::NotRun(reason);
             }
             break;
