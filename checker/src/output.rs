@@ -8,7 +8,7 @@ use serde_json::{Value as Json, json};
 use crate::stack::with_stack;
 
 /// A value with its notation. Its parts are written in the given order.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutputValue {
     /// `TRUE` or `FALSE`.
     Bool(bool),

@@ -38,6 +38,16 @@ pub struct Step {
     pub alias: Option<Vec<(String, Value)>>,
 }
 
+impl Step {
+    /// What is shown of the state: the fields of the alias, or else the variables.
+    pub fn fields<'a>(&'a self, model: &'a Model) -> Vec<(&'a str, &'a Value)> {
+        match &self.alias {
+            Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
+            None => model.variables().zip(&self.state).collect(),
+        }
+    }
+}
+
 /// An action with its arguments, such as `Vote(a = a1), m = 2`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Label {
@@ -70,10 +80,7 @@ impl Trace {
             let is_start = self.cycle.as_ref().is_some_and(|it| it.start == number && it.closing.is_some());
             let mark = if is_start { "  \\* the loop starts in this state" } else { "" };
             let _ = writeln!(out, "{number}. {}{mark}", step.label);
-            let fields: Vec<(&str, &Value)> = match &step.alias {
-                Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
-                None => model.variables().zip(&step.state).collect(),
-            };
+            let fields = step.fields(model);
             for field @ (name, value) in &fields {
                 let mark = if number > 0 && fields.len() > 1 && !before.contains(field) {
                     "  \\* changed"

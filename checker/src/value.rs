@@ -62,7 +62,7 @@ impl Value {
     }
 
     /// The value for output. The domain of a function decides its notation.
-    pub(crate) fn output(&self) -> OutputValue {
+    pub fn output(&self) -> OutputValue {
         use OutputValue as O;
         with_stack(|| match self {
             Self::Bool(truth) => O::Bool(*truth),

@@ -396,6 +396,29 @@ fn a_trace_is_drawn() {
     assert!(text.contains("there is no trace to draw"), "{text}");
 }
 
+#[test]
+fn a_model_without_sorts_is_drawn_with_its_alias() {
+    let module = r#"---- MODULE M ----
+EXTENDS Integers, Sequences, TLC
+VARIABLE nested
+Init == nested = <<>>
+Next == nested' = Append(nested, {nested})
+Short == Len(nested) < 2
+Shown == [edges |-> {<<"root", ToString(i)>> : i \in DOMAIN nested}]
+===="#;
+    for (alias, parts) in
+        [("", [">nested<", "class=\"g-box\""]), ("ALIAS Shown", [">edges<", "class=\"g-branch\""])]
+    {
+        let config = format!("INIT Init NEXT Next INVARIANT Short {alias}");
+        let folder = project("drawn-model", &[("M.tla", module), ("M.cfg", &config)]);
+        let (code, text) = run_in(&folder, &["model-check", "M.tla", "--picture", "M.svg"]);
+        assert_eq!(code, 1, "{text}");
+
+        let drawn = std::fs::read_to_string(folder.join("M.svg")).expect("a picture");
+        assert!(parts.iter().all(|it| drawn.contains(it)), "{drawn}");
+    }
+}
+
 /// The picture in the tutorial's chapter on Byzantine replicas matches the one that paxprove draws.
 #[test]
 fn the_tutorial_picture_is_up_to_date() {

@@ -13,6 +13,7 @@ mod instance;
 pub(crate) mod json;
 mod liveness;
 mod notation;
+mod picture;
 mod storage;
 mod text;
 pub mod tlc;

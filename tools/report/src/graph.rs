@@ -9,6 +9,7 @@ pub mod dot;
 mod forest;
 pub mod grid;
 pub mod layers;
+pub mod panels;
 pub mod state;
 
 use std::fmt::Write as _;

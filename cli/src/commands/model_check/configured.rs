@@ -17,7 +17,7 @@ use lang::diag::Diagnostic;
 use lang::resolved::{ExprKind, Level, Module};
 
 use super::notation::Notation;
-use super::{ModelCheckResult, SearchRequest, SetupErrors, WALK_DEPTH, dump, typed};
+use super::{ModelCheckResult, SearchRequest, SetupErrors, WALK_DEPTH, dump, picture, typed};
 use crate::args::{DeadlockPolicy, ModelCheck};
 
 /// Checks a module without using its sorts. Without a configuration, its theorems are checked.
@@ -44,15 +44,16 @@ pub(super) fn check(
     };
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
     let warnings = [loaded.diagnostics.clone(), model.unchanged_warnings()].concat();
-    if args.unroll.is_none() && args.picture.is_none() {
+    if args.unroll.is_none() && args.draw.is_none() {
         let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
+        picture::draw(&model, report.trace(), args)?;
         return Ok(Ok(ModelCheckResult {
             configuration: name,
             warnings,
             ..ModelCheckResult::new(loaded.sources, model, report)
         }));
     }
-    // The solver and the pictures need sorts.
+    // The solver and `--draw` need sorts.
     let sources = loaded.sources.clone();
     if let Some(found) = &mut loaded.configuration {
         found.config = config;
@@ -70,7 +71,7 @@ pub(super) fn check(
     let configured = eval::compiled::configured_instance(typed, &values, args.instance.integers.clone());
     let (instance, names) = configured.map_err(|name| {
         anyhow!(
-            "`--unroll` and `--picture` need sorts, and the configured value of `{name}` does not have \
+            "`--unroll` and `--draw` need sorts, and the configured value of `{name}` does not have \
              its sort"
         )
     })?;
@@ -82,7 +83,13 @@ pub(super) fn check(
         typed::check_instance(&front, typed, found, names, request)?
     } else {
         let report = dump::check(Notation { model: &model, sources: &sources }, request)?;
-        typed::draw(&front, &found.instance, &eval::compiled::Converter::new(names), report.trace(), args)?;
+        picture::draw_typed(
+            &front,
+            &found.instance,
+            &eval::compiled::Converter::new(names),
+            report.trace(),
+            args,
+        )?;
         ModelCheckResult::new(sources, model, report)
     };
     Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
@@ -93,7 +100,7 @@ pub(super) fn compile(
     config: &Config,
     args: &ModelCheck,
 ) -> Result<Result<Model, Vec<Diagnostic>>> {
-    let is_untyped = loaded.configuration.is_some() && args.unroll.is_none() && args.picture.is_none();
+    let is_untyped = loaded.configuration.is_some() && args.unroll.is_none() && args.draw.is_none();
     let built_in_files = if is_untyped { use_built_in_operators(loaded) } else { Vec::new() };
     let Prepared { mut module, mut settings } =
         match prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {

@@ -1,13 +1,12 @@
-//! Model checking of a typed module: explicit-state search on a finite instance, bounded model checking
-//! (`--unroll`), and pictures of traces (`--picture`).
+//! Model checking of a typed module: explicit-state search on a finite instance, and bounded model checking
+//! (`--unroll`).
 
 use std::time::Instant;
 
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Result, anyhow, bail};
 use checker::{Confirmation, Named, Outcome};
 use engine::configuration::module_path;
 use engine::driver::{self, Front, Until};
-use engine::files;
 use engine::load::LoadedModule;
 use engine::resources::StageTimes;
 use eval::compiled::{self, Converter};
@@ -20,11 +19,12 @@ use eval::successors::SpecPlan;
 use lang::diag::{Code, Diagnostic};
 use lang::typed::{Expr, Module};
 use refute::UnrollLimits;
-use report::graph::state::{DrawError, StateDrawer, operator};
-use report::graph::svg;
+use report::graph::state::operator;
 use report::states::{format_constants, overlap_hint};
 
-use super::{ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, unrolled};
+use super::{
+    ModelCheckResult, SearchRequest, SetupErrors, configured, instance, liveness, picture, unrolled,
+};
 use crate::args::ModelCheck;
 
 /// Checks a module that has no configuration. If it has no sorts either, its constants come from the command
@@ -127,7 +127,7 @@ pub(super) fn check_instance(
             };
         checked.hints.extend(overlap_hint(module, &instance));
     }
-    draw(front, &instance, &converter, checked.report.trace(), args)?;
+    picture::draw_typed(front, &instance, &converter, checked.report.trace(), args)?;
     let trace = match &mut checked.report.outcome {
         Outcome::Violation(violation) => Some(&mut violation.trace),
         Outcome::EvaluationError(_, trace) => Some(trace),
@@ -204,44 +204,4 @@ fn symmetry(args: &ModelCheck, task: SearchTask<'_>, spec: &SafetySpec) -> Symme
     let predicates = task.predicates.iter().map(|predicate| &predicate.formula);
     let formulas: Vec<&Expr> = spec.init.iter().chain(actions).chain(predicates).collect();
     Symmetry::of(task.steps.module(), task.instance, &formulas)
-}
-
-/// Draws the states of the trace into the file of `--picture`, if that is given.
-pub(super) fn draw(
-    front: &Front,
-    instance: &Instance,
-    converter: &Converter<'_>,
-    trace: Option<&checker::Trace>,
-    args: &ModelCheck,
-) -> Result<()> {
-    let Some(file) = &args.picture else { return Ok(()) };
-    let artist =
-        StateDrawer::new(converter.names().module(), instance, converter.names(), args.draw.as_deref())?;
-    let Some(trace) = trace else {
-        bail!(
-            "there is no trace to draw into `{}`, since nothing is violated; `--check NAME` finds a trace \
-             to a state where that predicate is false",
-            file.display()
-        );
-    };
-    let states = converter
-        .typed_states(trace)
-        .context("the trace cannot be drawn: a value does not have the sort of its variable")?;
-    let mut drawings = Vec::new();
-    let mut before = None;
-    for ((number, step), state) in trace.steps.iter().enumerate().zip(&states) {
-        let pairs = step.label.args.iter().chain(&step.label.witnesses);
-        let arguments: Vec<String> = pairs.map(|(name, value)| format!("{name} = {value}")).collect();
-        let drawing =
-            artist.draw(&format!("{number}. {}", step.label.action), &arguments.join(", "), state, before);
-        drawings.push(drawing.map_err(|undrawn| match &undrawn {
-            DrawError::EvaluationFailed(_, _, span) => {
-                let (line, column) = front.sources.line_col(*span);
-                anyhow!("line {line}, column {column}: {undrawn}")
-            }
-            DrawError::UnknownOperator(_) => undrawn.into(),
-        })?);
-        before = Some(state);
-    }
-    files::write(file, svg(&drawings))
 }

@@ -3,8 +3,9 @@
 #![allow(clippy::wildcard_enum_match_arm, reason = "only a few kinds of value can be nodes or pairs")]
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::mem::discriminant;
 
-use eval::value::Value;
+use eval::show::OutputValue as Value;
 
 /// Relations with more nodes than this are shown as sets.
 const MAX_NODES: usize = 200;
@@ -23,7 +24,7 @@ impl<'v> Forest<'v> {
     /// cycle, or if the pairs are of numbers, which rarely mean a tree.
     pub(super) fn of(pairs: &'v [Value]) -> Option<Self> {
         let pair = |value: &'v Value| match value {
-            Value::Tuple(sides) => match &**sides {
+            Value::Tuple(sides) | Value::Sequence(sides) => match &**sides {
                 [above, below] if !matches!(above, Value::Int(_) | Value::Bool(_)) => Some((above, below)),
                 _ => None,
             },
@@ -31,10 +32,8 @@ impl<'v> Forest<'v> {
         };
         let pairs: BTreeSet<(&Value, &Value)> = pairs.iter().map(pair).collect::<Option<_>>()?;
         let nodes: BTreeSet<&Value> = pairs.iter().flat_map(|(above, below)| [*above, *below]).collect();
-        if pairs.is_empty()
-            || nodes.len() > MAX_NODES
-            || !nodes.iter().all(|node| has_common_sort(node, &nodes))
-        {
+        let kind = discriminant(*nodes.first()?);
+        if nodes.len() > MAX_NODES || nodes.iter().any(|node| discriminant(*node) != kind) {
             return None;
         }
         let above =
@@ -65,15 +64,6 @@ impl<'v> Forest<'v> {
     }
 }
 
-/// Whether a node has the same sort as the others, as far as its value shows.
-fn has_common_sort(node: &Value, nodes: &BTreeSet<&Value>) -> bool {
-    let kind = |value: &Value| match value {
-        Value::Element(sort, _) => (std::mem::discriminant(value), Some(*sort)),
-        _ => (std::mem::discriminant(value), None),
-    };
-    nodes.first().is_some_and(|first| kind(first) == kind(node))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -87,7 +77,7 @@ mod tests {
         let pairs = pairs(of);
         let forest = Forest::of(&pairs)?;
         let name = |value: &Value| match value {
-            Value::Str(text) => text.to_string(),
+            Value::Str(text) => text.clone(),
             _ => String::new(),
         };
         let names = |values: &[&Value]| values.iter().map(|value| name(value)).collect::<String>();
