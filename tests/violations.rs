@@ -5,6 +5,9 @@ use std::time::Duration;
 
 use budget::Budget;
 use eval::instance::{Instance, Sizes, instances};
+use eval::samples::Samples;
+use eval::specification::specification;
+use eval::successors::SpecPlan;
 use eval::value::{State, Value};
 use refute::violation::{Method, NoViolation, ViolationSearch};
 use tests::read;
@@ -57,5 +60,26 @@ fn a_step_that_needs_finitely_many_numbers_is_no_violation() {
             }
             assert!(search.find_deep(Some(instance), Budget::new(Duration::from_millis(200))).is_none());
         });
+    }
+}
+
+#[test]
+fn reached_states_become_samples_of_their_own_specification() {
+    let text = r"---- MODULE M ----
+EXTENDS Integers VARIABLE x
+THEOREM x = 0 /\ [][x < 5 /\ x' = x + 1]_x => [](x < 3)
+THEOREM x = 0 /\ [][x < 4 /\ x' = x + 2]_x => [](x < 9)
+====";
+    let (module, stop) = (read("M.tla", text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
+
+    let samples = Samples::default();
+    for (theorem, reached) in module.facts.iter().zip([vec![3, 2, 1, 0], vec![4, 2, 0]]) {
+        let steps = SpecPlan::new(&module, &specification(&module, theorem).expect("a specification"));
+        assert!(samples.visited(&steps).is_empty());
+
+        let search = ViolationSearch::of_theorem(&module, theorem, &stop).expect("an invariant");
+        let _ = search.adding_to(&samples).find(&instance, Method::Walks(99), Budget::UNLIMITED);
+        assert_eq!(samples.visited(&steps)[0].states, reached.into_iter().map(state).collect::<Vec<_>>());
     }
 }

@@ -24,6 +24,7 @@ mod proposers;
 mod prover;
 mod step_results;
 pub mod stored;
+mod tasks;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

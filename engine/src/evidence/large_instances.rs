@@ -7,6 +7,7 @@ use std::sync::atomic::Ordering;
 
 use budget::Budget;
 use eval::instance::Instance;
+use eval::samples::Samples;
 use lang::typed::{Expr, Module};
 use refute::violation::{Method, Property, ViolationSearch};
 
@@ -35,11 +36,12 @@ pub(crate) fn find_violation(
     module: &Module,
     model: &ConfiguredModel,
     fact: usize,
+    samples: &Samples,
     limits: SearchLimits<'_>,
 ) -> Option<ViolatingTrace> {
     let (configured, theorem) = (model.similar_instance(module)?, &module.facts[fact]);
     let search = ViolationSearch::of_theorem(module, theorem, limits.stop);
-    let search = search.filter(|it| matches!(it.property, Property::Invariants(_)))?;
+    let search = search.filter(|it| matches!(it.property, Property::Invariants(_)))?.adding_to(samples);
     let find = |instance: Instance, method| {
         let budget = Budget::new(limits.time / INSTANCE_DIVISOR);
         let is_over = || budget.is_exhausted() || limits.stop.load(Ordering::Relaxed);

@@ -16,11 +16,11 @@ use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
 use eval::replay::{Counterexample, Subject};
-use eval::samples::Size;
+use eval::samples::{Samples, Size};
 use eval::search::conjuncts;
 use eval::specification::{self, SafetySpec};
 use eval::successors::SpecPlan;
-use lang::typed::{Expr, Module};
+use lang::typed::{Expr, Fact, Module};
 use refute::violation::{Method, Property, ViolationSearch};
 
 use super::search::{Refuter, SearchEffort, Searches, Target};
@@ -61,7 +61,8 @@ pub(super) fn find_traces(
     };
     let facts: BTreeSet<usize> = targets.iter().map(|it| it.fact).collect();
     for &n_states in &TURNS[..n_turns] {
-        let tracer = Tracer { typed, stop, n_states, default: &|| default.as_ref() };
+        let tracer =
+            Tracer { typed, samples: &refuter.front.samples, stop, n_states, default: &|| default.as_ref() };
         for fact in &facts {
             let of_theorem = || targets.iter().copied().filter(|it| it.fact == *fact);
             let with_counterexample: Vec<&Target<'_>> =
@@ -129,6 +130,7 @@ pub(super) fn record_violation(
 /// The searches of one turn.
 struct Tracer<'a> {
     typed: &'a Module,
+    samples: &'a Samples,
     stop: &'a AtomicBool,
     n_states: usize,
     default: &'a dyn Fn() -> Option<&'a Instance>,
@@ -147,7 +149,7 @@ impl Tracer<'_> {
         }
 
         let theorem = &self.typed.facts[target.fact];
-        let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
+        let search = self.search(theorem);
         refutation.reach = search.and_then(|it| self.reach(it, &refutation.counterexample, &entry.falsified));
         let is_reachable =
             matches!(refutation.reach, Some(Reachability::Violated(_) | Reachability::Reached { .. }));
@@ -162,7 +164,7 @@ impl Tracer<'_> {
         };
         entry.n_states_traced = self.n_states;
         let theorem = &self.typed.facts[targets[0].fact];
-        let search = ViolationSearch::of_theorem(self.typed, theorem, self.stop);
+        let search = self.search(theorem);
         let search = search.filter(|it| matches!(it.property, Property::Invariants(_)));
         if let Some(run) = search.and_then(|it| self.check(&it, (self.default)()?)) {
             record_violation(refuter, searches, targets, &run);
@@ -206,6 +208,10 @@ impl Tracer<'_> {
 
     fn check(&self, search: &ViolationSearch<'_>, instance: &Instance) -> Option<ViolatingTrace> {
         search.find(instance, Method::BreadthFirst(self.n_states), self.budget()).ok().map(Into::into)
+    }
+
+    fn search(&self, theorem: &Fact) -> Option<ViolationSearch<'_>> {
+        Some(ViolationSearch::of_theorem(self.typed, theorem, self.stop)?.adding_to(self.samples))
     }
 
     fn budget(&self) -> Budget {

@@ -3,7 +3,7 @@
 //! Within a level one goal is finished before the next is begun, and no goal reaches a level before all have finished
 //! the one below.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::Result;
 use budget::Budget;
@@ -19,6 +19,9 @@ use super::prover::solve::Effort;
 
 use super::Search;
 use super::stored::StoredProof;
+use super::tasks::candidates::{prove_predicates, prove_types};
+use super::tasks::inference::{has_session, infer, prove_for_narrowest_family, prove_lemmas};
+use super::tasks::liveness::prove_liveness;
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
 
@@ -217,21 +220,21 @@ impl Search<'_, '_> {
             Task::Untyped(effort) => prover.prove_untyped(goal, effort, allowance, &|it| {
                 invariants.conjectures(it, effort == untyped::Effort::Thorough)
             }),
-            Task::Types(round) => invariants.prove_types(prover, goal, round),
-            Task::Predicates(round) => invariants.prove_predicates(prover, goal, round),
+            Task::Types(round) => prove_types(prover, invariants, goal, round),
+            Task::Predicates(round) => prove_predicates(prover, invariants, goal, round),
             Task::InferIfRefuted => {
                 let is_refuted = prover.pool.latest(goal).is_some_and(|id| lacks_invariant_in(prover, id));
-                invariants.infer(prover, goal, allowance, !is_refuted)
+                infer(prover, invariants, goal, allowance, !is_refuted)
             }
-            Task::Infer => invariants.infer(prover, goal, allowance, false),
+            Task::Infer => infer(prover, invariants, goal, allowance, false),
             Task::InferThoroughly => {
                 invariants.sample_thoroughly(prover);
-                invariants.infer(prover, goal, allowance, false)
+                infer(prover, invariants, goal, allowance, false)
             }
-            Task::Lemmas => invariants.prove_lemmas(prover, goal),
+            Task::Lemmas => prove_lemmas(prover, invariants, goal),
 
-            Task::NarrowestFamily => invariants.prove_for_narrowest_family(prover, goal, left),
-            Task::Liveness => liveness.prove_liveness(prover, invariants, goal, prover.share(row.share)),
+            Task::NarrowestFamily => prove_for_narrowest_family(prover, invariants, goal, left),
+            Task::Liveness => prove_liveness(prover, liveness, invariants, goal, prover.share(row.share)),
             Task::ModelCheck => prover.prove_by_model_check(goal),
             Task::JudgeTogether => answers.judge_together(prover, invariants, goal),
             Task::JudgeAlone => answers.judge_alone(prover, goal),
@@ -258,12 +261,14 @@ impl Search<'_, '_> {
     fn is_known_not_inductive(&mut self, goal: GoalId) -> Result<bool> {
         let Self { prover, invariants, .. } = self;
         let is_reported_fully = !prover.plan.first_effort.stops_at_failure;
-        if is_reported_fully || !invariants.has_session(prover, goal) || is_after_promising_goal(prover, goal)
+        if is_reported_fully
+            || !has_session(prover, invariants, goal)
+            || is_after_promising_goal(prover, goal)
         {
             return Ok(false);
         }
 
-        invariants.infer(prover, goal, Duration::ZERO, true)?;
+        infer(prover, invariants, goal, Duration::ZERO, true)?;
         Ok(prover.pool.goals[goal].is_not_inductive)
     }
 
@@ -309,12 +314,9 @@ impl Search<'_, '_> {
 fn search_for_violation(
     prover: &mut Prover<'_>,
     goal: GoalId,
-    search: impl FnOnce(&mut Prover<'_>) -> Option<ViolatingTrace>,
+    search: impl FnOnce(&Prover<'_>) -> Option<ViolatingTrace>,
 ) -> Result<()> {
-    let start = Instant::now();
-    let found = search(prover);
-    prover.times.search += start.elapsed();
-    found.map_or(Ok(()), |trace| prover.record_violation(goal, &trace))
+    prover.ask(search).map_or(Ok(()), |trace| prover.record_violation(goal, &trace))
 }
 
 /// Whether a goal meets the condition of a row.

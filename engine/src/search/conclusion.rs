@@ -16,9 +16,10 @@ use super::auxiliary::{self, AuxiliaryInvariant};
 use super::explanation::reported;
 use super::plan::Task;
 use super::pool::{Assumptions, Inference, Status};
-use super::proposers::liveness::{Liveness, wants_liveness_proof};
+use super::proposers::liveness::Liveness;
 use super::prover::Prover;
 use super::stored::{StoredProof, store};
+use super::tasks::liveness::wants_liveness_proof;
 use crate::attempt::{Attempt, Withdrawn};
 use crate::conjuncts::Answer;
 use crate::driver::RunLimit;
@@ -172,7 +173,7 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
 }
 
 fn into_conclusion(
-    mut prover: Prover<'_>,
+    prover: Prover<'_>,
     liveness: &Liveness,
     theorems: &[DerivationId],
     reported: &BTreeSet<DerivationId>,

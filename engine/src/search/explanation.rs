@@ -11,9 +11,9 @@ use vcgen::obligation::ObligationIdx;
 
 use super::plan::Explanation;
 use super::pool::{GoalId, Status};
-use super::proposers::definedness::correct_remedies;
 use super::proposers::liveness::Liveness;
 use super::prover::Prover;
+use super::tasks::definedness::correct_remedies;
 use crate::evidence::search::SearchEffort;
 
 const EFFORTS: [SearchEffort; 3] = [SearchEffort::Brief, SearchEffort::Moderate, SearchEffort::Full];

@@ -25,11 +25,13 @@ use self::support::support;
 use super::inductive_subset;
 use super::plan::{Task, UNTYPED_TRY};
 use super::pool::{GoalId, Origin, Status};
-use super::proposers::definedness::correct_remedies;
 use super::proposers::invariants::Invariants;
 use super::prover::Prover;
 use super::prover::inductive::{Target, Trial};
 use super::prover::solve::Effort;
+use super::tasks::candidates::prove_types;
+use super::tasks::definedness::correct_remedies;
+use super::tasks::inference::{open_session, sampled_types};
 use crate::conjuncts::{self, Answer, Judged, N_SHOWN_STEPS, Obstacle, PASS};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
@@ -240,7 +242,7 @@ fn judge_conjuncts(
     goals: &[GoalId],
 ) -> Result<Panel> {
     let mut panel = Panel::default();
-    invariants.open_session(prover, target)?;
+    open_session(prover, invariants, target)?;
     for goal in goals {
         if let Some(answer) = violation(prover, *goal) {
             panel.record(prover, &[*goal], &answer);
@@ -270,11 +272,12 @@ fn judge_conjuncts(
     // A step may assume the earlier conjuncts after it, so types come first.
     let mut left: Vec<Leaf> = panel.conjuncts.iter().map(|(leaf, _)| leaf.clone()).collect();
     left.sort_by_key(|leaf| !infer::is_type_constraint(&leaf.raw));
-    let (types, known) = (invariants.sampled_types(prover, &target)?, prover.proved_conjuncts(&target));
+    let (types, known) = (sampled_types(prover, invariants, &target)?, prover.proved_conjuncts(&target));
     let known: Vec<Leaf> = known.into_values().collect();
     let held: Vec<Expr> = [&left, &known, &types].into_iter().flatten().map(|it| it.raw.clone()).collect();
-    let mut check =
-        invariants.with_filter(prover, &target, |it| it.drop_not_inductive(&mut left, &known, &types));
+    let mut check = prover.ask(|prover| {
+        invariants.with_filter(prover, &target, |it| it.drop_not_inductive(&mut left, &known, &types))
+    });
     check.dropped.sort_by_key(|(leaf, _)| panel.owners(leaf));
     panel.is_checked = check.is_complete;
 
@@ -294,7 +297,7 @@ fn judge_conjuncts(
     let is_needed = panel.has_counterexample() || !is_settled_by_kernel(prover, &target, &open)?;
     if is_needed && !panel.is_closed(prover) {
         for goal in open {
-            invariants.prove_types(prover, goal, Round::Cheap)?;
+            prove_types(prover, invariants, goal, Round::Cheap)?;
         }
         prover.retain_new(&target, &mut left);
         prove_inductive_part(prover, &target, left, &mut panel)?;

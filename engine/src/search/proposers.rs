@@ -1,8 +1,8 @@
-//! The proposers: each suggests invariants, liveness rules or violations, and has the prover check them.
+//! The proposers: each owns what it has learned, reads the pool, and returns invariants, liveness rules or violations.
 //!
-//! A proposer owns what it has learned. Nothing that it suggests counts before the prover has derived and solved it.
+//! None can change the pool. The [tasks](super::tasks) pass their proposals to the prover.
 
-mod candidates;
+pub(super) mod candidates;
 pub(super) mod definedness;
 pub(super) mod invariants;
 pub(super) mod liveness;

@@ -8,7 +8,7 @@ pub(super) mod untyped;
 mod written;
 
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Result;
 use budget::Budget;
@@ -58,6 +58,14 @@ impl<'a> Prover<'a> {
         self.pool.attempts.retain(|_, attempt| !attempt.is_interrupted());
         self.stop = stop.clone();
         self.pool.decomposition.set_stop_flag(Arc::clone(stop.flag()));
+    }
+
+    /// Lets a proposer read the pool, and records its time.
+    pub(super) fn ask<T>(&mut self, proposer: impl FnOnce(&Self) -> T) -> T {
+        let start = Instant::now();
+        let proposal = proposer(self);
+        self.times.search += start.elapsed();
+        proposal
     }
 
     /// Whether the current task must end.

@@ -1,7 +1,7 @@
 //! The store of samples: small instances of a specification, each with some of its reachable states.
 //!
 //! Inference, the search for liveness proofs, vacuity checks and the search for traces all take their instances
-//! from here, so each size is enumerated and probed once.
+//! from here, so each size is enumerated and probed once. The searches for violations add the states that they reach.
 //!
 //! Invariant: no assumption is false in a sampled instance, and every sampled state is reachable.
 
@@ -32,6 +32,8 @@ const MAX_SCANNED: usize = 200;
 /// The number of states of a sample, and of the walks without a new state after which it is complete.
 const N_STATES: usize = 60;
 const MAX_FRUITLESS_WALKS: usize = 4;
+/// The number of searches whose states are kept for one specification.
+const N_SEARCHES: usize = 8;
 
 /// The size of an instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -99,11 +101,21 @@ pub struct SamplesOfSize {
     pub error: Option<SuccessorError>,
 }
 
+/// Some of the states that a search for a violation has reached in an instance.
+#[derive(Debug)]
+pub struct VisitedStates {
+    /// The instance, which may be large.
+    pub instance: Instance,
+    /// The states, the last one first.
+    pub states: Vec<State>,
+}
+
 /// The samples of the specifications of one module, under any assumptions.
 #[derive(Debug)]
 pub struct Samples {
     allowance: Duration,
     known: Mutex<BTreeMap<(String, Size), Arc<SamplesOfSize>>>,
+    visited: Mutex<BTreeMap<String, Vec<Arc<VisitedStates>>>>,
 }
 
 impl Default for Samples {
@@ -115,7 +127,7 @@ impl Default for Samples {
 impl Samples {
     /// An empty store that may do this much work for each size.
     pub fn new(allowance: Duration) -> Self {
-        Self { allowance, known: Mutex::default() }
+        Self { allowance, known: Mutex::default(), visited: Mutex::default() }
     }
 
     /// The samples of a specification, under the assumptions of its module.
@@ -137,6 +149,23 @@ impl Samples {
             known().insert(key, Arc::clone(&samples));
         }
         samples
+    }
+
+    /// Keeps a selection of reachable states, with the last among them.
+    pub fn add(&self, steps: &SpecPlan<'_>, instance: &Instance, states: &[&State]) {
+        let selected = states.iter().rev().step_by(states.len().div_ceil(N_STATES).max(1));
+        let new = VisitedStates { instance: instance.clone(), states: selected.copied().cloned().collect() };
+
+        let mut visited = self.visited.lock().unwrap_or_else(PoisonError::into_inner);
+        let kept = visited.entry(identity(steps)).or_default();
+        kept.insert(0, Arc::new(new));
+        kept.truncate(N_SEARCHES);
+    }
+
+    /// The states that were [added](Self::add) for a specification under the assumptions of its module, the latest first.
+    pub fn visited(&self, steps: &SpecPlan<'_>) -> Vec<Arc<VisitedStates>> {
+        let visited = self.visited.lock().unwrap_or_else(PoisonError::into_inner);
+        visited.get(&identity(steps)).cloned().unwrap_or_default()
     }
 
     /// Walks in the first instances of a size.

@@ -13,6 +13,7 @@ use eval::compiled::Generator;
 use eval::evaluate::temporal::TemporalPart;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
+use eval::samples::Samples;
 use eval::search::symmetry::{Permutation, Symmetry};
 use eval::search::{
     Confirmation, Limit, Limits, Predicate, SearchEnd, SearchTask, Swarm, Trace, Visited, check_trace,
@@ -85,13 +86,14 @@ pub struct ViolationSearch<'a> {
     spec: SafetySpec,
     /// The property.
     pub property: Property,
+    samples: Option<&'a Samples>,
     stop: &'a AtomicBool,
 }
 
 impl<'a> ViolationSearch<'a> {
     /// A search that ends once `stop` is set.
     pub fn new(module: &'a Module, spec: SafetySpec, property: Property, stop: &'a AtomicBool) -> Self {
-        Self { steps: SpecPlan::new(module, &spec), spec, property, stop }
+        Self { steps: SpecPlan::new(module, &spec), spec, property, samples: None, stop }
     }
 
     /// The search for a theorem `Spec => []P` or `Spec => M!Spec`.
@@ -103,6 +105,12 @@ impl<'a> ViolationSearch<'a> {
 
         let claim = refinement(module, theorem)?;
         Some(Self::new(module, claim.spec, Property::Refinement(claim.conclusion), stop))
+    }
+
+    /// Adds the states of its walks and traces to a store.
+    #[must_use]
+    pub fn adding_to(self, samples: &'a Samples) -> Self {
+        Self { samples: Some(samples), ..self }
     }
 
     /// Searches an instance for a violation.
@@ -137,8 +145,12 @@ impl<'a> ViolationSearch<'a> {
         let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
 
         let falsified = invariant.map(|position| &self.invariants()[position]);
-        let is_confirmed = check_trace(&evaluator, &self.spec, &trace, falsified) == Confirmation::Confirmed;
-        is_confirmed.then(|| Violation { instance: instance.clone(), trace, invariant })
+        if check_trace(&evaluator, &self.spec, &trace, falsified) != Confirmation::Confirmed {
+            return None;
+        }
+
+        self.keep(instance, trace.states.iter());
+        Some(Violation { instance: instance.clone(), trace, invariant })
     }
 
     /// A shortest violation in the same instance, if that is found quickly.
@@ -146,6 +158,12 @@ impl<'a> ViolationSearch<'a> {
         let method = Method::BreadthFirst(SHORTENING_STATES);
         let shortest = self.find(&violation.instance, method, Budget::new(SHORTENING_WORK)).ok();
         shortest.filter(|it| it.trace.states.len() <= violation.trace.states.len()).unwrap_or(violation)
+    }
+
+    fn keep<'s>(&self, instance: &Instance, states: impl Iterator<Item = &'s State>) {
+        if let Some(samples) = self.samples {
+            samples.add(&self.steps, instance, &states.collect::<Vec<_>>());
+        }
     }
 
     fn invariants(&self) -> &[Predicate] {
@@ -271,13 +289,17 @@ impl<'a> ViolationSearch<'a> {
         let n_checked = swarm.states().len();
         for position in n_checked..max_states {
             swarm.grow(position + 1, &is_over);
-            let state = swarm.states().nth(position)?;
+            let Some(state) = swarm.states().nth(position) else { break };
             let is_bad_step = self.violates_refinement(&evaluator, swarm.parent_state(position), state);
 
             let invariant = swarm.false_predicate(position, &is_over);
             if is_bad_step || invariant.is_some() {
                 return self.confirm(instance, swarm.trace(position)?, invariant);
             }
+        }
+
+        if swarm.states().len() > n_checked {
+            self.keep(instance, swarm.states());
         }
         None
     }

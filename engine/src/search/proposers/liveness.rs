@@ -1,30 +1,21 @@
-//! Proposes proofs of liveness theorems: the crate `liveness` finds rules, and their premises become obligations.
+//! Proposes proofs of liveness theorems, and remembers why a search has failed.
 //!
-//! If the premises are not proved, inference is asked for the invariants that they lack.
-//!
-//! A *proposal* is a candidate proof: a list of rules that fits the sampled steps of small instances.
+//! A *case* is one kind of behavior that would violate a theorem, and a *proposal* is a list of proof rules that excludes
+//! it on the *samples*, which are steps of small instances.
 
-mod rounds;
+pub(in crate::search) mod rules;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::Result;
-use budget::Budget;
-use infer::Demand;
 use liveness::Impasse;
-use solver::discharge::Round;
-use vcgen::alpha::{is_alpha_equivalent, key};
+use vcgen::alpha::is_alpha_equivalent;
 use vcgen::decompose::DerivationId;
-use vcgen::decompose::liveness::LIVENESS;
+use vcgen::decompose::liveness::Proof;
 
-use self::rounds::{Failure, search_rules};
-use super::invariants::Invariants;
-use crate::search::plan::Task;
-use crate::search::pool::{Assumptions, GoalId, Origin, Status};
+use crate::search::pool::{GoalId, Pool};
 use crate::search::prover::Prover;
-use crate::search::prover::solve::Effort;
-use crate::select::glob_of;
 use crate::wording::listed;
 
 /// The proposer of liveness proofs, with the last failure of each liveness theorem.
@@ -40,7 +31,51 @@ struct LastSearch {
     derivation: Option<DerivationId>,
 }
 
+/// What is known about a theorem for which no proof was found.
+#[derive(Clone, Default)]
+pub(in crate::search) struct Failure {
+    /// Proofs that fit the reachable states, if all cases have one: for each, the last that lacks nothing but an
+    /// invariant, or else the first.
+    pub(in crate::search) best_proposal: BTreeMap<usize, Arc<Proof>>,
+    /// Otherwise, where the search got stuck.
+    pub(in crate::search) impasse: Option<Impasse>,
+    /// Or the definition that only the configuration makes finite, although the proof needs that.
+    pub(in crate::search) overridden: Option<String>,
+    /// Whether the budget ran out before the search had ended.
+    pub(in crate::search) is_cut_short: bool,
+    /// Whether it is the failure of another theorem with the same statement.
+    pub(in crate::search) is_transferred: bool,
+}
+
+impl Failure {
+    pub(in crate::search) fn cut_short() -> Self {
+        Self { is_cut_short: true, ..Self::default() }
+    }
+}
+
 impl Liveness {
+    pub(in crate::search) fn has_searched(&self, goal: GoalId) -> bool {
+        self.0.contains_key(&goal)
+    }
+
+    /// Whether a search would have more proofs or more budget to go on than the last.
+    pub(in crate::search) fn may_gain(&self, pool: &Pool, goal: GoalId, allowance: Duration) -> bool {
+        self.0.get(&goal).is_none_or(|last| {
+            last.n_proofs < pool.proofs.len() || (last.failure.is_cut_short && last.allowance < allowance)
+        })
+    }
+
+    pub(in crate::search) fn record(
+        &mut self,
+        pool: &Pool,
+        goal: GoalId,
+        failure: Failure,
+        allowance: Duration,
+        derivation: Option<DerivationId>,
+    ) {
+        self.0.insert(goal, LastSearch { failure, allowance, n_proofs: pool.proofs.len(), derivation });
+    }
+
     /// The derivation that shows the premises at which the best proposal fails.
     pub(in crate::search) fn derivation(&self, goal: GoalId) -> Option<DerivationId> {
         self.0.get(&goal)?.derivation
@@ -62,67 +97,14 @@ impl Liveness {
         notes
     }
 
-    /// Searches for a proof of a liveness theorem, unless the last search had as much to go on. A repeated search
-    /// may also make the assumptions of the proved theorems, in order to use these.
-    pub(in crate::search) fn prove_liveness(
-        &mut self,
-        prover: &mut Prover<'_>,
-        invariants: &mut Invariants<'_>,
-        goal: GoalId,
-        allowance: Duration,
-    ) -> Result<()> {
-        let proofs =
-            prover.pool.goals.iter().filter_map(|it| it.proof).filter(|_| self.0.contains_key(&goal));
-        let inherited: Assumptions =
-            proofs.flat_map(|id| prover.pool.progress[&id].uses.iter().copied()).collect();
-        let is_due = |last: &LastSearch| {
-            !inherited.is_subset(&prover.pool.goals[goal].assumptions)
-                || last.n_proofs < prover.pool.proofs.len()
-                || (last.failure.is_cut_short && last.allowance < allowance)
-        };
-        if !wants_liveness_proof(prover, goal) || !self.0.get(&goal).is_none_or(is_due) {
-            return Ok(());
-        }
-        prover.grant_relations(goal)?;
-
-        let (budget, assumptions) = (Budget::new(allowance), prover.pool.goals[goal].assumptions.clone());
-        prover.pool.goals[goal].assumptions.extend(inherited);
-        let mut failure = match self.failure_of_twin(prover, goal, allowance) {
-            Some(failure) => Some(failure),
-            None => search_rules(prover, invariants, goal, budget)?,
-        };
-        if let Some(lacking) =
-            failure.as_ref().filter(|it| !it.best_proposal.is_empty() && !it.is_transferred)
-            && infer_for_proposal(prover, invariants, goal, lacking, allowance)?
-        {
-            let is_proved =
-                prover.pool.latest(goal).is_some_and(|id| prover.pool.status(id) >= Status::Complete);
-            failure = if is_proved {
-                None
-            } else {
-                search_rules(prover, invariants, goal, Budget::new(allowance))?
-            };
-        }
-
-        let Some(failure) = failure else { return Ok(()) };
-        let derivation = derive_with(prover, goal, &failure);
-        if let Some(id) = derivation {
-            let first = prover.plan.first_effort;
-            let effort = Effort { round: first.round.max(Round::Moderate), ..first };
-            prover.solve(&[id], effort)?;
-        }
-        if derivation.is_none_or(|id| prover.pool.status(id) != Status::Complete) {
-            prover.pool.goals[goal].assumptions = assumptions;
-        }
-        prover.pool.goals[goal].approach.liveness.clear();
-        self.0
-            .insert(goal, LastSearch { failure, allowance, n_proofs: prover.pool.proofs.len(), derivation });
-        Ok(())
-    }
-
     /// The failure of an earlier theorem with the same statement and no hints. A configuration often repeats a
     /// theorem of its module.
-    fn failure_of_twin(&self, prover: &Prover<'_>, goal: GoalId, allowance: Duration) -> Option<Failure> {
+    pub(in crate::search) fn failure_of_twin(
+        &self,
+        prover: &Prover<'_>,
+        goal: GoalId,
+        allowance: Duration,
+    ) -> Option<Failure> {
         let fact =
             |goal: GoalId| &prover.pool.decomposition.program.module.facts[prover.pool.goals[goal].fact];
         let is_twin = |(other, last): &(&GoalId, &LastSearch)| {
@@ -147,64 +129,4 @@ fn describe(impasse: &Impasse) -> Vec<String> {
         format!("judging by small instances, the argument gets this far:\n{}", lines.join("\n")),
         format!("{rest}, for example from this state:\n{}", state.join("\n")),
     ]
-}
-
-/// Whether a liveness theorem is selected, or precedes one that is and that may use it as a lemma.
-pub(in crate::search) fn wants_liveness_proof(prover: &Prover<'_>, goal: GoalId) -> bool {
-    let has_cases = |goal: GoalId| {
-        prover.pool.goals[goal]
-            .derivations
-            .first()
-            .is_some_and(|id| !prover.pool.liveness_cases(*id).is_empty())
-    };
-    let is_selected = |goal: GoalId| {
-        let prefix = format!("{}.{LIVENESS}", glob_of(prover.pool.name(goal)));
-        prover.selection.selects_theorem(prover.pool.name(goal))
-            || prover.selection.globs().iter().any(|it| it.starts_with(&prefix))
-    };
-    let mut later = prover.pool.goals.ids().filter(|other| *other >= goal);
-    prover.plan.has(Task::Liveness)
-        && has_cases(goal)
-        && later.any(|other| has_cases(other) && is_selected(other))
-}
-
-/// Derives a goal with the best proposal of a failed search, if there is one.
-fn derive_with(prover: &mut Prover<'_>, goal: GoalId, failure: &Failure) -> Option<DerivationId> {
-    failure.best_proposal.first_key_value()?;
-    prover.pool.goals[goal].approach.liveness.clone_from(&failure.best_proposal);
-    derive_from_proved(prover, goal)
-}
-
-fn derive_from_proved(prover: &mut Prover<'_>, goal: GoalId) -> Option<DerivationId> {
-    let assumptions = prover.pool.goals[goal].assumptions.clone();
-    let premises = prover.pool.premises(goal, &assumptions, true);
-    prover.derive(goal, premises)
-}
-
-/// Infers an invariant from which the premises of the best proposal follow. Returns whether one is proved.
-fn infer_for_proposal(
-    prover: &mut Prover<'_>,
-    invariants: &mut Invariants<'_>,
-    goal: GoalId,
-    failure: &Failure,
-    allowance: Duration,
-) -> Result<bool> {
-    let Some(id) = derive_with(prover, goal, failure) else {
-        return Ok(false);
-    };
-    let mut seen = BTreeSet::new();
-    let premises =
-        prover.pool.liveness_cases(id).iter().flat_map(|it| &it.derivation).flat_map(|it| &it.premises);
-    let premises = premises.filter(|it| seen.insert(key(&it.formula))).map(|it| it.formula.clone()).collect();
-
-    let known = &prover.pool.derivation(id).premises.derivations;
-    let unproved = prover.pool.goals.iter().filter(|it| it.proof.is_none_or(|proof| !known.contains(&proof)));
-    let demand = Demand {
-        theorem: prover.pool.goals[goal].fact,
-        premises,
-        unproved: unproved.map(|it| it.fact).collect(),
-    };
-
-    let Some(target) = prover.targets(goal, Origin::Inferred).into_iter().next() else { return Ok(false) };
-    invariants.infer_for_premises(prover, &target, &demand, allowance)
 }

@@ -7,6 +7,7 @@
 //!
 //! [`crate::assumptions`] decides afterwards which of them a verdict may depend on.
 
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -48,7 +49,7 @@ pub(in crate::search) struct Offer {
     by_strength: BTreeMap<Strength, Assumptions>,
     /// Whether the initial ones may disable an action.
     may_disable_actions: bool,
-    modules: BTreeMap<Assumptions, Arc<Module>>,
+    modules: RefCell<BTreeMap<Assumptions, Arc<Module>>>,
     /// The position of the consistency check of each set.
     checks: BTreeMap<Assumptions, usize>,
 }
@@ -66,7 +67,7 @@ impl Offer {
             finiteness: Assumptions::new(),
             conditions: Assumptions::new(),
             by_strength: BTreeMap::new(),
-            modules: BTreeMap::new(),
+            modules: RefCell::default(),
             checks: checks.collect(),
             initial,
         }
@@ -107,12 +108,9 @@ impl Offer {
     }
 
     /// The typed module with only these implicit assumptions.
-    pub(in crate::search) fn module(&mut self, assumptions: &Assumptions) -> Arc<Module> {
-        if !self.modules.contains_key(assumptions) {
-            let module = self.restricted(self.module.clone(), assumptions);
-            self.modules.insert(assumptions.clone(), Arc::new(module));
-        }
-        Arc::clone(&self.modules[assumptions])
+    pub(in crate::search) fn module(&self, assumptions: &Assumptions) -> Arc<Module> {
+        let restricted = || Arc::new(self.restricted(self.module.clone(), assumptions));
+        Arc::clone(self.modules.borrow_mut().entry(assumptions.clone()).or_insert_with(restricted))
     }
 
     /// Replaces the other implicit assumptions of a module by `TRUE`, so that no index changes.
@@ -244,7 +242,7 @@ impl Prover<'_> {
             );
         }
         self.assumptions.module = module;
-        self.assumptions.modules.clear();
+        self.assumptions.modules.get_mut().clear();
 
         if !added.is_empty() {
             // These have new hypotheses.

@@ -1,25 +1,17 @@
 //! Counterexample-guided search for the proof of one liveness theorem.
 //!
-//! A *case* is one kind of behavior that would violate the theorem, and a *proposal* is a list of proof
-//! rules that excludes it on the *samples*, which are steps of small instances. Each round submits the
-//! premises of these rules to the solver. A premise that fails yields a counterexample, which becomes a
-//! sample; if it has none, its rule is banned. If no proposal fits the samples, the assumptions of the
-//! configured model may exclude some.
+//! Each round submits the premises of the proposed rules to the solver. If no proposal fits the samples, the assumptions
+//! of the configured model may exclude some.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
+use std::collections::BTreeSet;
 
 use anyhow::Result;
 use budget::Budget;
-use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Constant, Instance};
-use eval::replay::Counterexample;
-use eval::value::Value;
-use lang::typed::{ExprKind, FactKind, Module};
-use liveness::{Impasse, Proposal, Search as RuleSearch};
+use lang::typed::ExprKind;
+use liveness::Search as RuleSearch;
 use solver::discharge::Round;
 use vcgen::decompose::DerivationId;
-use vcgen::decompose::liveness::{Goal as Case, Premise, Proof};
+use vcgen::decompose::liveness::{Goal as Case, Premise};
 use vcgen::expr::{self, visit_reachable};
 use vcgen::obligation::ObligationIdx;
 
@@ -27,71 +19,21 @@ use super::derive_from_proved;
 use crate::evidence::search::SearchEffort;
 use crate::model::assumptions::Strength;
 use crate::resources::timed;
-use crate::search::pool::{Assumptions, GoalId};
+use crate::search::pool::GoalId;
 use crate::search::proposers::invariants::Invariants;
+use crate::search::proposers::liveness::Failure;
+use crate::search::proposers::liveness::rules::{Review, Rules};
 use crate::search::prover::Prover;
 use crate::search::prover::solve::{AttemptOptions, Effort};
+use crate::search::tasks::candidates::{prove_predicates, prove_types};
 use crate::select::Selection;
 
-/// The maximum number of proposals for one theorem, and of those that fail without a counterexample.
+/// The maximum number of proposals for one theorem.
 const MAX_ROUNDS: usize = 16;
-const MAX_UNDECIDED: usize = 3;
-/// The maximum number of refuted proposals with a `keep` rule. It stands in for a missing invariant, which
-/// inference finds more reliably.
-const MAX_GUESSES: usize = 1;
 /// The number of obligations that are attempted before the results are examined.
 const BATCH: usize = 24;
 /// The number of failed premises of one case for which counterexamples are sought in a round.
 const MAX_REFUTED: usize = 3;
-
-/// What is known about a theorem for which no proof was found.
-#[derive(Clone, Default)]
-pub(super) struct Failure {
-    /// Proofs that fit the reachable states, if all cases have one: for each, the last that lacks nothing but an
-    /// invariant, or else the first.
-    pub(super) best_proposal: BTreeMap<usize, Arc<Proof>>,
-    /// Otherwise, where the search got stuck.
-    pub(super) impasse: Option<Impasse>,
-    /// Or the definition that only the configuration makes finite, although the proof needs that.
-    pub(super) overridden: Option<String>,
-    /// Whether the budget ran out before the search had ended.
-    pub(super) is_cut_short: bool,
-    /// Whether it is the failure of another theorem with the same statement.
-    pub(super) is_transferred: bool,
-}
-
-impl Failure {
-    pub(super) fn cut_short() -> Self {
-        Self { is_cut_short: true, ..Self::default() }
-    }
-}
-
-/// The state of the search for one theorem.
-struct Rounds<'a> {
-    goal: GoalId,
-    budget: Budget,
-    /// The searches for the cases that are not proved yet, by position.
-    searches: BTreeMap<usize, RuleSearch<'a>>,
-    /// The proposals that have not been rejected.
-    proposals: BTreeMap<usize, Proposal>,
-    failure: Failure,
-    n_undecided: usize,
-    n_guesses: usize,
-}
-
-/// The solver's answer to a proposal.
-enum Review {
-    Proved,
-    /// A premise that a set is finite fails.
-    NeedsFiniteness,
-    Refuted {
-        counterexamples: Vec<Counterexample>,
-        /// Whether only the final contradiction has failed, which an invariant would supply.
-        lacks_invariant: bool,
-    },
-    /// This premise fails; without one, the specification may be undefined.
-    Undecided(Option<Premise>),
-}
 
 /// The ways in which a failed premise may be handled.
 #[derive(Clone, Copy)]
@@ -123,16 +65,15 @@ pub(super) fn search_rules(
     };
     let searches = timed(&mut prover.times.search, || cases.iter().map(search).collect());
 
-    let (proposals, failure) = Default::default();
-    let mut rounds = Rounds { goal, budget, searches, proposals, failure, n_undecided: 0, n_guesses: 0 };
+    let mut rules = Rules::new(searches);
     let mut has_invariants = false;
     for round in 0..MAX_ROUNDS {
-        if !propose(prover, &mut rounds, round)? {
+        if !propose(prover, &mut rules, goal, budget, round)? {
             break;
         }
         let Some(id) = derive_from_proved(prover, goal) else { break };
         let mut open = prover.pool.liveness_cases(id).to_vec();
-        open.retain(|case| rounds.searches.contains_key(&case.id.1));
+        open.retain(|case| rules.is_open(case.id.1));
         if open.iter().any(|case| case.derivation.is_none()) {
             tracing::debug!("the checker rejects a liveness proof");
             break;
@@ -145,106 +86,85 @@ pub(super) fn search_rules(
         if !has_invariants && has_failed_premise(prover, &open)? {
             has_invariants = true;
             let n_groups = prover.pool.groups.len();
-            invariants.prove_types(prover, goal, Round::Moderate)?;
-            invariants.prove_predicates(prover, goal, Round::Moderate)?;
+            prove_types(prover, invariants, goal, Round::Moderate)?;
+            prove_predicates(prover, invariants, goal, Round::Moderate)?;
             if prover.pool.groups.len() > n_groups {
                 continue;
             }
         }
 
-        if !revise(prover, &mut rounds, id, &open)? {
+        if !revise(prover, &mut rules, goal, id, &open)? {
             break;
         }
-        if rounds.searches.is_empty() {
+        if rules.is_complete() {
             prover.solve(&[id], Effort { round: Round::Full, ..prover.plan.first_effort })?;
             return Ok(None);
         }
     }
-    Ok(Some(Failure { is_cut_short: is_over(), ..rounds.failure }))
+    Ok(Some(Failure { is_cut_short: is_over(), ..rules.failure }))
 }
 
 /// Finds a proposal for each case that has none. Returns whether all have one.
-fn propose(prover: &mut Prover<'_>, rounds: &mut Rounds<'_>, round: usize) -> Result<bool> {
-    let Rounds { goal, budget, searches, proposals, failure, .. } = rounds;
-    for (position, search) in
-        searches.iter_mut().filter(|(it, _)| !proposals.contains_key(it)).collect::<Vec<_>>()
-    {
-        let mut found = timed(&mut prover.times.search, || search.propose());
+fn propose(
+    prover: &mut Prover<'_>,
+    rules: &mut Rules<'_>,
+    goal: GoalId,
+    budget: Budget,
+    round: usize,
+) -> Result<bool> {
+    for case in rules.waiting() {
+        let mut found = prover.ask(|_| rules.propose(case));
         // The theorem may be false of the instances that stronger assumptions exclude.
         for strength in [Strength::Bounds, Strength::Values] {
             if found.is_ok() || budget.is_exhausted() {
                 break;
             }
             let offered = prover.offer(strength)?;
-            if search.exclude(&|instance| prover.assumptions.excludes(&offered, instance)) {
-                prover.pool.goals[*goal].assumptions.extend(offered);
-                found = timed(&mut prover.times.search, || search.propose()).or(found);
+            if rules.exclude(case, &|instance| prover.assumptions.excludes(&offered, instance)) {
+                prover.pool.goals[goal].assumptions.extend(offered);
+                found = prover.ask(|_| rules.propose(case)).or(found);
             }
         }
 
         match found {
-            Ok(proposal) => {
-                prover.pool.goals[*goal]
-                    .approach
-                    .liveness
-                    .insert(*position, Arc::new(proposal.proof.clone()));
-                proposals.insert(*position, proposal);
-            }
+            Ok(proof) => drop(prover.pool.goals[goal].approach.liveness.insert(case, proof)),
             Err(impasse) => {
                 tracing::debug!(round, ?impasse, "no liveness proof");
-                failure.impasse = (round == 0 && !budget.is_exhausted()).then_some(impasse);
+                rules.failure.impasse = (round == 0 && !budget.is_exhausted()).then_some(impasse);
                 return Ok(false);
             }
         }
     }
 
     if round == 0 {
-        failure.best_proposal.clone_from(&prover.pool.goals[*goal].approach.liveness);
+        rules.failure.best_proposal.clone_from(&prover.pool.goals[goal].approach.liveness);
     }
     Ok(true)
 }
 
-/// Closes the cases whose premises are proved, and learns from those that fail. Returns whether the search
-/// goes on.
-fn revise(prover: &mut Prover<'_>, rounds: &mut Rounds<'_>, id: DerivationId, open: &[Case]) -> Result<bool> {
+/// Passes the solver's answers for the open cases to the proposer. Returns whether the search goes on.
+fn revise(
+    prover: &mut Prover<'_>,
+    rules: &mut Rules<'_>,
+    goal: GoalId,
+    id: DerivationId,
+    open: &[Case],
+) -> Result<bool> {
     for case in open {
         let position = case.id.1;
-        let (Some(search), Some(proposal)) =
-            (rounds.searches.get_mut(&position), rounds.proposals.get(&position))
-        else {
-            continue;
-        };
-        let finite = finite_sets(prover, rounds.goal, search);
-        let remedies = Remedies { may_refute: proposal.is_sampled, may_assume_finite: !finite.is_empty() };
+        let sets =
+            rules.finite_sets(position, &prover.assumptions.module(&prover.pool.goals[goal].assumptions));
+        let finite = &prover.offer_finiteness(&sets) - &prover.pool.goals[goal].assumptions;
 
-        match review(prover, id, case, remedies)? {
-            Review::Proved => {
-                rounds.failure.best_proposal.insert(position, Arc::new(proposal.proof.clone()));
-                rounds.searches.remove(&position);
-            }
-            Review::NeedsFiniteness => {
-                prover.pool.goals[rounds.goal].assumptions.extend(finite);
-                break;
-            }
-            Review::Refuted { counterexamples, lacks_invariant } => {
-                if lacks_invariant && !proposal.guesses_invariant {
-                    rounds.failure.best_proposal.insert(position, Arc::new(proposal.proof.clone()));
-                }
-                rounds.n_guesses += usize::from(proposal.guesses_invariant);
-                if lacks_invariant && proposal.needs_invariant {
-                    return Ok(false);
-                }
-                search.refute(proposal, &counterexamples, rounds.n_guesses < MAX_GUESSES);
-                rounds.proposals.remove(&position);
-            }
-            Review::Undecided(premise) => {
-                rounds.n_undecided += 1;
-                if rounds.n_undecided > MAX_UNDECIDED || !premise.is_some_and(|it| search.ban(proposal, &it))
-                {
-                    return Ok(false);
-                }
-                rounds.proposals.remove(&position);
-            }
+        let remedies =
+            Remedies { may_refute: rules.is_sampled(position), may_assume_finite: !finite.is_empty() };
+        let review = review(prover, id, case, remedies)?;
+        if matches!(review, Review::NeedsFiniteness) {
+            prover.pool.goals[goal].assumptions.extend(finite);
+            break;
+        }
+        if !rules.learn(position, review) {
+            return Ok(false);
         }
     }
     Ok(true)
@@ -363,20 +283,4 @@ fn establish(
         prover.pool.dependencies([*idx]).obligations.iter().any(|it| !prover.pool.is_proved(*it))
     });
     Ok(wanted)
-}
-
-/// The assumptions that the constant sets are finite, as far as a goal does not make them yet. A sampled
-/// instance shows that they are consistent with its others.
-fn finite_sets(prover: &mut Prover<'_>, goal: GoalId, search: &RuleSearch<'_>) -> Assumptions {
-    let module: Arc<Module> = prover.assumptions.module(&prover.pool.goals[goal].assumptions);
-    let is_model = |instance: &&Instance| {
-        let evaluator = Evaluator::new(&module, instance, Bounds::Strict);
-        let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-        assumed.all(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(true))
-    };
-    let constants =
-        search.instances().find(is_model).into_iter().flat_map(|it| it.constants.iter_enumerated());
-    let sets = constants.filter(|(_, value)| matches!(value, Constant::Value(Value::Set(_))));
-    &prover.offer_finiteness(&sets.map(|(id, _)| id).collect::<Vec<_>>())
-        - &prover.pool.goals[goal].assumptions
 }

@@ -9,7 +9,7 @@ use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
-use super::{Invariants, import, with_stated_name};
+use super::{Invariants, import, unseen_conditions, with_stated_name};
 use crate::evidence::search::SearchEffort;
 use crate::search::pool::{CONDITION, Status};
 use crate::search::prover::Prover;
@@ -75,8 +75,8 @@ impl Judge for PoolJudge<'_, '_, '_> {
         let Some(gaps) = self.prove_theorem(round)? else { return Ok(None) };
 
         // No conjunct of this session would be meant for a new condition.
-        let lacks_conditions =
-            self.takes_conditions && !self.invariants.unseen_conditions(self.prover, self.target)?.is_empty();
+        let lacks_conditions = self.takes_conditions
+            && !unseen_conditions(self.prover, self.invariants, self.target)?.is_empty();
         let is_hopeless = gaps.is_hopeless || lacks_conditions;
         Ok(Some(Gaps { is_invariant_proved: needs_group || conjuncts.is_empty(), is_hopeless, ..gaps }))
     }
@@ -125,8 +125,7 @@ impl<'j, 'a, 's> PoolJudge<'j, 'a, 's> {
                 });
             };
 
-            let is_condition =
-                self.invariants.slot(self.prover, self.target).conditions.contains_key(&key(&formula.expr));
+            let is_condition = self.invariants.slot(self.prover, self.target).is_condition(&formula.expr);
             for leaf in leaves {
                 let leaf = if is_condition { leaf.named(CONDITION) } else { leaf };
                 let known = owners.entry(key(&leaf.formula)).or_default();
