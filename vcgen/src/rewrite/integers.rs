@@ -262,12 +262,19 @@ impl Rewriter<'_> {
     }
 
     fn not_negative_by_bounds(&mut self, sum: &Linear) -> bool {
+        // The side conditions of quantified facts (see `patterns.rs`) are simple, so skip the search for pairs there.
+        // A single bound helps only if it has the terms of the sum.
+        let with_pairs = self.depth == 0;
+
         let mut known: Vec<Arc<Linear>> = Vec::new();
         let mut not_zero: Vec<Arc<Linear>> = Vec::new();
         for bound in self.known.bounds() {
             match bound {
                 Bound::NotNegative(sum) => known.push(Arc::clone(sum)),
-                Bound::NotZero(sum) => not_zero.push(Arc::clone(sum)),
+                Bound::NotZero(other) if with_pairs || other.mentions_any_of(sum) => {
+                    not_zero.push(Arc::clone(other));
+                }
+                Bound::NotZero(_) => {}
             }
         }
         let terms: BTreeMap<Key, Expr> = std::iter::once(sum)
@@ -284,9 +291,6 @@ impl Rewriter<'_> {
                 known.extend(Linear::of(term).map(Arc::new));
             }
         }
-        // The side conditions of quantified facts (see `patterns.rs`) are simple, so skip the search for
-        // pairs there.
-        let with_pairs = self.depth == 0;
         for sum in not_zero {
             for signed in [Some(sum.as_ref().clone()), sum.negated()].into_iter().flatten() {
                 if follows(&signed, &known, with_pairs) {
