@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::program::{project, run_in};
+use crate::program::{command, project, run_in};
 use crate::schema::Schema;
 
 /// `Apart` holds for any set of cars, and the others only for two.
@@ -168,6 +168,15 @@ fn a_stored_proof_needs_no_new_query_however_the_path_is_typed() {
         assert_eq!(code, 0, "{path}: {text}");
         assert_eq!(cached(&folder, &["try", path]).0, 0, "{path}");
     }
+
+    let elsewhere = folder.join("elsewhere");
+    fs::create_dir_all(elsewhere.join("stdlib")).unwrap();
+    fs::write(elsewhere.join("stdlib/Sequences.pax"), "").unwrap();
+    let output = command(&["../M.tla", "--no-kernel", "-vv", "--cache", "rw", "--cache-dir", "../cache"])
+        .current_dir(elsewhere)
+        .output()
+        .unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("task: stored proof"));
 }
 
 #[test]

@@ -143,6 +143,15 @@ impl Front {
     pub fn identity(&self, is_strict: bool) -> String {
         let path = std::fs::canonicalize(&self.file).unwrap_or_else(|_| self.file.clone());
         let relative = |name: &str| {
+            // The name of a built-in module is no path, even if the working directory has such a file.
+            if name
+                .strip_prefix("stdlib/")
+                .and_then(|it| crate::stdlib::module(it.strip_suffix(".pax")?))
+                .is_some()
+            {
+                return name.to_owned();
+            }
+
             let file = std::fs::canonicalize(name).unwrap_or_else(|_| name.into());
             path.parent()
                 .and_then(|folder| file.strip_prefix(folder).ok())
