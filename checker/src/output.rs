@@ -3,6 +3,7 @@
 
 use std::fmt;
 
+use lang::sort::SortId;
 use serde_json::{Value as Json, json};
 
 use crate::stack::with_stack;
@@ -16,8 +17,8 @@ pub enum OutputValue {
     Int(i64),
     /// A string.
     Str(String),
-    /// A model value, which is a string in ITF.
-    Model(String),
+    /// A model value, which is a string in ITF, and its sort if it has one.
+    Model(String, Option<SortId>),
     /// TLA+ text for a value that ITF cannot represent, such as an infinite set.
     Symbolic(String),
     /// A finite set.
@@ -39,7 +40,7 @@ impl OutputValue {
         with_stack(|| match self {
             Self::Bool(truth) => json!(truth),
             Self::Int(number) => json!({ "#bigint": number.to_string() }),
-            Self::Str(text) | Self::Model(text) => json!(text),
+            Self::Str(text) | Self::Model(text, _) => json!(text),
             Self::Symbolic(text) => json!({ "#unserializable": text }),
             Self::Set(items) => json!({ "#set": all(items) }),
             Self::Sequence(items) => all(items),
@@ -62,7 +63,7 @@ impl fmt::Display for OutputValue {
                 let escaped = text.replace('\\', "\\\\").replace('"', "\\\"");
                 write!(out, "\"{}\"", escaped.replace('\n', "\\n").replace('\t', "\\t"))
             }
-            Self::Model(text) | Self::Symbolic(text) => out.write_str(text),
+            Self::Model(text, _) | Self::Symbolic(text) => out.write_str(text),
             Self::Set(items) => write!(out, "{{{}}}", joined(items, ", ", Self::to_string)),
             Self::Sequence(items) | Self::Tuple(items) => {
                 write!(out, "<<{}>>", joined(items, ", ", Self::to_string))

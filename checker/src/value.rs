@@ -68,7 +68,7 @@ impl Value {
             Self::Bool(truth) => O::Bool(*truth),
             Self::Int(number) => O::Int(*number),
             Self::Str(text) => O::Str(text.clone()),
-            Self::Model(name) => O::Model(name.clone()),
+            Self::Model(name) => O::Model(name.clone(), None),
             Self::Symbolic(text) => O::Symbolic(text.clone()),
             Self::Set(items) => O::Set(items.iter().map(Self::output).collect()),
             Self::Function(pairs) => match (self.as_sequence(), self.as_record()) {

@@ -397,6 +397,26 @@ fn a_trace_is_drawn() {
 }
 
 #[test]
+fn a_configured_model_is_drawn_with_its_sorts() {
+    let module = r#"---- MODULE M ----
+EXTENDS Sequences
+CONSTANTS Client, Server
+VARIABLES links, log
+Init == links = {} /\ log = <<>>
+Next == \E c \in Client, s \in Server : links' = {<<c, s>>} /\ log' = Append(log, <<"ask", c>>)
+Idle == links = {}
+===="#;
+    let config = "INIT Init NEXT Next INVARIANT Idle CONSTANTS Client = {c1} Server = {s1}";
+    let folder = project("drawn-sorts", &[("M.tla", module), ("M.cfg", config)]);
+    let (code, text) = run_in(&folder, &["model-check", "M.tla", "--picture", "M.svg"]);
+    assert_eq!(code, 1, "{text}");
+
+    let drawn = std::fs::read_to_string(folder.join("M.svg")).expect("a picture");
+    assert!(drawn.contains(">ask c1<"), "a tuple in a log is a row of words: {drawn}");
+    assert!(!drawn.contains("class=\"g-branch\""), "a relation between two sorts is no tree: {drawn}");
+}
+
+#[test]
 fn a_model_without_sorts_is_drawn_with_its_alias() {
     let module = r#"---- MODULE M ----
 EXTENDS Integers, Sequences, TLC

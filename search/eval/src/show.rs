@@ -116,7 +116,7 @@ impl<'m> Names<'m> {
             Value::Bool(truth) => O::Bool(*truth),
             Value::Int(number) => O::Int(*number),
             Value::Str(text) => O::Str(text.to_string()),
-            Value::Element(sort, element) => O::Model(self.element(*sort, *element)),
+            Value::Element(sort, element) => O::Model(self.element(*sort, *element), Some(*sort)),
             Value::Set(items) => self.set(items),
             Value::Infinite(InfiniteSet::Nat) => O::Symbolic("Nat".to_owned()),
             Value::Infinite(InfiniteSet::Int) => O::Symbolic("Int".to_owned()),

@@ -3,14 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use anyhow::{Result, anyhow, bail};
+use anyhow::{Result, bail};
 use checker::{Deadlock, Model, Task};
 use engine::configuration::module_path;
-use engine::driver::{self, Until};
+use engine::driver::{self, Front, Until};
 use engine::load::{LoadedModule, use_built_in_operators};
 use engine::model_check::{Prepared, prepare};
 use engine::module_files::ModuleFiles;
 use engine::resources::StageTimes;
+use eval::instance::{EnumeratedInstance, Instance};
+use eval::show::Names;
 use lang::ast::{Name, UnitKind};
 use lang::config::{self, Binding, Config, Replacement, Value};
 use lang::diag::Diagnostic;
@@ -38,61 +40,77 @@ pub(super) fn check(
     if args.no_symmetry || args.walks.is_some() {
         config.symmetry = None;
     }
+
+    // A picture is clearer with sorts, which tell a tuple from a sequence. An alias has none.
+    let wants_sorts = needs_sorts(args) || (args.picture.is_some() && config.alias.is_none());
+    let front = wants_sorts.then(|| typed_front(loaded.clone(), &config, args));
     let model = match compile(&mut loaded, &config, args)? {
         Ok(model) => model,
         Err(errors) => return Ok(Err(SetupErrors { sources: loaded.sources, errors })),
     };
     let name = loaded.configuration.as_ref().map(|found| found.name.clone());
     let warnings = [loaded.diagnostics.clone(), model.unchanged_warnings()].concat();
-    if args.unroll.is_none() && args.draw.is_none() {
-        let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
-        picture::draw(&model, report.trace(), args)?;
-        return Ok(Ok(ModelCheckResult {
-            configuration: name,
-            warnings,
-            ..ModelCheckResult::new(loaded.sources, model, report)
-        }));
-    }
-    // The solver and `--draw` need sorts.
-    let sources = loaded.sources.clone();
+
+    let sorted =
+        front.as_ref().and_then(|front| Some((front, typed_instance(front.typed.as_ref()?, &model, args))));
+    let sorted = match (sorted, &front) {
+        (Some((front, Ok((instance, names)))), _) => Some((front, instance, names)),
+        (Some((_, Err(name))), _) if needs_sorts(args) => {
+            bail!(
+                "`--unroll` and `--draw` need sorts, and the configured value of `{name}` does not have its sort"
+            )
+        }
+        (None, Some(front)) if needs_sorts(args) => {
+            return Ok(Err(SetupErrors {
+                sources: front.sources.clone(),
+                errors: front.diagnostics.clone(),
+            }));
+        }
+        _ => None,
+    };
+
+    let checked = match sorted {
+        Some((front, instance, names)) if args.unroll.is_some() => {
+            if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
+                bail!("`--unroll` does not support the constraints of a configuration");
+            }
+            let found = EnumeratedInstance { instance, undecided: Vec::new() };
+            typed::check_instance(front, names.module(), found, names, request)?
+        }
+        sorted => {
+            let report = dump::check(Notation { model: &model, sources: &loaded.sources }, request)?;
+            picture::draw(&model, sorted, report.trace(), args)?;
+            ModelCheckResult::new(loaded.sources, model, report)
+        }
+    };
+    Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
+}
+
+fn needs_sorts(args: &ModelCheck) -> bool {
+    args.unroll.is_some() || args.draw.is_some()
+}
+
+fn typed_front(mut loaded: LoadedModule, config: &Config, args: &ModelCheck) -> Front {
     if let Some(found) = &mut loaded.configuration {
-        found.config = config;
+        found.config = config.clone();
     }
     engine::model::prepare(&mut loaded, &[]);
-    let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
-    let Some(typed) = &front.typed else {
-        return Ok(Err(SetupErrors { sources: front.sources, errors: front.diagnostics }));
-    };
+    driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed)
+}
+
+/// The constants of a model with their sorts, or the name of one that does not have its sort.
+fn typed_instance<'m>(
+    typed: &'m lang::typed::Module,
+    model: &Model,
+    args: &ModelCheck,
+) -> Result<(Instance, Names<'m>), &'m str> {
     let module = model.module();
     let model_values = module.model_values.iter().map(|id| &module.constants[*id].name.text);
     let mut values: BTreeMap<_, _> =
         model_values.map(|name| (name.clone(), checker::Value::Model(name.clone()))).collect();
     values.extend(model.constants().into_iter().map(|(name, value)| (name.to_owned(), value)));
-    let configured = eval::compiled::configured_instance(typed, &values, args.instance.integers.clone());
-    let (instance, names) = configured.map_err(|name| {
-        anyhow!(
-            "`--unroll` and `--draw` need sorts, and the configured value of `{name}` does not have \
-             its sort"
-        )
-    })?;
-    let found = eval::instance::EnumeratedInstance { instance, undecided: Vec::new() };
-    let checked = if args.unroll.is_some() {
-        if !model.task().constraints.is_empty() || !model.task().action_constraints.is_empty() {
-            bail!("`--unroll` does not support the constraints of a configuration");
-        }
-        typed::check_instance(&front, typed, found, names, request)?
-    } else {
-        let report = dump::check(Notation { model: &model, sources: &sources }, request)?;
-        picture::draw_typed(
-            &front,
-            &found.instance,
-            &eval::compiled::Converter::new(names),
-            report.trace(),
-            args,
-        )?;
-        ModelCheckResult::new(sources, model, report)
-    };
-    Ok(Ok(ModelCheckResult { configuration: name, warnings, ..checked }))
+
+    eval::compiled::configured_instance(typed, &values, args.instance.integers.clone())
 }
 
 pub(super) fn compile(
@@ -100,7 +118,7 @@ pub(super) fn compile(
     config: &Config,
     args: &ModelCheck,
 ) -> Result<Result<Model, Vec<Diagnostic>>> {
-    let is_untyped = loaded.configuration.is_some() && args.unroll.is_none() && args.draw.is_none();
+    let is_untyped = loaded.configuration.is_some() && !needs_sorts(args);
     let built_in_files = if is_untyped { use_built_in_operators(loaded) } else { Vec::new() };
     let Prepared { mut module, mut settings } =
         match prepare(&mut loaded.sources, &loaded.root, &loaded.library, config) {

@@ -8,17 +8,30 @@ use engine::driver::Front;
 use engine::files;
 use eval::compiled::Converter;
 use eval::instance::Instance;
+use eval::show::Names;
 use report::graph::panels::{self, Part};
 use report::graph::state::{DrawError, StateDrawer};
 use report::graph::svg;
 
 use crate::args::ModelCheck;
 
-/// Draws the variables, or the fields of the configuration's alias. That needs no sorts.
-pub(super) fn draw(model: &Model, trace: Option<&Trace>, args: &ModelCheck) -> Result<()> {
+/// Draws the trace of a configured model: with sorts if it fits them, and otherwise the variables or the fields of the
+/// configuration's alias.
+pub(super) fn draw(
+    model: &Model,
+    sorted: Option<(&Front, Instance, Names<'_>)>,
+    trace: Option<&Trace>,
+    args: &ModelCheck,
+) -> Result<()> {
     let Some(file) = &args.picture else { return Ok(()) };
-    let trace = required(trace, file)?;
+    if let Some((front, instance, names)) = sorted {
+        let converter = Converter::new(names);
+        if args.draw.is_some() || trace.is_some_and(|it| converter.typed_states(it).is_some()) {
+            return draw_typed(front, &instance, &converter, trace, args);
+        }
+    }
 
+    let trace = required(trace, file)?;
     let fields = trace.steps.iter().map(|step| step.fields(model).into_iter());
     let states: Vec<Vec<Part>> =
         fields.map(|it| it.map(|(name, value)| (name.to_owned(), value.output())).collect()).collect();

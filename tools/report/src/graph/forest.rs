@@ -32,8 +32,8 @@ impl<'v> Forest<'v> {
         };
         let pairs: BTreeSet<(&Value, &Value)> = pairs.iter().map(pair).collect::<Option<_>>()?;
         let nodes: BTreeSet<&Value> = pairs.iter().flat_map(|(above, below)| [*above, *below]).collect();
-        let kind = discriminant(*nodes.first()?);
-        if nodes.len() > MAX_NODES || nodes.iter().any(|node| discriminant(*node) != kind) {
+        let first = *nodes.first()?;
+        if nodes.len() > MAX_NODES || !nodes.iter().all(|node| have_same_sort(node, first)) {
             return None;
         }
         let above =
@@ -61,6 +61,14 @@ impl<'v> Forest<'v> {
             open.extend(self.children.get(node).into_iter().flatten());
         }
         n
+    }
+}
+
+/// Whether two nodes have the same sort, as far as their values show.
+fn have_same_sort(one: &Value, other: &Value) -> bool {
+    match (one, other) {
+        (Value::Model(_, sort), Value::Model(_, other_sort)) => sort == other_sort,
+        _ => discriminant(one) == discriminant(other),
     }
 }
 
