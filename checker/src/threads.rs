@@ -12,6 +12,8 @@ pub(crate) const STACK_BYTES: usize = 32 << 20;
 /// A thread that is done stays awake this long for the others, because waking it takes as long as a short
 /// task.
 const SPIN_TIME: Duration = Duration::from_micros(500);
+/// The items that a thread copies at once.
+const COPIED_ITEMS: usize = 1 << 16;
 
 pub(crate) struct Threads {
     pub(crate) count: usize,
@@ -76,6 +78,22 @@ impl Threads {
         let (tasks, next) = (Tasks::new(items), AtomicUsize::new(0));
         self.broadcast(&|_| while tasks.run(next.fetch_add(1, Relaxed), &work) {});
         tasks.into_results()
+    }
+
+    /// Appends zeros to a list of numbers, and returns them. The allocator zeroes a large list lazily, so that work falls to
+    /// the threads that fill it.
+    pub(crate) fn grow<'l, T: Copy + Default + Send + Sync>(
+        &self,
+        list: &'l mut Vec<T>,
+        n_zeros: usize,
+    ) -> &'l mut [T] {
+        let old = std::mem::replace(list, vec![T::default(); list.len() + n_zeros]);
+        let (copy, zeros) = list.split_at_mut(old.len());
+
+        self.map(copy.chunks_mut(COPIED_ITEMS).zip(old.chunks(COPIED_ITEMS)), |(to, from)| {
+            to.copy_from_slice(from);
+        });
+        zeros
     }
 }
 

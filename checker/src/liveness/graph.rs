@@ -4,6 +4,7 @@
 //! predicate or an action that occurs in the temporal formulas. The first edge of each state is its
 //! stuttering step.
 
+use std::mem::take;
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
@@ -13,11 +14,12 @@ use crate::threads::Threads;
 
 /// State numbers have 32 bits here. This leaves room for the states of one more round.
 const MAX_STATES: usize = 1 << 31;
-/// The states that a thread adds to the index at once, and the lists of edges that are resolved at once.
+/// The number of a target beyond the limit on states. Like any state that is not expanded, it lies on no lasso.
+const BEYOND_LIMIT: u32 = u32::MAX;
+/// The states that a thread adds to the index at once.
 const INDEXED_STATES: usize = 1 << 14;
-const RESOLVED_LISTS: usize = 256;
 /// Shorter lists are joined.
-const MIN_LIST_EDGES: usize = 256;
+const MIN_LIST_LENGTH: usize = 256;
 const PREFETCH_DISTANCE: usize = 16;
 
 #[derive(serde::Serialize, serde::Deserialize)]
@@ -34,7 +36,12 @@ pub(crate) struct StateGraph {
     pub(super) label_width: usize,
     /// Whether a constraint has removed a state or a step.
     pub(crate) is_constrained: bool,
-    /// The edges of the next states, until [`Self::resolve_edges`], and their memory.
+    /// The fingerprints of the next states, until [`Self::resolve_edges`], and their number.
+    #[serde(skip)]
+    added: Vec<Vec<u64>>,
+    #[serde(skip)]
+    n_added: usize,
+    /// Likewise the edges of the next states, and their memory.
     #[serde(skip)]
     unresolved: Vec<Edges>,
     #[serde(skip)]
@@ -74,10 +81,59 @@ impl Edges {
     }
 }
 
+/// The part of the graph that one list of [`Edges`] fills.
+struct Section<'g> {
+    first_state: usize,
+    first_edge: usize,
+    ends: &'g mut [usize],
+    targets: &'g mut [u32],
+    labels: &'g mut [u32],
+}
+
+impl Section<'_> {
+    /// Splits off the room for some edges.
+    fn split_off(&mut self, edges: &Edges) -> Self {
+        let Self { first_state, first_edge, .. } = *self;
+        self.first_state += edges.ends.len();
+        self.first_edge += edges.targets.len();
+        Self {
+            first_state,
+            first_edge,
+            ends: split_front(&mut self.ends, edges.ends.len()),
+            targets: split_front(&mut self.targets, edges.targets.len()),
+            labels: split_front(&mut self.labels, edges.labels.len()),
+        }
+    }
+
+    fn fill(self, edges: &Edges, index: &Index<'_>) {
+        self.labels.copy_from_slice(&edges.labels);
+
+        let mut start = 0;
+        for (position, end) in edges.ends.iter().copied().enumerate() {
+            self.ends[position] = self.first_edge + end;
+            for edge in start..end {
+                index.prefetch(&edges.targets, edge);
+                self.targets[edge] = match edges.targets[edge] {
+                    0 => (self.first_state + position) as u32,
+                    fingerprint => index.number(fingerprint).unwrap_or(BEYOND_LIMIT),
+                };
+            }
+            start = end;
+        }
+    }
+}
+
+#[expect(clippy::mut_mut, reason = "the slice itself is shortened")]
+fn split_front<'l, T>(room: &mut &'l mut [T], length: usize) -> &'l mut [T] {
+    room.split_off_mut(..length).expect("there is room for all lists")
+}
+
 impl StateGraph {
     pub(crate) fn new(n_atoms: usize) -> Self {
         Self {
             fingerprints: Vec::new(),
+            added: Vec::new(),
+            n_added: 0,
             unresolved: Vec::new(),
             n_unresolved_bytes: 0,
             n_initial: 0,
@@ -90,22 +146,30 @@ impl StateGraph {
     }
 
     /// Adds the states with the next numbers.
-    pub(crate) fn add_states(&mut self, fingerprints: &[u64], are_initial: bool) {
-        self.fingerprints.extend_from_slice(fingerprints);
+    pub(crate) fn add_states(&mut self, fingerprints: Vec<u64>, are_initial: bool) {
         self.n_initial += if are_initial { fingerprints.len() } else { 0 };
+        self.n_added += fingerprints.len();
+        match self.added.last_mut() {
+            Some(last) if last.len() + fingerprints.len() < MIN_LIST_LENGTH => last.extend(fingerprints),
+            _ => self.added.push(fingerprints),
+        }
     }
 
-    /// The fingerprint of a state.
+    /// The fingerprint of a state of the resolved graph.
     pub(crate) fn fingerprint(&self, state: u32) -> u64 {
         self.fingerprints[state as usize]
     }
 
     /// Adds the edges of the next states.
-    pub(crate) fn add_edges(&mut self, edges: Edges) {
+    pub(crate) fn add_edges(&mut self, mut edges: Edges) {
+        // A limit or an error may have left the last state unfinished.
+        edges.targets.truncate(edges.ends.last().copied().unwrap_or(0));
+        edges.labels.truncate(edges.targets.len() * self.label_width);
+
         self.is_constrained |= edges.is_constrained;
         self.n_unresolved_bytes += edges.n_bytes();
         match self.unresolved.last_mut() {
-            Some(last) if last.targets.len() + edges.targets.len() < MIN_LIST_EDGES => {
+            Some(last) if last.targets.len() + edges.targets.len() < MIN_LIST_LENGTH => {
                 last.ends.extend(edges.ends.iter().map(|end| last.targets.len() + end));
                 last.targets.extend(edges.targets);
                 last.labels.extend(edges.labels);
@@ -114,39 +178,34 @@ impl StateGraph {
         }
     }
 
-    /// Gives the targets of the added edges their numbers. A target that is beyond the limit on states is
-    /// left out.
+    /// Gives the targets of the added edges their numbers.
     pub(crate) fn resolve_edges(&mut self, threads: &Threads) {
-        let (index, width) = (Index::new(&self.fingerprints, threads), self.label_width);
-        let n_edges = self.unresolved.iter().map(|it| it.targets.len()).sum();
-        self.targets.reserve_exact(n_edges);
-        self.labels.reserve_exact(n_edges * width);
+        let mut room = threads.grow(&mut self.fingerprints, take(&mut self.n_added));
+        let added = take(&mut self.added).into_iter().map(|list| (split_front(&mut room, list.len()), list));
+        threads.map(added, |(place, list)| place.copy_from_slice(&list));
+        let index = Index::new(&self.fingerprints, threads);
 
-        let mut n_states = self.n_expanded();
-        let mut lists = std::mem::take(&mut self.unresolved).into_iter().map(|edges| {
-            n_states += edges.ends.len();
-            (n_states - edges.ends.len(), edges)
-        });
-        while lists.len() > 0 {
-            let resolve =
-                |(first, mut edges): (usize, Edges)| (index.resolve(first, &mut edges, width), edges);
-            for (targets, edges) in threads.map(lists.by_ref().take(RESOLVED_LISTS), resolve) {
-                self.starts.extend(edges.ends.iter().map(|end| self.targets.len() + end));
-                self.labels.extend_from_slice(&edges.labels[..targets.len() * width]);
-                self.targets.extend(targets);
-            }
-        }
+        let lists = take(&mut self.unresolved);
+        let total = |length: fn(&Edges) -> usize| lists.iter().map(length).sum();
+        let mut rest = Section {
+            first_state: self.n_expanded(),
+            first_edge: self.n_edges(),
+            ends: threads.grow(&mut self.starts, total(|it| it.ends.len())),
+            targets: threads.grow(&mut self.targets, total(|it| it.targets.len())),
+            labels: threads.grow(&mut self.labels, total(|it| it.labels.len())),
+        };
+        let sections = lists.into_iter().map(|edges| (rest.split_off(&edges), edges));
+        threads.map(sections, |(section, edges)| section.fill(&edges, &index));
         self.n_unresolved_bytes = 0;
     }
 
-    /// The memory that it needs soon: vectors double, and each state has two slots in the index.
+    /// The memory that it needs soon: vectors are copied to grow, and each state has two slots in the index.
     pub(crate) fn n_peak_bytes(&self) -> usize {
-        if self.fingerprints.len() > MAX_STATES {
+        let n_states = self.fingerprints.len() + self.n_added;
+        if n_states > MAX_STATES {
             return usize::MAX / 2;
         }
-        let n_bytes = 16 * self.fingerprints.len()
-            + 8 * self.starts.len()
-            + 4 * (self.targets.len() + self.labels.len());
+        let n_bytes = 16 * n_states + 8 * self.starts.len() + 4 * (self.targets.len() + self.labels.len());
         2 * (n_bytes + size_of_val(&self.unresolved[..])) + self.n_unresolved_bytes
     }
 
@@ -192,8 +251,10 @@ struct Index<'g> {
 
 impl<'g> Index<'g> {
     fn new(fingerprints: &'g [u64], threads: &Threads) -> Self {
-        let index =
-            Self { fingerprints, slots: (0..=2 * fingerprints.len()).map(|_| AtomicU64::new(0)).collect() };
+        // The allocator zeroes a large list lazily, and the conversion is in place.
+        let slots = vec![0; 2 * fingerprints.len() + 1].into_iter().map(AtomicU64::new).collect();
+        let index = Self { fingerprints, slots };
+
         threads.map(fingerprints.chunks(INDEXED_STATES).enumerate(), |(chunk, own)| {
             for (position, fingerprint) in own.iter().enumerate() {
                 index.prefetch(own, position);
@@ -232,26 +293,5 @@ impl<'g> Index<'g> {
         };
         let entry = self.probes(fingerprint).map(|it| it.load(Relaxed)).find(|it| *it == 0 || is_it(*it))?;
         (entry as u32).checked_sub(1)
-    }
-
-    /// The numbers of the targets of the states from `first` on. The edges without one are removed.
-    fn resolve(
-        &self,
-        first: usize,
-        Edges { ends, targets, labels, .. }: &mut Edges,
-        width: usize,
-    ) -> Vec<u32> {
-        let (mut numbers, mut start) = (Vec::with_capacity(targets.len()), 0);
-        for (end, source) in ends.iter_mut().zip(first as u32..) {
-            for edge in start..*end {
-                self.prefetch(targets, edge);
-                if edge != numbers.len() {
-                    labels.copy_within(edge * width..(edge + 1) * width, numbers.len() * width);
-                }
-                numbers.extend(if targets[edge] == 0 { Some(source) } else { self.number(targets[edge]) });
-            }
-            start = std::mem::replace(end, numbers.len());
-        }
-        numbers
     }
 }

@@ -122,7 +122,7 @@ impl Search<'_> {
         descent.expanded.sort_by_key(|(.., is_initial)| !is_initial);
         if let Some(graph) = &mut self.ledger.graph {
             for (fingerprint, edges, is_initial) in std::mem::take(&mut descent.expanded) {
-                graph.add_states(&[fingerprint], is_initial);
+                graph.add_states(vec![fingerprint], is_initial);
                 graph.add_edges(edges);
             }
         }

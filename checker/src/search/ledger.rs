@@ -266,7 +266,7 @@ impl<'a> Ledger<'a> {
         self.origins.push(origins);
         queue.push(Chunk { numbers: new, level: level + 1, form, states, n_bytes });
         if let Some(graph) = &mut self.graph {
-            graph.add_states(&fingerprints, level == 0);
+            graph.add_states(fingerprints, level == 0);
             graph.add_edges(found.edges);
         }
 

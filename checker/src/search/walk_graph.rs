@@ -23,7 +23,7 @@ pub(super) fn find_lasso(
     let (mut graph, mut merged) = (StateGraph::new(liveness.atoms.len()), Edges::default());
     let width = liveness.atoms.len().div_ceil(32);
     for (number, (fingerprint, positions)) in visits.iter().enumerate() {
-        graph.add_states(&[*fingerprint], number == 0);
+        graph.add_states(vec![*fingerprint], number == 0);
         for (n_earlier, position) in positions.iter().enumerate() {
             // Each visit begins with the stuttering step, which a state must have once.
             let start =
