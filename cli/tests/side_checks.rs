@@ -258,21 +258,22 @@ fn an_initial_predicate_can_bound_the_scope() {
 
 #[test]
 fn an_initial_predicate_that_is_too_large_to_evaluate_is_no_witness() {
-    let with = |condition: &str| {
-        let body = format!(
-            r"CONSTANT Node
+    let body = r"CONSTANT Node
 VARIABLE x
-Init == x \in [Node -> 1..6] /\ {condition}
+Init == x \in [Node -> 1..10] /\ Condition
 Next == \E n \in Node : x' = [x EXCEPT ![n] = 1]
-Inv == x \in [Node -> 1..6]"
-        );
-        model("injection", &[&body], &format!("{CHECK} CONSTANT Node = {{a, b}}"))
-    };
+Inv == x \in [Node -> 1..10]";
 
-    let text =
-        assert_verdict(&with(r"\A m, n \in Node : x[m] = x[n] => m = n"), 0, "not run: `larger-sizes`");
-    assert!(!text.contains("for all sizes"), "{text}");
-    assert_verdict(&with(r"\A n \in Node : x[n] < 6"), 0, "for all sizes of `Node`");
+    for (theorem, config) in [("", &*format!("{CHECK} CONSTANT Node = {{a, b}}")), (THEOREM, "")] {
+        let with = |condition| model("injection", &[&body.replace("Condition", condition), theorem], config);
+
+        let text =
+            assert_verdict(&with(r"\A m, n \in Node : x[m] = x[n] => m = n"), 0, "not run: `larger-sizes`");
+        assert!(!text.contains("for all sizes"), "{text}");
+
+        // In TLC's order, billions of functions come before the first such state.
+        assert_verdict(&with(r"\A n \in Node : x[n] > 1"), 0, "for all sizes of `Node`");
+    }
 }
 
 #[test]

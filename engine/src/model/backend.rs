@@ -5,13 +5,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
+use std::sync::Arc;
 use std::time::Duration;
 
 use budget::clock::Stopwatch;
 pub(super) use checker::Value;
 use checker::{
-    Confirmation, ErrorKind, Limit, Limits, Model, Options, Outcome, Report, Task, Violation, ViolationKind,
-    Walks,
+    Confirmation, ErrorKind, Limit, Limits, Model, Options, Order, Outcome, Report, Stepper, Task, Violation,
+    ViolationKind, Walks,
 };
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
@@ -197,7 +198,7 @@ fn search(
 /// reason why a short search cannot tell.
 pub(super) fn has_initial_state(spec: &ParsedSpec, config: &Config, stop: &Stop) -> Result<bool, String> {
     let (Prepared { module, settings }, Task { behavior, .. }) = configured_task(spec, config)?;
-    let model = Model::new(module, Task { behavior, ..Task::default() }, &settings);
+    let model = Arc::new(Model::new(module, Task { behavior, ..Task::default() }, &settings));
 
     let limits = Limits { states: 1, depth: 0, steps: BRIEF.steps / u64::from(SHORT_DIVISOR), ..BRIEF };
     let limit = time_limit(TIME_LIMIT, stop);
@@ -205,10 +206,17 @@ pub(super) fn has_initial_state(spec: &ParsedSpec, config: &Config, stop: &Stop)
     match report.outcome {
         _ if report.n_states > 0 => Ok(true),
         Outcome::Complete => Ok(false),
+        Outcome::Stopped(Limit::Steps | Limit::Memory) if draws_initial_state(&model) => Ok(true),
         Outcome::Stopped(_) => Err(NO_STATE_IN_TIME.to_owned()),
         Outcome::Violation(violation) => Err(violation.headline()),
         Outcome::EvaluationError(error, _) => Err(error.message),
     }
+}
+
+/// Whether random choices give an initial state. The first members of a large set are often all filtered out.
+fn draws_initial_state(model: &Arc<Model>) -> bool {
+    let drawn = Stepper::new(Arc::clone(model)).successors(None, Order::Random { seed: 0, limit: 1 });
+    drawn.is_some_and(|states| !states.is_empty())
 }
 
 /// The module, resolved with the bindings of a configuration, or the first error in it.

@@ -13,9 +13,11 @@ use eval::specification::{SafetySpec, invariance_claim};
 use eval::successors::SpecPlan;
 use eval::value::Value;
 use lang::sort::Sort;
-use lang::typed::{ConstantId, Fact, Module};
+use lang::typed::{ConstantId, Expr, ExprKind, Fact, Module};
+use vcgen::expr::any_reachable;
 
 use super::witnesses::{Claim, violated_although_proved};
+use crate::assumptions::consistency::collect_conjuncts;
 use crate::stop::Stop;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::wording::listed;
@@ -69,33 +71,45 @@ pub(super) fn check(
     stop: &Stop,
 ) -> Vec<SideCheck> {
     let names = Claim::constants_of(claims);
-    let mut open: BTreeSet<ConstantId> =
+    let all: BTreeSet<ConstantId> =
         module.constants.ids().filter(|id| names.contains(&module.constants[*id].name)).collect();
     // The enumeration tries few of the functions and sets of sets on a large set.
     let is_simple = module.constants.iter().all(|constant| is_flat(&constant.sort));
     let size = if is_simple { (2 * literal).clamp(MIN_SIZE, MAX_SIZE) } else { MIN_SIZE };
     let steps = specification.map(|it| SpecPlan::new(module, it));
-    let search =
-        InstanceSearch { module, steps: steps.as_ref(), size, budget: Budget::new(TOTAL_WORK), stop };
+    let search_for =
+        |size, steps| InstanceSearch { module, steps, size, literal, budget: Budget::new(TOTAL_WORK), stop };
 
-    let mut first_witness = None;
-    for shape in shapes(size, literal) {
-        let alone = open.iter().filter(|_| open.len() > 1).map(|id| BTreeSet::from([*id]));
-        for wanted in [open.clone()].into_iter().chain(alone).collect::<Vec<_>>() {
-            if let Some(witness) = search.find(&(&wanted & &open), shape) {
-                open.retain(|id| !search.is_large(&witness, *id));
-                first_witness.get_or_insert(witness);
-            }
+    let search = search_for(size, steps.as_ref());
+    let (mut found, first_witness) = search.enlarge(&all);
+    let (too_small, mut stateless) = (&all - &found, BTreeSet::new());
+
+    // At larger sizes an assumption may be too large to evaluate, since the syntactic analysis has accepted it. Nothing
+    // else tests the initial predicate.
+    let beyond = 2 * literal;
+    if beyond > size && specification.is_some_and(|it| !only_assigns(module, &it.init)) {
+        let (with_state, _) = search_for(beyond, steps.as_ref()).enlarge(&found);
+        (stateless, _) = search_for(beyond, None).enlarge(&(&found - &with_state));
+        if stop.is_set() {
+            stateless = &found - &with_state;
         }
+        found = &found - &stateless;
     }
 
-    let (missing, found): (Vec<String>, Vec<String>) =
-        names.into_iter().partition(|name| open.iter().any(|id| module.constants[*id].name == *name));
-    let reason = format!("no instance with {} of size {size} or more was found", listed(&missing));
-    let mut checks = vec![
-        Claim::check_of(claims, &found, CheckResult::Passed),
-        Claim::check_of(claims, &missing, CheckResult::NotRun(reason)),
-    ];
+    let names_of = |ids: &BTreeSet<ConstantId>| -> Vec<String> {
+        names
+            .iter()
+            .filter(|name| ids.iter().any(|id| module.constants[*id].name == **name))
+            .cloned()
+            .collect()
+    };
+    let mut checks = vec![Claim::check_of(claims, &names_of(&found), CheckResult::Passed)];
+    for (missing, what, size) in
+        [(names_of(&too_small), "instance", size), (names_of(&stateless), "initial state", beyond)]
+    {
+        let reason = format!("no {what} with {} of size {size} or more was found", listed(&missing));
+        checks.push(Claim::check_of(claims, &missing, CheckResult::NotRun(reason)));
+    }
 
     if let Some((specification, witness)) = specification.zip(first_witness)
         && let Some(failure) = search.find_violation(specification, &witness, claims)
@@ -103,6 +117,23 @@ pub(super) fn check(
         checks.push(SideCheck::new(CheckKind::LargerSizes, claims.iter().map(|it| it.fact), failure));
     }
     checks
+}
+
+/// Whether an initial predicate gives each variable one value in terms of earlier ones, and so has a state at every size.
+fn only_assigns(module: &Module, init: &[Expr]) -> bool {
+    let mut parts = Vec::new();
+    for formula in init {
+        collect_conjuncts(module, formula, &mut BTreeSet::new(), &mut parts);
+    }
+
+    let mut assigned = BTreeSet::new();
+    parts.iter().all(|part| {
+        let ExprKind::Equal(left, value) = &part.kind else { return false };
+        let ExprKind::Variable(variable, _) = left.kind else { return false };
+        let is_unassigned =
+            |it: &Expr| matches!(it.kind, ExprKind::Variable(read, _) if !assigned.contains(&read));
+        !any_reachable(module, [value], is_unassigned) && assigned.insert(variable)
+    })
 }
 
 /// Whether a sort is that of a scalar or of a set of scalars.
@@ -116,11 +147,28 @@ struct InstanceSearch<'m> {
     steps: Option<&'m SpecPlan<'m>>,
     /// The least size of a large constant.
     size: i64,
+    /// The greatest number by which the module may bound a size.
+    literal: i64,
     budget: Budget,
     stop: &'m Stop,
 }
 
 impl InstanceSearch<'_> {
+    /// Those of the constants that are large in some witness, and the first witness.
+    fn enlarge(&self, constants: &BTreeSet<ConstantId>) -> (BTreeSet<ConstantId>, Option<Instance>) {
+        let (mut open, mut first_witness) = (constants.clone(), None);
+        for shape in shapes(self.size, self.literal) {
+            let alone = open.iter().filter(|_| open.len() > 1).map(|id| BTreeSet::from([*id]));
+            for wanted in [open.clone()].into_iter().chain(alone).collect::<Vec<_>>() {
+                if let Some(witness) = self.find(&(&wanted & &open), shape) {
+                    open.retain(|id| !self.is_large(&witness, *id));
+                    first_witness.get_or_insert(witness);
+                }
+            }
+        }
+        (constants - &open, first_witness)
+    }
+
     /// An instance that satisfies the assumptions and has a state, in which some of the `wanted` constants are large.
     fn find(&self, wanted: &BTreeSet<ConstantId>, shape: Shape) -> Option<Instance> {
         let budget = Budget::new(WORK_PER_SHAPE.min(self.budget.left()));
