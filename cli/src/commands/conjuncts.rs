@@ -90,11 +90,8 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     };
     let details = Details::send(|| Details::of_judgment(&judgment, &request));
 
-    // A run that has reached a limit gets further when it is repeated.
     let status = judgment.exit().and(saved);
-    let is_finished =
-        !supervisor.has_stopped() && judgment.run.proof.iter().all(|proof| proof.limit.is_none());
-    if let Some((stored, cache)) = stored.filter(|_| is_finished) {
+    if let Some((stored, cache)) = stored.filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &[judgment.run], &Output { text: printed + &text, status }, details);
     }
     Ok(Output { text, status })
