@@ -395,3 +395,20 @@ Inv == y # 7",
     let (code, report, _) = chain.prove_with(&chain.body.replace(chain.bug.0, chain.bug.1), &options);
     assert!(code == 1, "{report}");
 }
+
+#[test]
+fn types_are_read_off_the_actions_if_no_instance_is_small_enough_to_sample() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers, FiniteSets
+CONSTANT Node
+ASSUME IsFiniteSet(Node) /\ Cardinality(Node) > 20
+VARIABLES sent, msgs, total
+Init == sent = [n \in Node |-> 0] /\ msgs = {} /\ total = 0
+Send(n) == sent' = [sent EXCEPT ![n] = @ + 1] /\ msgs' = msgs \cup {[from |-> n]} /\ UNCHANGED total
+Receive == \E m \in msgs : total' = total + sent[m.from] /\ UNCHANGED <<sent, msgs>>
+Next == Receive \/ \E n \in Node : Send(n)
+THEOREM Init /\ [][Next]_<<sent, msgs, total>> => [](total >= 0)
+====";
+    let (code, text) = program::run_in(&program::project("unsampled", &[("M.tla", module)]), &["M.tla"]);
+    assert!(code == 0 && !text.contains("evaluation errors are not excluded"), "{text}");
+}
