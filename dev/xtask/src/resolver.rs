@@ -27,7 +27,7 @@ use self::family::{Family, N_PROBES};
 use crate::{Problem, build_program, print_message, target};
 
 /// The seeds whose answers are in the repository: the first ones, and later ones that have exposed faults in
-/// `ENABLED` (20, 27, 38, 91, 285) and in overrides (93, 124). Each takes about one processor second.
+/// `ENABLED` (20, 27, 38, 91, 285) and in overrides (93, 124). Each takes several processor seconds.
 const RECORDED_SEEDS: [u64; 17] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 20, 27, 38, 91, 93, 124, 285];
 
 /// Runs `cargo xtask resolver` with these arguments.

@@ -300,8 +300,7 @@ impl<'m> Evaluator<'m> {
         if self.n_actions.get() == 0 {
             self.n_steps.set(0);
         }
-        let mut env = self.spare.take();
-        env.resize(self.module.locals.len(), None);
+        let env = self.spare.take();
         let states = [moment.now.map(|state| &**state), moment.next.map(|state| &**state)];
         let mut run = Evaluation {
             evaluator: self,
@@ -388,7 +387,11 @@ fn stuck<R>(why: StuckReason, span: Span) -> Result<R, Stuck> {
 impl<'e> Evaluation<'e> {
     /// Binds a local to a value, and returns its previous binding.
     fn bind(&mut self, local: LocalId, val: LazyValue) -> Option<LazyValue> {
-        let before = self.env.get_mut(local.index())?.replace(val);
+        if self.env.len() <= local.index() {
+            self.env.resize_with(local.index() + 1, || None);
+        }
+
+        let before = self.env[local.index()].replace(val);
         if before.is_none() {
             self.bound.push(local);
         }

@@ -5,11 +5,10 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::{Constant, Instance};
 use eval::replay::Counterexample;
 use eval::value::Value;
-use lang::typed::{ConstantId, FactKind, Module};
+use lang::typed::{ConstantId, Module};
 use liveness::{Impasse, Proposal, Search};
 use vcgen::decompose::liveness::{Premise, Proof};
 
@@ -88,13 +87,8 @@ impl<'a> Rules<'a> {
 
     /// The constant sets of a sampled instance that satisfies the assumptions of a module, which may thus be finite.
     pub(in crate::search) fn finite_sets(&self, case: usize, module: &Module) -> Vec<ConstantId> {
-        let is_model = |instance: &&Instance| {
-            let evaluator = Evaluator::new(module, instance, Bounds::Strict);
-            let mut assumed = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
-            assumed.all(|fact| evaluator.formula(&fact.statement, Moment::default()) == Ok(true))
-        };
-
-        let model = self.searches[&case].instances().find(is_model);
+        let mut instances = self.searches[&case].instances();
+        let model = instances.find(|it| it.satisfies_assumptions(module, &|| false) == Some(true));
         let constants = model.into_iter().flat_map(|it| it.constants.iter_enumerated());
         constants
             .filter(|(_, value)| matches!(value, Constant::Value(Value::Set(_))))
