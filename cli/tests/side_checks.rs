@@ -277,6 +277,37 @@ Inv == x \in [Node -> 1..10]";
 }
 
 #[test]
+fn an_initial_condition_needs_a_witness_beyond_its_numbers() {
+    let injective = r"\A m, n \in Node : x[m] = x[n] => m = n";
+    let costly = r"ASSUME \A S \in SUBSET Node : \A n \in S : n \in Node";
+    let cases = [
+        ("", 6, injective, false),
+        ("", 6, r"\A n \in Node : x[n] < 6", true),
+        ("", 200, injective, false),
+        ("", 200, "TRUE", true),
+        (costly, 20, injective, false),
+        (costly, 20, "TRUE", true),
+    ];
+
+    for (assumption, last, condition, is_unbounded) in cases {
+        let body = format!(
+            r"CONSTANT Node
+{assumption}
+VARIABLE x
+Inv == x \in [Node -> 1..{last}]
+Init == Inv /\ {condition}
+Next == \E n \in Node : x' = [x EXCEPT ![n] = 1]"
+        );
+        let expected = if is_unbounded { "for all sizes of `Node`" } else { "not run: `larger-sizes`" };
+
+        for (theorem, config) in [("", &*format!("{CHECK} CONSTANT Node = {{a, b}}")), (THEOREM, "")] {
+            let text = assert_verdict(&model("conditions", &[&body, theorem], config), 0, expected);
+            assert_eq!(text.contains("for all sizes"), is_unbounded, "{body}\n{text}");
+        }
+    }
+}
+
+#[test]
 fn related_constants_grow_together() {
     let cases = [
         (r"C \in Nat /\ Cardinality(Node) = 3 * C + 1", "1"),

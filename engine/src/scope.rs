@@ -8,6 +8,7 @@
 
 mod growth;
 mod inequalities;
+mod initial_conditions;
 mod larger_instances;
 pub mod sizes;
 pub(crate) mod witnesses;

@@ -16,7 +16,7 @@ use super::neighbors::resize::{fitting, is_flat, resized, size};
 use super::neighbors::{Values, with_values};
 use super::{ConfiguredModel, ParsedSpec, TRACE, theorems};
 use crate::model_check::Prepared;
-use crate::scope::witnesses::{Claim, violated_although_proved};
+use crate::scope::witnesses::{Claim, PossibleBound, violated_although_proved};
 use crate::stop::Stop;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::wording::listed;
@@ -89,8 +89,8 @@ impl<'a> LargerModels<'a> {
         model.shared.unavailable.is_none().then_some(larger)
     }
 
-    /// Checks the claims of some theorems. `beyond` exceeds the numbers by which the module may bound a size.
-    pub(crate) fn check(mut self, claims: &[Claim<'_>], beyond: i64) -> Vec<SideCheck> {
+    /// Checks the claims of some theorems.
+    pub(crate) fn check(mut self, claims: &[Claim<'_>], bound: PossibleBound) -> Vec<SideCheck> {
         let mut by_assumptions: BTreeMap<&Vec<String>, Vec<&Claim<'_>>> = BTreeMap::new();
         for claim in claims {
             by_assumptions.entry(&claim.assumptions).or_default().push(claim);
@@ -101,7 +101,7 @@ impl<'a> LargerModels<'a> {
             let assumptions = self.evaluable(assumptions);
             let constants = Claim::constants_of(claims.iter().copied());
             let mut check = |constants: &[String]| {
-                let result = self.enlarge(constants, &assumptions, beyond);
+                let result = self.enlarge(constants, &assumptions, bound);
                 Claim::check_of(claims.iter().copied(), constants, result)
             };
 
@@ -131,11 +131,11 @@ impl<'a> LargerModels<'a> {
         &self.model.family().values
     }
 
-    /// Searches for a witness for each increase. After the first, an assumption may be too large to evaluate, since
-    /// the syntactic analysis has accepted it. Nothing else tests the initial predicate.
-    fn enlarge(&mut self, constants: &[String], assumptions: &[String], beyond: i64) -> CheckResult {
+    /// Searches for a witness for each increase. After the first, an assumption may be too large to evaluate,
+    /// unless that leaves conditions of the initial predicate untested.
+    fn enlarge(&mut self, constants: &[String], assumptions: &[String], bound: PossibleBound) -> CheckResult {
         let [first, second] = INCREASES;
-        for increase in INCREASES.into_iter().chain((beyond > second).then_some(beyond)) {
+        for increase in INCREASES.into_iter().chain(Some(bound.beyond()).filter(|it| *it > second)) {
             let Some(start) = self.increased(constants, increase) else {
                 return CheckResult::NotRun(format!("no larger value of {} can be built", listed(constants)));
             };
@@ -157,8 +157,9 @@ impl<'a> LargerModels<'a> {
             if obstacle.is_false && is_flat {
                 return Failure::Limited(reason).into();
             }
-            let is_needed = increase == first || (obstacle.is_false && increase == second);
-            if is_needed || obstacle.source == Source::Module || self.stop.is_set() {
+            let is_needed =
+                bound.needs_witness || increase == first || (obstacle.is_false && increase == second);
+            if is_needed || self.stop.is_set() {
                 return CheckResult::NotRun(reason);
             }
             break;

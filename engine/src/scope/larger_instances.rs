@@ -13,11 +13,9 @@ use eval::specification::{SafetySpec, invariance_claim};
 use eval::successors::SpecPlan;
 use eval::value::Value;
 use lang::sort::Sort;
-use lang::typed::{ConstantId, Expr, ExprKind, Fact, Module};
-use vcgen::expr::any_reachable;
+use lang::typed::{ConstantId, Fact, Module};
 
-use super::witnesses::{Claim, violated_although_proved};
-use crate::assumptions::consistency::collect_conjuncts;
+use super::witnesses::{Claim, PossibleBound, violated_although_proved};
 use crate::stop::Stop;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::wording::listed;
@@ -61,13 +59,12 @@ fn shapes(size: i64, literal: i64) -> [Shape; 5] {
     [even(0), even(1), even(2), with_room(2 * size), with_room(3 * size + 1)]
 }
 
-/// Checks the claims about a specification, or those of lemmas. `literal` is the greatest number by which the module may
-/// bound a size.
+/// Checks the claims about a specification, or those of lemmas.
 pub(super) fn check(
     module: &Module,
     specification: Option<&SafetySpec>,
     claims: &[Claim<'_>],
-    literal: i64,
+    bound: PossibleBound,
     stop: &Stop,
 ) -> Vec<SideCheck> {
     let names = Claim::constants_of(claims);
@@ -75,26 +72,24 @@ pub(super) fn check(
         module.constants.ids().filter(|id| names.contains(&module.constants[*id].name)).collect();
     // The enumeration tries few of the functions and sets of sets on a large set.
     let is_simple = module.constants.iter().all(|constant| is_flat(&constant.sort));
-    let size = if is_simple { (2 * literal).clamp(MIN_SIZE, MAX_SIZE) } else { MIN_SIZE };
+    let size = if is_simple { bound.beyond().clamp(MIN_SIZE, MAX_SIZE) } else { MIN_SIZE };
     let steps = specification.map(|it| SpecPlan::new(module, it));
-    let search_for =
-        |size, steps| InstanceSearch { module, steps, size, literal, budget: Budget::new(TOTAL_WORK), stop };
+    let search_for = |size| InstanceSearch {
+        module,
+        steps: steps.as_ref(),
+        size,
+        literal: bound.literal,
+        budget: Budget::new(TOTAL_WORK),
+        stop,
+    };
 
-    let search = search_for(size, steps.as_ref());
-    let (mut found, first_witness) = search.enlarge(&all);
-    let (too_small, mut stateless) = (&all - &found, BTreeSet::new());
-
-    // At larger sizes an assumption may be too large to evaluate, since the syntactic analysis has accepted it. Nothing
-    // else tests the initial predicate.
-    let beyond = 2 * literal;
-    if beyond > size && specification.is_some_and(|it| !only_assigns(module, &it.init)) {
-        let (with_state, _) = search_for(beyond, steps.as_ref()).enlarge(&found);
-        (stateless, _) = search_for(beyond, None).enlarge(&(&found - &with_state));
-        if stop.is_set() {
-            stateless = &found - &with_state;
-        }
-        found = &found - &stateless;
-    }
+    let search = search_for(size);
+    let (large, first_witness) = search.enlarge(&all);
+    let found = if bound.needs_witness && bound.beyond() > size {
+        search_for(bound.beyond()).enlarge(&large).0
+    } else {
+        large.clone()
+    };
 
     let names_of = |ids: &BTreeSet<ConstantId>| -> Vec<String> {
         names
@@ -105,8 +100,9 @@ pub(super) fn check(
     };
     let mut checks = vec![Claim::check_of(claims, &names_of(&found), CheckResult::Passed)];
     for (missing, what, size) in
-        [(names_of(&too_small), "instance", size), (names_of(&stateless), "initial state", beyond)]
+        [(&all - &large, "instance", size), (&large - &found, "initial state", bound.beyond())]
     {
+        let missing = names_of(&missing);
         let reason = format!("no {what} with {} of size {size} or more was found", listed(&missing));
         checks.push(Claim::check_of(claims, &missing, CheckResult::NotRun(reason)));
     }
@@ -117,23 +113,6 @@ pub(super) fn check(
         checks.push(SideCheck::new(CheckKind::LargerSizes, claims.iter().map(|it| it.fact), failure));
     }
     checks
-}
-
-/// Whether an initial predicate gives each variable one value in terms of earlier ones, and so has a state at every size.
-fn only_assigns(module: &Module, init: &[Expr]) -> bool {
-    let mut parts = Vec::new();
-    for formula in init {
-        collect_conjuncts(module, formula, &mut BTreeSet::new(), &mut parts);
-    }
-
-    let mut assigned = BTreeSet::new();
-    parts.iter().all(|part| {
-        let ExprKind::Equal(left, value) = &part.kind else { return false };
-        let ExprKind::Variable(variable, _) = left.kind else { return false };
-        let is_unassigned =
-            |it: &Expr| matches!(it.kind, ExprKind::Variable(read, _) if !assigned.contains(&read));
-        !any_reachable(module, [value], is_unassigned) && assigned.insert(variable)
-    })
 }
 
 /// Whether a sort is that of a scalar or of a set of scalars.

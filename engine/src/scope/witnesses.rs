@@ -14,7 +14,7 @@ use lang::typed::{Expr, ExprKind, Fact, ImplicitAssumptionKind, Module};
 use vcgen::alpha::Key;
 use vcgen::expr::visit_reachable;
 
-use super::{Scopes, larger_instances};
+use super::{Scopes, initial_conditions, larger_instances};
 use crate::driver::Run;
 use crate::model::facts::PROVER_FAULT;
 use crate::model::larger_models::LargerModels;
@@ -22,8 +22,25 @@ use crate::resources::timed;
 use crate::stop::Stop;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 
-/// Larger numbers of a module are not taken for bounds on a size, since no instance beyond them could be evaluated.
+/// No instance beyond a larger number could be evaluated.
 const MAX_LITERAL: i64 = 128;
+
+/// Where a module may bound its sizes.
+#[derive(Clone, Copy)]
+pub(crate) struct PossibleBound {
+    /// The greatest number in the assumptions and the initial predicate, up to [`MAX_LITERAL`].
+    pub(crate) literal: i64,
+    /// Whether the initial predicate has [conditions](initial_conditions). The syntactic analysis has accepted the
+    /// assumptions, but only a witness beyond the bound tests those.
+    pub(crate) needs_witness: bool,
+}
+
+impl PossibleBound {
+    /// A size beyond it: a bound is seldom more than twice as large as the numbers that it is made of.
+    pub(crate) fn beyond(self) -> i64 {
+        2 * self.literal
+    }
+}
 
 /// The syntactic scope of a proved theorem, which witnesses must support.
 pub(crate) struct Claim<'r> {
@@ -106,15 +123,30 @@ fn check_group(run: &Run, scopes: &Scopes<'_>, group: &TheoremGroup, stop: &Stop
     let Some(last) = claims.last() else { return Vec::new() };
 
     let (program, specification) = (&scopes.decomposition.program, group.specification.as_ref());
-    let initial = specification.iter().flat_map(|it| &it.init);
-    let literal = greatest_literal(&program.module, scopes.written.iter().chain(initial));
+    let init = specification.map_or(&[][..], |it| &it.init);
+    let conditions = initial_conditions::of(&program.module, init);
+    let numbers = literals(&program.module, scopes.written.iter().chain(init));
+    let bound = PossibleBound {
+        literal: numbers.range(..=MAX_LITERAL).next_back().copied().unwrap_or(0),
+        needs_witness: !conditions.is_empty(),
+    };
 
     // The properties of the configuration come last, and one search checks them all.
     let model = run.front.model.as_ref().filter(|model| model.is_original());
-    match model.and_then(|model| LargerModels::new(model, specification.map(|_| last.theorem), stop)) {
-        Some(larger) => larger.check(&claims, 2 * literal),
-        None => larger_instances::check(&program.module_with_locals(), specification, &claims, literal, stop),
+    let mut checks = match model
+        .and_then(|model| LargerModels::new(model, specification.map(|_| last.theorem), stop))
+    {
+        Some(larger) => larger.check(&claims, bound),
+        None => larger_instances::check(&program.module_with_locals(), specification, &claims, bound, stop),
+    };
+
+    if let Some(number) = literals(&program.module, &conditions).last().filter(|it| **it > MAX_LITERAL) {
+        let reason = format!("the initial predicate cannot be tested at sizes beyond its number {number}");
+        for check in checks.iter_mut().filter(|it| it.result == CheckResult::Passed) {
+            check.result = CheckResult::NotRun(reason.clone());
+        }
     }
+    checks
 }
 
 fn claim<'r>(scopes: &Scopes<'r>, fact: usize) -> Claim<'r> {
@@ -141,10 +173,9 @@ fn claim<'r>(scopes: &Scopes<'r>, fact: usize) -> Claim<'r> {
     }
 }
 
-/// The greatest number in some formulas, or the length of their longest list of values. A bound that they put on a
-/// size is seldom more than twice as large.
-fn greatest_literal<'m>(module: &'m Module, formulas: impl Iterator<Item = &'m Expr>) -> i64 {
-    let mut literals = Vec::new();
+/// The numbers in some formulas, and the lengths of their lists of values.
+fn literals<'m>(module: &'m Module, formulas: impl IntoIterator<Item = &'m Expr>) -> BTreeSet<i64> {
+    let mut literals = BTreeSet::new();
     visit_reachable(module, formulas, |e| {
         if let ExprKind::Int(number) = e.kind {
             literals.extend(i64::try_from(number));
@@ -152,7 +183,7 @@ fn greatest_literal<'m>(module: &'m Module, formulas: impl Iterator<Item = &'m E
             literals.extend(i64::try_from(items.len()));
         }
     });
-    literals.into_iter().filter(|it| *it <= MAX_LITERAL).max().unwrap_or(0)
+    literals
 }
 
 /// The failure for a theorem that a witness violates, which calls all proofs about its specification into question.
