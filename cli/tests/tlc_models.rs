@@ -183,3 +183,33 @@ fn graphs_and_walks_are_written_with_their_labels() {
     assert!(read("walk_1_1").contains("of module M>\nSTATE_3 == \npath = <<\""));
     expect(&folder, "tlc -simulate file=M.cfg/walk,num=2 M", 255, "walk_0_0");
 }
+
+#[test]
+fn to_string_has_its_text_in_a_model_check_and_any_text_in_a_proof() {
+    for (import, call) in [("INSTANCE TLC", "ToString"), ("T == INSTANCE TLC", "T!ToString")] {
+        let module = format!(
+            r#"---- MODULE M ----
+EXTENDS Integers
+{import}
+CONSTANT N
+ASSUME N \in Nat
+VARIABLES x, s
+Spec == x = 0 /\ s = "" /\ [][x < N /\ x' = x + 1 /\ s' = {call}(x)]_<<x, s>>
+THEOREM Typed == Spec => [](x \in Nat /\ s \in STRING)
+THEOREM Avoids == Spec => [](s # "20")
+====
+"#
+        );
+        let folder = project("to-string", &[("M.tla", &module)]);
+        let run = |args: &[&str]| run_in(&folder, args);
+
+        assert_eq!(run(&["model-check", "M", "--constant", "N=20"]).0, 0);
+        assert_eq!(run(&["model-check", "M", "--constant", "N=21"]).0, 1);
+
+        let (code, text) = run(&["prove", "M", "--no-infer"]);
+        assert!(
+            code != 0 && text.contains("confirmed `Typed`") && !text.contains("Avoids: proved"),
+            "{text}"
+        );
+    }
+}

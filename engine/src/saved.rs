@@ -178,7 +178,7 @@ const OWN_PREFIX: &str = "own:";
 
 /// The standard modules whose text differs from that of the versions that hashed them. The other changed ones import one of
 /// these.
-const CHANGED_MODULES: [&str; 4] = ["TLAPS", "Folds", "NaturalsInduction", "BagsTheorems"];
+const CHANGED_MODULES: [&str; 5] = ["TLAPS", "TLC", "Folds", "NaturalsInduction", "BagsTheorems"];
 
 /// Whether the sources fit a saved hash. An older hash that covers a changed standard module cannot be computed again. Accepting
 /// it is sound, because each saved result is found by the key of its query.

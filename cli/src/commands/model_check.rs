@@ -14,6 +14,7 @@ pub(crate) mod json;
 mod liveness;
 mod notation;
 mod picture;
+mod sorts;
 mod storage;
 mod text;
 pub mod tlc;

@@ -6,11 +6,10 @@ use std::sync::Arc;
 use anyhow::{Result, bail};
 use checker::{Deadlock, Model, Task};
 use engine::configuration::module_path;
-use engine::driver::{self, Front, Until};
+use engine::driver::Front;
 use engine::load::{LoadedModule, use_built_in_operators};
 use engine::model_check::{Prepared, prepare};
 use engine::module_files::ModuleFiles;
-use engine::resources::StageTimes;
 use eval::instance::{EnumeratedInstance, Instance};
 use eval::show::Names;
 use lang::ast::{Name, UnitKind};
@@ -95,7 +94,7 @@ fn typed_front(mut loaded: LoadedModule, config: &Config, args: &ModelCheck) -> 
         found.config = config.clone();
     }
     engine::model::prepare(&mut loaded, &[]);
-    driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed)
+    super::sorts::infer(loaded, args)
 }
 
 /// The constants of a model with their sorts, or the name of one that does not have its sort.

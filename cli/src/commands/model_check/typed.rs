@@ -5,10 +5,8 @@ use std::time::Instant;
 
 use anyhow::{Result, anyhow, bail};
 use checker::{Confirmation, Named, Outcome};
-use engine::configuration::module_path;
-use engine::driver::{self, Front, Until};
+use engine::driver::Front;
 use engine::load::LoadedModule;
-use engine::resources::StageTimes;
 use eval::compiled::{self, Converter};
 use eval::instance::{Constant, EnumeratedInstance, Instance};
 use eval::search::symmetry::Symmetry;
@@ -35,7 +33,7 @@ pub(super) fn check(
 ) -> Result<Result<ModelCheckResult, SetupErrors>> {
     let args = request.args;
     let untyped = loaded.clone();
-    let front = driver::front(&module_path(&args.file), loaded, StageTimes::default(), Until::Typed);
+    let front = super::sorts::infer(loaded, args);
     let Some(module) = &front.typed else {
         let checked = configured::check(untyped, request)?;
         return Ok(checked.map_err(|_| SetupErrors { sources: front.sources, errors: front.diagnostics }));
