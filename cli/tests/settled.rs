@@ -34,6 +34,28 @@ fn a_complete_search_proves_a_model_without_parameters() {
 }
 
 #[test]
+fn a_complete_search_goes_beyond_the_brief_check() {
+    let prove = |modulus: u32, avoided: u32, search: &str| {
+        let body = format!(
+            r"VARIABLES x, y
+Init == x = 0 /\ y \in 1..100
+Next == x' = (x + 2) % {modulus} /\ y' = y
+Inv == x # {avoided}"
+        );
+        prove_with("longer", &body, "", &["--no-infer", "--search", search])
+    };
+
+    let (code, text) = prove(5_000, 7, "10");
+    assert!(code == 0 && text.contains("1 model-check") && text.ends_with("for this model\n"), "{text}");
+
+    let (code, text) = prove(5_000, 4_100, "10");
+    assert!(code == 1 && text.contains("x = 4100"), "{text}");
+
+    assert_eq!(prove(22_000, 7, "10").0, 3);
+    assert_eq!(prove(22_000, 7, "20").0, 0);
+}
+
+#[test]
 fn a_search_that_leaves_out_behaviors_is_no_proof() {
     let cases = [
         ("choice", r"Step == CHOOSE n \in {3, 4} : TRUE", ""),

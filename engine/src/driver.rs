@@ -464,6 +464,14 @@ fn prove_checked(mut run: Run, request: Request<'_>, solving: &Solving<'_>) -> R
     if !is_settled {
         run = prove_theorems(run.front, request, solving)?;
     }
+
+    if let Some(model) = &run.front.model
+        && let Some(check) = model.longer_check()
+        && !is_settled
+    {
+        outcome = ModelOutcome::from_check(model, check.clone());
+    }
+
     if let Some(proof) = &mut run.proof {
         // A user who stops at a counterexample does not wait for the model checks of the theorems after it.
         let has_stopped = matches!(&run.front.purpose, Purpose::Judge(it) if it.stops_at_counterexample)

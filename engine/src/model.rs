@@ -75,8 +75,8 @@ struct SharedModel {
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
     check: OnceLock<ModelCheck>,
-    /// Whether the search is complete without any arbitrary choice.
-    is_exhausted: OnceLock<bool>,
+    /// The search that makes no arbitrary choice, if it has seen all states or a violation.
+    exhaustive: OnceLock<Option<ModelCheck>>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
     /// The short checks of the model, by the constant that was changed and its value.
     neighbors: Mutex<BTreeMap<Option<(String, Value)>, NeighborCheck>>,
@@ -217,7 +217,7 @@ pub(crate) fn prepare_for(loaded: &mut LoadedModule, config: &Config) {
             spec,
             unavailable,
             check: OnceLock::new(),
-            is_exhausted: OnceLock::new(),
+            exhaustive: OnceLock::new(),
             truths: Mutex::default(),
             neighbors: Mutex::default(),
         };

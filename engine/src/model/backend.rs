@@ -37,7 +37,9 @@ const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
 /// The processor time of both, for work that the budget does not count, such as a large symmetry group.
 const TIME_LIMIT: Duration = Duration::from_secs(5);
-/// Divides these budgets, where a run checks many models.
+/// The memory of a longer search, in bytes.
+const LONGER_MEMORY: usize = 2 * BRIEF.memory;
+/// Divides the brief budgets, where a run checks many models.
 pub(super) const SHORT_DIVISOR: u8 = 10;
 
 const NO_STATE_IN_TIME: &str = "the search stopped before its first state";
@@ -79,6 +81,20 @@ pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -
         Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
     };
     result_of(&model, &report)
+}
+
+/// Searches breadth-first, with the budget of a brief check for each second of work.
+pub(super) fn check_within(model: &Model, work: Duration, stop: &Stop) -> ModelCheck {
+    let factor = u16::try_from(work.as_secs()).unwrap_or(u16::MAX);
+    let limits = Limits {
+        states: BRIEF.states.saturating_mul(factor.into()),
+        steps: BRIEF.steps * u64::from(factor),
+        memory: LONGER_MEMORY,
+        ..BRIEF
+    };
+
+    let limit = time_limit(work, stop);
+    result_of(model, &checker::check(model, &Options { limits, stop: &limit, ..Options::default() }))
 }
 
 /// The result of a search, as the prover sees it.

@@ -7,15 +7,16 @@
 //! several, also inside standard operators, and it follows TLC where an instance substitutes into `ENABLED`.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use checker::{Choice, Model, Outcome, Settings, Task};
+use checker::{Choice, Model, Settings, Task};
 use lang::config::Config;
 use lang::resolve::Purpose;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::VariableId;
 
 use super::assertions::find_builtin;
-use super::{CheckEnd, ConfiguredModel, backend};
+use super::{CheckEnd, ConfiguredModel, ModelCheck, backend};
 use crate::attempt::Solving;
 use crate::model_check::{self, Prepared};
 
@@ -25,12 +26,20 @@ const DETERMINED: [&str; 8] =
     ["Naturals!", "Integers!", "Sequences!", "FiniteSets!", "TLC!:>", "TLC!@@", "TLC!Assert", "TLC!Print"];
 
 impl ConfiguredModel {
-    /// Whether a complete search shows that the configured property with this name is a theorem.
-    pub(crate) fn is_settled_by_search(&self, name: &str, solving: &Solving<'_>) -> bool {
-        self.is_original
-            && self.is_configured(name)
-            && self.is_whole_family()
-            && *self.shared.is_exhausted.get_or_init(|| self.is_exhausted(solving))
+    /// Whether a complete search, within some work, shows that the configured property with this name is a theorem.
+    pub(crate) fn is_settled_by_search(&self, name: &str, work: Duration, solving: &Solving<'_>) -> bool {
+        if !(self.is_original && self.is_configured(name) && self.is_whole_family()) {
+            return false;
+        }
+
+        let check = self.shared.exhaustive.get_or_init(|| self.search_exhaustively(work, solving));
+        check.as_ref().is_some_and(|it| it.end == CheckEnd::Complete)
+    }
+
+    /// The result of that search, if it has decided what the brief check left open.
+    pub(crate) fn longer_check(&self) -> Option<&ModelCheck> {
+        let is_open = self.is_original && self.shared.check.get()?.end == CheckEnd::Stopped;
+        self.shared.exhaustive.get()?.as_ref().filter(|_| is_open)
     }
 
     /// Whether the search is about all behaviors of the only member of the family.
@@ -44,12 +53,12 @@ impl ConfiguredModel {
             && config.symmetry.is_none()
     }
 
-    /// Repeats a complete model check, such that an ambiguous `CHOOSE` or `CASE` is an error.
-    fn is_exhausted(&self, solving: &Solving<'_>) -> bool {
+    /// Repeats a model check that has passed, such that an ambiguous `CHOOSE` or `CASE` is an error.
+    fn search_exhaustively(&self, work: Duration, solving: &Solving<'_>) -> Option<ModelCheck> {
         let (spec, config) = (&self.shared.spec, &self.configuration().config);
         let may_choose = |name: &str| !DETERMINED.iter().any(|prefix| name.starts_with(prefix));
-        if self.check(solving).end != CheckEnd::Complete || find_builtin(spec, config, may_choose).is_some() {
-            return false;
+        if !self.check(solving).has_passed() || find_builtin(spec, config, may_choose).is_some() {
+            return None;
         }
 
         let prepared = model_check::prepare_for(
@@ -59,16 +68,17 @@ impl ConfiguredModel {
             &spec.library,
             config,
         );
-        let Ok(Prepared { mut module, settings }) = prepared else { return false };
+        let Prepared { mut module, settings } = prepared.ok()?;
         if !has_complete_subscripts(&module, config) {
-            return false;
+            return None;
         }
 
         let settings = Settings { choice: Choice::Unique, ..settings };
-        let Ok(task) = Task::configured(&mut module, config, &settings) else { return false };
+        let task = Task::configured(&mut module, config, &settings).ok()?;
 
-        let report = backend::explore(&Model::new(module, task, &settings), 1, solving.stop);
-        matches!(report.outcome, Outcome::Complete) && report.n_states > 0
+        let check = backend::check_within(&Model::new(module, task, &settings), work, solving.stop);
+        let is_decided = matches!(check.end, CheckEnd::Complete | CheckEnd::Violated(_));
+        (is_decided && check.n_states > 0).then_some(check)
     }
 }
 

@@ -253,6 +253,9 @@ const TRY: &[Row] = &[
 /// The kernel's share in `try`.
 pub(super) const UNTYPED_TRY: u32 = 150;
 
+/// The share of the complete search of a model, also when a stored proof is repeated.
+pub(super) const MODEL_CHECK: u32 = 50;
+
 /// All of a shard, which attempts a fixed set of queries.
 const SHARD: &[Row] = &[
     guaranteed(0, Task::Refute, Always, 0),
@@ -277,7 +280,7 @@ impl Row {
         matches!(self.task, Task::Refute | Task::LargeInstances | Task::DeepViolation | Task::NarrowestFamily)
     }
 
-    /// Whether it also runs after the time limit, because it only collects what has been found.
+    /// Whether it also runs after the time limit, because it is short and may still give a proof.
     pub(super) fn is_last_resort(&self) -> bool {
         matches!(self.task, Task::ModelCheck | Task::Lemmas)
     }

@@ -121,6 +121,7 @@ impl<'a> Prover<'a> {
         // A theorem that the prover rejects may not mean what the checker has checked.
         let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
         let (name, stop) = (self.pool.name(goal), self.stop.clone());
+        let work = self.share(super::plan::MODEL_CHECK);
         let is_settled = self.plan.has(Task::ModelCheck)
             && self.selection.selects_theorem(name)
             && self.pool.goals[goal].derivations.first().is_some_and(is_supported)
@@ -128,7 +129,7 @@ impl<'a> Prover<'a> {
                 .front
                 .model
                 .as_ref()
-                .is_some_and(|it| it.is_settled_by_search(name, &self.solving(&stop)));
+                .is_some_and(|it| it.is_settled_by_search(name, work, &self.solving(&stop)));
         if !is_settled {
             return Ok(());
         }
