@@ -278,7 +278,8 @@ fn without_a_model_check_other_constants_refute_nothing() {
 #[test]
 fn an_assertion_needs_a_complete_model_check() {
     for (definitions, expected) in [
-        ("Next == Assert(x < 300000, \"large\") /\\ x' = x + 1", 3),
+        ("Next == Assert(x < 300000, \"large\") /\\ x' = x + 1", 1),
+        ("Next == Assert(x < 30000000, \"large\") /\\ x' = x + 1", 3),
         ("Next == x' \\in Nat /\\ Assert(x < 3, \"large\")", 3),
         ("Next == Assert(x < 300000, \"large\") /\\ x < 5 /\\ x' = x + 1", 0),
         ("ASSUME Assert(1 < 2, \"odd\")\nNext == x' = x + 1", 0),
