@@ -308,6 +308,19 @@ Next == \E n \in Node : x' = [x EXCEPT ![n] = 1]"
 }
 
 #[test]
+fn an_initial_value_that_cannot_be_evaluated_hides_no_bound() {
+    let quorums = PAIRS.replace(">= 2", ">= 4");
+    let body = r"ASSUME IsFiniteSet(Node) /\ Overlap
+VARIABLES x, y
+Init == x = {} /\ y = <<1, 1, 1, 1>>[Cardinality(Node)]
+Next == \E n \in Node : x' = x \cup {n} /\ y' = y
+Inv == x \subseteq Node";
+
+    let folder = model("initial-value", &[&quorums, body], &format!("{CHECK} CONSTANT Node = {{a, b, c}}"));
+    assert_verdict(&folder, 0, "for the sizes that the module allows for `Node`");
+}
+
+#[test]
 fn related_constants_grow_together() {
     let cases = [
         (r"C \in Nat /\ Cardinality(Node) = 3 * C + 1", "1"),

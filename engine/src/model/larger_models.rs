@@ -159,7 +159,7 @@ impl<'a> LargerModels<'a> {
             }
             let is_needed =
                 bound.needs_witness || increase == first || (obstacle.is_false && increase == second);
-            if is_needed || self.stop.is_set() {
+            if is_needed || obstacle.source == Source::Module || self.stop.is_set() {
                 return CheckResult::NotRun(reason);
             }
             break;
