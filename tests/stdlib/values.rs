@@ -471,12 +471,13 @@ fn each_definition_has_a_value_in_the_tables() {
     assert_eq!(missing, NOT_EVALUABLE, "definitions without a value");
 }
 
-/// Definitions that the evaluator cannot decide: paths of any length, all integers.
-const NOT_EVALUABLE: [&str; 7] = [
+/// Definitions that the evaluator cannot decide: paths of any length, all integers, all strings.
+const NOT_EVALUABLE: [&str; 8] = [
     "Graphs!AreConnectedIn",
     "Graphs!IsStronglyConnected",
     "Graphs!IsTreeWithRoot",
     "QuorumSystems!IntersectingOverTime",
+    "TLC!ToString",
     "UndirectedGraphs!AreConnectedIn",
     "UndirectedGraphs!ConnectedComponents",
     "UndirectedGraphs!IsStronglyConnected",
