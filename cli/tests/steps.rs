@@ -306,3 +306,17 @@ THEOREM Inherited == Spec => [](x = 300 => y > 699)
         assert_eq!(proved_twice(&folder, "Low.tla"), ["Types", "Refines", "Inherited"][..n_proved]);
     }
 }
+
+#[test]
+fn a_selected_proof_leaves_the_other_theorems_unproved() {
+    let body = r"THEOREM Wrong == \A n \in Nat : n > 0
+THEOREM Right == 1 > 0 OBVIOUS
+THEOREM Derived == 0 > 0 BY Wrong";
+    let folder = example("selected", body);
+
+    let (code, text) = run_in(&folder, &["M.tla", "--only", "Right"]);
+    assert!(code == 0 && text.contains("Right: proved") && text.contains("PARTIAL"), "{text}");
+
+    let (_, text) = run_in(&folder, &["M.tla", "--only", "Derived"]);
+    assert!(text.contains("Derived: partial") && !text.contains("Wrong: proved"), "{text}");
+}

@@ -37,11 +37,11 @@ pub(super) fn warnings(
     };
 
     // After an interrupt, one warning stands for all the leaves that were not reached.
-    let (undecided, others): (Vec<_>, Vec<_>) = leaves
+    let (unreached, others): (Vec<_>, Vec<_>) = leaves
         .values()
         .filter(|it| !has_error(it))
-        .partition(|it| matches!(it.answer, LeafAnswer::Undecided(_)));
-    let shown = undecided.into_iter().take(if is_stopped { 1 } else { usize::MAX }).chain(others);
+        .partition(|it| matches!(it.answer, LeafAnswer::Undecided(_)) && it.rlimit == 0);
+    let shown = unreached.into_iter().take(if is_stopped { 1 } else { usize::MAX }).chain(others);
     shown.filter_map(warning).chain(errors.clone()).collect()
 }
 

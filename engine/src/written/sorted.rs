@@ -62,7 +62,7 @@ pub(super) fn prove(
     id: LeafId,
     solving: &Solving<'_>,
 ) -> Option<BTreeSet<ClaimId>> {
-    solving.search.filter(|_| !module.proofs.leaves[id].citations.is_only)?;
+    solving.search.filter(|_| !module.proofs.leaves[id].citations.is_only && !solving.stop.is_set())?;
     let (claims, leaf) = (&module.proofs.claims, &module.proofs.leaves[id]);
     let is_premise = |it: &ClaimId| {
         let claim = &claims[*it];

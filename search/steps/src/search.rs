@@ -31,6 +31,8 @@ struct Search<'a> {
     unreported: Vec<LeafId>,
     /// The written leaves that have failed all stages.
     undecided: Vec<LeafId>,
+    /// The claims and definitions with which temporal logic has failed on a leaf. Many stages select the same.
+    failed_tableaux: BTreeSet<(LeafId, BTreeSet<ClaimId>, BTreeSet<DefId>)>,
 }
 
 pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
@@ -43,6 +45,7 @@ pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
         on_result: request.on_result,
         unreported,
         undecided: Vec::new(),
+        failed_tableaux: BTreeSet::new(),
     };
     let mut search = start(Proofs::new(module, pool, &Selective), request.leaves.to_vec());
     search.attempt_stage(request.probes, PROBE);
@@ -57,7 +60,7 @@ pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
 
     let Search { kernel, mut results, undecided, .. } = search;
     let mut named = start(Proofs::new(module, pool, &Selective).with_names(), Vec::new());
-    for id in undecided {
+    for id in undecided.into_iter().take_while(|_| !pool.is_exhausted()) {
         let leaf = &module.proofs.leaves[id];
         let stage = portfolio::diagnosis(leaf.kind == LeafKind::Bare);
         named.attempt(&[(id, select(module, leaf, stage.reach))], stage);
@@ -216,7 +219,15 @@ impl Search<'_> {
     }
 
     fn close_temporally(&mut self, id: LeafId, claims: &BTreeSet<ClaimId>, defs: &BTreeSet<DefId>) -> bool {
-        self.kernel.decide(id, claims, defs, ordered_atoms) == Ok(true)
+        let key = (id, claims.clone(), defs.clone());
+        if self.failed_tableaux.contains(&key) || self.pool.is_exhausted() {
+            return false;
+        }
+
+        let result = self.kernel.decide(id, claims, defs, ordered_atoms);
+        tracing::debug!(leaf = id.index(), n_claims = claims.len(), ?result, "temporal step");
+        self.failed_tableaux.extend((result != Ok(true)).then_some(key));
+        result == Ok(true)
     }
 
     fn note_unboxed(&mut self, id: LeafId) {
@@ -238,7 +249,7 @@ impl Search<'_> {
             self.decide(leaves, &[stage.reach]);
         }
         let open: Vec<LeafId> = leaves.iter().copied().filter(|id| self.is_open(*id)).collect();
-        for batch in open.chunks(BATCH) {
+        for batch in open.chunks(BATCH).take_while(|_| !self.pool.is_exhausted()) {
             let selected: Vec<_> = batch
                 .iter()
                 .map(|id| (*id, select(self.module, &self.module.proofs.leaves[*id], stage.reach)))

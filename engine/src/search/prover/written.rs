@@ -14,6 +14,7 @@ use vcgen::obligation::Source;
 use crate::attempt::Solving;
 use crate::model;
 use crate::resources::timed;
+use crate::search::plan::{Limits, WrittenProofs};
 use crate::search::pool::{GoalId, Progress};
 use crate::search::prover::Prover;
 use crate::written::{self, Replaced, TheoremProof};
@@ -127,7 +128,18 @@ impl<'a> Prover<'a> {
         let is_skipped = |goal: &GoalId| {
             Some(*goal) > last_unsettled || (is_final(goal) && self.written_proof(*goal).is_none())
         };
-        let (skipped, mut needed): (Vec<GoalId>, Vec<GoalId>) = open.iter().partition(|it| is_skipped(it));
+        let (mut skipped, mut needed): (Vec<GoalId>, Vec<GoalId>) =
+            open.iter().partition(|it| is_skipped(it));
+
+        // An unselected theorem is derived only for the automatic proofs after it.
+        let is_unused = |goal: &GoalId| {
+            !self.selection.selects_theorem(self.pool.name(*goal))
+                && !open.contains(goal)
+                && Some(*goal) > last_unsettled
+        };
+        if self.plan.written_proofs == WrittenProofs::First && self.plan.limits != Limits::Nothing {
+            skipped.extend(self.pool.goals.ids().filter(is_unused));
+        }
 
         for goal in skipped {
             self.pool.goals[goal].is_skipped = true;
