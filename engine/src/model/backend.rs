@@ -37,8 +37,6 @@ const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
 /// The processor time of both, for work that the budget does not count, such as a large symmetry group.
 const TIME_LIMIT: Duration = Duration::from_secs(5);
-/// The memory of a longer search, in bytes.
-const LONGER_MEMORY: usize = 2 * BRIEF.memory;
 /// Divides the brief budgets, where a run checks many models.
 pub(super) const SHORT_DIVISOR: u8 = 10;
 
@@ -89,7 +87,6 @@ pub(super) fn check_within(model: &Model, work: Duration, stop: &Stop) -> ModelC
     let limits = Limits {
         states: BRIEF.states.saturating_mul(factor.into()),
         steps: BRIEF.steps * u64::from(factor),
-        memory: LONGER_MEMORY,
         ..BRIEF
     };
 
