@@ -5,6 +5,7 @@
 
 mod axioms;
 mod certificates;
+mod clauses;
 mod search;
 mod steps;
 mod typing;

@@ -149,3 +149,11 @@ THEOREM Typed == Spec => [](x \in Int)
     let (code, text) = run_in(&folder, &["M.tla", "--no-infer", "--search", "0"]);
     assert!(code == 3 && text.contains("Counted: proved") && text.contains("is too large to show"), "{text}");
 }
+
+#[test]
+fn an_undefined_term_is_no_obstacle_if_the_open_step_does_not_read_it() {
+    let folder = bath("unread", &BATH.replace("~lock", r"~lock /\ Rate[visits] < 99"), "Alone");
+    let (code, text) = run_in(&folder, &["M.tla", "--search", "0", "--format", "short"]);
+    assert!(code == 3 && text.contains("`Alone` is not proved: `Enter` may not preserve `Alone`"), "{text}");
+    assert!(!text.contains("no-value"), "{text}");
+}

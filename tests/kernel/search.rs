@@ -1,6 +1,6 @@
 //! The kernel as a prover: joint induction with inferred types, on true theorems and false twins.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use checker::Value;
 use engine::driver::Front;
@@ -15,7 +15,7 @@ use tests::expectations::parse_expectations;
 use tests::{examples, local_limits, read_file, root, z3};
 use untyped::pool::Pool;
 use untyped::triggers::Selective;
-use untyped::{Effort, Request, Samples};
+use untyped::{Effort, Proof, Request, Samples};
 
 use super::example;
 
@@ -25,10 +25,10 @@ pub(super) fn usual_pool() -> Pool {
 
 /// The named theorems of a module that the search proves.
 pub(super) fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
-    proved_with(front, pool, None)
+    proofs(front, pool, &[]).into_keys().collect()
 }
 
-fn proved_with(front: &Front, pool: &Pool, samples: Option<&dyn Samples>) -> BTreeSet<String> {
+pub(super) fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
     let theorems = front.ast.units.iter().filter_map(|unit| {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         theorem.name.as_ref().map(|name| name.text.clone())
@@ -37,7 +37,7 @@ fn proved_with(front: &Front, pool: &Pool, samples: Option<&dyn Samples>) -> BTr
     let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
     let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
 
-    let is_proved = |name: &&String| {
+    let prove = |name: &String| {
         let request = Request {
             source: &source,
             theorems: std::slice::from_ref(name),
@@ -48,11 +48,11 @@ fn proved_with(front: &Front, pool: &Pool, samples: Option<&dyn Samples>) -> BTr
             lemmas: &[],
             may_propose: true,
             samples,
-            effort: if samples.is_some() { Effort::Strengthened } else { Effort::Stated },
+            effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
         };
-        untyped::prove(&request, pool).is_ok_and(|it| it.proofs.contains_key(*name))
+        untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name)
     };
-    related.iter().filter(is_proved).cloned().collect()
+    related.iter().filter_map(prove).collect()
 }
 
 #[test]
@@ -158,5 +158,8 @@ THEOREM Twice == Spec("add") => [](sum = 7)
 "#,
     );
     assert_eq!(proved(&front, &usual_pool()), BTreeSet::new());
-    assert_eq!(proved_with(&front, &usual_pool(), Some(&NoStates)), ["Once".to_owned()].into());
+    assert_eq!(
+        proofs(&front, &usual_pool(), &[&NoStates]).into_keys().collect::<BTreeSet<_>>(),
+        ["Once".to_owned()].into()
+    );
 }

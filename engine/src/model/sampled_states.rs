@@ -1,4 +1,6 @@
-//! Reachable states of the configured model, from random walks that ignore its constraints.
+//! Reachable states of the configured model and of some neighbors, from random walks that ignore its constraints.
+
+mod instances;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -9,7 +11,6 @@ use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
 use lang::config::Config;
 use untyped::Samples;
 
-use super::neighbors::resize::resized;
 use super::neighbors::{Values, with_values};
 use super::{ConfiguredModel, ParsedSpec};
 use crate::load::import_core_modules;
@@ -21,6 +22,8 @@ const MAX_WALKS: usize = 2_000;
 const WALK_LENGTH: usize = 12;
 const MAX_STATES: usize = 4_000;
 const WALKING: Duration = Duration::from_millis(500);
+/// Divides these limits for the instances after the first.
+const FURTHER_DIVISOR: u8 = 4;
 /// The work after which a predicate is not evaluated in further states.
 const EVALUATING: Duration = Duration::from_millis(20);
 
@@ -33,31 +36,33 @@ pub(crate) struct SampledStates {
 }
 
 impl SampledStates {
-    /// Returns `None` if the model checker finds no state.
-    pub(crate) fn of(model: &ConfiguredModel, stop: &Stop) -> Option<Self> {
-        // A set with one member would make any two of its members equal.
-        let is_single = |value: &Value| matches!(value, Value::Set(members) if members.len() == 1);
-        let values = &model.family().values;
-        let are_independent = !values.values().any(|it| matches!(it, Value::Function(_)));
-        let singles = values.iter().filter(|(_, value)| are_independent && is_single(value));
-        let larger: Values = singles.filter_map(|(name, it)| Some((name.clone(), resized(it, 2)?))).collect();
+    /// The samples of some instances that satisfy these implicit assumptions, if the model checker finds their states.
+    pub(crate) fn of(model: &ConfiguredModel, assumptions: &[String], stop: &Stop) -> Vec<Self> {
+        let divisors = [1].into_iter().chain(std::iter::repeat(FURTHER_DIVISOR));
+        let instances = instances::choose(model, assumptions, stop).into_iter().zip(divisors);
+        instances.filter_map(|(changed, divisor)| Self::of_instance(model, &changed, divisor, stop)).collect()
+    }
 
-        let (mut spec, config) = with_values(&model.shared.spec, &model.configuration().config, &larger);
+    fn of_instance(model: &ConfiguredModel, changed: &Values, divisor: u8, stop: &Stop) -> Option<Self> {
+        let (mut spec, config) = with_values(&model.shared.spec, &model.configuration().config, changed);
         import_core_modules(&mut spec.sources, &mut spec.root, &mut spec.library);
         let mut this = Self { spec, config, stop: stop.clone(), states: Vec::new() };
 
-        this.walk();
+        this.walk(divisor);
         Some(this).filter(|it| !it.states.is_empty())
     }
 
     /// Each walk continues from a state that some action has reached. The actions take turns, so rare ones get their share.
-    fn walk(&mut self) {
+    fn walk(&mut self, divisor: u8) {
         let Some((mut stepper, _)) = self.stepper(&[]) else { return };
-        let (budget, mut visited, mut seed) = (Budget::new(WALKING), BTreeSet::new(), 0);
+        let (budget, mut visited, mut seed) = (Budget::new(WALKING / u32::from(divisor)), BTreeSet::new(), 0);
         let mut reached: BTreeMap<usize, Vec<Vec<Handle>>> = BTreeMap::new();
 
-        for number in 0..MAX_WALKS {
-            if self.stop.is_set() || budget.is_exhausted() || self.states.len() >= MAX_STATES {
+        for number in 0..MAX_WALKS / usize::from(divisor) {
+            if self.stop.is_set()
+                || budget.is_exhausted()
+                || self.states.len() >= MAX_STATES / usize::from(divisor)
+            {
                 break;
             }
 

@@ -122,7 +122,8 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
 
     let (mut theorems, mut unattempted) = (Vec::new(), Vec::new());
     for goal in prover.pool.goals.ids() {
-        theorems.push(reported(&prover, &liveness, goal).unwrap_or_else(|| {
+        let sorted = reported(&prover, &liveness, goal);
+        theorems.push(prover.derive_open_step(goal, sorted).or(sorted).unwrap_or_else(|| {
             unattempted.push(prover.pool.name(goal).to_owned());
             let id = prover.pool.decomposition.derive_nothing(prover.pool.goals[goal].fact);
             prover.pool.progress.entry(id).or_default();

@@ -310,7 +310,7 @@ fn is_settled_by_kernel(prover: &mut Prover<'_>, target: &Target, goals: &[GoalI
     if !prover.plan.has(Task::Untyped(Thorough)) {
         return Ok(false);
     }
-    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Proposed };
+    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Strengthened };
     prover.prove_untyped(target.goal, effort, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
 
     let is_proved = goals.iter().all(|it| prover.untyped.proofs.contains_key(it) || is_liveness(prover, *it));

@@ -9,7 +9,7 @@ use kernel::term::Term;
 use kernel::{GoalId, Induction};
 
 use crate::Lemma;
-use crate::proposals::Class;
+use crate::proposals::{Class, Proposal};
 use crate::symbols::{is_typing, variables};
 
 /// A conjunct of a theorem or of a proposal.
@@ -22,10 +22,12 @@ pub(crate) struct Candidate {
     pub(crate) formula: Term,
     pub(crate) variables: BTreeSet<usize>,
     pub(crate) is_typing: bool,
-    /// See [`crate::proposals::Proposal::words`].
-    pub(crate) words: BTreeSet<String>,
+    /// Its proposal, if it is a clause.
+    pub(crate) clause: Option<Proposal>,
     /// The conjuncts that its goals have used in an earlier proof.
     pub(crate) support: Option<BTreeSet<usize>>,
+    /// Those that they have used in this search.
+    pub(crate) used: BTreeSet<usize>,
     /// The goal because of which it is dropped.
     pub(crate) failure: Option<GoalId>,
 }
@@ -49,7 +51,6 @@ impl Candidates {
         induction: &mut Induction,
         origin: &Origin,
         class: Class,
-        words: &BTreeSet<String>,
     ) -> Result<Vec<usize>, String> {
         let mut added = Vec::new();
         for (position, part) in checker.conjuncts(origin)?.iter().enumerate() {
@@ -58,6 +59,7 @@ impl Candidates {
             if !self.positions.contains_key(&key) {
                 let name = unique_name(induction, part.name(), origin);
                 self.positions.insert(key.clone(), induction.add(&name, part)?);
+                induction.set_implied(self.all.len(), class == Class::Bound);
                 self.all.push(Candidate {
                     name,
                     origin: origin.clone(),
@@ -66,8 +68,9 @@ impl Candidates {
                     formula: formula.clone(),
                     variables: variables(formula),
                     is_typing: is_typing(formula) || matches!(class, Class::Type(_) | Class::Component(_)),
-                    words: words.clone(),
+                    clause: None,
                     support: None,
+                    used: BTreeSet::new(),
                     failure: None,
                 });
             }
@@ -84,6 +87,21 @@ impl Candidates {
             self.types.insert(variable, added.clone());
         }
         Ok(added)
+    }
+
+    /// Adds the conjuncts of a proposal, unless the kernel cannot read it.
+    pub(crate) fn add_proposal(
+        &mut self,
+        checker: &mut Checker<'_>,
+        induction: &mut Induction,
+        proposal: &Proposal,
+    ) {
+        let origin = if proposal.class == Class::Predicate { Origin::Conjunction } else { Origin::Formula };
+        let added = self.add(checker, induction, &origin(proposal.text.clone()), proposal.class);
+
+        for position in added.into_iter().flatten().filter(|_| proposal.class == Class::Clause) {
+            self.all[position].clause.get_or_insert_with(|| proposal.clone());
+        }
     }
 
     /// Restores what an earlier proof has recorded of a conjunct. One that has had several proofs gets all their hypotheses.

@@ -17,6 +17,7 @@ pub mod pool;
 mod preconditions;
 mod proposals;
 mod recursion;
+mod samples;
 mod search;
 mod selection;
 pub mod symbols;
@@ -31,7 +32,7 @@ use kernel::check::{Checker, Kernel};
 
 pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
 use self::pool::Pool;
-pub use self::proposals::Samples;
+pub use self::samples::Samples;
 pub use self::selection::Effort;
 use self::triggers::Selective;
 
@@ -53,8 +54,8 @@ pub struct Request<'a> {
     pub lemmas: &'a [Lemma],
     /// Whether the search proposes invariants itself.
     pub may_propose: bool,
-    /// Reachable states, without which only types are proposed.
-    pub samples: Option<&'a dyn Samples>,
+    /// Reachable states of some instances, the most typical first. Without any, only types are proposed.
+    pub samples: &'a [&'a dyn Samples],
     /// The last pass.
     pub effort: Effort,
 }
@@ -64,7 +65,7 @@ pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
     let (proposals, laws) = proposals::propose(request, pool)?;
     let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
     formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
-    if request.samples.is_some() {
+    if !request.samples.is_empty() {
         formulas.extend(names::declared(request.source));
     }
 

@@ -7,6 +7,7 @@ use kernel::certificate::{Conjunct, Origin, Rule, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::search::Search;
+use crate::symbols::variables;
 
 /// The results by the name of the theorem. One that the budget has not reached is in neither list.
 #[derive(Debug, Default)]
@@ -76,6 +77,8 @@ pub struct ProvedGoal {
 pub struct Failure {
     /// As in [`ProvedGoal::path`].
     pub path: [String; 3],
+    /// The positions of the variables that its formula reads.
+    pub variables: BTreeSet<usize>,
 }
 
 /// Records the result for a theorem with these conjuncts.
@@ -85,7 +88,8 @@ pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[us
         outcome.failures.remove(theorem);
         outcome.proofs.insert(theorem.to_owned(), proof);
     } else if let Some(goal) = conjuncts.iter().find_map(|it| search.candidates.all[*it].failure) {
-        outcome.failures.insert(theorem.to_owned(), Failure { path: search.induction.path(goal) });
+        let (path, variables) = (search.induction.path(goal), variables(search.induction.formula(goal)));
+        outcome.failures.insert(theorem.to_owned(), Failure { path, variables });
     }
 }
 

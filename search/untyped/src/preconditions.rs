@@ -6,8 +6,8 @@ use indexmap::{IndexMap, IndexSet};
 use kernel::term::{Level, Op, SetOp, Symbol, Term};
 use kernel::{make, not, open, open_fresh, substitute, truth};
 
-use crate::Samples;
 use crate::names::Names;
+use crate::samples::{Samples, truths};
 use crate::text::{Writer, bare};
 
 /// The most clauses of a goal, literals of a clause, and nodes of a literal.
@@ -34,7 +34,7 @@ pub(crate) fn propose(
     formula: &Term,
     dropped: &IndexSet<&String>,
     names: &Names,
-    samples: &dyn Samples,
+    samples: &[&dyn Samples],
 ) -> Vec<String> {
     let mut clauses = Vec::new();
     let mut disabled = Clause::default();
@@ -49,7 +49,7 @@ pub(crate) fn propose(
         clauses.into_iter().map(|it| it.parts(names).into_iter().map(&mut number).collect()).collect();
     let texts = Vec::from_iter(texts);
 
-    let (mut truth_of, mut proposals) = (samples.truths(&texts), IndexSet::new());
+    let (mut truth_of, mut proposals) = (truths(samples, &texts), IndexSet::new());
     for parts in parts {
         let mut found: Vec<u32> = Vec::new();
         for (part, number) in parts {

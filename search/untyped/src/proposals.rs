@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use checker::Value;
 use kernel::certificate::Step;
 use kernel::term::{Level, Op, Symbol};
 use kernel::{Induction, Role};
@@ -13,31 +12,28 @@ use crate::names::{self, Names};
 use crate::pool::Pool;
 use crate::types::formulas::has_type;
 use crate::types::{self, Types, places};
-use crate::{Effort, Request, recursion, with_checker};
-
-/// Reachable states of one instance of the specification.
-pub trait Samples: Sync {
-    /// Tells whether the state predicate at a position is true in all states; `None` if it cannot be evaluated.
-    fn truths(&self, predicates: &[String]) -> Box<dyn FnMut(usize) -> Option<bool> + '_>;
-
-    /// The states, each with the values of the variables in the order of their declarations.
-    fn states(&self) -> &[Vec<Value>];
-
-    /// The value of each constant expression, if it has one.
-    fn values(&self, constants: &[String]) -> Vec<Option<Value>>;
-}
+use crate::{Effort, Request, recursion, samples, with_checker};
 
 /// A state predicate that may be an invariant.
+#[derive(Clone)]
 pub(crate) struct Proposal {
     pub(crate) text: String,
     pub(crate) class: Class,
     /// The fields and strings that a goal must mention for it to be relevant.
     pub(crate) words: BTreeSet<String>,
+    /// For a clause about several phases, those about each, which replace it if it fails.
+    pub(crate) parts: Vec<Proposal>,
 }
 
 impl Proposal {
-    fn new(text: String, class: Class) -> Self {
-        Self { text, class, words: BTreeSet::new() }
+    pub(crate) fn new(text: String, class: Class) -> Self {
+        Self { text, class, words: BTreeSet::new(), parts: Vec::new() }
+    }
+
+    /// Whether it may matter to a goal that mentions these words.
+    pub(crate) fn is_about(&self, words: &BTreeSet<String>) -> bool {
+        self.words.is_subset(words)
+            && (self.parts.is_empty() || self.parts.iter().any(|it| it.is_about(words)))
     }
 }
 
@@ -56,6 +52,10 @@ pub(crate) enum Class {
     /// What a goal has lacked, at this distance from a stated conjunct.
     Precondition(u8),
     Clause,
+    /// That a number counts some members of a set.
+    Count,
+    /// A bound that follows from a count in each state, and that other goals can use without the laws of sizes.
+    Bound,
 }
 
 /// The invariants, and the steps that may give recursive definitions their laws.
@@ -80,9 +80,9 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
     }
 
     // Most modules need only the first pass, so that takes no samples.
-    let samples = request.samples.filter(|_| request.effort > Effort::Stated);
+    let samples = if request.effort > Effort::Stated { request.samples } else { &[] };
     let texts: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
-    let mut truths = samples.into_iter().flat_map(|it| (0..texts.len()).map(it.truths(&texts)));
+    let mut truths = (0..texts.len()).map(samples::truths(samples, &texts));
     proposals.retain(|Proposal { text, class, .. }| {
         let truth = truths.next().flatten();
         tracing::debug!(?class, ?truth, "proposal: {text}");
@@ -90,7 +90,9 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
     });
 
     proposals.extend(conjectures);
-    proposals.extend(samples.into_iter().flat_map(|it| clauses::propose(&vocabulary, it)));
+    if !samples.is_empty() {
+        proposals.extend(clauses::propose(&vocabulary, samples));
+    }
     Ok((proposals, laws))
 }
 
@@ -101,7 +103,7 @@ fn from_text(
     names: &Names,
 ) -> (Vec<Proposal>, Vocabulary) {
     let mut vocabulary = Vocabulary { bound: [1, 2, 3].map(|it| names.bound(it)), ..Vocabulary::default() };
-    if request.samples.is_some() {
+    if !request.samples.is_empty() {
         let stated = names.of_terms.keys().filter(|it| it.level == Level::State);
         let guards = induction
             .cases()

@@ -26,7 +26,7 @@ const BATCH: usize = 6;
 const MAX_DISTANCE: u8 = 8;
 /// How often a goal gets preconditions.
 const MAX_ROUNDS: u8 = 3;
-/// The work of resolving the preconditions of a goal.
+/// The work of resolving further formulas.
 const LOADING: Duration = Duration::from_millis(60);
 
 /// The state of a search.
@@ -41,7 +41,7 @@ pub(crate) struct Search<'a, 'k> {
 
     pool: &'a Pool,
     /// What preconditions are tested on, and written in.
-    samples: Option<(&'a dyn Samples, Names)>,
+    samples: Option<(&'a [&'a dyn Samples], Names)>,
     withheld: BTreeSet<String>,
     /// The number of stages at which each goal has failed.
     n_failures: BTreeMap<GoalId, usize>,
@@ -70,24 +70,20 @@ pub(crate) fn run(
     for name in request.related {
         if checker.fits(&induction, name) {
             let origin = Origin::Theorem(name.clone());
-            theorems.insert(
-                name,
-                candidates.add(checker, &mut induction, &origin, Class::Property, &BTreeSet::new())?,
-            );
+            theorems.insert(name, candidates.add(checker, &mut induction, &origin, Class::Property)?);
         }
     }
     theorems.retain(|name, _| request.theorems.contains(name));
 
-    for Proposal { text, class, words } in proposals {
-        let origin = if *class == Class::Predicate { Origin::Conjunction } else { Origin::Formula };
-        // A proposal that the kernel cannot read is left out.
-        let _ = candidates.add(checker, &mut induction, &origin(text.clone()), *class, words);
+    for proposal in proposals {
+        candidates.add_proposal(checker, &mut induction, proposal);
     }
     request.lemmas.iter().for_each(|it| candidates.restore(&mut induction, it));
     tracing::debug!(n_cases = induction.cases().len(), n_candidates = candidates.all.len(), "untyped search");
 
-    let samples =
-        request.samples.map(|it| (it, Names::new(request.source, &names::declared(request.source), checker)));
+    let samples = Some(request.samples)
+        .filter(|it| !it.is_empty())
+        .map(|it| (it, Names::new(request.source, &names::declared(request.source), checker)));
     let (costs, n_failures, failed_steps) = Default::default();
     let mut search = Search {
         checker,
@@ -130,8 +126,9 @@ impl Search<'_, '_> {
     /// Lets the dropped candidates have the stages of another pass.
     fn revive(&mut self) {
         for (position, candidate) in self.candidates.all.iter_mut().enumerate() {
-            if candidate.failure.take().is_some() {
-                self.induction.set_implied(position, false);
+            // A clause has had all its stages.
+            if candidate.class != Class::Clause && candidate.failure.take().is_some() {
+                self.induction.set_implied(position, candidate.class == Class::Bound);
                 self.failed_steps.remove(&position);
             }
         }
@@ -163,6 +160,8 @@ impl Search<'_, '_> {
             );
             if answer.core.is_some() {
                 self.costs.insert(goal, answer.rlimit);
+                let used = self.induction.proof(goal).into_iter().flat_map(|(_, used)| used);
+                self.candidates.all[goal.conjunct].used.extend(used);
             } else {
                 *self.n_failures.entry(goal).or_default() += 1;
             }
@@ -195,7 +194,7 @@ impl Search<'_, '_> {
             let (guards, rest) =
                 self.checker.remainder(&self.induction, goal, &self.selector().attempt(goal, stage));
             let (texts, work) =
-                budget::measure(|| preconditions::propose(&guards, &rest, &dropped, names, *samples));
+                budget::measure(|| preconditions::propose(&guards, &rest, &dropped, names, samples));
             self.pool.charge(work + LOADING);
             tracing::debug!(
                 ?work,
@@ -206,15 +205,8 @@ impl Search<'_, '_> {
 
             self.checker.add_formulas(&texts);
             let class = Class::Precondition(distance);
-            let mut add = |text| {
-                self.candidates.add(
-                    self.checker,
-                    &mut self.induction,
-                    &Origin::Formula(text),
-                    class,
-                    &[].into(),
-                )
-            };
+            let mut add =
+                |text| self.candidates.add(self.checker, &mut self.induction, &Origin::Formula(text), class);
             let added = texts.into_iter().flat_map(|it| add(it).unwrap_or_default()).collect();
             self.candidates.preconditions.insert(goal, (n_rounds + 1, added));
         }
@@ -270,5 +262,18 @@ impl Search<'_, '_> {
         let failure = self.failed_steps.get(&goal.conjunct).copied().unwrap_or(goal);
         tracing::debug!(?candidate.origin, "dropped at {}", self.induction.path(failure).join(" "));
         candidate.failure = Some(failure);
+
+        let parts = candidate.clause.as_mut().map(|it| std::mem::take(&mut it.parts));
+        if let Some(parts) = parts.filter(|it| !it.is_empty()) {
+            self.add_clauses(&parts);
+        }
+    }
+
+    fn add_clauses(&mut self, clauses: &[Proposal]) {
+        self.pool.charge(LOADING);
+        self.checker.add_formulas(&clauses.iter().map(|it| it.text.clone()).collect::<Vec<_>>());
+        for clause in clauses {
+            self.candidates.add_proposal(self.checker, &mut self.induction, clause);
+        }
     }
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use kernel::certificate::{Attempt, Triggers};
-use kernel::term::{Op, SetOp, Term};
+use kernel::term::{Op, SetOp, Symbol, Term};
 use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
@@ -18,9 +18,9 @@ const MAX_CLAUSES: usize = 100;
 pub enum Effort {
     /// The properties, the types and the caller's conjectures.
     Stated,
-    /// Also the other proposals.
+    /// Also clauses and counts.
     Proposed,
-    /// Also the preconditions of open goals.
+    /// Also the module's other predicates, and the preconditions of open goals.
     Strengthened,
     /// Also larger budgets.
     Thorough,
@@ -60,7 +60,8 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
 const TYPES: Stage = usual(Effort::Stated, Selection::Types, 60_000);
 const STATED: Stage = usual(Effort::Stated, Selection::Stated, 150_000);
 const CLAUSES: Stage = usual(Effort::Proposed, Selection::Clauses, 200_000);
-const ALL: Stage = Stage { triggers: Triggers::Bounds, ..usual(Effort::Proposed, Selection::All, 300_000) };
+const ALL: Stage =
+    Stage { triggers: Triggers::Bounds, ..usual(Effort::Strengthened, Selection::All, 300_000) };
 const PRECONDITIONS: Stage = usual(Effort::Strengthened, Selection::Preconditions, 200_000);
 const DEEP: Stage = Stage {
     triggers: Triggers::Bounds,
@@ -85,7 +86,7 @@ impl Stage {
     pub(crate) fn after(n_failures: usize, class: Class, case: &Case, effort: Effort) -> Option<Self> {
         let stages = match class {
             _ if case.kind == CaseKind::State => OF_IMPLIED,
-            Class::Property | Class::Conjecture | Class::Predicate => OF_STATED,
+            Class::Property | Class::Conjecture | Class::Predicate | Class::Count | Class::Bound => OF_STATED,
             Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
             Class::Precondition(_) => OF_PRECONDITIONS,
             Class::Clause => OF_CLAUSES,
@@ -126,17 +127,11 @@ impl Selector<'_> {
         if matches!(stage.selection, Selection::Clauses | Selection::All) {
             conjuncts.extend(self.clauses(goal, &read, &own));
         }
+        conjuncts.extend(self.already_used(goal, &read, stage.selection));
 
-        // Counts and sums have costly laws. The first stages leave them uninterpreted unless the goal has them.
-        let formulas = own.iter().copied().chain(conjuncts.iter().map(|it| &it.formula));
-        let mut mentioned: BTreeSet<String> = formulas.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
-        let in_goal = symbols(self.induction.formula(goal));
-        mentioned.retain(|it| match stage.selection {
-            _ if in_goal.contains(it) || stage.effort == Effort::Thorough => true,
-            Selection::Types | Selection::Clauses => !is_count(it),
-            Selection::Stated | Selection::Preconditions => !it.starts_with("recursive "),
-            Selection::All | Selection::Lemmas => true,
-        });
+        let formulas: Vec<&Term> =
+            own.iter().copied().chain(conjuncts.iter().map(|it| &it.formula)).collect();
+        let mentioned = self.interpreted(goal, stage, &own, &formulas);
         if mentioned.iter().any(|it| is_count(it) || it == "Choose") {
             let finite = self
                 .offered(goal)
@@ -146,7 +141,49 @@ impl Selector<'_> {
 
         let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
+        if formulas.iter().any(|it| symbols(it).contains("Cardinality")) {
+            attempt.using.push("axiom Size".to_owned());
+        }
         attempt
+    }
+
+    /// The symbols of `all` formulas of a query that get their laws. Those of counts and sums are costly, so the first stages
+    /// leave them out unless the goal or its guards, which are its `own` formulas, need them.
+    fn interpreted(&self, goal: GoalId, stage: Stage, own: &[&Term], all: &[&Term]) -> BTreeSet<String> {
+        let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
+        let is_counting = if is_step { own } else { all }.iter().any(|it| has_count(it));
+        let in_goal = symbols(self.induction.formula(goal));
+
+        let mut mentioned: BTreeSet<String> =
+            all.iter().flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
+        mentioned.retain(|it| match stage.selection {
+            Selection::All | Selection::Lemmas => true,
+            _ if stage.effort == Effort::Thorough => true,
+            _ if it == "Cardinality" && !is_counting => false,
+            _ if in_goal.contains(it) => true,
+            Selection::Types | Selection::Clauses => !is_count(it),
+            Selection::Stated | Selection::Preconditions => !it.starts_with("recursive "),
+        });
+        mentioned
+    }
+
+    /// The conjuncts about the variables of a goal that must be proved anyway: at first those that the other goals of its
+    /// conjunct have used, and then those that any has.
+    fn already_used(&self, goal: GoalId, read: &BTreeSet<usize>, selection: Selection) -> Vec<&Candidate> {
+        let users = self.candidates.all.iter().enumerate().filter(|(at, it)| {
+            *at == goal.conjunct || (selection != Selection::Types && it.failure.is_none())
+        });
+        let used: BTreeSet<&usize> = users.flat_map(|(_, it)| &it.used).collect();
+
+        let offered = self.offered(goal).filter(|(at, _)| used.contains(at)).map(|(_, it)| it);
+        let is_wanted = |it: &Candidate| match it.class {
+            Class::Clause | Class::Precondition(_) | Class::Bound => true,
+            Class::Property | Class::Conjecture | Class::Predicate => selection == Selection::Clauses,
+            Class::Type(_) | Class::Component(_) | Class::Finiteness | Class::Count => false,
+        };
+        offered
+            .filter(|it| is_wanted(it) && it.variables.is_subset(read) && !has_count(&it.formula))
+            .collect()
     }
 
     /// An attempt with the lemmas that conclude the goal, or else with all.
@@ -190,7 +227,9 @@ impl Selector<'_> {
         }
 
         let is_relevant = |it: &&Candidate| {
-            it.class == Class::Clause && it.variables.is_subset(read) && it.words.is_subset(&words)
+            it.class == Class::Clause
+                && it.variables.is_subset(read)
+                && it.clause.as_ref().is_some_and(|clause| clause.is_about(&words))
         };
         let mut clauses: Vec<&Candidate> = self.offered(goal).map(|(_, it)| it).filter(is_relevant).collect();
 
@@ -237,6 +276,10 @@ impl Selector<'_> {
                 }
                 Class::Type(_) | Class::Component(_) => selection != Selection::Types,
                 Class::Predicate => selection == Selection::All,
+                Class::Bound => selection != Selection::Types && candidate.variables.is_subset(read),
+                Class::Count => {
+                    selection == Selection::All || self.candidates.all[goal.conjunct].class == Class::Bound
+                }
                 Class::Clause | Class::Finiteness => false,
             };
             is_selected && !candidate.variables.is_disjoint(read)
@@ -330,6 +373,13 @@ fn with_facts(
 
 fn is_count(symbol: &str) -> bool {
     matches!(symbol, "Cardinality" | "IsFinite") || symbol.starts_with("recursive ")
+}
+
+/// Whether a formula has the size of a set other than a declared constant.
+fn has_count(formula: &Term) -> bool {
+    let is_count =
+        |it: &Term| it.op == Op::Cardinality && !matches!(it.args[0].op, Op::Symbol(Symbol::Constant(_), _));
+    symbols(formula).contains("Cardinality") && formula.subterms().iter().any(is_count)
 }
 
 fn is_whole_type(formula: &Term) -> bool {

@@ -53,7 +53,7 @@ impl KernelSearch {
             conjectures: &self.conjectures,
             lemmas: &[],
             may_propose: true,
-            samples: None,
+            samples: &[],
             effort: Effort::Strengthened,
         };
 

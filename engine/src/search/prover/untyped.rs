@@ -5,6 +5,7 @@
 //! search is over, and the sorted prover may still find its own. Only formulas pass between the two, as candidates.
 
 mod adoption;
+mod failures;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -145,7 +146,9 @@ impl Prover<'_> {
         let may_propose = self.plan.adds_invariants && pass.lemmas.is_empty();
         let wants_samples = may_propose && pass.effort > Effort::Stated && self.plan.proposes_clauses;
         let model = self.front.model.as_ref().filter(|it| wants_samples && it.is_original());
-        let samples = timed(&mut self.times.search, || SampledStates::of(model?, &self.stop));
+        let samples =
+            timed(&mut self.times.search, || model.map(|it| SampledStates::of(it, &assumptions, &self.stop)));
+        let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
 
         let queries = self.queries(pass.allowance);
         let request = Request {
@@ -157,7 +160,7 @@ impl Prover<'_> {
             conjectures: pass.conjectures,
             lemmas: pass.lemmas,
             may_propose,
-            samples: samples.as_ref().map(|it| it as &dyn Samples),
+            samples: &samples,
             effort: pass.effort,
         };
         let outcome = timed(&mut self.times.solve, || untyped::prove(&request, &queries));

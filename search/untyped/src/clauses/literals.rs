@@ -44,12 +44,11 @@ pub(super) struct Literal {
     pub(super) is_false: Rows,
     /// Whether it tells a phase, and so may be a premise.
     pub(super) is_test: bool,
-    /// Whether it equates its term with a constant of its type.
-    pub(super) is_value: bool,
+    /// The constant of its type that it equates its term with.
+    pub(super) value: Option<String>,
     /// Whether it is an equation or a strict comparison, which implies other literals about its terms.
     pub(super) is_strong: bool,
-    /// The string that it equates its term with, and the constant that it says the term differs from.
-    pub(super) string: Option<String>,
+    /// The constant that it says its term differs from.
     pub(super) excluded: Option<String>,
 }
 
@@ -122,8 +121,7 @@ impl Builder<'_> {
                 is_false,
                 is_test,
                 is_strong: false,
-                is_value: false,
-                string: None,
+                value: None,
                 excluded: None,
             });
         }
@@ -141,9 +139,7 @@ impl Builder<'_> {
         {
             let Some(id) = values.constants.get(&constant) else { continue };
             let both = self.atom(equation(&constant), &[at], true, |value, _| Some(value == *id));
-            both[0].string =
-                constant.strip_prefix('"').and_then(|it| it.strip_suffix('"')).map(str::to_owned);
-            (both[0].is_strong, both[0].is_value) = (true, true);
+            (both[0].is_strong, both[0].value) = (true, Some(constant.clone()));
             (both[1].is_test, both[1].excluded) = (!is_phase, Some(constant));
         }
 

@@ -95,9 +95,9 @@ pub(super) struct Scope {
     pub(super) n_rows: usize,
     /// The bound variables first.
     pub(super) terms: Vec<Column>,
-    domains: Vec<String>,
+    pub(super) domains: Vec<String>,
     /// The state of each row.
-    states: Vec<usize>,
+    pub(super) states: Vec<usize>,
 }
 
 /// Calls a function with each scope, the smallest first.
@@ -205,10 +205,10 @@ impl Scope {
             self.terms.push(root(Label::Variable(*position), name, of.clone(), 1, column));
         }
         for name in &vocabulary.declared {
-            let number = values.constants.get(name).copied().filter(|it| values.number(*it).is_some());
-            self.terms.extend(number.map(|_| {
-                root(Label::Constant(name.clone()), name, Type::integer(None), 0, vec![number; self.n_rows])
-            }));
+            let column: Vec<_> = self.states.iter().map(|it| values.constant_in(name, *it)).collect();
+            if column.first().is_some_and(|it| it.and_then(|id| values.number(id)).is_some()) {
+                self.terms.push(root(Label::Constant(name.clone()), name, Type::integer(None), 0, column));
+            }
         }
 
         let mut n_keys = self.n_bound;

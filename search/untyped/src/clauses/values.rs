@@ -7,7 +7,7 @@ use indexmap::IndexSet;
 use rustc_hash::FxBuildHasher;
 
 use super::Vocabulary;
-use crate::proposals::Samples;
+use crate::samples::Samples;
 
 /// An interned value.
 pub(super) type Id = usize;
@@ -25,21 +25,38 @@ pub(super) struct Values {
     nodes: IndexSet<Node, FxBuildHasher>,
     /// The value of each variable in each state.
     pub(super) states: Vec<Vec<Id>>,
+    /// The instance of each state.
+    pub(super) instances: Vec<usize>,
+    /// The value of each constant in each instance.
+    by_instance: BTreeMap<String, Vec<Option<Id>>>,
+    /// The constants that have the same value in all.
     pub(super) constants: BTreeMap<String, Id>,
 }
 
 impl Values {
-    pub(super) fn new(vocabulary: &Vocabulary, samples: &dyn Samples) -> Self {
-        let mut this = Self::default();
-        this.states =
-            samples.states().iter().map(|state| state.iter().map(|it| this.intern(it)).collect()).collect();
+    pub(super) fn new(vocabulary: &Vocabulary, all: &[&dyn Samples]) -> Self {
+        let (mut this, texts) = (Self::default(), vocabulary.constants());
+        for (instance, samples) in all.iter().enumerate() {
+            for state in samples.states() {
+                let state = state.iter().map(|it| this.intern(it)).collect();
+                this.states.push(state);
+                this.instances.push(instance);
+            }
 
-        let texts = vocabulary.constants();
-        for (text, value) in texts.iter().zip(samples.values(&texts)) {
-            let id = value.map(|it| this.intern(&it));
-            this.constants.extend(id.map(|id| (text.clone(), id)));
+            for (text, value) in texts.iter().zip(samples.values(&texts)) {
+                let id = value.map(|it| this.intern(&it));
+                this.by_instance.entry(text.clone()).or_default().push(id);
+            }
         }
+
+        let same = this.by_instance.iter().filter(|(_, ids)| ids.iter().all(|it| *it == ids[0]));
+        this.constants = same.filter_map(|(text, ids)| Some((text.clone(), ids[0]?))).collect();
         this
+    }
+
+    /// The value of a constant in the instance of a state.
+    pub(super) fn constant_in(&self, text: &str, state: usize) -> Option<Id> {
+        self.by_instance.get(text)?[self.instances[state]]
     }
 
     pub(super) fn intern(&mut self, value: &Value) -> Id {

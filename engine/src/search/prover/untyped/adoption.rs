@@ -12,10 +12,8 @@ use vcgen::decompose::{DerivationId, Premises, UntypedProof};
 use vcgen::obligation::{ClosingMethod, ObligationIdx, Source};
 
 use crate::attempt::{Attempt, Finding};
-use crate::search::OPEN_STEPS;
 use crate::search::pool::{GoalId, Progress};
 use crate::search::prover::Prover;
-use crate::wording::listed;
 
 impl Prover<'_> {
     /// Gives each goal that only the kernel has proved its derivation. No goal is settled after that.
@@ -140,29 +138,5 @@ impl Prover<'_> {
     pub(in crate::search) fn adopted(&self, goal: GoalId) -> Option<&Proof> {
         let plan = &self.pool.derivation(self.pool.goals[goal].proof?).plan;
         self.untyped.proofs.get(&goal).map(|it| &it.0).filter(|_| plan.is_untyped())
-    }
-
-    /// The step at which the kernel's search for a goal has stopped.
-    pub(in crate::search) fn open_step(&self, goal: GoalId) -> Option<String> {
-        let [kind, branch, conjunct] = &self.untyped.failures.get(&goal)?.path;
-        let (action, conjunct) =
-            (if branch.is_empty() { "Next" } else { branch }, conjunct.split('#').next()?);
-        (kind == "step").then(|| format!("`{action}` may not preserve `{conjunct}`"))
-    }
-
-    /// Says where the kernel's search has stopped for the goals whose reports show an undefined term, or no attempt.
-    pub(in crate::search) fn untyped_note(&self, reported: &[DerivationId]) -> Option<String> {
-        let mut by_step: IndexMap<String, Vec<String>> = IndexMap::new();
-        for (goal, id) in self.pool.goals.ids().zip(reported) {
-            let is_unexplained = self.lacks_any_proof(goal)
-                && (self.has_undefined_term(*id) || self.pool.progress[id].round.is_none());
-            if let Some(step) = self.open_step(goal).filter(|_| is_unexplained) {
-                by_step.entry(step).or_default().push(self.pool.name(goal).to_owned());
-            }
-        }
-
-        let lines: Vec<String> =
-            by_step.iter().map(|(step, names)| format!("\n  {}: {step}", listed(names))).collect();
-        (!lines.is_empty()).then(|| format!("{OPEN_STEPS}{}", lines.concat()))
     }
 }
