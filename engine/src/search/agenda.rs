@@ -11,7 +11,7 @@ use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, has_written_proof};
 use vcgen::expr::mentions_next;
 
-use super::plan::{Condition, FirstPass, Limits, Row, Task};
+use super::plan::{Condition, FirstPass, Limits, Row, STRENGTHENED_AFTER, Task};
 use super::pool::{GoalId, Status};
 use super::proposers::violations;
 use super::prover::Prover;
@@ -30,7 +30,7 @@ impl Search<'_, '_> {
     /// way are left to its replay.
     pub(super) fn first_pass(&mut self, stored: &StoredProof) -> Result<()> {
         if stored.steps.is_empty() {
-            self.run_due_rows()?;
+            self.run_due_rows(self.work)?;
         }
 
         let prover = &mut self.prover;
@@ -67,6 +67,10 @@ impl Search<'_, '_> {
                 "task: first pass"
             );
 
+            if let Some(row) = prover.plan.before_full_round {
+                prover.solve(&batch, Effort { round: Round::Moderate, ..prover.plan.first_effort })?;
+                batch = left_by_kernel(prover, &batch, row)?;
+            }
             prover.solve(&batch, Effort { round: Round::Full, ..prover.plan.first_effort })?;
             prover.settle()?;
         }
@@ -88,7 +92,12 @@ impl Search<'_, '_> {
     /// Runs tasks until every goal is proved or has had all.
     pub(super) fn work_through_agenda(&mut self) -> Result<()> {
         loop {
-            self.run_due_rows()?;
+            // Inference for a goal that the kernel has proved only shows definedness, for which no other proof waits.
+            let is_for_definedness =
+                self.next_row().is_some_and(|(goal, row)| row.infers() && self.prover.has_kernel_proof(goal));
+            let least = self.prover.share(if is_for_definedness { STRENGTHENED_AFTER } else { 0 });
+            self.run_due_rows(self.work.max(least))?;
+
             let is_over = self.prover.stop.is_set() || self.optional_work_left() == Some(Duration::ZERO);
             let Some((goal, row)) = self.next_row().filter(|_| !is_over) else { return Ok(()) };
 
@@ -99,11 +108,11 @@ impl Search<'_, '_> {
         }
     }
 
-    /// Runs the rows that have waited long enough, for the properties of a model.
-    fn run_due_rows(&mut self) -> Result<()> {
+    /// Runs the rows that are due after some work, for the properties of a model.
+    fn run_due_rows(&mut self, work: Duration) -> Result<()> {
         let Prover { plan, front, .. } = self.prover;
         for row in &plan.rows {
-            let is_due = row.due_after.is_some_and(|share| self.work >= self.prover.share(share));
+            let is_due = row.due_after.is_some_and(|share| work >= self.prover.share(share));
             for goal in self.prover.pool.goals.ids().filter(|_| is_due) {
                 let is_property =
                     front.model.as_ref().is_some_and(|it| it.is_configured(self.prover.pool.name(goal)));
@@ -309,6 +318,21 @@ impl Search<'_, '_> {
         }
         self.prover.solve(&[id], Effort::until_failure(round))
     }
+}
+
+/// Runs a row of the kernel for the goals of some derivations. Returns the open ones whose goals it does not prove.
+fn left_by_kernel(prover: &mut Prover<'_>, batch: &[DerivationId], row: Row) -> Result<Vec<DerivationId>> {
+    let mut left = Vec::new();
+    for goal in prover.pool.goals.ids() {
+        let Some(id) = prover.pool.goals[goal].written.filter(|id| batch.contains(id)) else { continue };
+        if is_met(prover, goal, row) {
+            prover.prove_untyped(goal, untyped::Effort::Stated, prover.share(row.share), &|_| Vec::new())?;
+        }
+        left.extend(
+            (prover.pool.status(id) < Status::Complete && !prover.has_kernel_proof(goal)).then_some(id),
+        );
+    }
+    Ok(left)
 }
 
 fn search_for_violation(

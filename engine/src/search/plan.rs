@@ -26,6 +26,9 @@ use crate::written;
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(super) struct Plan {
     pub(super) first_pass: FirstPass,
+    /// The row of the kernel that the first pass runs after the moderate round. In a small module, an obligation that
+    /// needs more is seldom proved at all.
+    pub(super) before_full_round: Option<Row>,
     pub(super) written_proofs: WrittenProofs,
     /// The tasks, by level.
     pub(super) rows: Vec<Row>,
@@ -214,7 +217,7 @@ const SEARCH: &[Row] = &[
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Infer, Ready, 25),
     guaranteed(1, Task::Liveness, Always, 50),
-    untyped(2, Strengthened, 100, 50),
+    untyped(2, Strengthened, 100, STRENGTHENED_AFTER),
     guaranteed(2, Task::Derive, Always, 0),
     budgeted(2, Task::Solve(Full), Always, 0),
     budgeted(2, Task::Retry(Tactic::BreadthFirst), Always, 0),
@@ -227,6 +230,8 @@ const SEARCH: &[Row] = &[
     budgeted(REPEATED_LEVEL, Task::Retry(Tactic::DoubleBudget), Always, 0),
 ];
 const REPEATED_LEVEL: u8 = 4;
+/// The work in percent after which the kernel proposes conjuncts.
+pub(super) const STRENGTHENED_AFTER: u32 = 50;
 
 /// The end of `prove`.
 const PROVE: &[Row] =
@@ -278,6 +283,11 @@ impl Row {
     /// Whether it is in vain for a theorem that the kernel has proved.
     pub(super) fn doubts_theorem(&self) -> bool {
         matches!(self.task, Task::Refute | Task::LargeInstances | Task::DeepViolation | Task::NarrowestFamily)
+    }
+
+    /// Whether it searches for an invariant with the usual samples.
+    pub(super) fn infers(&self) -> bool {
+        matches!(self.task, Task::Infer | Task::InferIfRefuted)
     }
 
     /// Whether it also runs after the time limit, because it is short and may still give a proof.
@@ -360,6 +370,10 @@ impl Plan {
         for row in plan.rows.iter_mut().filter(|row| plan.is_costly && row.task == Task::Untyped(Stated)) {
             row.due_after = row.due_after.and(Some(0));
         }
+
+        if !plan.is_costly && front.stored.is_none() && plan.written_proofs != WrittenProofs::First {
+            plan.before_full_round = plan.rows.iter().find(|row| row.condition == Undecided).copied();
+        }
         plan
     }
 
@@ -369,6 +383,7 @@ impl Plan {
         let may_assume = !solving.is_strict && !selection.is_sharded();
         Self {
             first_pass: FirstPass::All,
+            before_full_round: None,
             written_proofs: WrittenProofs::Never,
             rows: [WRITTEN, SEARCH].concat(),
             first_effort: Effort { round: Full, stops_at_failure: solving.stops_at_failure },
