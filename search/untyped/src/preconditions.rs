@@ -150,10 +150,17 @@ fn first_reducible(term: &Term) -> Option<&Term> {
     if is_reducible { Some(term) } else { term.args.iter().find_map(first_reducible) }
 }
 
-/// Whether a literal still describes the state after a step. Its own preconditions would grow without end.
+/// Whether a literal still describes the state after a step, or a counter after two. Its own preconditions would grow without end.
 fn has_update(literal: &Term) -> bool {
     let is_key_test = |it: &Term| it.op == Op::Equal && it.args.iter().any(is_variable);
-    literal.subterms().iter().any(|it| it.op == Op::Except || (it.op == Op::If && is_key_test(&it.args[0])))
+    let is_offset =
+        |it: &Term| matches!(it.op, Op::Arithmetic("+" | "-")) && matches!(it.args[1].op, Op::Int(_));
+
+    literal.subterms().iter().any(|it| match it.op {
+        Op::Except => true,
+        Op::If => is_key_test(&it.args[0]),
+        _ => is_offset(it) && it.args[0].op == it.op && is_offset(&it.args[0]),
+    })
 }
 
 fn is_variable(term: &Term) -> bool {

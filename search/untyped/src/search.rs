@@ -22,7 +22,7 @@ use crate::{Request, Samples, preconditions, recursion};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
 const BATCH: usize = 6;
-/// The longest chain of preconditions. That of a counter never ends.
+/// The longest chain of preconditions. That of a queue never ends.
 const MAX_DISTANCE: u8 = 8;
 /// How often a goal gets preconditions.
 const MAX_ROUNDS: u8 = 3;
