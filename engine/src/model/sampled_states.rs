@@ -38,9 +38,19 @@ pub(crate) struct SampledStates {
 impl SampledStates {
     /// The samples of some instances that satisfy these implicit assumptions, if the model checker finds their states.
     pub(crate) fn of(model: &ConfiguredModel, assumptions: &[String], stop: &Stop) -> Vec<Self> {
-        let divisors = [1].into_iter().chain(std::iter::repeat(FURTHER_DIVISOR));
-        let instances = instances::choose(model, assumptions, stop).into_iter().zip(divisors);
-        instances.filter_map(|(changed, divisor)| Self::of_instance(model, &changed, divisor, stop)).collect()
+        let mut all = Vec::new();
+        for changed in instances::choose(model, assumptions, stop) {
+            let divisor = if all.is_empty() { 1 } else { FURTHER_DIVISOR };
+            let (samples, work) = budget::measure(|| Self::of_instance(model, &changed, divisor, stop));
+            let n_states = samples.as_ref().map_or(0, |it| it.states.len());
+            all.extend(samples);
+
+            // A walk cannot end within a step, and the steps of the larger instances would cost yet more.
+            if work >= WALKING && n_states < MAX_STATES / usize::from(FURTHER_DIVISOR) {
+                break;
+            }
+        }
+        all
     }
 
     fn of_instance(model: &ConfiguredModel, changed: &Values, divisor: u8, stop: &Stop) -> Option<Self> {
