@@ -141,7 +141,10 @@ impl Selector<'_> {
 
         let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
-        if formulas.iter().any(|it| symbols(it).contains("Cardinality")) {
+
+        // The sizes of constants need only be numbers. For other sets, even that law is costly.
+        let has_size = formulas.iter().any(|it| symbols(it).contains("Cardinality"));
+        if has_size && !formulas.iter().any(|it| has_count(it)) {
             attempt.using.push("axiom Size".to_owned());
         }
         attempt
