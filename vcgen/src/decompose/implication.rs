@@ -77,6 +77,11 @@ pub(crate) fn implication_obligations_with_hints(
     let mut obligations = Vec::new();
     let available_premises = index_available(program, premises);
     for leaf in split_into_leaves(program, formula) {
+        // A canceled derivation is discarded.
+        if program.budget().is_stopped() {
+            break;
+        }
+
         // A counterexample must falsify the theorem itself, not just one case of its induction.
         let goal = if *kind == ObligationKind::Induction {
             program.module.facts[index].statement.clone()
@@ -264,10 +269,10 @@ fn hides_universal(formula: &Expr) -> bool {
 
 /// Returns the premises that contain the conjuncts of a leaf; `None` unless every conjunct occurs in one.
 fn repeated_premises(leaf: &Leaf, premises: &[Hypothesis]) -> Option<Vec<Hypothesis>> {
+    let stated: Vec<_> = premises.iter().map(|premise| conjunct_keys(&premise.formula)).collect();
     let mut used = BTreeSet::new();
     for wanted in conjunct_keys(&leaf.formula) {
-        let contains_conjunct = |premise: &Hypothesis| conjunct_keys(&premise.formula).contains(&wanted);
-        used.insert(premises.iter().position(contains_conjunct)?);
+        used.insert(stated.iter().position(|keys| keys.contains(&wanted))?);
     }
     Some(used.into_iter().map(|position| premises[position].clone()).collect())
 }
