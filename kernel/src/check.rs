@@ -189,8 +189,7 @@ impl<'a> Checker<'a> {
             }));
         }
         known.extend(Statement::new("model values", &model_values(module)));
-        let (checked, discharger) =
-            (&kernel.checked, Discharger::new(kernel.solver, kernel.policy, axioms()));
+        let (checked, discharger) = (&kernel.checked, Discharger::new(kernel.solver, kernel.policy));
         let mut this = Self {
             source: kernel.source,
             added: BTreeMap::new(),

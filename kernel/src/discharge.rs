@@ -6,17 +6,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::Result;
+use crate::binding::substitute;
 use crate::certificate::Attempt;
 use crate::logic::truth;
 use crate::rules::{Goal, Hypothesis, Role, with_witness};
 use crate::simplify::{Simplifier, relevant_parts};
 use crate::smt::{Encoder, Encoding, TriggerPolicy, script};
-use crate::term::{Op, Term};
+use crate::term::{Op, SetOp, Term};
 use crate::translate::STUTTER;
 
 /// The maximum number of queries in memory at once.
 const BATCH: usize = 64;
-/// The size from which [`Attempt::focus`] leaves a guard out.
+/// The size from which [`Attempt::focus`] leaves out a guard, or the definition of a filter.
 const LARGE_GUARD: u32 = 150;
 
 /// A script of SMT-LIB declarations and assertions, with the solver's settings.
@@ -111,12 +112,8 @@ pub(crate) struct Discharger<'a> {
 }
 
 impl<'a> Discharger<'a> {
-    pub(crate) fn new(
-        solver: &'a dyn Solver,
-        policy: &'a dyn TriggerPolicy,
-        axioms: Vec<Hypothesis>,
-    ) -> Self {
-        Self { solver, axioms, encoders: BTreeMap::new(), policy }
+    pub(crate) fn new(solver: &'a dyn Solver, policy: &'a dyn TriggerPolicy) -> Self {
+        Self { solver, axioms: crate::check::axioms(), encoders: BTreeMap::new(), policy }
     }
 
     /// Tries the advisor's attempts for each goal, in rounds. `formula` translates the text of a witness.
@@ -253,7 +250,13 @@ impl<'a> Discharger<'a> {
 
     /// If it `wants_core`, each selected hypothesis has an assumption in the query.
     fn prepare(&mut self, claimed: &Claim<'_>, attempt: &Attempt, wants_core: bool) -> Result<Prepared> {
-        let Reduced { guards, mut selected, claim, used } = self.reduce(claimed, attempt);
+        let Reduced { guards, mut selected, mut claim, used } = self.reduce(claimed, attempt);
+        if attempt.focus {
+            // What holds for arbitrary sets in place of large filters holds for these too.
+            let filters = claim.subterms().into_iter().filter(|it| it.op == Op::Set(SetOp::Filter));
+            let large = filters.filter(|it| it.n_loose == 0 && it.size >= Some(LARGE_GUARD));
+            claim = substitute(&claim, &large.map(|it| (it, Term::fresh("S"))).collect());
+        }
         if attempt.simplify && claim == truth(true) {
             return Ok(Prepared { query: None, assumed: Vec::new(), used });
         }
@@ -265,15 +268,11 @@ impl<'a> Discharger<'a> {
         } else {
             formulas.into_iter().cloned().collect()
         };
-        let stated = || {
-            formulas
-                .iter()
-                .zip(&selected)
-                .filter(|(formula, _)| !attempt.simplify || **formula != truth(true))
-        };
-        let numbered = stated().enumerate().map(|(number, (it, _))| (it, wants_core.then_some(number)));
+        let stated =
+            formulas.iter().zip(&selected).filter(|(it, _)| !attempt.simplify || **it != truth(true));
+        let numbered = stated.clone().enumerate().map(|(number, (it, _))| (it, wants_core.then_some(number)));
         let hypotheses: Vec<_> = guards.iter().map(|it| (it, None)).chain(numbered).collect();
-        let assumed: Vec<String> = stated().filter(|_| wants_core).map(|(_, it)| it.name.clone()).collect();
+        let assumed: Vec<String> = stated.filter(|_| wants_core).map(|(_, it)| it.name.clone()).collect();
 
         let Attempt { rlimit, mbqi, depth, unfold, laws, finiteness, simplify, .. } = *attempt;
         let encoding = Encoding {
@@ -286,14 +285,11 @@ impl<'a> Discharger<'a> {
         };
         let encoder = self.encoders.entry(encoding).or_insert_with(|| Encoder::new(encoding));
         let script = script(encoder, &hypotheses, &claim, attempt, self.policy)?;
-        // Reading a query takes about one resource unit for each byte.
+        // Reading a query takes about one resource unit for each byte, and the first instances of its axioms two more.
         let rlimit =
-            rlimit.saturating_add(if simplify { script.len().try_into().unwrap_or(u32::MAX) } else { 0 });
-        Ok(Prepared {
-            query: Some(Query { script, rlimit, mbqi, depth, n_assumptions: assumed.len() }),
-            assumed,
-            used,
-        })
+            rlimit.saturating_add(if simplify { (3 * script.len()).try_into().unwrap_or(0) } else { 0 });
+        let query = Query { script, rlimit, mbqi, depth, n_assumptions: assumed.len() };
+        Ok(Prepared { query: Some(query), assumed, used })
     }
 }
 

@@ -91,6 +91,19 @@ pub(crate) fn listed(set: &Term) -> Option<Vec<Term>> {
     }
 }
 
+/// `UNION {[1..n -> S] : n \in a..b}` with a natural literal `a`, as `{s \in Seq(S) : Len(s) \in a..b}`.
+pub(crate) fn bounded_sequences(union: &Term) -> Option<Term> {
+    let (Op::Set(SetOp::BigUnion), [sets]) = (&union.op, &union.args[..]) else { return None };
+    let (Op::Set(SetOp::Image), [lengths, body]) = (&sets.op, &sets.args[..]) else { return None };
+    let each = &body.args[0];
+    let (Op::Set(SetOp::Functions), [indices, items]) = (&each.op, &each.args[..]) else { return None };
+
+    let are_natural = lengths.op == Op::Set(SetOp::Range) && matches!(lengths.args[0].op, Op::Int(0..));
+    let has_length = |it: &Term| member(&unary(Op::Len, it), lengths);
+    (are_natural && items.n_loose == 0 && last_index(indices)?.op == Op::Bound(0))
+        .then(|| binder(Op::Set(SetOp::Filter), &unary(Op::Set(SetOp::Sequences), items), has_length))
+}
+
 fn is_range_of(set: &Term, function: &Term) -> bool {
     set.op == Op::Set(SetOp::Image)
         && function.n_loose == 0
@@ -230,6 +243,11 @@ pub(crate) fn is_sequence(value: &Term) -> Term {
 
 pub(crate) fn range(low: &Term, high: &Term) -> Term {
     binary(Op::Set(SetOp::Range), low, high)
+}
+
+/// The `n` of `1..n`.
+pub fn last_index(set: &Term) -> Option<&Term> {
+    (set.op == Op::Set(SetOp::Range) && set.args[0] == int(1)).then(|| &set.args[1])
 }
 
 pub(crate) fn arithmetic(operator: &'static str, left: &Term, right: &Term) -> Term {

@@ -37,13 +37,8 @@ pub struct Proofs<'a> {
 impl<'a> Proofs<'a> {
     /// The module must be resolved for [`lang::resolve::Purpose::Steps`].
     pub fn new(module: &'a Module, solver: &'a dyn Solver, policy: &'a dyn TriggerPolicy) -> Self {
-        let discharger = Discharger::new(solver, policy, crate::check::axioms());
-        Self {
-            module,
-            translator: Translator::for_proofs(module, false),
-            discharger,
-            closed: BTreeMap::new(),
-        }
+        let translator = Translator::for_proofs(module, false);
+        Self { module, translator, discharger: Discharger::new(solver, policy), closed: BTreeMap::new() }
     }
 
     /// Names the goals of split obligations after the definitions that they come from. Fewer formulas match then.

@@ -131,7 +131,7 @@ pub enum Symbol {
 pub struct Term(Rc<Node>);
 
 /// The contents of a [`Term`].
-#[derive(Debug)]
+#[derive(Debug, PartialEq, Eq, Hash)]
 pub struct Node {
     pub op: Op,
     pub args: Vec<Term>,
@@ -145,7 +145,7 @@ pub struct Node {
 }
 
 /// The level of a term, as in TLA+.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Level {
     Constant,
     State,
@@ -153,11 +153,8 @@ pub enum Level {
     Temporal,
 }
 
-/// A key of the interning table: a term compared by its operator and the addresses of its operands.
-struct Interned(Term);
-
 thread_local! {
-    static TERMS: RefCell<IndexSet<Interned, FxBuildHasher>> = RefCell::default();
+    static TERMS: RefCell<IndexSet<Rc<Node>, FxBuildHasher>> = RefCell::default();
     static N_FRESH: Cell<u64> = const { Cell::new(0) };
 }
 
@@ -181,10 +178,10 @@ impl Term {
         let own = if let Op::Symbol(Symbol::Fresh(number), _) = op { number } else { 0 };
         let newest = args.iter().map(|arg| arg.newest).fold(own, u64::max);
 
-        let term = Interned(Self(Rc::new(Node { op, args, n_loose, level, size, newest })));
+        let node = Rc::new(Node { op, args, n_loose, level, size, newest });
         TERMS.with_borrow_mut(|terms| {
-            let index = terms.insert_full(term).0;
-            terms[index].0.clone()
+            let index = terms.insert_full(node).0;
+            Self(Rc::clone(&terms[index]))
         })
     }
 
@@ -262,19 +259,5 @@ impl Eq for Term {}
 impl Hash for Term {
     fn hash<H: Hasher>(&self, state: &mut H) {
         Rc::as_ptr(&self.0).hash(state);
-    }
-}
-
-impl PartialEq for Interned {
-    fn eq(&self, other: &Self) -> bool {
-        self.0.op == other.0.op && self.0.args == other.0.args
-    }
-}
-
-impl Eq for Interned {}
-
-impl Hash for Interned {
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        (&self.0.op, &self.0.args).hash(state);
     }
 }

@@ -161,6 +161,10 @@ impl Generator {
     fn claim(&mut self, of: &Type) -> String {
         let (updated, (place, part, guard)) = (self.update(), self.place(None));
         match self.random.below(4) {
+            0 | 1 if matches!(part, Type::Sequence(_)) => {
+                let offset = self.random.below(3);
+                format!("({guard} => Len({place}) = (Len({updated}{}) + {offset}) - 1)", &place[1..])
+            }
             0 => format!("({guard} => {updated}{} = {place})", &place[1..]),
             1 => format!(r"({guard} => {updated}{} \in {})", &place[1..], part.set()),
             _ => format!(r"{updated} \in {}", of.set()),
@@ -179,11 +183,16 @@ impl Generator {
             return self.value(of);
         }
         let ((place, _, guard), other) = (self.place(Some(of)), self.expression(of, depth - 1));
-        let derived = match (of, self.random.below(3)) {
+        let derived = match (of, self.random.below(4)) {
             (Type::From(_), 0) => format!("{place} + j"),
             (Type::From(_), 1) => format!("{place} - 1"),
             (Type::Sequence(item), 0) => format!("Append({place}, {})", self.expression(item, depth - 1)),
             (Type::Sequence(_), 1) => format!(r"Tail({place}) \o {other}"),
+            (Type::Sequence(_), 2) => format!("SubSeq({place}, k, Len({place}) - j)"),
+            (Type::Set(_), 1) => {
+                format!(r"IF {place} = {{}} THEN {{}} ELSE {{CHOOSE c{depth} \in {place} : TRUE}}")
+            }
+            (Type::Set(item), 2) => format!(r"{{c{depth} \in {place} : c{depth} # {}}}", self.value(item)),
             (Type::Set(_), 0) => format!(r"{place} \cup {other}"),
             (Type::Function(value), 0) => {
                 format!(r"[i{depth} \in 1..2 |-> {}]", self.expression(value, depth - 1))

@@ -6,8 +6,8 @@ use super::Simplifier;
 use super::typing::{Bound, as_membership, start, variants};
 use crate::binding::{bind, name_of, open, open_fresh};
 use crate::logic::{
-    and, arithmetic, at_most, binary, binder, domain, equal, implies, int, less, make, member, not, or,
-    range, sequence, truth, unary,
+    and, arithmetic, at_most, binary, binder, domain, equal, implies, int, last_index, less, make, member,
+    not, or, range, sequence, truth, unary,
 };
 use crate::smt::{instances, tuple_length};
 use crate::term::{Level, Op, SetOp, Term};
@@ -31,6 +31,9 @@ impl Simplifier {
                     let (dual, items) =
                         (if inner.op == Op::And { Op::Or } else { Op::And }, inner.args.iter().map(not));
                     this.sufficient(&make(dual, items.collect()))
+                }
+                (Op::Not, [inner], _) if inner.op == Op::Exists => {
+                    this.sufficient(&binder(Op::Forall, &inner.args[0], |x| not(&open(&inner.args[1], x))))
                 }
                 (Op::LessEqual | Op::Less, ..) if this.is_ordered(&formula) => truth(true),
                 (.., Some((value, set))) => {
@@ -163,7 +166,7 @@ impl Simplifier {
                 }
                 _ => {
                     let value = this.simplified(&value);
-                    this.by_bounds(&value, set).unwrap_or_else(|| member(&value, set))
+                    this.by_bounds(&value, set).unwrap_or_else(|| this.constructed(&value, set))
                 }
             }
         })
@@ -172,10 +175,7 @@ impl Simplifier {
     fn constructed(&mut self, value: &Term, set: &Term) -> Term {
         let (args, parts) = (&value.args, &set.args);
         let kind = if let Op::Set(kind) = &set.op { Some(kind) } else { None };
-        let length = args
-            .first()
-            .filter(|it| it.op == Op::Set(SetOp::Range) && it.args[0] == int(1))
-            .map(|it| &it.args[1]);
+        let length = args.first().and_then(last_index);
         let each_value = |of: &Term| binder(Op::Forall, &args[0], |x| member(&open(&args[1], x), of));
 
         let premises: Vec<Term> = match (&value.op, kind, length) {
@@ -213,6 +213,8 @@ impl Simplifier {
                 let is_member = |x: &Term| member(x, &parts[0]);
                 vec![instances(value, &is_member).unwrap_or_else(|| binder(Op::Forall, value, is_member))]
             }
+            (_, Some(SetOp::Filter), _) => vec![member(value, &parts[0]), open(&parts[1], value)],
+            (_, Some(SetOp::Difference), _) => vec![member(value, &parts[0]), not(&member(value, &parts[1]))],
             _ => return member(&self.simplified(value), set),
         };
         self.sufficient(&and(premises))

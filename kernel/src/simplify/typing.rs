@@ -7,7 +7,9 @@ use indexmap::IndexMap;
 
 use super::Simplifier;
 use crate::binding::{open_fresh, substitute};
-use crate::logic::{and, apply, binary, domain, enumeration, equal, int, make, member, not, truth, unary};
+use crate::logic::{
+    and, apply, binary, bounded_sequences, domain, enumeration, equal, int, make, member, not, truth, unary,
+};
 use crate::term::{Op, SetOp, Term};
 
 /// `\A variables : premises => value \in set`, which the assumed formula `source` implies.
@@ -30,13 +32,8 @@ pub(super) struct Bound {
 impl Typing {
     pub(super) fn stated_by(formula: &Term, source: &Term) -> Vec<Self> {
         let formula = formula.unlabeled();
-        let fact = |(value, set)| Self {
-            variables: Vec::new(),
-            premises: Vec::new(),
-            value,
-            set,
-            source: source.clone(),
-        };
+        let fact =
+            |(value, set)| Self { variables: vec![], premises: vec![], value, set, source: source.clone() };
         let guarded = |body: &Term, premise: Term| {
             let mut all = Self::stated_by(body, source);
             for it in &mut all {
@@ -69,17 +66,9 @@ impl Typing {
         if self.variables.is_empty() {
             return pattern == term;
         }
+        let is_atom = matches!(pattern.op, Op::Symbol(..) | Op::Variable(..) | Op::Str(_) | Op::Int(_));
         (&pattern.op, pattern.args.len()) == (&term.op, term.args.len())
-            && matches!(
-                pattern.op,
-                Op::Apply
-                    | Op::Domain
-                    | Op::Len
-                    | Op::Symbol(..)
-                    | Op::Variable(..)
-                    | Op::Str(_)
-                    | Op::Int(_)
-            )
+            && (is_atom || matches!(pattern.op, Op::Apply | Op::Domain | Op::Len))
             && pattern.args.iter().zip(&term.args).all(|(a, b)| self.matches(a, b, values))
     }
 }
@@ -108,7 +97,7 @@ pub(super) fn as_membership(formula: &Term) -> Option<(Term, Term)> {
 pub(super) fn variants(set: &Term) -> Vec<Term> {
     match set.op {
         Op::Set(SetOp::Union | SetOp::Empty) => set.args.iter().flat_map(variants).collect(),
-        _ => vec![set.clone()],
+        _ => vec![bounded_sequences(set).unwrap_or_else(|| set.clone())],
     }
 }
 
@@ -117,12 +106,7 @@ impl Simplifier {
     pub(super) fn bounds(&mut self, value: &Term) -> Vec<Bound> {
         let key = ("bounds", [value.clone(), value.clone()]);
         let mut bounds = self.stated_bounds(value);
-        bounds.extend(self.remembered(
-            |it| &mut it.bounds,
-            key,
-            Vec::new(),
-            |this| this.derived_bounds(value),
-        ));
+        bounds.extend(self.remembered(|it| &mut it.bounds, key, Vec::new(), |it| it.derived_bounds(value)));
 
         for Bound { condition, sets } in bounds.clone() {
             let wider: Vec<Term> = sets.iter().flat_map(|it| variants(&self.superset(it))).collect();
@@ -130,6 +114,9 @@ impl Simplifier {
         }
         for it in &mut bounds {
             it.sets.retain(|set| !self.is_outside(value, set));
+            if self.is_known(&it.condition) {
+                it.condition = truth(true);
+            }
         }
         bounds
     }
@@ -146,7 +133,11 @@ impl Simplifier {
             (Op::Apply, [function, key]) => {
                 self.bounds(function).iter().filter_map(|it| self.component(function, it, key)).collect()
             }
-            (Op::Choose, [set, _]) => vec![Bound { condition: member(value, set), sets: variants(set) }],
+            (Op::Choose, [set, test]) => {
+                let is_any = test.args[0] == truth(true) && set.op != Op::Anything;
+                let condition = if is_any { not(&equal(set, &enumeration(&[]))) } else { member(value, set) };
+                vec![Bound { condition, sets: variants(set) }]
+            }
             _ => Vec::new(),
         };
 
@@ -196,10 +187,17 @@ impl Simplifier {
     fn superset(&mut self, set: &Term) -> Term {
         self.remembered_term("superset", [set, set], set.clone(), |this| {
             let (whole, kind) = match &set.op {
-                Op::Set(SetOp::Filter | SetOp::Difference | SetOp::Intersection) => {
-                    return this.superset(&set.args[0]);
+                Op::Set(SetOp::Filter) => {
+                    let (x, test) = open_fresh(&set.args[1]);
+                    let mut sets = variants(&this.superset(&set.args[0]));
+                    this.under(&test, |it| sets.retain(|set| !it.is_outside(&x, set)));
+                    let union = sets.into_iter().reduce(|a, b| binary(Op::Set(SetOp::Union), &a, &b));
+                    return union.unwrap_or(enumeration(&[]));
                 }
-                Op::Set(_) | Op::Anything => return set.clone(),
+                Op::Set(SetOp::Difference | SetOp::Intersection) => return this.superset(&set.args[0]),
+                Op::Set(_) | Op::Anything => {
+                    return bounded_sequences(set).map_or(set.clone(), |it| it.args[0].clone());
+                }
                 Op::Domain => (&set.args[0], SetOp::Functions),
                 _ => (set, SetOp::Powerset),
             };

@@ -4,9 +4,11 @@ use indexmap::IndexMap;
 
 use super::Simplifier;
 use crate::binding::{bind, open, open_fresh, substitute};
-use crate::logic::{apply, binary, equal, int, make, member, not, truth, unary};
+use crate::logic::{apply, binary, equal, int, last_index, less, make, member, not, truth, unary};
 use crate::smt::{open_all, tuple_length};
 use crate::term::{Op, SetOp, Symbol, Term};
+
+type Map<'a> = &'a dyn Fn(&mut Simplifier, &Term) -> Term;
 
 impl Simplifier {
     /// An equal term, without labels and calls.
@@ -23,18 +25,14 @@ impl Simplifier {
                 (Op::Cardinality, [set]) if set.op == Op::Set(SetOp::Filter) => {
                     let has = |set: &Term, op: Op| set.subterms().iter().any(|it| it.op == op);
                     let simpler = this.simplified(set);
-                    unary(
-                        Op::Cardinality,
-                        if has(set, Op::Except) && has(&simpler, Op::If) { set } else { &simpler },
-                    )
+                    let is_affected = has(set, Op::Except) && has(&simpler, Op::If);
+                    unary(Op::Cardinality, if is_affected { set } else { &simpler })
                 }
-                (_, [domain, binder]) if matches!(binder.op, Op::Bind(_)) => {
-                    let domain = this.simplified(domain);
-                    this.bound(&term.op, &domain, binder, Self::simplified)
-                }
+                (op, [domain, binder]) if matches!(binder.op, Op::Bind(_)) => this.bound(op, domain, binder),
                 (op, args) => {
                     let args = args.iter().map(|it| this.simplified(it)).collect();
-                    evaluated(make(op.clone(), args))
+                    let term = make(op.clone(), args);
+                    this.evaluated(&term).unwrap_or(term)
                 }
             }
         })
@@ -81,12 +79,7 @@ impl Simplifier {
     }
 
     /// `IF condition THEN map(yes) ELSE map(no)`.
-    fn conditional(
-        &mut self,
-        condition: &Term,
-        [yes, no]: [&Term; 2],
-        map: &dyn Fn(&mut Self, &Term) -> Term,
-    ) -> Term {
+    fn conditional(&mut self, condition: &Term, [yes, no]: [&Term; 2], map: Map<'_>) -> Term {
         let condition = self.simplified(condition);
         if self.is_known(&condition) {
             return map(self, yes);
@@ -108,13 +101,7 @@ impl Simplifier {
 
     /// Maps each operand of a conjunction or disjunction where those before it do not decide the result.
     pub(super) fn junction(&mut self, op: &Op, items: &[Term], map: fn(&mut Self, &Term) -> Term) -> Term {
-        fn visit(
-            this: &mut Simplifier,
-            op: &Op,
-            items: &[Term],
-            map: fn(&mut Simplifier, &Term) -> Term,
-            out: &mut Vec<Term>,
-        ) {
+        fn visit(this: &mut Simplifier, op: &Op, items: &[Term], map: Map<'_>, out: &mut Vec<Term>) {
             out.extend(items.first().map(|first| map(this, first)));
             if items.len() > 1 {
                 let first = this.simplified(&items[0]);
@@ -123,39 +110,55 @@ impl Simplifier {
             }
         }
         let mut mapped = Vec::new();
-        visit(self, op, items, map, &mut mapped);
+        visit(self, op, items, &map, &mut mapped);
         make(op.clone(), mapped)
     }
 
-    /// Maps the body of a construct with a bound variable, for the members of its domain.
-    pub(super) fn bound(
-        &mut self,
-        op: &Op,
-        domain: &Term,
-        binder: &Term,
-        map: impl FnOnce(&mut Self, &Term) -> Term,
-    ) -> Term {
-        let (variable, body) = open_fresh(binder);
-        let body = self.under(&member(&variable, domain), |it| map(it, &body));
+    /// Simplifies a construct with a bound variable, whose body matters only for the members of its domain.
+    fn bound(&mut self, op: &Op, domain: &Term, binder: &Term) -> Term {
+        let (domain, (variable, body)) = (&self.simplified(domain), open_fresh(binder));
+        let body = self.under(&member(&variable, domain), |it| it.simplified(&body));
         if *op == Op::Forall && body == truth(true) {
             body
         } else {
             binary(op.clone(), domain, &bind(&variable, &body))
         }
     }
+
+    /// A term that equals one with simplified operands: arithmetic on literals, a sum whose offsets cancel, or a length.
+    fn evaluated(&mut self, term: &Term) -> Option<Term> {
+        let (first, operands) = (term.args.first()?, Vec::from_iter(term.args.iter().map(|it| &it.op)));
+        let length = |this: &mut Self, items: &Term| this.simplified(&unary(Op::Len, items));
+        match (&term.op, &operands[..]) {
+            (Op::Arithmetic("+" | "-"), _) => match with_offset(term)? {
+                (None, value) => Some(int(value)),
+                (Some(rest), offset) => (offset == 0 && self.least(rest).is_some()).then(|| rest.clone()),
+            },
+            (Op::Less, [Op::Int(a), Op::Int(b)]) => Some(truth(a < b)),
+            (Op::LessEqual, [Op::Int(a), Op::Int(b)]) => Some(truth(a <= b)),
+            (Op::Len, [Op::Record(keys)]) => tuple_length(keys),
+            (Op::Len, [Op::Except]) => Some(length(self, &first.args[0])),
+            (Op::Len, [Op::If]) => {
+                Some(self.conditional(&first.args[0], [&first.args[1], &first.args[2]], &length))
+            }
+            (Op::Len, [Op::Function]) => {
+                let last = last_index(&first.args[0])?;
+                let is_empty = if self.least(last)? >= Some(0) { truth(false) } else { less(last, &int(0)) };
+                Some(make(Op::If, vec![is_empty, int(0), last.clone()]))
+            }
+            _ => None,
+        }
+    }
 }
 
-/// Evaluates the root of a term if its operands are literals, and the lengths of tuples and updates.
-fn evaluated(term: Term) -> Term {
-    let operands: Vec<&Op> = term.args.iter().map(|it| &it.op).collect();
-    let value = match (&term.op, &operands[..]) {
-        (Op::Arithmetic("+"), [Op::Int(a), Op::Int(b)]) => a.checked_add(*b).map(int),
-        (Op::Arithmetic("-"), [Op::Int(a), Op::Int(b)]) => a.checked_sub(*b).map(int),
-        (Op::Less, [Op::Int(a), Op::Int(b)]) => Some(truth(a < b)),
-        (Op::LessEqual, [Op::Int(a), Op::Int(b)]) => Some(truth(a <= b)),
-        (Op::Len, [Op::Record(keys)]) => tuple_length(keys),
-        (Op::Len, [Op::Except]) => Some(evaluated(unary(Op::Len, &term.args[0].args[0]))),
-        _ => None,
+/// Splits a sum into at most one term and a number. They add up to it if that term is an integer.
+fn with_offset(sum: &Term) -> Option<(Option<&Term>, i128)> {
+    let (term, number) = match (&sum.op, &sum.args.iter().map(|it| &it.op).collect::<Vec<_>>()[..]) {
+        (Op::Int(number), _) => return Some((None, *number)),
+        (Op::Arithmetic("+"), [Op::Int(number), _]) => (&sum.args[1], *number),
+        (Op::Arithmetic("+"), [_, Op::Int(number)]) => (&sum.args[0], *number),
+        (Op::Arithmetic("-"), [_, Op::Int(number)]) => (&sum.args[0], number.checked_neg()?),
+        _ => return Some((Some(sum), 0)),
     };
-    value.unwrap_or(term)
+    with_offset(term).and_then(|(rest, offset)| Some((rest, offset.checked_add(number)?)))
 }

@@ -8,8 +8,8 @@ use indexmap::IndexSet;
 use super::{Encoding, laws};
 use crate::binding::{name_of, open};
 use crate::logic::{
-    and, apply, binary, binder, cases, domain, enumeration, equal, forall, implies, int, is_integer,
-    is_natural, listed, make, member, not, or, triggered, truth, unary,
+    and, apply, binary, binder, bounded_sequences, cases, domain, enumeration, equal, forall, implies, int,
+    is_integer, is_natural, last_index, listed, make, member, not, or, triggered, truth, unary,
 };
 use crate::term::{Op, SetOp, Symbol, Term};
 
@@ -39,7 +39,10 @@ pub(super) fn membership(x: &Term, set: &Term, is_positive: bool) -> Option<Term
         SetOp::Difference => and([member(x, &args[0]), not(&member(x, &args[1]))]),
         SetOp::Filter => and([member(x, &args[0]), open(&args[1], x)]),
         SetOp::Image => binder(Op::Exists, &args[0], |y| equal(x, &open(&args[1], y))),
-        SetOp::BigUnion => binder(Op::Exists, &args[0], |part| member(x, part)),
+        SetOp::BigUnion => {
+            let as_sequence = bounded_sequences(set).filter(|_| is_positive).map(|it| member(x, &it));
+            and([binder(Op::Exists, &args[0], |part| member(x, part)), and(as_sequence)])
+        }
         SetOp::Powerset => binary(Op::Subset, x, &args[0]),
         SetOp::Range => {
             let bounds = [binary(Op::LessEqual, &args[0], x), binary(Op::LessEqual, x, &args[1])];
@@ -139,13 +142,9 @@ pub(super) fn axiom(term: &Term, encoding: Encoding) -> Term {
                 let result = apply(named, x);
                 triggered(&result, implies(&member(x, &args[0]), equal(&result, &open(&args[1], x))))
             };
-            let length = match &args[0].args[..] {
-                [low, high] if args[0].op == Op::Set(SetOp::Range) && *low == int(1) => {
-                    implies(&is_natural(high), equal(&unary(Op::Len, named), high))
-                }
-                _ => truth(true),
-            };
-            and([is_function(&args[0]), binder(Op::Forall, anything, value), length])
+            let length =
+                last_index(&args[0]).map(|n| implies(&is_natural(n), equal(&unary(Op::Len, named), n)));
+            and([is_function(&args[0]), binder(Op::Forall, anything, value), and(length)])
         }
         Op::Record(keys) => {
             let fields = and(keys.iter().zip(args).map(|(key, value)| equal(&apply(named, key), value)));

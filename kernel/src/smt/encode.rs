@@ -69,13 +69,16 @@ impl Encoder {
         Self { encoding, ..Self::default() }
     }
 
+    fn walk(&mut self) -> Walk<'_> {
+        Walk { encoder: self, depth: 0, is_goal: false, is_axiom: false, named: IndexSet::new(), n_nodes: 0 }
+    }
+
     /// Encodes a hypothesis, or the negation of a goal.
     pub(crate) fn encode(&mut self, term: &Term, is_goal: bool) -> Result<Rc<Encoded>> {
         if let Some(known) = self.formulas.get(&(term.clone(), is_goal)) {
             return known.clone();
         }
-        let mut walk =
-            Walk { encoder: self, depth: 0, is_goal, is_axiom: false, named: IndexSet::new(), n_nodes: 0 };
+        let mut walk = Walk { is_goal, ..self.walk() };
         let encoded =
             walk.formula(term, !is_goal).map(|formula| Rc::new(Encoded { formula, named: walk.named }));
         self.formulas.insert((term.clone(), is_goal), encoded.clone());
@@ -95,14 +98,7 @@ impl Encoder {
             }
             let (params, body) = open_all(&call.args[0], |_, position| variable(position));
             let depth = params.iter().fold(0, |depth, _| depth + 1);
-            let mut walk = Walk {
-                encoder: self,
-                depth,
-                is_goal: false,
-                is_axiom: true,
-                named: IndexSet::new(),
-                n_nodes: 0,
-            };
+            let mut walk = Walk { depth, is_axiom: true, ..self.walk() };
             let key = (call.op.clone(), params.len(), walk.formula(&body, true)?);
             let symbol = self.by_body.entry(key).or_insert_with(|| call.clone()).clone();
             self.predicates.insert(call.clone(), symbol);
@@ -157,6 +153,7 @@ impl Walk<'_> {
             Op::Subset => return self.subset(&args[0], &args[1], is_positive),
             Op::Equal if !is_positive => return self.unequal(&args[0], &args[1]),
             Op::Equal => Smt::builtin("=", self.values(args)?),
+            Op::In if self.is_shared_conditional(&args[1]) => Smt::builtin("mem", self.values(args)?),
             Op::In => match (membership(&args[0], &args[1], is_positive), &args[1].op) {
                 (Some(definition), _) => return self.formula(&definition, is_positive),
                 (None, Op::Set(SetOp::Nat)) => {
@@ -193,7 +190,7 @@ impl Walk<'_> {
 
     /// `\A x \in set : body(x)`, or its negation.
     fn forall(&mut self, set: &Term, body: &dyn Fn(&Term) -> Term, is_positive: bool) -> Result<Smt> {
-        if let Some(instances) = instances(set, body) {
+        if let Some(instances) = instances(set, body).filter(|_| !self.is_shared_conditional(set)) {
             return self.formula(&instances, is_positive);
         }
         let (level, x) = (self.depth, variable(self.depth));
@@ -282,6 +279,11 @@ impl Walk<'_> {
     /// Whether a term is a remainder that would make arithmetic nonlinear, and that has axioms instead.
     fn is_left_to_axioms(&self, term: &Term) -> bool {
         self.encoder.encoding.has_laws && term.op == Op::Arithmetic("mod") && !term.args[1].is_literal()
+    }
+
+    /// Whether a set is left to its axiom, since each expansion would repeat a large condition.
+    fn is_shared_conditional(&self, set: &Term) -> bool {
+        self.encoder.encoding.shares && set.op == Op::If && set.args[0].size >= Some(2 * SHARED_SIZE)
     }
 
     fn values(&mut self, terms: &[Term]) -> Result<Vec<Smt>> {
