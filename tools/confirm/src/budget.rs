@@ -6,8 +6,8 @@ use engine::driver::Run;
 
 use crate::pool::QUERY_COST;
 
-/// The least budget, which takes about a second.
-const LEAST: u64 = 3_000_000;
+/// The least budget, which takes a few seconds. It lets one hard goal have most attempts of the portfolio.
+const LEAST: u64 = 8_000_000;
 /// The kernel may spend this multiple of the proof's cost.
 const FACTOR: u64 = 2;
 /// The resource units that take as long as generating one obligation, and as inferring one conjunct.
