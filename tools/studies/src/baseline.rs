@@ -102,8 +102,8 @@ pub enum ProofMethod {
     Rewriting,
     /// A complete search of a model without parameters.
     ModelCheck,
-    /// The kernel.
-    Kernel,
+    /// The kernel, at this cost with the default seed.
+    Kernel(u64),
     /// The solver, at this cost.
     Z3(Cost),
     /// Not discharged. Such an obligation is never written to a file.
@@ -129,7 +129,7 @@ impl ProofMethod {
             Self::Increment => "increment",
             Self::Rewriting => "rewriting",
             Self::ModelCheck => "model-check",
-            Self::Kernel => "kernel",
+            Self::Kernel(_) => "kernel",
             Self::Z3(_) => "z3",
             Self::NotProved => "nothing",
         }
@@ -143,7 +143,7 @@ impl ProofMethod {
             | Self::Increment
             | Self::Rewriting
             | Self::ModelCheck
-            | Self::Kernel
+            | Self::Kernel(_)
             | Self::NotProved => None,
         }
     }
@@ -183,7 +183,8 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
         let closed = match proof.verdicts.obligations.get(&obligation_idx) {
             Some(ObligationVerdict::Proved(means)) => {
                 let job = conditions.get(&obligation_idx);
-                proof_method(*means, job.map(|job| cost(job, seed, proof.attempts[&obligation_idx].rlimit)))
+                let rlimit = proof.attempts.get(&obligation_idx).map_or(0, |it| it.rlimit);
+                proof_method(*means, rlimit, job.map(|job| cost(job, seed, rlimit)))
             }
             _ => ProofMethod::NotProved,
         };
@@ -213,13 +214,13 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
     Some((baseline, jobs))
 }
 
-fn proof_method(means: ClosingMethod, cost: Option<Cost>) -> ProofMethod {
+fn proof_method(means: ClosingMethod, rlimit: u64, cost: Option<Cost>) -> ProofMethod {
     match (means, cost) {
         (ClosingMethod::Frame, _) => ProofMethod::Frame,
         (ClosingMethod::Increment, _) => ProofMethod::Increment,
         (ClosingMethod::Rewriting, _) => ProofMethod::Rewriting,
         (ClosingMethod::ModelCheck, _) => ProofMethod::ModelCheck,
-        (ClosingMethod::Kernel, _) => ProofMethod::Kernel,
+        (ClosingMethod::Kernel, _) => ProofMethod::Kernel(rlimit),
         (ClosingMethod::Z3, Some(cost)) => ProofMethod::Z3(cost),
         (ClosingMethod::Z3, None) => ProofMethod::NotProved,
     }

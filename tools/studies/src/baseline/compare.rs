@@ -18,7 +18,7 @@ use engine::exit::ExitStatus;
 use serde::Serialize;
 
 use super::matching::{Matching, Resplit, match_baselines};
-use super::{Baseline, Entry, ProofMethod};
+use super::{Baseline, Entry, ProofMethod, Theorem};
 
 /// Two costs count as equal if they differ by at most one part in `TOLERANCE_DIVISOR`. Differences of 3 in
 /// 10,000 have been measured between processors.
@@ -178,6 +178,7 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
     }
     comparer.compare_structure(&matching);
     comparer.compare_scopes(old, new);
+    comparer.compare_kernel_costs(old, new);
     for (old, new) in &matching.pairs {
         comparer.compare_pair(old, new);
     }
@@ -243,6 +244,17 @@ impl BaselineComparer<'_> {
                 let level = if now.is_narrower_than(before) { Level::Error } else { Level::Note };
                 let detail = format!("proved {} before; now {}", before.text(), now.text());
                 self.report(level, Kind::Scope, &recorded.name, detail);
+            }
+        }
+    }
+
+    /// The kernel's costs have no medians, so only their sum for a theorem is steady enough to compare.
+    fn compare_kernel_costs(&mut self, old: &Baseline, new: &Baseline) {
+        for recorded in &old.theorems {
+            let Some(current) = new.theorems.iter().find(|it| it.name == recorded.name) else { continue };
+            let (before, after) = (kernel_cost(recorded), kernel_cost(current));
+            if after > 0 && before.abs_diff(after).saturating_mul(TOLERANCE_DIVISOR) > before {
+                self.compare_costs(&recorded.name, before, Some(after));
             }
         }
     }
@@ -355,6 +367,11 @@ fn median(entry: &Entry) -> Option<u64> {
     }
 }
 
+fn kernel_cost(theorem: &Theorem) -> u64 {
+    let cost = |entry: &Entry| if let ProofMethod::Kernel(cost) = entry.method { cost } else { 0 };
+    theorem.entries.iter().map(cost).fold(0, u64::saturating_add)
+}
+
 fn describe_method(entry: &Entry) -> String {
     match &entry.method {
         ProofMethod::Z3(cost) => {
@@ -365,7 +382,7 @@ fn describe_method(entry: &Entry) -> String {
         | ProofMethod::Increment
         | ProofMethod::Rewriting
         | ProofMethod::ModelCheck
-        | ProofMethod::Kernel => {
+        | ProofMethod::Kernel(_) => {
             format!("closed by {}", entry.method.keyword())
         }
     }
@@ -383,7 +400,7 @@ fn rounded(ratio: f64) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Cost, FormulaKey, Theorem};
+    use super::super::{Cost, FormulaKey};
     use super::*;
 
     /// A baseline of one theorem, from the name, key and cost of each condition. The cost is also the median.
@@ -467,6 +484,22 @@ mod tests {
         let (found, code) = findings_for(&[("a", "k", 900_000), ("b", "l", 50_000)], &[("b", "m", 140_000)]);
         assert_eq!((found.len(), code), (2, 6), "{found:?}");
         assert!(found.contains(&(Level::Error, Kind::Total)), "{found:?}");
+    }
+
+    #[test]
+    fn the_costs_of_the_kernel_are_compared_for_each_theorem() {
+        let of_kernel = |costs: [u64; 2]| {
+            let mut recorded = baseline(&[("a", "k", 0), ("b", "l", 0)]);
+            for (entry, cost) in recorded.theorems[0].entries.iter_mut().zip(costs) {
+                entry.method = ProofMethod::Kernel(cost);
+            }
+            recorded
+        };
+        let exit = |old, new| compare(&of_kernel(old), &of_kernel(new), &Thresholds::default()).exit();
+
+        assert_eq!(exit([1_000, 90_000], [90_000, 1_000]), ExitStatus::Proved);
+        assert_eq!(exit([0, 0], [900_000, 1_000]), ExitStatus::Proved);
+        assert_eq!(exit([1_000, 90_000], [900_000, 1_000]), ExitStatus::Regressed);
     }
 
     #[test]

@@ -143,6 +143,8 @@ fn print_entry(out: &mut String, entry: &Entry) {
     let mut line = format!("  {id:<52} {digest:<ABOUT_DIGITS$} {}", closed.keyword());
     if let Some(Cost { key, default_seed_cost: usual, median }) = closed.cost() {
         let _ = write!(line, " {key} {usual:>8} {:>8}", median.unwrap_or_default());
+    } else if let ProofMethod::Kernel(cost @ 1..) = closed {
+        let _ = write!(line, " {cost:>8}");
     }
     out.push_str(&line);
     out.push('\n');
@@ -265,7 +267,8 @@ fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, Ba
         .match_indices(char::is_whitespace)
         .map(|(at, _)| at)
         .filter(|at| !line[..*at].ends_with(char::is_whitespace));
-    let is_method = |word| matches!(word, "frame" | "increment" | "rewriting" | "model-check" | "z3");
+    let is_method =
+        |word| matches!(word, "frame" | "increment" | "rewriting" | "model-check" | "kernel" | "z3");
     let end = gaps.clone().rfind(|at| line[*at..].split_whitespace().nth(1).is_some_and(is_method));
     let (id, rest) = line.split_at(end.or_else(|| gaps.next()).unwrap_or(line.len()));
     let words: Vec<&str> = rest.split_whitespace().collect();
@@ -284,14 +287,15 @@ fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, Ba
         ("increment", []) => ProofMethod::Increment,
         ("rewriting", []) => ProofMethod::Rewriting,
         ("model-check", []) => ProofMethod::ModelCheck,
-        ("kernel", []) => ProofMethod::Kernel,
+        ("kernel", []) => ProofMethod::Kernel(0),
+        ("kernel", [cost]) => ProofMethod::Kernel(parse_number(number, cost)?),
         ("z3", [key, usual, median]) => {
             check_hexadecimal(number, key, KEY_DIGITS)?;
             let (usual, median) = (parse_number(number, usual)?, parse_number(number, median)?);
             ProofMethod::Z3(Cost { key: (*key).to_owned(), default_seed_cost: usual, median: Some(median) })
         }
         ("z3", _) => return Err(syntax_error(number, "expected key, cost and median after `z3`")),
-        ("frame" | "increment" | "rewriting" | "model-check", _) => {
+        ("frame" | "increment" | "rewriting" | "model-check" | "kernel", _) => {
             return Err(syntax_error(number, &format!("unexpected text after `{word}`")));
         }
         _ => {
