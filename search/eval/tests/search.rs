@@ -622,6 +622,24 @@ fn a_swarm_gets_past_an_action_that_undoes_all() {
     assert_eq!(swarm.trace(20).expect("a behaviour").labels.len(), 20);
 }
 
+/// Each round takes the three keys in one order, and any other key undoes all rounds.
+#[test]
+fn scripted_walks_repeat_a_whole_operation() {
+    let fixture = counter(
+        "Key(at) == x % 4 < 3 /\\ x < 60 /\\ x' = IF x % 4 = at THEN x + 1 ELSE 0\n\
+         Open == x % 4 = 3 /\\ x' = x + 1\n\
+         A == Key(0) /\\ TRUE\nB == Key(1) /\\ TRUE\nC == Key(2) /\\ TRUE\nNext == A \\/ B \\/ C \\/ Open",
+    );
+    let steps = SpecPlan::new(&fixture.module, &fixture.spec);
+    let task = SearchTask::unchecked(&steps, &fixture.instance);
+    let [free, scripted] = [Swarm::with_novelty(task, 0), Swarm::with_scripts(task, 0)].map(|mut swarm| {
+        swarm.max_fruitless = 100;
+        swarm.grow(1_000, &|| false);
+        swarm.trace(swarm.states().len() - 1).expect("a behavior").labels.len()
+    });
+    assert!(scripted > free, "{scripted} steps against {free}");
+}
+
 #[test]
 fn a_swarm_is_completed_with_the_states_that_its_walks_miss() {
     let fixture = SearchFixture::small(

@@ -5,6 +5,7 @@
 
 mod deep;
 
+use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
@@ -136,6 +137,26 @@ impl<'a> ViolationSearch<'a> {
                 found.ok_or(NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 })
             }
         }
+    }
+
+    /// A violation of each invariant that is the first false one in some state of scripted walks in an instance.
+    pub fn find_each(&self, instance: &Instance, budget: Budget) -> Vec<Violation> {
+        let (mut swarm, is_over) = (Swarm::with_scripts(self.task(instance), 0), || self.is_over(budget));
+        let (mut found, mut position) = (BTreeMap::new(), 0);
+        while found.len() < self.invariants().len() && !is_over() {
+            swarm.grow(position + 1, &is_over);
+            if position == swarm.states().len() {
+                break;
+            }
+
+            if let Some(invariant) = swarm.false_predicate(position, &is_over) {
+                found
+                    .entry(invariant)
+                    .or_insert_with(|| self.confirm(instance, swarm.trace(position)?, Some(invariant)));
+            }
+            position += 1;
+        }
+        found.into_values().flatten().collect()
     }
 
     /// Confirms a trace whose end violates an invariant, or is known to violate the refinement.

@@ -31,6 +31,13 @@ const REJECTION_WEIGHTS: [usize; 5] = [1, 1, 2, 8, 32];
 /// After this many rejected steps, the one with the lowest *penalty* is taken. That is a random number below
 /// the weight of its action; a step is accepted at once if it is 0.
 const MAX_OFFERS: usize = 24;
+/// Among scripted walks, one in this many is free, and finds further actions.
+const FREE_WALK_PERIOD: usize = 8;
+/// The number of scripts in a walk, and the number of random ones of which each is the longest.
+const SCRIPTS_PER_WALK: usize = 3;
+const SCRIPTS_PER_DRAW: usize = 4;
+/// The most steps among which one of a given action is looked for.
+const MAX_SCRIPTED_OFFERS: usize = 200;
 /// The default of [`Swarm::max_fruitless`].
 const MAX_FRUITLESS_WALKS: usize = 30;
 
@@ -39,6 +46,8 @@ const MAX_FRUITLESS_WALKS: usize = 30;
 struct Origin {
     parent: Option<usize>,
     depth: usize,
+    /// The action of the last step, if a walk has taken it.
+    action: Option<ActionId>,
 }
 
 /// A set of random walks, with the states that they have visited.
@@ -48,6 +57,8 @@ pub struct Swarm<'m> {
     states: IndexMap<State, Origin, FastHash>,
     /// For each action taken, the indices of the new states that it produced.
     states_by_action: IndexMap<usize, Vec<usize>>,
+    /// If walks are scripted, the shortest known sequence of actions from a start state that ends with each action.
+    scripts: Option<IndexMap<ActionId, Vec<ActionId>>>,
     /// The start state of the walks, if they do not start in initial states.
     start: Option<State>,
     /// The novelty counts, if walks are guided by them.
@@ -74,6 +85,12 @@ impl<'m> Swarm<'m> {
         Self { novelty: Some(Novelty::default()), ..Self::new(task, seed) }
     }
 
+    /// The same, but most walks follow *scripts*: they repeat the actions that have led to some action. A violation often
+    /// takes a few whole operations of the protocol, each of which a random walk seldom completes.
+    pub fn with_scripts(task: SearchTask<'m>, seed: u64) -> Self {
+        Self { scripts: Some(IndexMap::new()), ..Self::with_novelty(task, seed) }
+    }
+
     /// Creates a swarm for the same task whose walks start in `start`.
     #[must_use]
     pub fn restarted(&self, start: State, seed: u64) -> Self {
@@ -86,6 +103,7 @@ impl<'m> Swarm<'m> {
             generator,
             states,
             states_by_action: after,
+            scripts: None,
             start,
             novelty: None,
             dice: Dice::new(seed),
@@ -150,7 +168,7 @@ impl<'m> Swarm<'m> {
             && !is_over()
         {
             let parent = self.n_expanded;
-            let origin = Origin { parent: Some(parent), depth: self.states[parent].depth + 1 };
+            let origin = Origin { parent: Some(parent), depth: self.states[parent].depth + 1, action: None };
             self.n_expanded += 1;
             if origin.depth > MAX_DEPTH {
                 continue;
@@ -182,6 +200,13 @@ impl<'m> Swarm<'m> {
 
     fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
+        if self.scripts.as_ref().is_some_and(|it| !it.is_empty()) && self.dice.below(FREE_WALK_PERIOD) != 0 {
+            for _ in 0..SCRIPTS_PER_WALK {
+                at = self.follow_script(at, is_over)?;
+            }
+            return Ok(());
+        }
+
         let actions = self.task().steps.actions.iter();
         let rejection_weights: Vec<usize> =
             actions.map(|_| REJECTION_WEIGHTS[self.dice.below(REJECTION_WEIGHTS.len())]).collect();
@@ -191,16 +216,55 @@ impl<'m> Swarm<'m> {
                 break;
             }
             let Some((action, state)) = self.step(at, &rejection_weights, is_over)? else { break };
-            let (n_before, from) = (self.states.len(), at);
-            at = self.record_state(state, Origin { parent: Some(at), depth });
-            if at == n_before {
-                self.states_by_action.entry(action.index()).or_default().push(at);
-                if let Some(novelty) = &mut self.novelty {
-                    novelty.record_step(&self.states.keys()[from], &self.states.keys()[at], at, depth);
-                }
-            }
+            at = self.record_step(at, action, state);
         }
         Ok(())
+    }
+
+    /// Takes the enabled actions of a random script from the state at a position, and returns that of the last state.
+    fn follow_script(&mut self, mut at: usize, is_over: &dyn Fn() -> bool) -> Result<usize, SuccessorError> {
+        let Some(scripts) = &self.scripts else { return Ok(at) };
+        let drawn = (0..SCRIPTS_PER_DRAW).map(|_| &scripts[self.dice.below(scripts.len())]);
+        let mut script = drawn.max_by_key(|it| it.len()).cloned().unwrap_or_default();
+
+        // From a start state, leaving out a step shows whether the script needs it.
+        if self.states[at].depth == 0 && self.dice.below(2) == 0 {
+            script.remove(self.dice.below(script.len()));
+        }
+
+        for wanted in script {
+            let (from, penalty) = (&self.states.keys()[at], |action| usize::from(action != wanted));
+            let step = self.generator.pick(Some(from), &self.dice, MAX_SCRIPTED_OFFERS, &penalty, is_over)?;
+            if let Some((action, state)) =
+                step.filter(|(action, _)| *action == wanted && self.states[at].depth < MAX_DEPTH)
+            {
+                at = self.record_step(at, action, state);
+            }
+        }
+        Ok(at)
+    }
+
+    /// Records a step from the state at a position, and returns that of its end.
+    fn record_step(&mut self, from: usize, action: ActionId, state: State) -> usize {
+        let (n_before, depth) = (self.states.len(), self.states[from].depth + 1);
+        let at = self.record_state(state, Origin { parent: Some(from), depth, action: Some(action) });
+        if at == n_before {
+            self.states_by_action.entry(action.index()).or_default().push(at);
+            if let Some(novelty) = &mut self.novelty {
+                novelty.record_step(&self.states.keys()[from], &self.states.keys()[at], at, depth);
+            }
+        }
+
+        if let Some(scripts) = &mut self.scripts
+            && scripts.get(&action).is_none_or(|known| depth < known.len())
+        {
+            let earlier = std::iter::successors(Some(from), |it| self.states[*it].parent);
+            let mut script: Vec<ActionId> =
+                [action].into_iter().chain(earlier.filter_map(|it| self.states[it].action)).collect();
+            script.reverse();
+            scripts.insert(action, script);
+        }
+        at
     }
 
     /// Picks the start of a walk. Half of the walks continue from a state produced by a uniformly chosen
