@@ -163,3 +163,18 @@ THEOREM Twice == Spec("add") => [](sum = 7)
         ["Once".to_owned()].into()
     );
 }
+
+#[test]
+fn a_precondition_about_the_head_of_a_queue_is_stated_for_all_items() {
+    let front = example(
+        r"INSTANCE Sequences
+VARIABLES queue, sum
+Send(more) == sum' = sum /\ \E n \in Int : queue' = Append(queue, [a |-> n, b |-> 7 - n + more])
+Add == queue # <<>> /\ queue' = Tail(queue) /\ sum' = Head(queue).a + Head(queue).b
+Spec(more) == queue = <<>> /\ sum = 7 /\ [][Send(more) \/ Add]_<<queue, sum>>
+THEOREM All == Spec(0) => [](sum = 7)
+THEOREM First == Spec(Len(queue)) => [](sum = 7)
+",
+    );
+    assert_eq!(Vec::from_iter(proofs(&front, &usual_pool(), &[&NoStates]).into_keys()), ["All"]);
+}

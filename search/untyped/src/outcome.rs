@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use indexmap::IndexMap;
+use kernel::GoalId;
 use kernel::certificate::{Conjunct, Origin, Rule, Step};
 use serde::{Deserialize, Serialize};
 
@@ -16,6 +17,8 @@ pub struct Outcome {
     pub proofs: IndexMap<String, Proof>,
     /// The theorems with a conjunct that has failed.
     pub failures: BTreeMap<String, Failure>,
+    /// Those that state liveness, or have other premises than the first.
+    pub ignored: BTreeSet<String>,
 }
 
 /// The proof of a theorem.
@@ -88,9 +91,12 @@ pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[us
         outcome.failures.remove(theorem);
         outcome.proofs.insert(theorem.to_owned(), proof);
     } else if let Some(goal) = conjuncts.iter().find_map(|it| search.candidates.all[*it].failure) {
-        let (path, variables) = (search.induction.path(goal), variables(search.induction.formula(goal)));
-        outcome.failures.insert(theorem.to_owned(), Failure { path, variables });
+        outcome.failures.insert(theorem.to_owned(), failure(search, goal));
     }
+}
+
+pub(crate) fn failure(search: &Search<'_, '_>, goal: GoalId) -> Failure {
+    Failure { path: search.induction.path(goal), variables: variables(search.induction.formula(goal)) }
 }
 
 fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {

@@ -2,6 +2,8 @@
 //! reachable state if its conjunct is an invariant. That is split into clauses, and each is generalized to its shortest
 //! parts that hold in the samples.
 
+mod generalization;
+
 use indexmap::{IndexMap, IndexSet};
 use kernel::term::{Level, Op, SetOp, Symbol, Term};
 use kernel::{make, not, open, open_fresh, substitute, truth};
@@ -45,18 +47,28 @@ pub(crate) fn propose(
 
     let mut texts = IndexSet::new();
     let mut number = |(part, text)| (part, texts.insert_full(text).0);
-    let parts: Vec<Vec<(u32, usize)>> =
-        clauses.into_iter().map(|it| it.parts(names).into_iter().map(&mut number).collect()).collect();
+    let mut versions: Vec<Vec<Vec<(u32, usize)>>> = Vec::new();
+    for clause in clauses {
+        let general = Some(clause.clone().generalized()).filter(|it| it.literals != clause.literals);
+        let parts_of = |it: Clause| it.parts(names).into_iter().map(&mut number).collect();
+        versions.push(general.into_iter().chain([clause]).map(parts_of).collect());
+    }
     let texts = Vec::from_iter(texts);
 
     let (mut truth_of, mut proposals) = (truths(samples, &texts), IndexSet::new());
-    for parts in parts {
+    for versions in versions {
         let mut found: Vec<u32> = Vec::new();
-        for (part, number) in parts {
-            let is_wanted = found.len() < MAX_PROPOSALS && found.iter().all(|shorter| shorter & !part != 0);
-            if is_wanted && !dropped.contains(&texts[number]) && truth_of(number) == Some(true) {
-                found.push(part);
-                proposals.insert(texts[number].clone());
+        for parts in versions {
+            if !found.is_empty() {
+                break;
+            }
+            for (part, number) in parts {
+                let is_wanted =
+                    found.len() < MAX_PROPOSALS && found.iter().all(|shorter| shorter & !part != 0);
+                if is_wanted && !dropped.contains(&texts[number]) && truth_of(number) == Some(true) {
+                    found.push(part);
+                    proposals.insert(texts[number].clone());
+                }
             }
         }
     }
@@ -152,12 +164,15 @@ fn first_reducible(term: &Term) -> Option<&Term> {
 
 /// Whether a literal still describes the state after a step, or a counter after two. Its own preconditions would grow without end.
 fn has_update(literal: &Term) -> bool {
-    let is_key_test = |it: &Term| it.op == Op::Equal && it.args.iter().any(is_variable);
+    let is_key_test = |it: &Term| {
+        it.op == Op::Equal && it.args.iter().any(|it| is_variable(it) || matches!(it.op, Op::Bound(_)))
+    };
     let is_offset =
         |it: &Term| matches!(it.op, Op::Arithmetic("+" | "-")) && matches!(it.args[1].op, Op::Int(_));
 
     literal.subterms().iter().any(|it| match it.op {
         Op::Except => true,
+        Op::Function => it.args[0].level == Level::State,
         Op::If => is_key_test(&it.args[0]),
         _ => is_offset(it) && it.args[0].op == it.op && is_offset(&it.args[0]),
     })
@@ -201,6 +216,7 @@ impl Clause {
     /// The texts of its short parts and of the whole, each with its literals as bits. Shorter ones come first, and then
     /// those with the goal's literals.
     fn parts(mut self, names: &Names) -> Vec<(u32, String)> {
+        self.leave_out_appended_index();
         for literal in std::mem::take(&mut self.literals) {
             self.literals.insert(literal.clone());
             self.add_instances(&not(&literal));

@@ -2,16 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use kernel::certificate::Step;
+use budget::stop::Stop;
+use indexmap::{IndexMap, IndexSet};
+use kernel::certificate::{Origin, Step};
 use kernel::term::{Level, Op, Symbol};
-use kernel::{Induction, Role};
+use kernel::{Induction, Role, Source};
 use lang::typed::Time;
+use solver::backend::Limits;
 
 use crate::clauses::{self, Roles, Vocabulary};
 use crate::names::{self, Names};
 use crate::pool::Pool;
-use crate::types::formulas::has_type;
-use crate::types::{self, Types, places};
+use crate::types::formulas::{has_type, membership};
+use crate::types::places::{self, Place};
+use crate::types::{self, Types};
 use crate::{Effort, Request, recursion, samples, with_checker};
 
 /// A state predicate that may be an invariant.
@@ -72,7 +76,11 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
         with_checker(request.source, Vec::new(), declared.clone(), pool, &|checker| {
             let names = Names::new(request.source, &declared, checker);
             let induction = checker.induction(&request.theorems[0])?;
-            let types = types::infer(induction.cases(), &names, checker);
+            let mut types = types::infer(induction.cases(), &names, checker);
+            for theorem in request.related {
+                let conjuncts = checker.conjuncts(&Origin::Theorem(theorem.clone())).unwrap_or_default();
+                types.add_recursions(conjuncts.iter().map(|it| it.formula().0));
+            }
             Ok((from_text(&induction, &types, request, &names), recursion::propose(checker, &types, &names)))
         })?;
     if !request.may_propose {
@@ -94,6 +102,32 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
         proposals.extend(clauses::propose(&vocabulary, samples));
     }
     Ok((proposals, laws))
+}
+
+/// Formulas for the type of each variable under the premises of a theorem, for a prover whose hypotheses must be well
+/// defined. There are none if the kernel cannot read the theorem.
+pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, Vec<String>> {
+    let (declared, no_solver) = (names::declared(source), Pool::new([], Limits::default(), &Stop::default()));
+    let formulas = with_checker(source, Vec::new(), declared.clone(), &no_solver, &|checker| {
+        let names = Names::new(source, &declared, checker);
+        let types = types::infer(checker.induction(theorem)?.cases(), &names, checker);
+
+        let mut formulas = IndexMap::new();
+        for (term, name) in &names.of_terms {
+            if let Op::Variable(index, Time::Now) = term.op
+                && let Some(of) = types.variables.get(&index)
+            {
+                // The caller splits a membership, but cannot read one that mixes its sorts. The domain is then still of use.
+                let (whole, mut places) = (membership(name, of), places::of(name, of, &names));
+                places.truncate(if whole.is_some() { 1 } else { places.len() });
+                let all: IndexSet<String> =
+                    places.iter().filter_map(Place::well_defined).chain(whole).collect();
+                formulas.insert(name.clone(), Vec::from_iter(all));
+            }
+        }
+        Ok(formulas)
+    });
+    formulas.unwrap_or_default()
 }
 
 fn from_text(

@@ -98,7 +98,8 @@ pub(crate) fn run(
         failed_steps,
     };
 
-    let mut result = Outcome::default();
+    let ignored = request.theorems.iter().filter(|it| !theorems.contains_key(it)).cloned().collect();
+    let mut result = Outcome { ignored, ..Outcome::default() };
     let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && request.lemmas.is_empty());
     for effort in
         [Effort::Stated, Effort::Proposed, Effort::Strengthened, Effort::Thorough].into_iter().filter(is_run)
@@ -115,6 +116,8 @@ pub(crate) fn run(
             } else if !pool.is_exhausted() {
                 search.attempt(goals, effort);
                 waiting.insert((cost + pool.spent() - before, theorem));
+            } else if conjuncts.contains(&goals[0].conjunct) && search.n_failures(goals[0]) > 0 {
+                result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, goals[0]));
             }
         }
     }

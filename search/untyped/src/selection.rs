@@ -160,6 +160,7 @@ impl Selector<'_> {
         let mut mentioned: BTreeSet<String> =
             all.iter().flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
         mentioned.retain(|it| match stage.selection {
+            _ if it == "Choose" => all.iter().any(|it| has_extreme(it)),
             Selection::All | Selection::Lemmas => true,
             _ if stage.effort == Effort::Thorough => true,
             _ if it == "Cardinality" && !is_counting => false,
@@ -269,10 +270,16 @@ impl Selector<'_> {
             described.flat_map(|it| &it.variables).map(|it| Class::Component(*it)).collect();
         let offered = || self.offered(goal).filter(|(_, it)| !described.contains(&it.class));
 
+        // The other conjuncts of its theorem must be proved anyway.
+        let own = &self.candidates.all[goal.conjunct];
+        let is_cheap_sibling = |it: &Candidate| {
+            it.origin == own.origin && it.variables == own.variables && is_ground(&it.formula)
+        };
+
         let is_related = |candidate: &Candidate| {
             let is_selected = match candidate.class {
                 Class::Property | Class::Conjecture => {
-                    !matches!(selection, Selection::Types | Selection::Clauses)
+                    !matches!(selection, Selection::Types | Selection::Clauses) || is_cheap_sibling(candidate)
                 }
                 Class::Precondition(_) => {
                     selection == Selection::Stated && candidate.variables.is_subset(read)
@@ -345,13 +352,25 @@ fn with_facts(
             && !withheld.contains(&fact.name)
             && recursive.all(|it| mentioned.contains(it))
     };
-    let facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
-    let signatures = facts.iter().filter(|it| it.name.starts_with("signature of "));
-    mentioned.extend(signatures.flat_map(|it| BTreeSet::clone(&symbols(&it.formula))));
+    let mut facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
+
+    // The first stage needs only the signature of a recursion that has one, and the assumptions about its own constants.
+    let is_first = stage.selection == Selection::Types && stage.effort < Effort::Thorough;
+    let typed: Vec<&str> =
+        facts.iter().filter_map(|it| it.name.strip_prefix("signature of ")?.split('#').next()).collect();
+    facts.retain(|it| {
+        !(is_first && it.name.split_once(' ').is_some_and(|(_, subject)| typed.contains(&subject)))
+    });
+
+    let laws = facts.iter().filter(|it| it.name.starts_with("signature of ") || it.name.starts_with("sum "));
+    mentioned.extend(laws.flat_map(|it| BTreeSet::clone(&symbols(&it.formula))));
+    facts.retain(|it| !is_first || it.role != Role::Constant || shares_name(&it.formula, &mentioned));
 
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        // It compares each sequence with each range. Simplification has already computed most lengths.
+        "axiom Length" if stage.simplifies && stage.triggers != Triggers::Bounds => false,
         "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize"
             if !matches!(stage.selection, Selection::Stated | Selection::All) =>
         {
@@ -366,12 +385,18 @@ fn with_facts(
         finiteness: mentions(&["IsFinite", "Cardinality", "Choose"]),
         laws: mentions(&["Choose", "%"]),
         simplify: stage.simplifies,
-        focus: stage.selection == Selection::Types && stage.effort < Effort::Thorough,
+        focus: is_first,
         triggers: stage.triggers,
         depth: stage.depth,
         rlimit: stage.rlimit,
         ..Attempt::default()
     }
+}
+
+fn shares_name(formula: &Term, mentioned: &BTreeSet<String>) -> bool {
+    symbols(formula)
+        .intersection(mentioned)
+        .any(|it| it.starts_with("constant ") || it.starts_with("recursive "))
 }
 
 fn is_count(symbol: &str) -> bool {
@@ -383,6 +408,25 @@ fn has_count(formula: &Term) -> bool {
     let is_count =
         |it: &Term| it.op == Op::Cardinality && !matches!(it.args[0].op, Op::Symbol(Symbol::Constant(_), _));
     symbols(formula).contains("Cardinality") && formula.subterms().iter().any(is_count)
+}
+
+/// Whether a formula may choose a greatest or least member, for which a set must be finite.
+fn has_extreme(formula: &Term) -> bool {
+    let compares = |test: &Term| {
+        test.subterms().iter().any(|it| matches!(it.op, Op::Less | Op::LessEqual) && it.n_loose > 1)
+    };
+    symbols(formula).contains("Choose")
+        && formula
+            .subterms()
+            .iter()
+            .any(|it| it.op == Op::Choose && it.args[0].op != Op::Anything && compares(&it.args[1]))
+}
+
+fn is_ground(formula: &Term) -> bool {
+    !formula
+        .subterms()
+        .iter()
+        .any(|it| matches!(it.op, Op::Bind(_) | Op::Cardinality | Op::Symbol(Symbol::Recursive(_), _)))
 }
 
 fn is_whole_type(formula: &Term) -> bool {

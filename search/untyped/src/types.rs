@@ -34,6 +34,18 @@ pub(crate) struct Types {
     pub(crate) signatures: BTreeMap<usize, (Vec<Type>, Type)>,
 }
 
+impl Types {
+    /// Lists the recursive definitions of some terms, which have laws even if no variable gets their values.
+    pub(crate) fn add_recursions<'t>(&mut self, terms: impl Iterator<Item = &'t Term>) {
+        let recursive = terms.filter(|it| symbols(it).iter().any(|name| name.starts_with("recursive ")));
+        for term in recursive.flat_map(Term::subterms) {
+            if let Op::Symbol(Symbol::Recursive(index), _) = term.op {
+                self.signatures.entry(index).or_default();
+            }
+        }
+    }
+}
+
 /// The least types that all branches preserve.
 pub(crate) fn infer(cases: &[Case], names: &Names, checker: &mut Checker<'_>) -> Types {
     let mut interpreter = Interpreter {
@@ -96,16 +108,7 @@ impl Interpreter<'_> {
             return;
         }
 
-        // A recursive definition that only a guard calls has laws too.
-        let terms = case.hypotheses.iter().map(|it| &it.formula).chain(case.values.values());
-        for term in terms
-            .filter(|it| symbols(it).iter().any(|name| name.starts_with("recursive ")))
-            .flat_map(Term::subterms)
-        {
-            if let Op::Symbol(Symbol::Recursive(index), _) = term.op {
-                self.types.signatures.entry(index).or_default();
-            }
-        }
+        self.types.add_recursions(case.hypotheses.iter().map(|it| &it.formula).chain(case.values.values()));
 
         let time = if case.kind == CaseKind::Init { Time::Now } else { Time::Next };
         let mut values: Vec<(Term, Type)> = self.scope().assumed.clone().into_iter().collect();

@@ -126,7 +126,8 @@ impl Scope {
     /// A further variable ranges over a component that all others lead to, or is a second member of a domain.
     fn may_quantify(&self, term: &Column, domain: &String) -> bool {
         let is_constant = |it: &Column| it.cost == 0;
-        let is_nested = term.bound == (1 << self.n_bound) - 1 && self.n_bound < 2;
+        let is_nested = term.bound == (1 << self.n_bound) - 1
+            && self.n_bound < if term.has(|it| *it == Variant::Sequence) { 3 } else { 2 };
         let is_pair = self.domains.iter().filter(|it| *it == domain).count() == 1
             && self.n_bound <= 2
             && self.terms[..self.n_bound].iter().all(is_constant);

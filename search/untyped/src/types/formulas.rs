@@ -6,13 +6,8 @@ use crate::text::bare;
 
 /// The formula that a value has a type, unless that is unknown. Bound variables are numbered from `n_bound + 1`.
 pub(crate) fn has_type(value: &str, of: &Type, names: &Names, n_bound: usize) -> Option<String> {
-    if let Some(set) = as_set(of) {
-        return Some(match of.only_variant() {
-            Some(Variant::Set) => {
-                format!(r"{value} \subseteq {}", bare(&as_set(&of.variants()[&Variant::Set][0])?))
-            }
-            _ => format!(r"{value} \in {}", bare(&set)),
-        });
+    if let Some(formula) = membership(value, of) {
+        return Some(formula);
     }
 
     let sets = of.filter(|it| variant_as_set(it, &of.variants()[it]).is_some());
@@ -21,6 +16,16 @@ pub(crate) fn has_type(value: &str, of: &Type, names: &Names, n_bound: usize) ->
         cases.push(has_variant(value, variant, components, names, n_bound)?);
     }
     Some(joined(&cases, r" \/ "))
+}
+
+/// The same, if the values of the type form a set that has a text.
+pub(crate) fn membership(value: &str, of: &Type) -> Option<String> {
+    Some(match of.only_variant() {
+        Some(Variant::Set) => {
+            format!(r"{value} \subseteq {}", bare(&as_set(&of.variants()[&Variant::Set][0])?))
+        }
+        _ => format!(r"{value} \in {}", bare(&as_set(of)?)),
+    })
 }
 
 /// The formula that a value has a type, whatever its components are.

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::formulas::{as_set, has_outline};
+use super::formulas::{as_set, has_outline, membership};
 use super::shape::{Type, Variant};
 use crate::names::Names;
 
@@ -23,6 +23,18 @@ impl Place {
         let wider = Some(self.of.join(&Type::integer(None))).filter(|it| *it != self.of && has_numbers);
         let types = [self.of.clone()].into_iter().chain(wider);
         types.filter_map(|it| Some(self.closed(&has_outline(&self.value, &it, names, self.n_bound)?)))
+    }
+
+    /// Its domain, or its type if it has no components. Unlike an outline, that is well defined given those of the places around it.
+    pub(crate) fn well_defined(&self) -> Option<String> {
+        let value = &self.value;
+        let formula = match self.of.only_variant() {
+            Some(Variant::Function(domain)) => format!("DOMAIN {value} = {domain}"),
+            Some(Variant::Sequence) => format!(r"Len({value}) \in Nat /\ DOMAIN {value} = 1..Len({value})"),
+            _ if self.of.variants().values().all(Vec::is_empty) => membership(value, &self.of)?,
+            _ => return None,
+        };
+        Some(self.closed(&formula))
     }
 
     /// That it is finite, if it is a set or has a varying domain.

@@ -1,5 +1,6 @@
 //! The type of a term, from the types of its operands.
 
+use kernel::last_index;
 use kernel::term::{Op, SetOp, Symbol, Term};
 use lang::typed::Time;
 
@@ -137,7 +138,7 @@ impl Interpreter<'_> {
 
     fn function(&mut self, domain: &Term, binder: &Term) -> Type {
         let length =
-            upper_end(domain).filter(|_| self.names.constant(domain).is_none()).map(|it| self.type_of(it));
+            last_index(domain).filter(|_| self.names.constant(domain).is_none()).map(|it| self.type_of(it));
         if length.as_ref().is_some_and(Type::is_empty) {
             return Type::default();
         }
@@ -161,7 +162,7 @@ impl Interpreter<'_> {
                 Type::new(same.clone(), vec![values])
             }
             (_, Some(Variant::Tuple(length))) => Type::new(Variant::Tuple(*length), vec![values; *length]),
-            _ if upper_end(domain).is_some() => Type::new(Variant::Sequence, vec![values]),
+            _ if last_index(domain).is_some() => Type::new(Variant::Sequence, vec![values]),
             _ => Type::new(Variant::Map, vec![self.members(domain), values]),
         }
     }
@@ -230,11 +231,6 @@ fn members(sets: &Type) -> Type {
 
 fn derived_member(set: String) -> Type {
     if set.len() > MAX_TEXT { Type::unknown() } else { Type::scalar(Variant::Member(set)) }
-}
-
-/// The `n` of `1..n`.
-fn upper_end(set: &Term) -> Option<&Term> {
-    (set.op == Op::Set(SetOp::Range) && set.args[0].op == Op::Int(1)).then(|| &set.args[1])
 }
 
 fn record(keys: &[Term], components: Vec<Type>) -> Type {
