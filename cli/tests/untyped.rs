@@ -70,6 +70,10 @@ fn a_proof_has_obligations_a_baseline_and_a_certificate() {
     assert!(text.contains("kernel: Z3 has proved it") && text.contains("inferred_"), "{text}");
 
     succeeds(&folder, &["baseline", "write", "M.tla"]);
+    let baseline = fs::read_to_string(folder.join("M.baseline")).expect("a baseline");
+    let mut costs = baseline.lines().filter_map(|it| it.split_once(" kernel ")?.1.trim().parse::<u64>().ok());
+    assert!(costs.any(|it| it > 0), "{baseline}");
+
     assert!(succeeds(&folder, &["baseline", "check", "M.tla"]).contains("AS RECORDED"));
     succeeds(&folder, &["M.tla", "--certificate", "proof.json"]);
     succeeds(&folder, &["confirm", "M.tla", "--certificate", "proof.json"]);
@@ -156,4 +160,48 @@ fn an_undefined_term_is_no_obstacle_if_the_open_step_does_not_read_it() {
     let (code, text) = run_in(&folder, &["M.tla", "--search", "0", "--format", "short"]);
     assert!(code == 3 && text.contains("`Alone` is not proved: `Enter` may not preserve `Alone`"), "{text}");
     assert!(!text.contains("no-value"), "{text}");
+}
+
+/// Sort inference rejects a pattern over tuples that are also sequences.
+#[test]
+fn a_theorem_without_sorts_is_proved_and_its_twin_is_not() {
+    let body = r"INSTANCE Sequences
+CONSTANT Guest VARIABLES pair, visits
+Init == pair = <<1, 2>> /\ visits = [g \in Guest |-> 0]
+Next == \E g \in Guest : \E <<u, v>> \in {pair} : pair' = Append(Tail(pair), u) /\ visits' = [visits EXCEPT ![g] = @ + 1]
+Early == \A g \in Guest : visits[g] < 2
+Counted == \A g \in Guest : visits[g] >= 0
+Few == \A g \in Guest : visits[g] < 9";
+    let args = ["M.tla", "--cache", "rw", "--cache-dir", "cache"];
+    let (folder, twin) = (bath("unsorted", body, "Counted"), bath("unsorted-twin", body, "Counted Few"));
+
+    for _ in 0..2 {
+        let text = succeeds(&folder, &args);
+        assert!(text.contains("for the sizes that the module allows for `Guest`"), "{text}");
+        assert!(text.contains("checks not run: `dead-actions`") && !text.contains("error["), "{text}");
+
+        let (code, text) = run_in(&twin, &args);
+        assert!(
+            code == 3 && text.contains("Counted: proved") && text.contains("`Next` may not preserve `Few`"),
+            "{text}"
+        );
+        assert_eq!(text.matches("error[unsupported-construct]").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn an_override_of_the_short_sequences_is_dropped_only_where_no_proof_needs_it() {
+    let module = r"---- MODULE M ----
+EXTENDS Integers, Sequences
+CONSTANT Max VARIABLE s
+Words == UNION {[1..n -> {0, 1}] : n \in 1..Max}
+Few == {<<0>>}
+Init == s = <<>>
+Next == s' \in Words
+Short == Len(s) =< Max
+Zeros == \A i \in DOMAIN s : s[i] = 0
+====";
+    let config = "INIT Init NEXT Next CONSTANTS Max = 2 Words <- Few INVARIANTS Short Zeros";
+    let text = succeeds(&project("untyped-words", &[("M.tla", module), ("M.cfg", config)]), &["M.tla"]);
+    assert!(text.contains("with `Words <- Few`") && text.contains("; `Short` also for any `Max`"), "{text}");
 }

@@ -9,6 +9,7 @@ mod cached_proof;
 pub mod families;
 mod strict;
 mod unused_predicates;
+mod without_sorts;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -173,6 +174,15 @@ impl Front {
         self.diagnostics.extend(diagnostics);
         self.diagnostics.sort_by_key(Diagnostic::sort_key);
         self.diagnostics.dedup();
+    }
+
+    /// Removes the errors of sort inference that concern only proved theorems.
+    fn withdraw_rejections(&mut self, module: &typed::Module, proved: &BTreeSet<usize>) {
+        self.diagnostics.retain(|error| {
+            let is_concerned = |fact: &usize| module.facts[*fact].rejection.as_ref() == Some(error);
+            let concerned: BTreeSet<usize> = (0..module.facts.len()).filter(is_concerned).collect();
+            concerned.is_empty() || !concerned.is_subset(proved)
+        });
     }
 
     /// Keeps a decomposition, unless it has found an error.
@@ -377,11 +387,12 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     let mut resolved = timed(&mut times.resolve, || resolve::resolve_with(&root, &library, lost, &options));
     model::outline_constants(model.as_ref(), &mut resolved.value);
     diagnostics.extend(resolved.diagnostics);
+    let has_proofs = written::has_proofs(&root, &library);
     let PartiallyChecked { checked, rejected: refused } = timed(&mut times.check, || {
         if has_errors(&diagnostics) {
             PartiallyChecked { checked: check::check_sorts(&resolved.value), rejected: Vec::new() }
-        } else if written::has_proofs(&root, &library) {
-            check::check_with_placeholders(&resolved.value)
+        } else if has_proofs || without_sorts::is_supported(&resolved.value) {
+            without_sorts::check(&resolved.value)
         } else {
             check::check_isolating_errors(&resolved.value)
         }
@@ -397,6 +408,7 @@ pub fn front(file: &Path, loaded: LoadedModule, mut times: StageTimes, until: Un
     }
     diagnostics.extend(typed.iter().flat_map(|typed| impossible_strings(typed, model.as_ref())));
     diagnostics.extend(refused.into_iter().flat_map(|refused| refused.diagnostics));
+    diagnostics.extend(typed.iter().filter(|_| !has_proofs).flat_map(without_sorts::rejections).cloned());
     diagnostics.sort_by_key(Diagnostic::sort_key);
     diagnostics.dedup();
     let mut front = Front {
@@ -578,6 +590,10 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
             front.diagnostics.extend(warnings);
         }
     });
+    let proved = verdicts.proved_facts(&decomposition.tree);
+    front.withdraw_rejections(&module, &proved);
+    verdicts.record(&decomposition.tree, [without_sorts::skipped_check(&module, &findings)]);
+    reword_notes_of_unproved(&mut decomposition, &proved);
     front.times = times;
     front.typed = Some(module);
     if solving.allows_dead_actions {
@@ -643,6 +659,17 @@ fn lost_facts(
 
 fn has_errors(diagnostics: &[Diagnostic]) -> bool {
     diagnostics.iter().any(|diagnostic| diagnostic.severity == Severity::Error)
+}
+
+/// The note on the type premises of a lemma is written before its verdict is known.
+fn reword_notes_of_unproved(decomposition: &mut Decomposition, proved: &BTreeSet<usize>) {
+    let tree = &mut decomposition.tree;
+    for plan in tree.theorems.iter().filter(|it| !proved.contains(&it.fact)) {
+        let start = format!("`{}` {}", plan.name, vcgen::decompose::TYPE_PREMISE);
+        for note in tree.notes.iter_mut().filter(|it| it.starts_with(&start)) {
+            *note = note.replacen("is proved", "is attempted", 1);
+        }
+    }
 }
 
 /// Internal errors for theorems that decomposition skipped without a diagnostic.

@@ -266,7 +266,15 @@ impl<'r> Scopes<'r> {
 
         let is_lemma = !theorems.iter().any(|fact| self.decomposition.is_temporal(*fact));
         let mut scope = Scope { is_lemma, ..Scope::default() };
-        for id in constants.union(&applied).copied().filter(|id| !self.is_atom(*id)) {
+
+        // The analysis does not see how a theorem without sorts uses its constants.
+        let rejected = theorems.iter().map(|it| &module.facts[*it]).filter(|it| it.rejection.is_some());
+        let without_sorts: BTreeSet<ConstantId> =
+            rejected.flat_map(|it| constants_of(module, &it.statement)).collect();
+        let is_parameter =
+            |id: &ConstantId| !self.is_atom(*id) || (self.family.is_none() && without_sorts.contains(id));
+
+        for id in constants.union(&applied).copied().filter(is_parameter) {
             let constant = &module.constants[id];
             let is_value = !applied.contains(&id);
             let has_sizes = self.containers.contains(&id) || (!is_value && is_collection(&constant.sort));
@@ -277,6 +285,9 @@ impl<'r> Scopes<'r> {
                 of_narrow_windows.contains(&id) || (has_sizes && !growth.has_unbounded_parts(id));
 
             let list = match (is_size, fixed.contains(&id)) {
+                (_, is_fixed) if without_sorts.contains(&id) && (!is_fixed || self.is_atom(id)) => {
+                    &mut scope.unchecked
+                }
                 (false, true) if !has_sizes => continue,
                 (_, true) => &mut scope.fixed,
                 _ if is_limited => &mut scope.bounded,

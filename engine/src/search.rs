@@ -25,6 +25,7 @@ mod prover;
 mod step_results;
 pub mod stored;
 mod tasks;
+pub(crate) mod typed_formulas;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -56,7 +57,7 @@ use crate::resources::timed;
 use crate::select::Selection;
 use crate::verdict::{TheoremStatus, Verdicts};
 pub(crate) use conclusion::{Conclusion, Results};
-pub use conclusion::{Findings, INFERENCE, OPEN_STEPS};
+pub use conclusion::{Findings, INFERENCE, OPEN_STEPS, is_cut_off};
 
 /// The share of the time limit, in percent, after which the search only explains its failures.
 const SEARCH_PERCENT: u32 = 85;
@@ -80,6 +81,8 @@ struct Search<'a, 's> {
     liveness: Liveness,
     answers: Answers,
     is_out_of_time: bool,
+    /// Whether [`Task::Walks`] has run, which serves all goals.
+    has_walked: bool,
     /// The work of the sorted prover's tasks, and of those among them that came after every goal had some proof.
     work: Duration,
     optional_work: Duration,
@@ -130,6 +133,7 @@ pub(crate) fn prove(
         liveness: Liveness::default(),
         answers: Answers::default(),
         is_out_of_time: false,
+        has_walked: false,
         work: Duration::ZERO,
         optional_work: Duration::ZERO,
     };
@@ -190,7 +194,7 @@ impl Search<'_, '_> {
 
     /// Gives the prover an empty pool for a module.
     fn replace_pool(&mut self, module: Module, request: Request<'_>) {
-        (self.is_out_of_time, self.optional_work) = (false, Duration::ZERO);
+        (self.is_out_of_time, self.has_walked, self.optional_work) = (false, false, Duration::ZERO);
         let prover = &mut self.prover;
         let (front, limit) = (prover.front, StepLimit::new(Arc::clone(prover.settings.stop.flag())));
         let mut decomposition =

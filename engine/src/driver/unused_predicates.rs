@@ -43,7 +43,7 @@ pub(crate) fn with_synthetic_uses(front: &Front, typed: &Module) -> Module {
         }
     }
 
-    let mut best = crate::search::stored::relocated(best, front);
+    let mut best = crate::search::typed_formulas::relocated(best, front);
     for id in best.operators.ids() {
         let is_new = typed.operators.iter().all(|it| it.name != best.operators[id].name);
         if let Some(name) = best.operators[id].name.strip_prefix(PREFIX).filter(|_| is_new) {

@@ -62,6 +62,9 @@ pub(super) fn check(
             None if open.iter().any(|(_, is_assumed)| is_assumed.is_none()) => CheckResult::NotRun(
                 "the solver cannot tell whether an assumption implies a part of the goal".to_owned(),
             ),
+            None if module.facts[fact].rejection.is_some() && !narrowing.is_empty() => {
+                CheckResult::without_sorts()
+            }
             None => CheckResult::Passed,
             Some((goal, _)) => {
                 let mut needed = narrowing.clone();

@@ -239,7 +239,7 @@ fn replaces_infinite_set(module: &resolved::Module, binding: &Binding) -> bool {
     let name = unqualified(&binding.name.text);
     let mut defs = module.defs.iter().filter(|def| unqualified(&def.name) == name).peekable();
     let is_infinite = if defs.peek().is_some() {
-        defs.all(|def| is_infinite_set(module, &def.body))
+        defs.all(|def| is_too_large(module, &def.body))
     } else {
         ["Nat", "Int", "Seq"].contains(&name)
     };
@@ -247,16 +247,20 @@ fn replaces_infinite_set(module: &resolved::Module, binding: &Binding) -> bool {
         && matches!(binding.to, Replacement::Definition(_) | Replacement::Value(config::Value::Set(_)))
 }
 
-/// Whether an expression has the form of an infinite set.
+/// Whether an expression has the form of a set that a model checker cannot list: an infinite one, or all sequences up to
+/// some length.
 #[expect(clippy::wildcard_enum_match_arm, reason = "a set that is not recognized keeps its override")]
-fn is_infinite_set(module: &resolved::Module, set: &resolved::Expr) -> bool {
+fn is_too_large(module: &resolved::Module, set: &resolved::Expr) -> bool {
     match &set.kind {
         ExprKind::Builtin(builtin) => *builtin != BuiltinSet::Boolean,
         ExprKind::SequenceSet(_) => true,
-        ExprKind::Minus(left, _) => is_infinite_set(module, left),
-        ExprKind::Union(left, right) => is_infinite_set(module, left) || is_infinite_set(module, right),
+        ExprKind::BigUnion(sets) => {
+            matches!(&sets.kind, ExprKind::SetMap(_, set) if matches!(set.kind, ExprKind::FunctionSet(..)))
+        }
+        ExprKind::Minus(left, _) => is_too_large(module, left),
+        ExprKind::Union(left, right) => is_too_large(module, left) || is_too_large(module, right),
         ExprKind::Apply(def, ..) => {
-            !module.defs[*def].recursive && is_infinite_set(module, &module.defs[*def].body)
+            !module.defs[*def].recursive && is_too_large(module, &module.defs[*def].body)
         }
         _ => false,
     }

@@ -11,7 +11,7 @@ use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, has_written_proof};
 use vcgen::expr::mentions_next;
 
-use super::plan::{Condition, FirstPass, Limits, Row, STRENGTHENED_AFTER, Task};
+use super::plan::{Condition, FirstPass, Limits, Row, Task};
 use super::pool::{GoalId, Status};
 use super::proposers::violations;
 use super::prover::Prover;
@@ -30,7 +30,7 @@ impl Search<'_, '_> {
     /// way are left to its replay.
     pub(super) fn first_pass(&mut self, stored: &StoredProof) -> Result<()> {
         if stored.steps.is_empty() {
-            self.run_due_rows(self.work)?;
+            self.run_due_rows()?;
         }
 
         let prover = &mut self.prover;
@@ -92,11 +92,7 @@ impl Search<'_, '_> {
     /// Runs tasks until every goal is proved or has had all.
     pub(super) fn work_through_agenda(&mut self) -> Result<()> {
         loop {
-            // Inference for a goal that the kernel has proved only shows definedness, for which no other proof waits.
-            let is_for_definedness =
-                self.next_row().is_some_and(|(goal, row)| row.infers() && self.prover.has_kernel_proof(goal));
-            let least = self.prover.share(if is_for_definedness { STRENGTHENED_AFTER } else { 0 });
-            self.run_due_rows(self.work.max(least))?;
+            self.run_due_rows()?;
 
             let is_over = self.prover.stop.is_set() || self.optional_work_left() == Some(Duration::ZERO);
             let Some((goal, row)) = self.next_row().filter(|_| !is_over) else { return Ok(()) };
@@ -109,10 +105,10 @@ impl Search<'_, '_> {
     }
 
     /// Runs the rows that are due after some work, for the properties of a model.
-    fn run_due_rows(&mut self, work: Duration) -> Result<()> {
+    fn run_due_rows(&mut self) -> Result<()> {
         let Prover { plan, front, .. } = self.prover;
         for row in &plan.rows {
-            let is_due = row.due_after.is_some_and(|share| work >= self.prover.share(share));
+            let is_due = row.due_after.is_some_and(|share| self.work >= self.prover.share(share));
             for goal in self.prover.pool.goals.ids().filter(|_| is_due) {
                 let is_property =
                     front.model.as_ref().is_some_and(|it| it.is_configured(self.prover.pool.name(goal)));
@@ -144,14 +140,12 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// The open goal that is at the lowest level, and comes first in the source. A type invariant has two levels at once,
-    /// because the other goals need it.
+    /// The open goal that is at the lowest level, and comes first in the source.
     fn next_row(&self) -> Option<(GoalId, Row)> {
         let Prover { pool, plan, .. } = &self.prover;
         let open = pool.goals.ids().filter(|goal| pool.is_open(*goal) || self.prover.lacks_any_proof(*goal));
         let due = open.filter_map(|goal| Some((goal, *plan.rows.get(pool.goals[goal].next_task)?)));
-        let turn = |level, goal| if level == 1 && is_type_invariant(&self.prover, goal) { 0 } else { level };
-        due.min_by_key(|(goal, row)| (turn(row.level, *goal), *goal))
+        due.min_by_key(|(goal, row)| (row.level, *goal))
     }
 
     /// The work that the search may still do in vain at a level.
@@ -225,6 +219,7 @@ impl Search<'_, '_> {
             Task::DeepViolation => {
                 search_for_violation(prover, goal, |it| violations::deep(it, goal, allowance))
             }
+            Task::Walks => self.walk_near_model(allowance),
             Task::Untyped(_) if answers.have_counterexample() => Ok(()),
             Task::Untyped(effort) => prover.prove_untyped(goal, effort, allowance, &|it| {
                 invariants.conjectures(it, effort == untyped::Effort::Thorough)
@@ -248,6 +243,30 @@ impl Search<'_, '_> {
             Task::JudgeTogether => answers.judge_together(prover, invariants, goal),
             Task::JudgeAlone => answers.judge_alone(prover, goal),
         }
+    }
+
+    /// Searches for violations of all undecided properties of a model together, once.
+    fn walk_near_model(&mut self, allowance: Duration) -> Result<()> {
+        let prover = &mut self.prover;
+        let Some(model) =
+            prover.front.model.as_ref().filter(|_| !std::mem::replace(&mut self.has_walked, true))
+        else {
+            return Ok(());
+        };
+
+        let mut goals: Vec<GoalId> =
+            prover.pool.goals.ids().filter(|it| model.is_configured(prover.pool.name(*it))).collect();
+        goals.retain(|it| {
+            prover.pool.is_open(*it)
+                && prover.lacks_any_proof(*it)
+                && prover.pool.goals[*it].violated.is_none()
+        });
+        for (goal, trace) in
+            prover.ask(|it| violations::near_model(it, &goals, allowance)).unwrap_or_default()
+        {
+            prover.record_violation(goal, &trace)?;
+        }
+        Ok(())
     }
 
     /// Derives a goal from the theorems before it, unless samples show that this would fail, or the next task
@@ -364,12 +383,6 @@ fn is_met(prover: &mut Prover<'_>, goal: GoalId, row: Row) -> bool {
         Condition::Ready => needs_safety && is_ready(prover),
         Condition::LacksInvariant => needs_safety && is_ready(prover) && lacks_invariant(prover, goal),
     }
-}
-
-/// Whether most conjuncts of a goal that has had a task are type constraints.
-fn is_type_invariant(prover: &Prover<'_>, goal: GoalId) -> bool {
-    let conjuncts = || prover.pool.goals[goal].subjects.iter().flatten().flat_map(|it| &it.conjuncts);
-    2 * conjuncts().filter(|it| infer::is_type_constraint(&it.raw)).count() > conjuncts().count()
 }
 
 /// Whether an earlier theorem about the same specification has neither a counterexample nor had all rounds.

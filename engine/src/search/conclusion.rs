@@ -7,6 +7,7 @@ use infer::SearchEnd;
 use infer::result::PartialResult;
 use lang::diag::{Code, Diagnostic};
 use lang::typed::Module;
+use solver::backend::UnknownReason;
 use solver::discharge::POSTPONED;
 use vcgen::decompose::{Decomposition, DerivationId};
 use vcgen::obligation::ObligationIdx;
@@ -34,6 +35,11 @@ use crate::wording::counted;
 
 /// The reason of an obligation that the time limit has cut off.
 const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
+
+/// Whether an obligation was not attempted, because the time was over.
+pub fn is_cut_off(reason: &UnknownReason) -> bool {
+    matches!(reason, UnknownReason::Incomplete(why) if why == OUT_OF_TIME)
+}
 
 /// The start of the note that says why inference has stopped.
 pub const INFERENCE: &str = "inference ";

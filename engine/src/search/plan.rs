@@ -123,6 +123,8 @@ pub(super) enum Task {
     Refute,
     /// Searches enlargements of the configured model for a violation.
     LargeInstances,
+    /// Walks in a neighbor of the configured model, for violations of all its open properties.
+    Walks,
     /// Searches many instances for a violation that takes many steps.
     DeepViolation,
     /// Proves the inductive type invariants of its slice.
@@ -217,7 +219,7 @@ const SEARCH: &[Row] = &[
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Infer, Ready, 25),
     guaranteed(1, Task::Liveness, Always, 50),
-    untyped(2, Strengthened, 100, STRENGTHENED_AFTER),
+    untyped(2, Strengthened, 100, 50),
     guaranteed(2, Task::Derive, Always, 0),
     budgeted(2, Task::Solve(Full), Always, 0),
     budgeted(2, Task::Retry(Tactic::BreadthFirst), Always, 0),
@@ -230,12 +232,13 @@ const SEARCH: &[Row] = &[
     budgeted(REPEATED_LEVEL, Task::Retry(Tactic::DoubleBudget), Always, 0),
 ];
 const REPEATED_LEVEL: u8 = 4;
-/// The work in percent after which the kernel proposes conjuncts.
-pub(super) const STRENGTHENED_AFTER: u32 = 50;
 
 /// The end of `prove`.
-const PROVE: &[Row] =
-    &[guaranteed(REPEATED_LEVEL, Task::ModelCheck, Always, 0), budgeted(5, Task::DeepViolation, Safety, 10)];
+const PROVE: &[Row] = &[
+    guaranteed(REPEATED_LEVEL, Task::ModelCheck, Always, 0),
+    guaranteed(5, Task::Walks, Safety, 20),
+    budgeted(5, Task::DeepViolation, Safety, 10),
+];
 
 /// The end of `infer`, whose shares are of `--seconds`.
 const INFER: &[Row] = &[
@@ -278,21 +281,21 @@ const RESERVED_LEVEL: u8 = 3;
 const OPTIONAL: u32 = 10;
 /// The number of expression nodes from which a module is large.
 const LARGE: u32 = 1_000;
+/// The work in percent by which all rows are due earlier in such a module, where one sorted task may take the whole time.
+const HEAD_START: u32 = 50;
 
 impl Row {
     /// Whether it is in vain for a theorem that the kernel has proved.
     pub(super) fn doubts_theorem(&self) -> bool {
-        matches!(self.task, Task::Refute | Task::LargeInstances | Task::DeepViolation | Task::NarrowestFamily)
+        matches!(
+            self.task,
+            Task::Refute | Task::LargeInstances | Task::Walks | Task::DeepViolation | Task::NarrowestFamily
+        )
     }
 
-    /// Whether it searches for an invariant with the usual samples.
-    pub(super) fn infers(&self) -> bool {
-        matches!(self.task, Task::Infer | Task::InferIfRefuted)
-    }
-
-    /// Whether it also runs after the time limit, because it is short and may still give a proof.
+    /// Whether it also runs after the time limit, because it is short and may still decide a goal.
     pub(super) fn is_last_resort(&self) -> bool {
-        matches!(self.task, Task::ModelCheck | Task::Lemmas)
+        matches!(self.task, Task::ModelCheck | Task::Walks | Task::Lemmas)
     }
 }
 
@@ -367,8 +370,8 @@ impl Plan {
         plan.is_costly =
             program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE
                 || program.recursive().next().is_some();
-        for row in plan.rows.iter_mut().filter(|row| plan.is_costly && row.task == Task::Untyped(Stated)) {
-            row.due_after = row.due_after.and(Some(0));
+        for row in plan.rows.iter_mut().filter(|_| plan.is_costly) {
+            row.due_after = row.due_after.map(|share| share.saturating_sub(HEAD_START));
         }
 
         if !plan.is_costly && front.stored.is_none() && plan.written_proofs != WrittenProofs::First {
@@ -455,7 +458,7 @@ fn is_allowed(task: Task, solving: &Solving<'_>) -> bool {
             solving.may_retry && (solving.rlimit.is_none() || tactic == Tactic::BreadthFirst)
         }
 
-        Task::DeepViolation => {
+        Task::Walks | Task::DeepViolation => {
             solving.may_redecompose && solving.may_infer && solving.search.and(solving.learning).is_some()
         }
         Task::LargeInstances

@@ -156,6 +156,8 @@ pub(super) struct Pool {
     names: BTreeMap<Key, String>,
     /// For each inferred conjunct, the text of the formula that it is part of, as inference has written it.
     pub(super) readable: BTreeMap<Key, String>,
+    /// The types by rule of each specification that has needed them.
+    pub(super) types: BTreeMap<Key, Vec<Leaf>>,
 }
 
 impl Pool {
@@ -211,6 +213,7 @@ impl Pool {
             imports: ImportedModules::new(),
             names: BTreeMap::new(),
             readable: BTreeMap::new(),
+            types: BTreeMap::new(),
         }
     }
 

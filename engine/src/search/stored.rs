@@ -4,7 +4,6 @@
 //! Sound: a stored proof is only a proposal. Its formulas are resolved in the current module, and become
 //! derivations like any others; if it no longer fits, the search starts again without it.
 
-mod formulas;
 mod rules;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,8 +20,6 @@ use vcgen::decompose::{BY_MODEL_CHECK, BY_STEPS, DerivationId, Leaf};
 use vcgen::expr::visit_reachable;
 use vcgen::print::source_formula;
 
-use self::formulas::TypedFormulas;
-pub(crate) use self::formulas::relocated;
 pub use self::rules::StoredRules;
 use super::plan::Task;
 use super::pool::{Assumptions, GoalId, Origin};
@@ -30,6 +27,7 @@ use super::prover::Prover;
 use super::prover::inductive::Target;
 use super::prover::solve::Effort;
 use super::prover::untyped::Pass;
+use super::typed_formulas::TypedFormulas;
 use crate::model::assumptions::Strength;
 
 /// The derivations that have proved the theorems of a module, in order. It is empty if all are proved as written.
@@ -233,8 +231,9 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
     if stored.steps.is_empty() {
         return Ok(true);
     }
-    let formulas =
-        crate::resources::timed(&mut prover.times.check, || TypedFormulas::new(prover.front, stored));
+    let formulas = crate::resources::timed(&mut prover.times.check, || {
+        TypedFormulas::new(prover.front, stored.texts(), &stored.sums)
+    });
 
     for step in &stored.steps {
         let goal = prover.pool.goals.ids().find(|goal| prover.pool.name(*goal) == step.theorem);

@@ -46,6 +46,8 @@ pub enum CheckKind {
     LargerSizes,
     /// No sorted proof assumes a theorem that has only an untyped one.
     Encodings,
+    /// Each action can be taken. Where vacuity checks show that, it is not recorded.
+    DeadActions,
 }
 
 /// The result of a side check.
@@ -101,6 +103,7 @@ impl CheckKind {
             Self::Counterexample => "counterexample",
             Self::LargerSizes => "larger-sizes",
             Self::Encodings => "encodings",
+            Self::DeadActions => "dead-actions",
         }
     }
 }
@@ -112,6 +115,11 @@ impl From<Failure> for CheckResult {
 }
 
 impl CheckResult {
+    /// That of a check that needs the sorts of a theorem that has none.
+    pub(crate) fn without_sorts() -> Self {
+        Self::NotRun("sort inference has rejected the theorem".to_owned())
+    }
+
     /// The name in reports.
     pub fn name(&self) -> &'static str {
         match self {

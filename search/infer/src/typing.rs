@@ -1,12 +1,11 @@
 //! Finds a type invariant. The type of each variable comes from the properties, from a predicate of the
-//! module, or else from the sampled states. Where these fail, [`types_in_text`] has weaker ones.
+//! module, or else from the sampled states.
 //!
 //! Invariant: the result is not trusted. The prover must prove it like any other conjunct.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
-mod flow;
 mod guess;
-mod initial;
+
 mod parts;
 
 use std::collections::BTreeSet;
@@ -20,9 +19,8 @@ use lang::print_typed::expr as print;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
-use vcgen::decompose::{Decomposition, Leaf, Subject, is_constant};
-use vcgen::expr::{and, visit_reachable};
-use vcgen::stack::with_large_stack;
+use vcgen::decompose::{Decomposition, Leaf};
+use vcgen::expr::visit_reachable;
 
 use crate::candidate::Candidate;
 use crate::judge::Formula;
@@ -181,28 +179,6 @@ pub(crate) fn infer_type_invariant(
     }
     tracing::debug!("inferred types: {:#?}", invariant.added.iter().map(|it| &it.text).collect::<Vec<_>>());
     invariant
-}
-
-/// The types that the initial predicate and the actions suggest. They need no samples.
-pub fn types_in_text(decomposition: &Decomposition, subject: &Subject) -> Vec<Leaf> {
-    let program = &decomposition.program;
-    let mut typed = with_large_stack(|| initial::types_from_init(program, subject));
-    for (id, formula) in with_large_stack(|| flow::infer_type_invariants(program, subject)) {
-        let name = &program.module.variables[id].name;
-        match typed.iter_mut().find(|(known, _)| known == name) {
-            Some((_, known)) => *known = and([known.clone(), formula], known.span),
-            None => typed.push((name.clone(), formula)),
-        }
-    }
-    typed.extend(decomposition.variant_candidates(subject.position).map(|it| ("defined".to_owned(), it)));
-
-    let mut all = Vec::new();
-    for (name, formula) in typed {
-        let numbered = decomposition.conjuncts(&formula).into_iter().zip(1..);
-        all.extend(numbered.map(|(leaf, number)| leaf.named(&format!("{name}.{number}"))));
-    }
-    all.retain(|leaf| !is_constant(program, &leaf.formula));
-    all
 }
 
 /// The facts that a type consists of: domains, lower bounds, upper bounds and so on. Some may be inductive although

@@ -158,6 +158,12 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
             continue;
         }
         let obligation = &decomposition.tree.obligations[*obligation_idx];
+        if obligation.undefined.is_some()
+            && run.model.is_some()
+            && has_other_obstacle(decomposition, proof, *obligation_idx)
+        {
+            continue;
+        }
         let reproduce = request.reproduce_command(&run.front.file, &obligation.id);
         let Some(diagnostic) =
             obligation_diagnostic(&decomposition.program, obligation, verdict, request.show_all)
@@ -249,6 +255,10 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
             continue;
         }
         let Some(found) = theorem_diagnostic(plan, &verdict.status) else { continue };
+        if run.front.diagnostics.contains(&found) {
+            continue;
+        }
+
         let mut finding = Finding::new(&plan.name, None, found);
         if matches!(verdict.status, TheoremStatus::Blocked { .. }) {
             finding.priority = Priority::Consequence;
@@ -261,11 +271,21 @@ fn proof_findings(run: &Run, request: &Request) -> Vec<Finding> {
 /// Whether an obligation was skipped (denied its full budget because others failed), and its theorem has
 /// another obligation that is reported.
 fn is_explained_elsewhere(proof: &Proof, obligation_idx: ObligationIdx, verdict: &ObligationVerdict) -> bool {
-    let was_skipped =
-        |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why));
+    let was_skipped = |it: &ObligationVerdict| matches!(it, ObligationVerdict::Undecided(why) if is_skipped(why) || engine::search::is_cut_off(why));
     let theorems = proof.verdicts.theorems.iter().filter(|it| it.needed.contains(&obligation_idx));
     let mut others = theorems.flat_map(|it| &it.needed).filter_map(|idx| proof.verdicts.obligations.get(idx));
     was_skipped(verdict) && others.any(|it| has_failed(it) && !was_skipped(it))
+}
+
+/// Whether each theorem that needs an obligation of well-definedness has a counterexample to its induction. An untyped proof
+/// may not need that obligation.
+fn has_other_obstacle(decomposition: &Decomposition, proof: &Proof, obligation_idx: ObligationIdx) -> bool {
+    let is_obstacle = |idx: &ObligationIdx| {
+        decomposition.tree.obligations[*idx].undefined.is_none()
+            && matches!(proof.verdicts.obligations.get(idx), Some(ObligationVerdict::Refuted(_)))
+    };
+    let mut theorems = proof.verdicts.theorems.iter().filter(|it| it.needed.contains(&obligation_idx));
+    theorems.all(|it| it.needed.iter().any(is_obstacle))
 }
 
 /// The diagnostic for a counterexample that is found during a run, if it is a trace that refutes its theorem

@@ -34,8 +34,10 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
     findings.sort_by_key(|it| {
         (it.diagnostic.severity != Severity::Error, it.priority, it.diagnostic.code.0 == "not-honored")
     });
-    let first = (!findings.is_empty()).then(|| findings.remove(0))?;
-    write_finding(out, &run.front.sources, &first);
+    let first = (!findings.is_empty()).then(|| findings.remove(0));
+    if let Some(first) = &first {
+        write_finding(out, &run.front.sources, first);
+    }
 
     let is_of_model = |it: &Finding| it.obligation.is_none() && it.priority != Priority::Consequence;
     for Finding { diagnostic, .. } in findings.extract_if(.., |it| is_of_model(it)) {
@@ -51,7 +53,7 @@ pub(crate) fn write(out: &mut String, run: &Run, request: &Request) -> Option<Fi
             .filter(|note| note.starts_with(INFERENCE) || note.starts_with(OPEN_STEPS))
             .map(|note| format!("{note}\n")),
     );
-    Some(first)
+    first
 }
 
 /// Writes the first line of a diagnostic, and its help if that is all that a reader needs.

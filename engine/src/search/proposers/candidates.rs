@@ -2,23 +2,61 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use lang::typed::Expr;
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
-use vcgen::decompose::{Leaf, Subject};
+use vcgen::decompose::{Decomposition, Leaf, is_constant};
 
 use super::invariants::Invariants;
+use crate::kernel_source;
 use crate::search::candidate_filter::Filter;
-use crate::search::pool::{Assumptions, Origin, Pool};
+use crate::search::pool::{Assumptions, Origin};
 use crate::search::prover::Prover;
 use crate::search::prover::inductive::Target;
+use crate::search::typed_formulas::TypedFormulas;
+
+/// The types that the text of a specification suggests, which need no samples.
+fn types_by_rule(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
+    if let Some(known) = prover.pool.types.get(&target.subject.key) {
+        return known.clone();
+    }
+
+    let texts = prover
+        .ask(|it| untyped::well_defined_types(&kernel_source::source(it.front), it.pool.name(target.goal)));
+    let typed = prover.ask(|it| {
+        TypedFormulas::new(it.front, texts.values().flatten().map(String::as_str).collect(), &BTreeSet::new())
+    });
+
+    let (decomposition, mut types) = (&mut prover.pool.decomposition, Vec::new());
+    for (variable, texts) in &texts {
+        let formulas: Vec<Expr> = texts.iter().filter_map(|it| typed.import(decomposition, it)).collect();
+        types.extend(numbered_conjuncts(decomposition, variable, &formulas));
+    }
+    prover.pool.types.insert(target.subject.key.clone(), types.clone());
+    types
+}
+
+/// These types, and the variants that the values of a union must have.
+fn types_in_text(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
+    let (types, decomposition) = (types_by_rule(prover, target), &prover.pool.decomposition);
+    let variants = decomposition.variant_candidates(target.subject.position);
+    [types, numbered_conjuncts(decomposition, "defined", variants.as_slice())].concat()
+}
+
+fn numbered_conjuncts(decomposition: &Decomposition, name: &str, formulas: &[Expr]) -> Vec<Leaf> {
+    let conjuncts = formulas.iter().flat_map(|it| decomposition.conjuncts(it));
+    let named = conjuncts.zip(1..).map(|(leaf, number)| leaf.named(&format!("{name}.{number}")));
+    named.filter(|leaf| !is_constant(&decomposition.program, &leaf.formula)).collect()
+}
 
 /// For the variables whose `sampled` type is missing or `dropped`, its parts and the types that the actions suggest.
 pub(in crate::search) fn weaker_types(
-    pool: &Pool,
-    subject: &Subject,
+    prover: &mut Prover<'_>,
+    target: &Target,
     sampled: &[Leaf],
     dropped: &[Leaf],
 ) -> Vec<Leaf> {
+    let (pool, subject) = (&prover.pool, &target.subject);
     let variables = |types: &[Leaf]| types.iter().flat_map(|it| pool.variables(it)).collect();
     let untyped = &(&subject.slice - &variables(sampled)) | &variables(dropped);
     if untyped.is_empty() {
@@ -27,25 +65,25 @@ pub(in crate::search) fn weaker_types(
 
     let mut weaker: Vec<Leaf> =
         dropped.iter().flat_map(|it| infer::type_parts(&pool.decomposition, it)).collect();
-    weaker.extend(infer::types_in_text(&pool.decomposition, subject));
-    weaker.retain(|leaf| !pool.variables(leaf).is_disjoint(&untyped));
+    weaker.extend(types_in_text(prover, target));
+    weaker.retain(|leaf| !prover.pool.variables(leaf).is_disjoint(&untyped));
     weaker
 }
 
 /// The conjuncts of the module's predicates that concern a subject. If there are samples, inference proposes the types and
 /// the conjuncts of `theorems`.
 pub(in crate::search) fn predicates(
-    pool: &Pool,
-    subject: &Subject,
+    prover: &mut Prover<'_>,
+    target: &Target,
     theorems: Option<&BTreeSet<Key>>,
 ) -> Vec<Leaf> {
-    let mut conjuncts = pool.decomposition.stated_candidates(subject.position);
+    let mut conjuncts = prover.pool.decomposition.stated_candidates(target.subject.position);
     match theorems {
         Some(stated) => conjuncts.retain(|leaf| !stated.contains(&key(&leaf.formula))),
-        None => conjuncts.extend(infer::types_in_text(&pool.decomposition, subject)),
+        None => conjuncts.extend(types_in_text(prover, target)),
     }
 
-    conjuncts.retain(|leaf| !pool.variables(leaf).is_disjoint(&subject.slice));
+    conjuncts.retain(|leaf| !prover.pool.variables(leaf).is_disjoint(&target.subject.slice));
     conjuncts
 }
 

@@ -1,12 +1,14 @@
 //! Proposes traces that violate a goal although small instances seem to satisfy it.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use budget::Budget;
 use eval::samples::{Size, most_typical};
-use eval::specification::specification;
+use eval::search::conjuncts;
+use eval::specification::{invariance_claim, specification};
 use eval::successors::SpecPlan;
-use refute::violation::ViolationSearch;
+use refute::violation::{Property, ViolationSearch};
 
 use crate::evidence::{ViolatingTrace, large_instances};
 use crate::search::pool::GoalId;
@@ -21,6 +23,38 @@ pub(in crate::search) fn in_large_instance(prover: &Prover<'_>, goal: GoalId) ->
     let module = prover.assumptions.module(&goal.assumptions);
     let limits = prover.search_limits(prover.settings.search)?;
     large_instances::find_violation(&module, model, goal.fact, &prover.front.samples, limits)
+}
+
+/// The violations of some invariants of a model that one series of walks finds, beyond its constraints and with at least
+/// three members in each set.
+pub(in crate::search) fn near_model(
+    prover: &Prover<'_>,
+    goals: &[GoalId],
+    allowance: Duration,
+) -> Option<BTreeMap<GoalId, ViolatingTrace>> {
+    let assumptions = goals.iter().flat_map(|it| &prover.pool.goals[*it].assumptions).copied().collect();
+    let (module, budget) = (prover.assumptions.module(&assumptions), Budget::new(allowance));
+    let is_over = || budget.is_exhausted() || prover.stop.is_set();
+
+    let configured = prover.front.model.as_ref()?.similar_instance(&module)?;
+    let mut instances = [configured.with_larger_sets(TYPICAL.members as usize), configured].into_iter();
+    let instance = instances.find(|it| it.satisfies_assumptions(&module, &is_over) == Some(true))?;
+
+    let (mut spec, mut predicates, mut owners) = (None, Vec::new(), Vec::new());
+    for goal in goals {
+        let theorem = &module.facts[prover.pool.goals[*goal].fact];
+        let Some(claim) = invariance_claim(&module, theorem) else { continue };
+        predicates.extend(claim.invariants.iter().flat_map(|it| conjuncts(&module, &theorem.name, it)));
+        owners.resize(predicates.len(), *goal);
+        spec = Some(claim.spec);
+    }
+
+    let search = ViolationSearch::new(&module, spec?, Property::Invariants(predicates), prover.stop.flag());
+    search
+        .find_each(&instance, budget)
+        .into_iter()
+        .map(|it| Some((owners[it.invariant?], it.into())))
+        .collect()
 }
 
 /// A violation that needs many steps or unusual constants.

@@ -94,6 +94,7 @@ impl Prover<'_> {
         let is_due = |this: &Self, other: GoalId| {
             this.lacks_any_proof(other)
                 && this.pool.goals[other].excluding == excluding
+                && this.lacks_sorts(other) == this.lacks_sorts(goal)
                 && this.untyped.efforts.get(&(other, excluding.clone())) < Some(&effort)
         };
         if !is_due(self, goal)
@@ -105,15 +106,22 @@ impl Prover<'_> {
 
         let goals: Vec<GoalId> =
             self.related_goals(goal).into_iter().filter(|it| is_due(self, *it)).collect();
-        self.untyped.efforts.extend(goals.iter().map(|it| ((*it, excluding.clone()), effort)));
         self.offer(Strength::Relations)?;
 
         let conjectures = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
         let pass = Pass { effort, allowance, conjectures: &conjectures, lemmas: &[] };
         let stopwatch = Stopwatch::start();
-        self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
+        let attempted = self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
         self.untyped.millis.fetch_add(u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
+
+        // No effort helps a goal that the kernel ignores even as the first.
+        self.untyped.efforts.insert((goals[0], excluding.clone()), Effort::Thorough);
+        self.untyped.efforts.extend(attempted.into_iter().map(|it| ((it, excluding.clone()), effort)));
         Ok(())
+    }
+
+    fn lacks_sorts(&self, goal: GoalId) -> bool {
+        self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].rejection.is_some()
     }
 
     fn states_safety(&mut self, goal: GoalId) -> bool {
@@ -124,19 +132,21 @@ impl Prover<'_> {
     pub(in crate::search) fn related_goals(&mut self, goal: GoalId) -> Vec<GoalId> {
         let specification = |this: &mut Self, it| this.pool.subjects(it).into_iter().next().map(|it| it.key);
         let (own, all) = (specification(self, goal), self.pool.goals.ids());
+        // The specification of a theorem without sorts is unknown, but the kernel ignores those that have another.
         let is_related = |it: &GoalId| {
-            *it == goal || (own.is_some() && specification(self, *it) == own && self.states_safety(*it))
+            let is_same = self.lacks_sorts(goal) || (own.is_some() && specification(self, *it) == own);
+            *it == goal || (is_same && self.states_safety(*it))
         };
         all.filter(is_related).collect()
     }
 
-    /// Searches for proofs of some related goals under some implicit assumptions.
+    /// Searches for proofs of some related goals under some implicit assumptions. Returns those that the kernel has not ignored.
     pub(in crate::search) fn search_untyped(
         &mut self,
         goals: &[GoalId],
         offered: &Assumptions,
         pass: Pass<'_>,
-    ) -> Result<()> {
+    ) -> Result<Vec<GoalId>> {
         let mut related = self.related_goals(goals[0]);
         related.retain(|it| !self.pool.goals[*it].is_skipped && !self.pool.goals[*it].is_false);
         let names = |all: &[GoalId]| all.iter().map(|it| self.pool.name(*it).to_owned()).collect::<Vec<_>>();
@@ -186,10 +196,11 @@ impl Prover<'_> {
                     .filter(|it| proof.assumptions.contains(&facts[*it].name))
                     .collect();
                 self.untyped.proofs.insert(*goal, (proof, used));
+                self.untyped.failures.remove(goal);
                 self.announce_untyped(*goal)?;
             }
         }
-        Ok(())
+        Ok(goals.iter().copied().filter(|it| !outcome.ignored.contains(self.pool.name(*it))).collect())
     }
 
     /// The kernel has checked that its premises are not plainly contradictory.

@@ -8,7 +8,7 @@ use vcgen::decompose::liveness::{self, ConditionUse, Direction, Goal, Order, Pro
 use vcgen::expr;
 use vcgen::print::source_formula;
 
-use super::formulas::TypedFormulas;
+use crate::search::typed_formulas::TypedFormulas;
 
 /// The proof of one liveness goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -36,7 +36,7 @@ pub(in crate::search) fn prove_types(
         let new = untried(prover, invariants, target, sampled.clone(), round);
         let dropped = prove_candidates(prover, invariants, target, new, &BTreeSet::new(), round)?;
 
-        let weaker = weaker_types(&prover.pool, &target.subject, &sampled, &dropped);
+        let weaker = weaker_types(prover, target, &sampled, &dropped);
         let new = untried(prover, invariants, target, weaker, round);
         // A type may have failed only because that of another variable did.
         if !new.is_empty() {
@@ -73,7 +73,7 @@ pub(in crate::search) fn prove_predicates(
         }
 
         let theorems = has_session(prover, invariants, goal).then(|| prover.pool.theorem_conjuncts());
-        let others = predicates(&prover.pool, &target.subject, theorems.as_ref());
+        let others = predicates(prover, target, theorems.as_ref());
         let others = untried(prover, invariants, target, others, round);
         let mut others = prover.ask(|it| invariants.true_in_samples(it, target, others));
 

@@ -14,13 +14,17 @@ use crate::search::prover::Prover;
 use crate::search::prover::solve::AttemptOptions;
 
 /// The conditions of the well-definedness obligations that a derivation does not prove cheaply, if it has
-/// failed at one.
-pub(super) fn lacking_conditions(prover: &mut Prover<'_>, id: DerivationId) -> Result<Vec<Expr>> {
+/// failed at one. Those that the kernel's open step does not read are left out.
+pub(super) fn lacking_conditions(
+    prover: &mut Prover<'_>,
+    goal: GoalId,
+    id: DerivationId,
+) -> Result<Vec<Expr>> {
     if !prover.has_undefined_term(id) {
         return Ok(Vec::new());
     }
     let mut obligations = prover.required_obligations(id);
-    obligations.retain(|idx| condition(prover, *idx).is_some());
+    obligations.retain(|idx| condition(prover, *idx).is_some() && prover.is_needed_term(goal, *idx));
     prover.attempt(&obligations, Round::Cheap, AttemptOptions::HURRIED)?;
 
     let failed = obligations.into_iter().filter(|idx| !prover.pool.is_proved(*idx));

@@ -229,7 +229,7 @@ fn unseen_conditions(
     else {
         return Ok(Vec::new());
     };
-    let conditions = lacking_conditions(prover, id)?;
+    let conditions = lacking_conditions(prover, target.goal, id)?;
     Ok(invariants.slot(prover, target).unseen(target, conditions))
 }
 

@@ -30,7 +30,7 @@ impl Prover<'_> {
             && self.lacks_any_proof(goal)
             && self.pool.goals[goal].violated.is_none()
             && !self.stop.is_set();
-        if !is_due || sorted.is_some_and(|id| self.shows_obstacle(id, &failure)) {
+        if !is_due || sorted.is_some_and(|id| self.shows_obstacle(goal, id)) {
             return None;
         }
 
@@ -46,23 +46,28 @@ impl Prover<'_> {
 
     /// Whether a derivation says more than the open step. One that stops at undefined terms does so only if that step may
     /// read one of them.
-    fn shows_obstacle(&self, id: DerivationId, failure: &Failure) -> bool {
+    fn shows_obstacle(&self, goal: GoalId, id: DerivationId) -> bool {
         let failed = self.failed_obligations(id);
-        if self.pool.status(id) > Status::Open || self.has_counterexample(id) {
+        if self.pool.status(id) > Status::Open
+            || self.pool.derivation(id).plan.rejection.is_some()
+            || self.has_counterexample(id)
+        {
             true
         } else if self.has_undefined_term(id) {
-            failed.iter().any(|idx| self.is_needed_term(*idx, failure))
+            failed.iter().any(|idx| self.is_needed_term(goal, *idx))
         } else {
             !failed.is_empty()
         }
     }
 
-    /// Whether an obligation is about an undefined term that is constant, or shares a variable with the open step.
-    fn is_needed_term(&self, idx: ObligationIdx, failure: &Failure) -> bool {
+    /// Whether an obligation is about an undefined term that the proof of a goal may need. If the kernel has an open step, the
+    /// term must be constant or share a variable with it.
+    pub(in crate::search) fn is_needed_term(&self, goal: GoalId, idx: ObligationIdx) -> bool {
         let obligation = &self.pool.decomposition.tree.obligations[idx];
         if obligation.undefined.is_none() {
             return false;
         }
+        let Some(failure) = self.untyped.failures.get(&goal) else { return true };
 
         let mut variables = BTreeSet::new();
         visit_reachable(&self.pool.decomposition.program.module, [&obligation.goal], |it| {
@@ -81,6 +86,11 @@ impl Prover<'_> {
         let span = conjunct.map_or(theorem.span, |it| it.span);
 
         let message = format!("`{}` is not proved: {}", theorem.name, self.open_step(goal)?);
+        if failure.path[0] != "step" {
+            let error = Diagnostic::error(Code("not-initial"), message, span, "may not hold initially");
+            return Some(error.help("state what that step lacks as an `ASSUME` or a lemma"));
+        }
+
         let error = Diagnostic::error(Code("not-inductive"), message, span, "may not be preserved");
         Some(error.help("add what that step lacks with `paxprove try`"))
     }
@@ -90,7 +100,14 @@ impl Prover<'_> {
         let [kind, branch, conjunct] = &self.untyped.failures.get(&goal)?.path;
         let (action, conjunct) =
             (if branch.is_empty() { "Next" } else { branch }, conjunct.split('#').next()?);
-        (kind == "step").then(|| format!("`{action}` may not preserve `{conjunct}`"))
+        match kind.as_str() {
+            "step" => Some(format!("`{action}` may not preserve `{conjunct}`")),
+            _ => self
+                .pool
+                .decomposition
+                .is_temporal(self.pool.goals[goal].fact)
+                .then(|| format!("`{conjunct}` may not hold initially")),
+        }
     }
 
     /// Says where the kernel's search has stopped for the goals whose reports show an undefined term, or no attempt.
@@ -103,7 +120,7 @@ impl Prover<'_> {
                 .plan
                 .rejection
                 .as_ref()
-                .is_some_and(|it| it.code == Code("not-inductive"));
+                .is_some_and(|it| matches!(it.code.0, "not-inductive" | "not-initial"));
             let is_unexplained = self.lacks_any_proof(goal)
                 && (self.has_undefined_term(*id) || (self.pool.progress[id].round.is_none() && !is_named));
             if let Some(step) = self.open_step(goal).filter(|_| is_unexplained) {

@@ -1,6 +1,6 @@
-//! Gives the formulas of a stored proof their sorts, as definitions at the end of the module.
+//! Gives formulas in text, such as those of a stored proof, their sorts, as definitions at the end of the module.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use lang::diag::Severity;
 use lang::ids::Id as _;
@@ -11,7 +11,6 @@ use vcgen::alpha::is_alpha_equivalent;
 use vcgen::decompose::Decomposition;
 use vcgen::expr::{map_children, sequence_formulas};
 
-use super::StoredProof;
 use crate::driver::{self, Front, Until};
 use crate::load::{LoadedModule, import_core_modules};
 use crate::resources::StageTimes;
@@ -27,11 +26,11 @@ pub(super) struct TypedFormulas {
 }
 
 impl TypedFormulas {
-    pub(super) fn new(front: &Front, stored: &StoredProof) -> Self {
-        let mut texts = stored.texts();
+    /// The texts may use the definitions that inference gives to these `sums`.
+    pub(super) fn new(front: &Front, mut texts: Vec<&str>, sums: &BTreeSet<String>) -> Self {
         let mut needs_imports = false;
         while !texts.is_empty() {
-            match analyze(front, stored, &texts, needs_imports) {
+            match analyze(front, sums, &texts, needs_imports) {
                 Ok(module) => return Self::of_module(relocated(module, front), &texts),
                 Err(_) if !needs_imports => needs_imports = true,
                 Err(wrong) if wrong.is_empty() => break,
@@ -100,7 +99,7 @@ fn with_spans(e: &Expr, place: &dyn Fn(Span) -> Span) -> Expr {
 /// The module with a definition for each text, or else the texts that have errors.
 fn analyze<'t>(
     front: &Front,
-    stored: &StoredProof,
+    sums: &BTreeSet<String>,
     texts: &[&'t str],
     needs_imports: bool,
 ) -> Result<Module, Vec<&'t str>> {
@@ -110,10 +109,8 @@ fn analyze<'t>(
         import_core_modules(&mut sources, &mut root, &mut library);
     }
 
-    let sums = front
-        .typed
-        .iter()
-        .flat_map(|module| stored.sums.iter().map(|name| infer::sum_definition(module, name)));
+    let sums =
+        front.typed.iter().flat_map(|module| sums.iter().map(|name| infer::sum_definition(module, name)));
     let definitions =
         texts.iter().enumerate().map(|(position, text)| format!("{PREFIX}{position} == {text}\n"));
     let (mut files, mut diagnostics) = (Vec::new(), Vec::new());

@@ -1,0 +1,110 @@
+//! Keeps the theorems that sort inference rejects, because the kernel needs no sorts to prove them.
+//!
+//! In the typed module, such a theorem has its [`typed::Fact::rejection`] and a *placeholder* for a statement. That mentions
+//! its constants, so that they get the assumptions of the configured model, and are listed in the scope.
+//!
+//! Sound: the sorted prover derives no rejected theorem, and a placeholder is `TRUE` as a hypothesis.
+
+use std::collections::BTreeSet;
+
+use lang::check::{self, PartiallyChecked};
+use lang::diag::Diagnostic;
+use lang::resolved::{Binder, Expr, ExprKind, Fact, Level, Module, Name, Outline};
+use lang::typed::{self, ConstantId, FactKind, Quantifier, Time};
+
+use crate::search::Findings;
+use crate::verdict::checks::{CheckKind, CheckResult, SideCheck};
+
+/// Whether the kernel may be able to read all theorems of a module.
+pub(super) fn is_supported(module: &Module) -> bool {
+    let mut is_supported = true;
+    visit(module, module.facts.iter().filter(|it| it.kind == FactKind::Theorem), |expr| {
+        is_supported &= !matches!(expr.kind, ExprKind::Unsupported(_));
+    });
+    is_supported
+}
+
+/// Infers the sorts of a module, with placeholders for the rejected theorems.
+pub(super) fn check(module: &Module) -> PartiallyChecked {
+    let first = check::check_with_placeholders(module);
+    let rejection =
+        |name: &str| first.checked.value.facts.iter().find(|it| it.name == name)?.rejection.clone();
+    if rejections(&first.checked.value).next().is_none() {
+        return first;
+    }
+
+    let mut replaced = module.clone();
+    for (position, theorem) in module.facts.iter().enumerate().filter(|(_, it)| rejection(&it.name).is_some())
+    {
+        replaced.facts[position].statement = placeholder(&mut replaced, theorem);
+    }
+
+    let mut second = check::check_isolating_errors(&replaced);
+    for fact in &mut second.checked.value.facts {
+        fact.rejection = rejection(&fact.name);
+    }
+    second
+}
+
+/// The errors for which theorems have placeholders.
+pub(super) fn rejections(module: &typed::Module) -> impl Iterator<Item = &Diagnostic> {
+    module.facts.iter().flat_map(|it| &it.rejection)
+}
+
+/// The check that the kernel's proofs of rejected theorems have not had.
+pub(super) fn skipped_check(module: &typed::Module, findings: &Findings) -> SideCheck {
+    let is_unchecked =
+        |fact: &typed::Fact| fact.rejection.is_some() && findings.untyped.contains_key(&fact.name);
+    let theorems = (0..module.facts.len()).filter(|at| is_unchecked(&module.facts[*at]));
+    SideCheck::new(CheckKind::DeadActions, theorems, CheckResult::without_sorts())
+}
+
+/// `\E atom : TRUE \/ C = e \/ ...`, where each `e` has the sort of the configured value of a constant of the theorem.
+fn placeholder(module: &mut Module, theorem: &Fact) -> Expr {
+    let mut constants: BTreeSet<ConstantId> = BTreeSet::new();
+    visit(module, [theorem].into_iter(), |expr| {
+        if let ExprKind::Constant(id, args) = &expr.kind {
+            constants.extend(args.is_empty().then_some(*id));
+        }
+    });
+
+    let make = |kind| Expr::new(kind, Level::Constant, theorem.span);
+    let local = module.locals.push(Name { text: "atom".to_owned(), span: theorem.span });
+    let atom = make(ExprKind::Local(local, Time::Now));
+
+    let mut disjuncts = vec![make(ExprKind::Bool(true))];
+    for id in constants {
+        let constant = make(ExprKind::Constant(id, Vec::new()));
+        let value =
+            module.outlines.get(&id).and_then(|it| example(it, &atom)).unwrap_or_else(|| constant.clone());
+        disjuncts.push(make(ExprKind::Equal(constant, value)));
+    }
+
+    let binder = Binder { local, domain: None, arity: None };
+    make(ExprKind::Quantifier(Quantifier::Exists, vec![binder], make(ExprKind::Or(disjuncts))))
+}
+
+/// An expression with this outline, if it is that of a number, a model value or sets of these.
+fn example(outline: &Outline, atom: &Expr) -> Option<Expr> {
+    let kind = match outline {
+        Outline::Atom => return Some(atom.clone()),
+        Outline::Int => ExprKind::Int(0),
+        Outline::Set(members) => ExprKind::SetEnum(vec![example(members.first()?, atom)?]),
+        Outline::Bool | Outline::Str | Outline::Tuple(_) | Outline::Record(_) | Outline::Function(..) => {
+            return None;
+        }
+    };
+    Some(Expr::new(kind, Level::Constant, atom.span))
+}
+
+/// Visits the parts of some facts, and of the definitions that they depend on.
+fn visit<'m>(module: &'m Module, facts: impl Iterator<Item = &'m Fact>, mut run: impl FnMut(&Expr)) {
+    let (mut pending, mut seen): (Vec<&Expr>, _) = (facts.map(|it| &it.statement).collect(), BTreeSet::new());
+    while let Some(expr) = pending.pop() {
+        run(expr);
+        if let ExprKind::Apply(id, ..) = expr.kind {
+            pending.extend(seen.insert(id).then_some(&module.defs[id].body));
+        }
+        expr.kind.for_each_child(|child| pending.push(child));
+    }
+}
