@@ -70,6 +70,8 @@ pub(crate) struct Request<'a> {
     pub(crate) selection: &'a Selection,
     /// The only theorems that are attempted or assumed, if another search has reported on all.
     pub(crate) goals: Option<&'a BTreeSet<String>>,
+    /// Whether a search without the bounding overrides has preceded it.
+    pub(crate) follows_wider: bool,
     /// The processor time after which it gives up, as a safeguard for work that the budget does not count.
     pub(crate) time_limit: Duration,
 }
@@ -178,6 +180,10 @@ impl Search<'_, '_> {
             self.is_out_of_time = false;
         }
 
+        // The time may suffice for one prover only, so each has the first turn in one family.
+        if stored.steps.is_empty() && !request.follows_wider {
+            self.within(stopwatch, limit, Search::run_due_rows)?;
+        }
         self.within(stopwatch, limit, |it| it.first_pass(stored))?;
         if when == WrittenProofs::Second {
             self.within(stopwatch, limit, Search::fall_back_on_written_proofs)?;

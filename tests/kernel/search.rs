@@ -176,5 +176,5 @@ THEOREM All == Spec(0) => [](sum = 7)
 THEOREM First == Spec(Len(queue)) => [](sum = 7)
 ",
     );
-    assert_eq!(Vec::from_iter(proofs(&front, &usual_pool(), &[&NoStates]).into_keys()), ["All"]);
+    assert_eq!(proofs(&front, &usual_pool(), &[&NoStates]).into_keys().collect::<Vec<_>>(), ["All"]);
 }

@@ -72,6 +72,8 @@ struct Families<'a> {
     selection: &'a Selection,
     solving: &'a Solving<'a>,
     withhold: &'a dyn Fn(&mut Run),
+    /// See [`Request::follows_wider`].
+    follows_wider: bool,
 }
 
 /// Checks the configured model briefly, and proves its families. `withhold` applies the side checks of the implicit
@@ -90,11 +92,12 @@ pub(super) fn prove(
     let left = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
 
     let configured = check_model(front, solving);
-    let families =
-        Families { original: configured.front.without_obligations(), selection, solving, withhold };
+    let original = configured.front.without_obligations();
+    let mut families = Families { original, selection, solving, withhold, follows_wider: false };
     let mut runs = Vec::new();
     if let Some(unbounded) = families.without_bounds(&configured) {
         runs.extend(families.prove(unbounded, left(100 - FURTHER_PERCENT), further)?);
+        families.follows_wider = true;
     }
     if !runs.last().is_some_and(|run| is_final(run) || solving.stop.is_set()) {
         runs.extend(families.prove(configured, left(100).max(further), further)?);
@@ -210,7 +213,8 @@ impl Families<'_> {
 
         // The failures of a second search for proved theorems are not reported.
         let quiet = Solving { on_counterexample: &|_| {}, on_answer: &|_, _| {}, ..*self.solving };
-        let request = Request { selection: self.selection, goals, time_limit };
+        let request =
+            Request { selection: self.selection, goals, follows_wider: self.follows_wider, time_limit };
         tracing::info!(kept = ?model.as_ref().map(|it| &it.family().kept), "task: family");
         let mut run = prove_checked(checked, request, if goals.is_some() { &quiet } else { self.solving })?;
 

@@ -29,10 +29,6 @@ impl Search<'_, '_> {
     /// Derives theorems as they are written, and solves them together. Those that an earlier run has proved in another
     /// way are left to its replay.
     pub(super) fn first_pass(&mut self, stored: &StoredProof) -> Result<()> {
-        if stored.steps.is_empty() {
-            self.run_due_rows()?;
-        }
-
         let prover = &mut self.prover;
         let (decomposition, goals) = (&prover.pool.decomposition, &prover.pool.goals);
         let (program, theorem) =
@@ -105,7 +101,7 @@ impl Search<'_, '_> {
     }
 
     /// Runs the rows that are due after some work, for the properties of a model.
-    fn run_due_rows(&mut self) -> Result<()> {
+    pub(super) fn run_due_rows(&mut self) -> Result<()> {
         let Prover { plan, front, .. } = self.prover;
         for row in &plan.rows {
             let is_due = row.due_after.is_some_and(|share| self.work >= self.prover.share(share));

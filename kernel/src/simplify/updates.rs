@@ -127,7 +127,8 @@ impl Simplifier {
 
     /// A term that equals one with simplified operands: arithmetic on literals, a sum whose offsets cancel, or a length.
     fn evaluated(&mut self, term: &Term) -> Option<Term> {
-        let (first, operands) = (term.args.first()?, Vec::from_iter(term.args.iter().map(|it| &it.op)));
+        let first = term.args.first()?;
+        let operands: Vec<&Op> = term.args.iter().map(|it| &it.op).collect();
         let length = |this: &mut Self, items: &Term| this.simplified(&unary(Op::Len, items));
         match (&term.op, &operands[..]) {
             (Op::Arithmetic("+" | "-"), _) => match with_offset(term)? {

@@ -23,13 +23,13 @@ fn types_by_rule(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
 
     let texts = prover
         .ask(|it| untyped::well_defined_types(&kernel_source::source(it.front), it.pool.name(target.goal)));
-    let typed = prover.ask(|it| {
+    let checked = prover.ask(|it| {
         TypedFormulas::new(it.front, texts.values().flatten().map(String::as_str).collect(), &BTreeSet::new())
     });
 
     let (decomposition, mut types) = (&mut prover.pool.decomposition, Vec::new());
     for (variable, texts) in &texts {
-        let formulas: Vec<Expr> = texts.iter().filter_map(|it| typed.import(decomposition, it)).collect();
+        let formulas: Vec<Expr> = texts.iter().filter_map(|it| checked.import(decomposition, it)).collect();
         types.extend(numbered_conjuncts(decomposition, variable, &formulas));
     }
     prover.pool.types.insert(target.subject.key.clone(), types.clone());

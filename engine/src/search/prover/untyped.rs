@@ -108,16 +108,16 @@ impl Prover<'_> {
             self.related_goals(goal).into_iter().filter(|it| is_due(self, *it)).collect();
         self.offer(Strength::Relations)?;
 
-        let conjectures = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
-        let pass = Pass { effort, allowance, conjectures: &conjectures, lemmas: &[] };
+        let formulas = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
+        let pass = Pass { effort, allowance, conjectures: &formulas, lemmas: &[] };
         let stopwatch = Stopwatch::start();
         let attempted = self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
         self.untyped.millis.fetch_add(u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
 
-        // No effort helps a goal that the kernel ignores even as the first.
+        // No effort helps a goal that the kernel ignores even as the first. Any other that it ignores is still due.
         self.untyped.efforts.insert((goals[0], excluding.clone()), Effort::Thorough);
         self.untyped.efforts.extend(attempted.into_iter().map(|it| ((it, excluding.clone()), effort)));
-        Ok(())
+        self.prove_untyped(goal, effort, allowance, conjectures)
     }
 
     fn lacks_sorts(&self, goal: GoalId) -> bool {
