@@ -9,8 +9,8 @@ use engine::driver::{Run, exit};
 use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
 use solver::backend::{Backend, Check, Limits, SolverError};
-use solver::discharge::CHEAP_BUDGET;
 use tests::{Setup, prove, read, read_file, render_run, root, z3};
+use vcgen::lower::budget;
 use vcgen::vc::{Stage, Vc};
 
 /// A time limit so long that only the deterministic limits, on SAT conflicts and on states, end a search.
@@ -46,7 +46,7 @@ fn a_false_obligation_and_the_theorems_it_blocks_never_get_the_full_budget() {
     );
     assert_ne!(exit(&run), ExitStatus::Proved);
     // The blocked theorem may have a proof of its own, and gets the moderate round for that.
-    assert_eq!(largest.load(Ordering::Relaxed), 5 * CHEAP_BUDGET);
+    assert_eq!(largest.load(Ordering::Relaxed), budget::USUAL);
 }
 
 /// Proves a module with two counters that start at 0.

@@ -136,12 +136,14 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// The open goal that is at the lowest level, and comes first in the source.
+    /// The open goal that is at the lowest level, and comes first in the source. A type invariant has two levels at once,
+    /// because the other goals need it.
     fn next_row(&self) -> Option<(GoalId, Row)> {
         let Prover { pool, plan, .. } = &self.prover;
         let open = pool.goals.ids().filter(|goal| pool.is_open(*goal) || self.prover.lacks_any_proof(*goal));
         let due = open.filter_map(|goal| Some((goal, *plan.rows.get(pool.goals[goal].next_task)?)));
-        due.min_by_key(|(goal, row)| (row.level, *goal))
+        let turn = |level, goal| if level == 1 && is_type_invariant(&self.prover, goal) { 0 } else { level };
+        due.min_by_key(|(goal, row)| (turn(row.level, *goal), *goal))
     }
 
     /// The work that the search may still do in vain at a level.
@@ -379,6 +381,12 @@ fn is_met(prover: &mut Prover<'_>, goal: GoalId, row: Row) -> bool {
         Condition::Ready => needs_safety && is_ready(prover),
         Condition::LacksInvariant => needs_safety && is_ready(prover) && lacks_invariant(prover, goal),
     }
+}
+
+/// Whether most conjuncts of a goal that has had a task are type constraints.
+fn is_type_invariant(prover: &Prover<'_>, goal: GoalId) -> bool {
+    let conjuncts = || prover.pool.goals[goal].subjects.iter().flatten().flat_map(|it| &it.conjuncts);
+    2 * conjuncts().filter(|it| infer::is_type_constraint(&it.raw)).count() > conjuncts().count()
 }
 
 /// Whether an earlier theorem about the same specification has neither a counterexample nor had all rounds.

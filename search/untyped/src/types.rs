@@ -116,6 +116,7 @@ impl Interpreter<'_> {
         for (variable, value) in values {
             if let Op::Variable(index, at) = variable.op
                 && at == time
+                && !value.is_empty()
             {
                 let known = self.types.variables.entry(index).or_default();
                 *known = known.widen(&value);
