@@ -593,7 +593,6 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
     let proved = verdicts.proved_facts(&decomposition.tree);
     front.withdraw_rejections(&module, &proved);
     verdicts.record(&decomposition.tree, [without_sorts::skipped_check(&module, &findings)]);
-    reword_notes_of_unproved(&mut decomposition, &proved);
     front.times = times;
     front.typed = Some(module);
     if solving.allows_dead_actions {
@@ -659,17 +658,6 @@ fn lost_facts(
 
 fn has_errors(diagnostics: &[Diagnostic]) -> bool {
     diagnostics.iter().any(|diagnostic| diagnostic.severity == Severity::Error)
-}
-
-/// The note on the type premises of a lemma is written before its verdict is known.
-fn reword_notes_of_unproved(decomposition: &mut Decomposition, proved: &BTreeSet<usize>) {
-    let tree = &mut decomposition.tree;
-    for plan in tree.theorems.iter().filter(|it| !proved.contains(&it.fact)) {
-        let start = format!("`{}` {}", plan.name, vcgen::decompose::TYPE_PREMISE);
-        for note in tree.notes.iter_mut().filter(|it| it.starts_with(&start)) {
-            *note = note.replacen("is proved", "is attempted", 1);
-        }
-    }
 }
 
 /// Internal errors for theorems that decomposition skipped without a diagnostic.

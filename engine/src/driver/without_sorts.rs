@@ -26,24 +26,7 @@ pub(super) fn is_supported(module: &Module) -> bool {
 
 /// Infers the sorts of a module, with placeholders for the rejected theorems.
 pub(super) fn check(module: &Module) -> PartiallyChecked {
-    let first = check::check_with_placeholders(module);
-    let rejection =
-        |name: &str| first.checked.value.facts.iter().find(|it| it.name == name)?.rejection.clone();
-    if rejections(&first.checked.value).next().is_none() {
-        return first;
-    }
-
-    let mut replaced = module.clone();
-    for (position, theorem) in module.facts.iter().enumerate().filter(|(_, it)| rejection(&it.name).is_some())
-    {
-        replaced.facts[position].statement = placeholder(&mut replaced, theorem);
-    }
-
-    let mut second = check::check_isolating_errors(&replaced);
-    for fact in &mut second.checked.value.facts {
-        fact.rejection = rejection(&fact.name);
-    }
-    second
+    check::check_with_placeholders(module, placeholder)
 }
 
 /// The errors for which theorems have placeholders.

@@ -255,7 +255,8 @@ fn is_too_large(module: &resolved::Module, set: &resolved::Expr) -> bool {
         ExprKind::Builtin(builtin) => *builtin != BuiltinSet::Boolean,
         ExprKind::SequenceSet(_) => true,
         ExprKind::BigUnion(sets) => {
-            matches!(&sets.kind, ExprKind::SetMap(_, set) if matches!(set.kind, ExprKind::FunctionSet(..)))
+            let ExprKind::SetMap(_, set) = &sets.kind else { return false };
+            matches!(&set.kind, ExprKind::FunctionSet(indices, _) if matches!(indices.kind, ExprKind::Range(..)))
         }
         ExprKind::Minus(left, _) => is_too_large(module, left),
         ExprKind::Union(left, right) => is_too_large(module, left) || is_too_large(module, right),

@@ -182,7 +182,7 @@ pub struct Attempt {
     /// Whether the goal is first simplified with the types among the hypotheses, and large values are written once.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub simplify: bool,
-    /// Whether large guards are left out, and a goal `[A]_v` is strengthened to `A`.
+    /// Whether large guards are left out, large filters become arbitrary sets, and a goal `[A]_v` is strengthened to `A`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub focus: bool,
     /// Whether the query says which constructed sets and which subsets are finite.

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use super::{check_sorts, conjuncts, unsupported};
 use crate::diag::{Checked, Diagnostic, Severity};
 use crate::ids::Id;
-use crate::resolved::{Expr, ExprKind, Fact, Level, Module, Proof};
+use crate::resolved::{Expr, ExprKind, Fact, Module, Proof};
 use crate::source::Span;
 use crate::typed::{self, DroppedConjunct, FactKind};
 
@@ -47,21 +47,23 @@ pub fn check_isolating_errors(module: &Module) -> PartiallyChecked {
     result
 }
 
-/// The same, but a theorem that would be rejected stays, with [`typed::Fact::rejection`].
-pub fn check_with_placeholders(module: &Module) -> PartiallyChecked {
+/// The same, but a theorem that would be rejected stays, with [`typed::Fact::rejection`]. `placeholder` gives it a
+/// statement, which must be equivalent to `TRUE`.
+pub fn check_with_placeholders(
+    module: &Module,
+    placeholder: fn(&mut Module, &Fact) -> Expr,
+) -> PartiallyChecked {
     let first = check_isolating_errors(module);
     let error = |all: &[Diagnostic]| all.iter().find(|it| it.severity == Severity::Error).cloned();
     let (mut replaced, mut reasons) = (module.clone(), Vec::new());
-    for (position, fact) in
-        replaced.facts.iter_mut().enumerate().filter(|(_, it)| it.kind == FactKind::Theorem)
-    {
+    for (position, fact) in module.facts.iter().enumerate().filter(|(_, it)| it.kind == FactKind::Theorem) {
         let own = first.rejected.iter().find(|it| it.fact == position).and_then(|it| error(&it.diagnostics));
         if let Some(reason) = own.or_else(|| {
             error(&first.checked.diagnostics).filter(|_| {
                 fact.root || contains_any_span(module, fact, &error_spans(&first.checked.diagnostics))
             })
         }) {
-            fact.statement = Expr::new(ExprKind::Bool(true), Level::Constant, fact.span);
+            replaced.facts[position].statement = placeholder(&mut replaced, fact);
             reasons.push((fact.name.clone(), reason));
         }
     }

@@ -77,8 +77,8 @@ pub(crate) fn implication_obligations_with_hints(
     let mut obligations = Vec::new();
     let available_premises = index_available(program, premises);
     for leaf in split_into_leaves(program, formula) {
-        // A canceled derivation is discarded.
         if program.budget().is_stopped() {
+            obligations.push(add_canceled(out, node, kind, &leaf));
             break;
         }
 
@@ -265,6 +265,21 @@ fn hides_universal(formula: &Expr) -> bool {
         ExprKind::And(items) => items.iter().any(hides_universal),
         _ => false,
     }
+}
+
+/// Adds `FALSE` in place of the leaves from this one on, so that a canceled implication is never proved.
+fn add_canceled(out: &mut TreeBuilder, node: NodeId, kind: &ObligationKind, leaf: &Leaf) -> ObligationIdx {
+    let draft = DraftObligation {
+        kind: kind.clone(),
+        hypotheses: Vec::new(),
+        goal: expr::bool(false, leaf.span),
+        dependencies: Vec::new(),
+        closed: None,
+        span: leaf.span,
+        action: None,
+        original: None,
+    };
+    out.add_obligation(node, &leaf.name, "conjunct", draft)
 }
 
 /// Returns the premises that contain the conjuncts of a leaf; `None` unless every conjunct occurs in one.

@@ -23,6 +23,11 @@ fn types_by_rule(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
 
     let texts = prover
         .ask(|it| untyped::well_defined_types(&kernel_source::source(it.front), it.pool.name(target.goal)));
+    if texts.is_empty() {
+        // The kernel may still read another theorem about this specification.
+        return Vec::new();
+    }
+
     let checked = prover.ask(|it| {
         TypedFormulas::new(it.front, texts.values().flatten().map(String::as_str).collect(), &BTreeSet::new())
     });
