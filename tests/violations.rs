@@ -83,3 +83,42 @@ THEOREM x = 0 /\ [][x < 4 /\ x' = x + 2]_x => [](x < 9)
         assert_eq!(samples.visited(&steps)[0].states, reached.into_iter().map(state).collect::<Vec<_>>());
     }
 }
+
+/// The instance of a violation in a system whose `fee` is this term, which is undefined from the third step on.
+fn violation_past(term: &str, guard: &str, invariant: &str, method: Method<'_>) -> Option<Instance> {
+    let text = format!(
+        r"---- MODULE M ----
+EXTENDS Integers VARIABLES x, fee
+Next == x < 6 /\ {guard} /\ x' = x + 1 /\ fee' = {term}
+THEOREM x = 0 /\ fee = 1 /\ [][Next]_<<x, fee>> => []({invariant})
+===="
+    );
+    let (module, stop) = (read("M.tla", &text, &[]).typed.expect("no errors"), AtomicBool::new(false));
+    let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
+
+    let search = ViolationSearch::of_theorem(&module, module.facts.last().expect("a theorem"), &stop);
+    search.expect("an invariant").find(&instance, method, Budget::UNLIMITED).ok().map(|it| it.instance)
+}
+
+#[test]
+fn a_trace_passes_an_undefined_term_unless_its_value_is_the_cause() {
+    let terms = [
+        r"[n \in 0..1 |-> 1][x]",
+        r"CHOOSE n \in {1} : x < 2",
+        r"1 \div (IF x < 2 THEN 1 ELSE 0)",
+        r"(IF x < 2 THEN [a |-> 1] ELSE [b |-> 1]).a",
+    ];
+    for (term, method) in
+        terms.iter().flat_map(|it| [(it, Method::BreadthFirst(99)), (it, Method::Walks(99))])
+    {
+        let is_past = |guard, invariant| {
+            violation_past(term, guard, invariant, method).map(|it| it.choices.undefined.is_some())
+        };
+        assert_eq!(is_past("TRUE", "x < 2"), Some(false), "{term}");
+        assert_eq!(is_past("TRUE", "x < 5"), Some(true), "{term}");
+
+        assert_eq!(is_past("TRUE", "x < 7"), None, "{term}");
+        assert_eq!(is_past("TRUE", "fee = 1"), None, "{term}");
+        assert_eq!(is_past("fee >= 0", "x < 5"), None, "{term}");
+    }
+}

@@ -59,6 +59,8 @@ pub(crate) struct Compiler<'a> {
     memoized: IndexMap<NodeId, Operand>,
     /// The recursive operators that are compiled as actions, or are being compiled.
     stepped: Vec<(usize, Target)>,
+    /// The number of named actions that have been compiled.
+    n_named: usize,
     /// The number of binders that have an [`Index`].
     n_indexes: usize,
     /// The number of those that have a [`LastTrue`].
@@ -79,6 +81,7 @@ impl<'a> Compiler<'a> {
             plain,
             memoized,
             stepped: Vec::new(),
+            n_named: 0,
             n_indexes: 0,
             n_increments: 0,
         };

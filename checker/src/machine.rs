@@ -123,6 +123,8 @@ pub(crate) struct Sampling {
     pub(crate) random: u64,
     /// How many more successors are wanted.
     pub(crate) n_wanted: usize,
+    /// The only action whose steps are wanted.
+    pub(crate) action: Option<u32>,
 }
 
 /// Steps between two checks of the budget.

@@ -50,6 +50,13 @@ pub enum Order {
         /// The number of successors; at least 1.
         limit: usize,
     },
+    /// One random step of an action.
+    OfAction {
+        /// Determines the step.
+        seed: u64,
+        /// A position in [`Stepper::actions`].
+        action: usize,
+    },
 }
 
 impl Stepper {
@@ -91,9 +98,15 @@ impl Stepper {
     pub fn successors(&mut self, from: Option<&[Handle]>, order: Order) -> Option<Vec<Successor>> {
         let n = self.model.module.variables.len();
         let produced = self.run(from.unwrap_or_default(), |m, model| {
-            if let Order::Random { seed, limit } = order {
-                m.sampling = Some(Sampling { random: seed, n_wanted: limit });
-            }
+            m.sampling = match order {
+                Order::All => None,
+                Order::Random { seed, limit } => {
+                    Some(Sampling { random: seed, n_wanted: limit, action: None })
+                }
+                Order::OfAction { seed, action } => {
+                    Some(Sampling { random: seed, n_wanted: 1, action: Some(action as u32) })
+                }
+            };
             if let Some(generators) = &model.generators {
                 generators[usize::from(from.is_some())](m)?;
             }

@@ -162,18 +162,20 @@ fn an_undefined_term_is_no_obstacle_if_the_open_step_does_not_read_it() {
     assert!(!text.contains("no-value"), "{text}");
 }
 
-/// Sort inference rejects a pattern over tuples that are also sequences.
-#[test]
-fn a_theorem_without_sorts_is_proved_and_its_twin_is_not() {
-    let body = r"INSTANCE Sequences
+/// Sort inference rejects a pattern over tuples that are also sequences. `Few` is false beyond the constraint.
+const UNSORTED: &str = r"INSTANCE Sequences
 CONSTANT Guest VARIABLES pair, visits
 Init == pair = <<1, 2>> /\ visits = [g \in Guest |-> 0]
 Next == \E g \in Guest : \E <<u, v>> \in {pair} : pair' = Append(Tail(pair), u) /\ visits' = [visits EXCEPT ![g] = @ + 1]
 Early == \A g \in Guest : visits[g] < 2
 Counted == \A g \in Guest : visits[g] >= 0
 Few == \A g \in Guest : visits[g] < 9";
+
+#[test]
+fn a_theorem_without_sorts_is_proved_and_its_twin_is_not() {
     let args = ["M.tla", "--cache", "rw", "--cache-dir", "cache"];
-    let (folder, twin) = (bath("unsorted", body, "Counted"), bath("unsorted-twin", body, "Counted Few"));
+    let (folder, twin) =
+        (bath("unsorted", UNSORTED, "Counted"), bath("unsorted-twin", UNSORTED, "Counted Few"));
 
     for _ in 0..2 {
         let text = succeeds(&folder, &args);
@@ -187,6 +189,46 @@ Few == \A g \in Guest : visits[g] < 9";
         );
         assert_eq!(text.matches("error[unsupported-construct]").count(), 1, "{text}");
     }
+}
+
+#[test]
+fn no_command_takes_the_placeholder_of_a_theorem_for_its_statement() {
+    let body =
+        format!("{UNSORTED}\nSpec == Init /\\ [][Next]_<<pair, visits>>\nTHEOREM Bounded == Spec => []Few");
+    let folder = bath("placeholder", &body, "Few");
+    let importing = "---- MODULE N ----\nCONSTANT Guest VARIABLES pair, visits\nI == INSTANCE M\n\
+                     THEOREM Again == I!Spec => []I!Few BY I!Bounded\n====\n";
+    fs::write(folder.join("N.tla"), importing).expect("a writable folder");
+
+    let commands: [&[&str]; 5] = [
+        &["try", "M.tla", "Counted"],
+        &["infer", "M.tla", "--seconds", "5"],
+        &["extract", "M.tla", "--out", "code"],
+        &["M.tla", "--kernel"],
+        &["N.tla"],
+    ];
+    for args in commands {
+        let (code, text) = run_in(&folder, args);
+        assert!(code != 0 && code < 70 && !text.contains("Usage:"), "{args:?}: {text}");
+        assert!(
+            ["Few", "Bounded", "Again"].iter().all(|it| !text.contains(&format!("{it}: proved"))),
+            "{args:?}: {text}"
+        );
+    }
+}
+
+#[test]
+fn a_conjunct_that_a_sample_violates_gets_no_preconditions() {
+    let body = format!(
+        "{BATH}\nRECURSIVE Zero(_)\nZero(n) == IF n =< 0 THEN 0 ELSE Zero(n - 1)\nBelow(n) == \\A g \\in Guest : visits < n\nFew == Zero(1) = 0 /\\ (lock => Below(6))"
+    );
+    let (code, text) = run_in(&bath("sampled", &body, "Few Alone"), &["M.tla", "-vv"]);
+
+    assert!(
+        code == 3 && text.contains("Alone: proved") && text.contains("false in a sample: Few.2"),
+        "{text}"
+    );
+    assert!(!text.contains("preconditions of step Enter Few"), "{text}");
 }
 
 #[test]

@@ -112,6 +112,9 @@ pub(crate) fn prove(
 ) -> Result<Conclusion> {
     let mut plan = Plan::choose(front, &decomposition.program, request.selection, solving);
     plan.explanation.take_if(|_| request.goals.is_some());
+    if !plan.is_costly && request.goals.is_none() && !request.follows_wider {
+        plan.extension = plan.unit;
+    }
 
     let (calls, storage) = (CallCache::default(), infer::Storage::default());
     let prover = Prover {
@@ -222,9 +225,7 @@ impl Search<'_, '_> {
         limit: Option<Duration>,
         phase: impl FnOnce(&mut Self) -> T,
     ) -> T {
-        // Where the sorted prover is likely to succeed, the kernel does not take its time.
-        let (millis, plan) = (Arc::clone(&self.prover.untyped.millis), self.prover.plan);
-        let most = if plan.is_costly { Duration::ZERO } else { plan.unit };
+        let (millis, most) = (Arc::clone(&self.prover.untyped.millis), self.prover.plan.extension);
         let of_kernel = || Duration::from_millis(millis.load(Ordering::Relaxed)).min(most);
 
         let user = self.prover.settings.stop;

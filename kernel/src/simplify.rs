@@ -14,7 +14,6 @@ use indexmap::{IndexMap, IndexSet};
 pub(crate) use self::relevance::relevant_parts;
 use self::typing::{Bound, Typing};
 use crate::logic::{equal, not, truth};
-
 use crate::term::{Op, Term};
 
 /// After this many steps, terms are left as they are.

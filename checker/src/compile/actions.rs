@@ -53,7 +53,8 @@ impl Compiler<'_> {
                 }
 
                 if let Some(sampling) = &mut m.sampling {
-                    if target == Target::Next && m.registers[..n] == m.registers[n..2 * n] {
+                    let is_stuttering = target == Target::Next && m.registers[..n] == m.registers[n..2 * n];
+                    if is_stuttering || sampling.action.is_some_and(|wanted| wanted != m.action) {
                         return Ok(false);
                     }
                     sampling.n_wanted -= 1;
@@ -351,9 +352,17 @@ impl Compiler<'_> {
     }
 
     fn named(&mut self, node: &Node, action: u32, target: Target, rest: Rest) -> Rest {
+        let n_before = self.n_named;
         let body = self.step(node.args[0], target, rest);
+        let is_innermost = self.n_named == n_before;
+        self.n_named += 1;
+
         let args: Vec<Operand> = node.args[1..].iter().map(|arg| self.plain(*arg)).collect();
         Arc::new(move |m| {
+            if m.sampling.and_then(|it| it.action).is_some_and(|wanted| is_innermost && wanted != action) {
+                return Ok(false);
+            }
+
             let outer = std::mem::replace(&mut m.action, action);
             let result =
                 if m.witnesses.is_some() { with_arguments(m, action, &args, &body) } else { body(m) };

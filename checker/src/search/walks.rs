@@ -206,7 +206,7 @@ impl Worker<'_> {
         self.m.effects.walk = if self.model.liveness().is_some() { 0 } else { random };
 
         if self.options.samples_steps && !is_initial {
-            self.m.sampling = Some(Sampling { random, n_wanted: 1 });
+            self.m.sampling = Some(Sampling { random, n_wanted: 1, action: None });
             let result = self.generate(false);
             self.m.sampling = None;
             // A sample omits stuttering steps and most of a large set, so an empty one shows no deadlock.

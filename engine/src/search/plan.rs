@@ -53,6 +53,8 @@ pub(super) struct Plan {
     pub(super) proposes_clauses: bool,
     /// Whether the kernel goes first, because even one derivation of the module is costly.
     pub(super) is_costly: bool,
+    /// The most time by which the kernel's searches extend the time limit, so that they do not take the sorted prover's.
+    pub(super) extension: Duration,
     /// The work for sorted proofs, which also show that terms are well defined, once the kernel has proved all goals.
     pub(super) optional_work: Duration,
     /// The options of the tasks that judge.
@@ -211,7 +213,7 @@ const WRITTEN: &[Row] = &[
 
 /// The levels that follow both. A new proof lets the other goals repeat the last.
 const SEARCH: &[Row] = &[
-    untyped(1, Stated, 50, 10),
+    untyped(1, Stated, 50, 0),
     guaranteed(1, Task::Derive, Always, 0),
     budgeted(1, Task::Solve(Moderate), Always, 0),
     budgeted(1, Task::Types(Moderate), Ready, 0),
@@ -236,7 +238,7 @@ const REPEATED_LEVEL: u8 = 4;
 /// The end of `prove`.
 const PROVE: &[Row] = &[
     guaranteed(REPEATED_LEVEL, Task::ModelCheck, Always, 0),
-    guaranteed(5, Task::Walks, Safety, 20),
+    Row { due_after: Some(100), ..guaranteed(5, Task::Walks, Safety, 30) },
     budgeted(5, Task::DeepViolation, Safety, 10),
 ];
 
@@ -277,12 +279,12 @@ const BUDGET: u32 = 150;
 const RESERVE: u32 = 30;
 const RESERVED_LEVEL: u8 = 3;
 
-/// The share for [`Plan::optional_work`].
-const OPTIONAL: u32 = 10;
+/// The share for [`Plan::optional_work`]. A costly module gets half of it, since its sorted proofs seldom fit.
+const OPTIONAL: u32 = 20;
 /// The number of expression nodes from which a module is large.
 const LARGE: u32 = 1_000;
-/// The work in percent by which all rows are due earlier in such a module, where one sorted task may take the whole time.
-const HEAD_START: u32 = 50;
+/// The kernel's second search in such a module, where one sorted task may take the whole time.
+const EARLY_SEARCH: Row = untyped(2, Strengthened, 150, 0);
 
 impl Row {
     /// Whether it is in vain for a theorem that the kernel has proved.
@@ -295,7 +297,7 @@ impl Row {
 
     /// Whether it also runs after the time limit, because it is short and may still decide a goal.
     pub(super) fn is_last_resort(&self) -> bool {
-        matches!(self.task, Task::ModelCheck | Task::Walks | Task::Lemmas)
+        matches!(self.task, Task::ModelCheck | Task::Lemmas)
     }
 }
 
@@ -370,8 +372,9 @@ impl Plan {
         plan.is_costly =
             program.module.operators.iter().map(|it| it.body.n_nodes()).fold(0, u32::saturating_add) >= LARGE
                 || program.recursive().next().is_some();
-        for row in plan.rows.iter_mut().filter(|_| plan.is_costly) {
-            row.due_after = row.due_after.map(|share| share.saturating_sub(HEAD_START));
+        if plan.is_costly {
+            plan.optional_work /= 2;
+            plan.rows.iter_mut().filter(|it| it.task == EARLY_SEARCH.task).for_each(|it| *it = EARLY_SEARCH);
         }
 
         if !plan.is_costly && front.stored.is_none() && plan.written_proofs != WrittenProofs::First {
@@ -408,6 +411,7 @@ impl Plan {
             sampling: (solving.may_infer && solving.learning.is_some()).then(infer::Options::default),
             proposes_clauses: solving.learning.is_some(),
             is_costly: false,
+            extension: Duration::ZERO,
             may_prove_untyped: false,
             // The obligations of a baseline are those that it has recorded.
             optional_work: if front.stored.is_some() { Duration::MAX } else { unit * OPTIONAL / 100 },

@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Choices, Constant, Instance};
+use eval::instance::{Arbitrary, Choices, Constant, Instance};
 use eval::value::Value;
 use lang::ids::IdVec;
 use lang::print_typed;
@@ -130,11 +130,11 @@ fn has_uninterpreted_sort(sort: &Sort) -> bool {
 
 /// Picks an arbitrary value for each `CHOOSE` without a witness.
 fn arbitrary_choices(module: &Module) -> Choices {
-    let mut of_nothing = BTreeMap::new();
+    let (instance, mut of_nothing) = (arbitrary_instance(module, Choices::default()), BTreeMap::new());
     for operator in &module.operators {
         vcgen::expr::any(&operator.body, &mut |node| {
             if matches!(node.kind, ExprKind::Choose(..))
-                && let Some(value) = some_value(&node.sort)
+                && let Some(value) = Arbitrary::First.value(module, &instance, &node.sort)
             {
                 of_nothing.insert(node.sort.clone(), value);
             }
@@ -142,18 +142,6 @@ fn arbitrary_choices(module: &Module) -> Choices {
         });
     }
     Choices { without_witness: of_nothing, ..Choices::default() }
-}
-
-fn some_value(sort: &Sort) -> Option<Value> {
-    match sort {
-        Sort::Bool => Some(Value::Bool(false)),
-        Sort::Int => Some(Value::Int(0)),
-        Sort::Str => Some(Value::Str("".into())),
-        Sort::Set(_) => Some(Value::set([])),
-        Sort::Function(..) => Some(Value::function([])),
-        Sort::Tuple(items) => Some(Value::Tuple(items.iter().map(some_value).collect::<Option<_>>()?)),
-        Sort::Uninterpreted(_) | Sort::Record(_) => None,
-    }
 }
 
 /// The conjuncts of a formula, through operators without parameters.

@@ -130,7 +130,8 @@ pub(super) fn axiom(term: &Term, encoding: Encoding) -> Term {
         }
         Op::If => cases(&args[0], equal(named, &args[1]), equal(named, &args[2])),
         Op::Choose => {
-            let has_witness = match laws::has_extreme(term).filter(|_| encoding.has_laws) {
+            let law = laws::has_extreme(term).or_else(|| laws::has_subset(term));
+            let has_witness = match law.filter(|_| encoding.has_laws) {
                 Some(condition) => condition,
                 None if is_outside_a_set(term) => truth(true),
                 None => make(Op::Exists, args.clone()),

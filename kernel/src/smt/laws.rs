@@ -1,13 +1,12 @@
 //! Laws that follow from the definitions by induction, and so are beyond the solver: which constructed sets are
-//! finite, how a filter's size changes, and when a `CHOOSE` of a greatest or least member has a witness. Those that need no schema are in
-//! `Axioms.tla`.
+//! finite, how a filter's size changes, and when a `CHOOSE` has a witness. Those that need no schema are in `Axioms.tla`.
 
 use indexmap::IndexMap;
 
 use crate::binding::{open, open_fresh, substitute};
 use crate::logic::{
-    and, binary, binder, cases, equal, implies, int, is_integer, make, member, not, or, triggered, truth,
-    unary,
+    and, binary, binder, cases, equal, implies, int, is_integer, make, member, not, or, range, triggered,
+    truth, unary,
 };
 use crate::term::{Op, SetOp, Term};
 
@@ -99,6 +98,17 @@ pub(super) fn has_extreme(choice: &Term) -> Option<Term> {
     }
     let suffices = all(&|it| implies(&is_bound(&at(&of_x, it)), at(&condition, it)));
     Some(or([make(Op::Exists, choice.args.clone()), and([has_best, suffices])]))
+}
+
+/// For `CHOOSE x \in SUBSET S : Cardinality(x) = n`, a formula that implies that it has a witness.
+pub(super) fn has_subset(choice: &Term) -> Option<Term> {
+    let (sets, test) = (&choice.args[0], &choice.args[1].args[0]);
+    let ([set], [size, n]) = (&sets.args[..], &test.args[..]) else { return None };
+    let is_size = test.op == Op::Equal && *size == unary(Op::Cardinality, &Term::leaf(Op::Bound(0)));
+    (sets.op == Op::Set(SetOp::Powerset) && is_size && n.n_loose == 0).then(|| {
+        let fits = member(n, &range(&int(0), &unary(Op::Cardinality, set)));
+        or([make(Op::Exists, choice.args.clone()), and([unary(Op::IsFinite, set), fits])])
+    })
 }
 
 /// A term in `x` that a formula with this truth value compares with bound variables, and whether it is the greater.

@@ -3,6 +3,7 @@
 //! A theorem holds for all interpretations of the uninterpreted sorts, the constants and `CHOOSE`. Any
 //! instance that satisfies the assumptions is therefore a legitimate special case.
 
+mod arbitrary;
 mod candidates;
 mod enlarged;
 mod enumerate;
@@ -17,6 +18,7 @@ use lang::typed::ConstantId;
 
 use crate::value::Value;
 
+pub use arbitrary::Arbitrary;
 pub use enumerate::{EnumeratedInstance, Sizes, instances, instances_until};
 pub use random::{N_FRESH_IDS, instance_with_fresh_ids, random_instance};
 
@@ -58,6 +60,8 @@ pub struct Choices {
     /// by a hash of the seed and the candidates.
     pub seed: u64,
     /// The value of a `CHOOSE` without a witness, by sort. TLA+ leaves it unspecified, so any value is
-    /// legitimate. For a sort without an entry, evaluation is stuck.
+    /// legitimate. For a sort without an entry, it is an undefined term.
     pub without_witness: BTreeMap<Sort, Value>,
+    /// The values of undefined terms. Without any, their evaluation is stuck.
+    pub undefined: Option<Arbitrary>,
 }

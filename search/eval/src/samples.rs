@@ -16,7 +16,7 @@ use lang::sort::Sort;
 use lang::typed::walk::reachable_constants;
 use lang::typed::{ConstantId, ExprKind, FactKind, Module};
 
-use crate::instance::{Constant, EnumeratedInstance, Instance, Sizes, instances_until};
+use crate::instance::{Arbitrary, Constant, EnumeratedInstance, Instance, Sizes, instances_until};
 use crate::search::{SearchTask, Swarm};
 use crate::successors::{SpecPlan, SuccessorError};
 use crate::value::{State, Value};
@@ -55,6 +55,8 @@ pub struct Sample {
     pub states: Vec<State>,
     /// The number of actions that they have taken.
     pub n_actions: usize,
+    /// Whether one of them has ended at an undefined term.
+    pub meets_undefined: bool,
 }
 
 impl Sample {
@@ -69,14 +71,25 @@ impl Sample {
         swarm.grow(N_STATES, is_over);
 
         let (states, n_actions): (Vec<State>, _) = (swarm.states().cloned().collect(), swarm.n_actions());
+        let meets_undefined = swarm.error.as_ref().is_some_and(SuccessorError::is_undefined);
         if let Some(error) = swarm.error.take().filter(|_| n_actions == 0) {
             return Err(error);
         }
         drop(swarm);
 
-        let sample =
-            Self { instance: found.instance, is_confirmed: found.undecided.is_empty(), states, n_actions };
+        let sample = Self {
+            instance: found.instance,
+            is_confirmed: found.undecided.is_empty(),
+            states,
+            n_actions,
+            meets_undefined,
+        };
         Ok((!sample.states.is_empty()).then_some(sample))
+    }
+
+    /// Its instance, with values for undefined terms if walks need them to go on.
+    pub fn instance_for_walks(&self) -> Instance {
+        self.instance.with_undefined(self.meets_undefined.then_some(Arbitrary::First))
     }
 
     /// Grows with the numbers of states and actions.

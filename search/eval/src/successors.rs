@@ -19,7 +19,7 @@ use lang::source::Span;
 use lang::typed::{Expr, ExprKind, LocalId, Module, Time, VariableId};
 
 use crate::env::Env;
-use crate::evaluate::Stuck;
+use crate::evaluate::{Stuck, StuckReason};
 use crate::specification::SafetySpec;
 use crate::value::{State, Value};
 
@@ -84,6 +84,13 @@ pub enum SuccessorError {
         /// The expression that reads the unassigned variable, if one was waiting for it.
         read_at: Option<Span>,
     },
+}
+
+impl SuccessorError {
+    /// Whether the cause is a term whose value TLA+ leaves unspecified.
+    pub fn is_undefined(&self) -> bool {
+        matches!(self, Self::Stuck(Stuck { reason: StuckReason::Unspecified, .. }))
+    }
 }
 
 impl From<Stuck> for SuccessorError {

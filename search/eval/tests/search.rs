@@ -632,12 +632,18 @@ fn scripted_walks_repeat_a_whole_operation() {
     );
     let steps = SpecPlan::new(&fixture.module, &fixture.spec);
     let task = SearchTask::unchecked(&steps, &fixture.instance);
-    let [free, scripted] = [Swarm::with_novelty(task, 0), Swarm::with_scripts(task, 0)].map(|mut swarm| {
-        swarm.max_fruitless = 100;
-        swarm.grow(1_000, &|| false);
-        swarm.trace(swarm.states().len() - 1).expect("a behavior").labels.len()
+
+    // The number of seeds with which three rounds are completed before the walks give up.
+    let [free, scripted] = [Swarm::with_novelty, Swarm::with_scripts].map(|new| {
+        let is_deep = |seed: &u64| {
+            let mut swarm = new(task, *seed);
+            swarm.max_fruitless = 40;
+            swarm.grow(13, &|| false);
+            swarm.states().len() >= 13
+        };
+        (0..40).filter(is_deep).count()
     });
-    assert!(scripted > free, "{scripted} steps against {free}");
+    assert!(scripted > free, "{scripted} against {free}");
 }
 
 #[test]

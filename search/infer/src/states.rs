@@ -123,9 +123,9 @@ impl<'a> Explorer<'a> {
                 break;
             }
 
-            let typical = most_typical(of_size.all.iter()).map(|it| &it.instance);
-            for instance in of_size.all.iter().map(|it| it.instance.clone()) {
-                let is_typical = typical == Some(&instance);
+            let typical = most_typical(of_size.all.iter()).map(Sample::instance_for_walks);
+            for instance in of_size.all.iter().map(Sample::instance_for_walks) {
+                let is_typical = typical.as_ref() == Some(&instance);
                 let is_natural = is_typical && (entry >= size || picked.is_empty());
                 let is_like = |known: &Instance| {
                     (&known.constants, &known.sizes) == (&instance.constants, &instance.sizes)
@@ -219,7 +219,7 @@ impl<'a> Explorer<'a> {
     fn with_states(&self, instance: Instance) -> Result<Option<Instance>, SuccessorError> {
         let until = Budget::new(self.options.time / TIME_DIVISOR);
         let found = EnumeratedInstance { instance, undecided: Vec::new() };
-        Ok(Sample::of(self.steps, found, &|| self.is_past(until))?.map(|it| it.instance))
+        Ok(Sample::of(self.steps, found, &|| self.is_past(until))?.map(|it| it.instance_for_walks()))
     }
 
     /// Continues the walks until about `n` states are known. If a new state violates a property, returns the

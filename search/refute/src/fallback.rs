@@ -8,8 +8,8 @@
 use std::collections::BTreeSet;
 
 use budget::Budget;
+use eval::instance::Arbitrary;
 use eval::replay::Counterexample;
-use eval::value::Value;
 use lang::sort::Sort;
 use lang::typed::ExprKind;
 use lang::typed::walk::visit_reachable;
@@ -45,10 +45,10 @@ pub(crate) fn try_default_instances(
         }
         let model = sat.model(&builder.circuit);
         let Some(plain) = builder.decode_all(&model, false, false) else { continue };
-        for variant in 0..2 {
+        for arbitrary in [Arbitrary::Second, Arbitrary::First] {
             let mut candidate = plain.clone();
             for sort in &sorts {
-                if let Some(value) = simple_value(sort, variant) {
+                if let Some(value) = arbitrary.value(question.module, &plain.instance, sort) {
                     candidate.instance.choices.without_witness.entry(sort.clone()).or_insert(value);
                 }
             }
@@ -58,23 +58,6 @@ pub(crate) fn try_default_instances(
         }
     }
     None
-}
-
-/// A simple value of a sort.
-fn simple_value(sort: &Sort, variant: i64) -> Option<Value> {
-    match sort {
-        Sort::Bool => Some(Value::Bool(variant != 0)),
-        Sort::Int => Some(Value::Int(variant - 1)),
-        Sort::Uninterpreted(id) => Some(Value::Element(*id, 0)),
-        Sort::Set(_) => Some(Value::set([])),
-        Sort::Function(..) => Some(Value::function([])),
-        Sort::Tuple(sorts) => {
-            let items: Option<Vec<Value>> = sorts.iter().map(|sort| simple_value(sort, variant)).collect();
-            Some(Value::Tuple(items?.into()))
-        }
-        Sort::Str => Some(Value::Str("other".into())),
-        Sort::Record(_) => None,
-    }
 }
 
 /// The sorts of the `CHOOSE` expressions in the query, including those in the operators that it uses.

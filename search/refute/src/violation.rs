@@ -4,6 +4,7 @@
 //! violation of a trace that is returned.
 
 mod deep;
+mod undefined;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -13,7 +14,7 @@ use budget::Budget;
 use eval::compiled::Generator;
 use eval::evaluate::temporal::TemporalPart;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::Instance;
+use eval::instance::{Arbitrary, Instance};
 use eval::samples::Samples;
 use eval::search::symmetry::{Permutation, Symmetry};
 use eval::search::{
@@ -114,8 +115,23 @@ impl<'a> ViolationSearch<'a> {
         Self { samples: Some(samples), ..self }
     }
 
-    /// Searches an instance for a violation.
+    /// Searches an instance for a violation. If an undefined term stops the search, it gets an arbitrary value.
     pub fn find(
+        &self,
+        instance: &Instance,
+        method: Method<'_>,
+        budget: Budget,
+    ) -> Result<Violation, NoViolation> {
+        match self.explore(instance, method, budget) {
+            Err(NoViolation::Failed(error)) if error.is_undefined() && !self.invariants().is_empty() => {
+                let interpreted = instance.with_undefined(Some(Arbitrary::First));
+                self.explore(&interpreted, method, budget).or(Err(NoViolation::Failed(error)))
+            }
+            result => result,
+        }
+    }
+
+    fn explore(
         &self,
         instance: &Instance,
         method: Method<'_>,
@@ -134,7 +150,8 @@ impl<'a> ViolationSearch<'a> {
             (Method::Walks(max_states), _) => {
                 let mut swarm = Swarm::new(self.task(instance), 0);
                 let found = self.walk(&mut swarm, max_states, budget);
-                found.ok_or(NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 })
+                let incomplete = NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 };
+                found.ok_or(swarm.error.map_or(incomplete, NoViolation::Failed))
             }
         }
     }
@@ -163,15 +180,26 @@ impl<'a> ViolationSearch<'a> {
     pub fn confirm(&self, instance: &Instance, trace: Trace, invariant: Option<usize>) -> Option<Violation> {
         let budget = Budget::new(CONFIRMATION_WORK);
         let is_over = || self.is_over(budget);
-        let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
-
         let falsified = invariant.map(|position| &self.invariants()[position]);
-        if check_trace(&evaluator, &self.spec, &trace, falsified) != Confirmation::Confirmed {
-            return None;
+        let is_confirmed = |instance: &Instance| {
+            let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
+            check_trace(&evaluator, &self.spec, &trace, falsified) == Confirmation::Confirmed
+        };
+
+        let plain = instance.with_undefined(None);
+        if is_confirmed(&plain) {
+            self.keep(&plain, trace.states.iter());
+            return Some(Violation { instance: plain, trace, invariant });
         }
 
-        self.keep(instance, trace.states.iter());
-        Some(Violation { instance: instance.clone(), trace, invariant })
+        // The invariant itself must be defined.
+        let (falsified, end) = (falsified?, Moment { now: trace.states.last(), next: None });
+        let evaluator = Evaluator::new(self.steps.module(), &plain, Bounds::Strict).until(&is_over);
+        let is_violation = *instance != plain
+            && evaluator.formula(&falsified.formula, end) == Ok(false)
+            && is_confirmed(instance)
+            && self.recurs_with_other_values(instance, &trace, falsified, &is_over);
+        is_violation.then(|| Violation { instance: instance.clone(), trace, invariant })
     }
 
     /// A shortest violation in the same instance, if that is found quickly.
@@ -182,7 +210,7 @@ impl<'a> ViolationSearch<'a> {
     }
 
     fn keep<'s>(&self, instance: &Instance, states: impl Iterator<Item = &'s State>) {
-        if let Some(samples) = self.samples {
+        if let Some(samples) = self.samples.filter(|_| instance.choices.undefined.is_none()) {
             samples.add(&self.steps, instance, &states.collect::<Vec<_>>());
         }
     }

@@ -9,8 +9,14 @@ use kernel::term::Term;
 use kernel::{GoalId, Induction};
 
 use crate::Lemma;
+use crate::names::Names;
 use crate::proposals::{Class, Proposal};
+use crate::samples::{Samples, truths};
 use crate::symbols::{is_typing, variables};
+use crate::text::Writer;
+
+/// The most nodes of a conjunct that is written out to be tested.
+const MAX_TESTED: u32 = 5_000;
 
 /// A conjunct of a theorem or of a proposal.
 pub(crate) struct Candidate {
@@ -28,6 +34,8 @@ pub(crate) struct Candidate {
     pub(crate) support: Option<BTreeSet<usize>>,
     /// Those that they have used in this search.
     pub(crate) used: BTreeSet<usize>,
+    /// Whether a sampled state violates it.
+    pub(crate) is_false: bool,
     /// The goal because of which it is dropped.
     pub(crate) failure: Option<GoalId>,
 }
@@ -71,6 +79,7 @@ impl Candidates {
                     clause: None,
                     support: None,
                     used: BTreeSet::new(),
+                    is_false: false,
                     failure: None,
                 });
             }
@@ -120,6 +129,23 @@ impl Candidates {
         candidate.is_typing = lemma.is_type;
     }
 
+    /// Tests the invariants so far on the samples.
+    pub(crate) fn mark_false(&mut self, samples: &[&dyn Samples], names: &Names) {
+        let invariants =
+            self.positions.iter().filter(|((it, is_always), _)| *is_always && it.size <= Some(MAX_TESTED));
+        let (positions, texts): (Vec<usize>, Vec<String>) = invariants
+            .filter_map(|((it, _), position)| Some((*position, Writer::new(names).bare(it)?)))
+            .unzip();
+
+        let mut truth_of = truths(samples, &texts);
+        for (number, position) in positions.into_iter().enumerate() {
+            if truth_of(number) == Some(false) {
+                tracing::debug!("false in a sample: {}", self.all[position].name);
+                self.all[position].is_false = true;
+            }
+        }
+    }
+
     pub(crate) fn is_dropped(&self, position: usize) -> bool {
         self.all[position].failure.is_some()
     }
@@ -132,7 +158,7 @@ impl Candidates {
             }
             _ => false,
         };
-        !is_subsumed && !self.is_dropped(position)
+        !is_subsumed && !self.is_dropped(position) && !self.all[position].is_false
     }
 }
 

@@ -87,7 +87,7 @@ pub struct Failure {
 /// Records the result for a theorem with these conjuncts.
 pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[usize], outcome: &mut Outcome) {
     if let Some(proof) = proof(search, theorem) {
-        tracing::debug!(n_goals = proof.goals.len(), "proved {theorem}");
+        tracing::debug!(n_goals = proof.goals.len(), cost = search.pool.spent(), "proved {theorem}");
         outcome.failures.remove(theorem);
         outcome.proofs.insert(theorem.to_owned(), proof);
     } else if let Some(goal) = conjuncts.iter().find_map(|it| search.candidates.all[*it].failure) {

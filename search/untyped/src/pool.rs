@@ -31,6 +31,8 @@ pub struct Pool {
     /// The results that were charged to the budget.
     results: Mutex<BTreeMap<String, QueryResult>>,
     spent: AtomicU64,
+    /// The part of that which is not for queries.
+    overhead: AtomicU64,
     error: Mutex<Option<SolverError>>,
 }
 
@@ -56,6 +58,7 @@ impl Pool {
             cached: BTreeMap::new(),
             results: Mutex::default(),
             spent: AtomicU64::new(0),
+            overhead: AtomicU64::new(0),
             error: Mutex::default(),
         }
     }
@@ -106,10 +109,20 @@ impl Pool {
         self.spent.load(Ordering::Relaxed)
     }
 
+    /// The cost of the work other than queries, which a later search repeats.
+    pub fn overhead(&self) -> u64 {
+        self.overhead.load(Ordering::Relaxed)
+    }
+
+    fn add_overhead(&self, units: u64) {
+        self.spent.fetch_add(units, Ordering::Relaxed);
+        self.overhead.fetch_add(units, Ordering::Relaxed);
+    }
+
     /// Charges other work to the budget.
     pub(crate) fn charge(&self, work: std::time::Duration) {
         let units = work.as_nanos() / budget::Work::ResourceUnit.times(1).as_nanos();
-        self.spent.fetch_add(u32::try_from(units).unwrap_or(u32::MAX).into(), Ordering::Relaxed);
+        self.add_overhead(u32::try_from(units).unwrap_or(u32::MAX).into());
     }
 
     /// The first solver error, if there was one.
@@ -191,7 +204,7 @@ impl Solver for Pool {
     }
 
     fn count_steps(&self, n_steps: usize) {
-        self.spent.fetch_add(STEP_COST * n_steps as u64, Ordering::Relaxed);
+        self.add_overhead(STEP_COST * n_steps as u64);
     }
 
     fn is_exhausted(&self) -> bool {

@@ -39,7 +39,7 @@ pub(crate) struct Search<'a, 'k> {
     /// The resource units of the last proof of each goal.
     pub(crate) costs: BTreeMap<GoalId, u64>,
 
-    pool: &'a Pool,
+    pub(crate) pool: &'a Pool,
     /// What preconditions are tested on, and written in.
     samples: Option<(&'a [&'a dyn Samples], Names)>,
     withheld: BTreeSet<String>,
@@ -75,15 +75,25 @@ pub(crate) fn run(
     }
     theorems.retain(|name, _| request.theorems.contains(name));
 
+    let samples = Some(request.samples)
+        .filter(|it| !it.is_empty())
+        .map(|it| (it, Names::new(request.source, &names::declared(request.source), checker)));
+    if let Some((samples, names)) = &samples {
+        candidates.mark_false(samples, names);
+    }
+    // Of a false theorem, only the step that violates it is of interest.
+    for conjuncts in theorems.values_mut() {
+        if let Some(violated) = conjuncts.iter().find(|it| candidates.all[**it].is_false) {
+            *conjuncts = vec![*violated];
+        }
+    }
+
     for proposal in proposals {
         candidates.add_proposal(checker, &mut induction, proposal);
     }
     request.lemmas.iter().for_each(|it| candidates.restore(&mut induction, it));
     tracing::debug!(n_cases = induction.cases().len(), n_candidates = candidates.all.len(), "untyped search");
 
-    let samples = Some(request.samples)
-        .filter(|it| !it.is_empty())
-        .map(|it| (it, Names::new(request.source, &names::declared(request.source), checker)));
     let (costs, n_failures, failed_steps) = Default::default();
     let mut search = Search {
         checker,
@@ -130,7 +140,7 @@ impl Search<'_, '_> {
     fn revive(&mut self) {
         for (position, candidate) in self.candidates.all.iter_mut().enumerate() {
             // A clause has had all its stages.
-            if candidate.class != Class::Clause && candidate.failure.take().is_some() {
+            if candidate.class != Class::Clause && !candidate.is_false && candidate.failure.take().is_some() {
                 self.induction.set_implied(position, candidate.class == Class::Bound);
                 self.failed_steps.remove(&position);
             }

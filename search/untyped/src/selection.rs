@@ -63,6 +63,8 @@ const CLAUSES: Stage = usual(Effort::Proposed, Selection::Clauses, 200_000);
 const ALL: Stage =
     Stage { triggers: Triggers::Bounds, ..usual(Effort::Strengthened, Selection::All, 300_000) };
 const PRECONDITIONS: Stage = usual(Effort::Strengthened, Selection::Preconditions, 200_000);
+/// More hypotheses do not help a goal that has only lacked budget.
+const LONGER: Stage = usual(Effort::Strengthened, Selection::Types, 600_000);
 const DEEP: Stage = Stage {
     triggers: Triggers::Bounds,
     depth: [8, 40],
@@ -72,7 +74,7 @@ const UNSIMPLIFIED: Stage = Stage { simplifies: false, ..usual(Effort::Thorough,
 
 const LEMMAS: Stage = Stage { simplifies: false, ..usual(Effort::Stated, Selection::Lemmas, 300_000) };
 
-const OF_STATED: &[Stage] = &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, DEEP, UNSIMPLIFIED];
+const OF_STATED: &[Stage] = &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, DEEP, UNSIMPLIFIED];
 const OF_IMPLIED: &[Stage] = &[STATED, ALL, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
@@ -160,7 +162,7 @@ impl Selector<'_> {
         let mut mentioned: BTreeSet<String> =
             all.iter().flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
         mentioned.retain(|it| match stage.selection {
-            _ if it == "Choose" => all.iter().any(|it| has_extreme(it)),
+            _ if it == "Choose" => all.iter().any(|it| has_finite_choice(it)),
             Selection::All | Selection::Lemmas => true,
             _ if stage.effort == Effort::Thorough => true,
             _ if it == "Cardinality" && !is_counting => false,
@@ -410,10 +412,14 @@ fn has_count(formula: &Term) -> bool {
     symbols(formula).contains("Cardinality") && formula.subterms().iter().any(is_count)
 }
 
-/// Whether a formula may choose a greatest or least member, for which a set must be finite.
-fn has_extreme(formula: &Term) -> bool {
+/// Whether a formula may choose a greatest or least member, or a subset of some size, for which a set must be finite.
+fn has_finite_choice(formula: &Term) -> bool {
     let compares = |test: &Term| {
-        test.subterms().iter().any(|it| matches!(it.op, Op::Less | Op::LessEqual) && it.n_loose > 1)
+        test.subterms().iter().any(|it| match it.op {
+            Op::Less | Op::LessEqual => it.n_loose > 1,
+            Op::Cardinality => it.args[0].op == Op::Bound(0),
+            _ => false,
+        })
     };
     symbols(formula).contains("Choose")
         && formula

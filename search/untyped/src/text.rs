@@ -28,7 +28,7 @@ impl<'a> Writer<'a> {
         self.operand(term).map(|it| bare(&it).to_owned())
     }
 
-    /// The text of a term as an operand of any operator. One with a prime or a call has none.
+    /// The text of a term as an operand of any operator. One with a prime or a recursive call has none.
     pub(crate) fn operand(&mut self, term: &Term) -> Option<String> {
         let name = self.variables.get(term).or_else(|| self.names.of_terms.get(term));
         if let Some(text) = literal(term).or_else(|| name.cloned()) {
@@ -36,6 +36,9 @@ impl<'a> Writer<'a> {
         }
 
         match (&term.op, &term.args[..]) {
+            (Op::Call(_), [predicate, args @ ..]) => {
+                self.operand(&args.iter().fold(predicate.clone(), |body, it| kernel::open(&body, it)))
+            }
             (op, [domain, binder]) if matches!(binder.op, Op::Bind(_)) => self.binding(op, domain, binder),
             (Op::Not, [inner]) if matches!(inner.op, Op::Equal | Op::In) => {
                 let operator = if inner.op == Op::Equal { "#" } else { r"\notin" };

@@ -71,6 +71,8 @@ enum Tactic {
     Plain,
     /// Like `Plain`, without the axioms that compare the sizes of any two sets, and without the items of selections.
     Counting,
+    /// Like `Members`, after simplification, as in the kernel's own search.
+    Simplified,
     Members,
     Integers,
     Guards,
@@ -91,8 +93,9 @@ impl Tactic {
 
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 20] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 21] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
+    (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
     (Selection::Core, Tactic::Members, [8, 40], 200),
@@ -115,7 +118,7 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 20] = [
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 6;
+const N_BRIEF: usize = 7;
 
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
@@ -145,7 +148,7 @@ impl Advisor for Portfolio<'_> {
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
                     laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
                     unfold: tactic == Tactic::Unfolded,
-                    simplify: false,
+                    simplify: tactic == Tactic::Simplified,
                     focus: false,
                     names: false,
                     predecessors: false,
@@ -153,7 +156,9 @@ impl Advisor for Portfolio<'_> {
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
-                        Tactic::Members | Tactic::Pairs | Tactic::Extensional => Triggers::Members,
+                        Tactic::Simplified | Tactic::Members | Tactic::Pairs | Tactic::Extensional => {
+                            Triggers::Members
+                        }
                         Tactic::Plain | Tactic::Counting | Tactic::Models | Tactic::Successors => {
                             Triggers::Selective
                         }
@@ -165,6 +170,7 @@ impl Advisor for Portfolio<'_> {
                         Tactic::Pairs => Extensionality::Pairs,
                         Tactic::Plain
                         | Tactic::Counting
+                        | Tactic::Simplified
                         | Tactic::Members
                         | Tactic::Integers
                         | Tactic::Guards

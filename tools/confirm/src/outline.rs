@@ -17,7 +17,7 @@ use lang::source::Span;
 use lang::typed::walk::any_reachable;
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
 use vcgen::alpha::Key;
-use vcgen::decompose::{Decomposition, Postcondition, UNTYPED};
+use vcgen::decompose::{BY_MODEL_CHECK, Decomposition, Postcondition, UNTYPED};
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan};
 use vcgen::program::{Equation, Recursion};
 
@@ -45,9 +45,10 @@ pub struct Outline {
 }
 
 impl Outline {
-    /// Leaves out the theorems that only the kernel has proved. No other proof uses them.
+    /// Leaves out the theorems that only the kernel has proved, which no other proof uses, and those for which both
+    /// provers have failed, so that only a model check has proved them.
     pub fn skip_untyped(&mut self) {
-        self.theorems.retain(|it| it.method != UNTYPED);
+        self.theorems.retain(|it| it.method != UNTYPED && it.method != BY_MODEL_CHECK);
     }
 }
 

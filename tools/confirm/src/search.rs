@@ -107,6 +107,10 @@ type Open = BTreeSet<String>;
 impl Search<'_, '_> {
     fn module(&mut self) {
         let outline = self.outline;
+        if outline.theorems.is_empty() {
+            return;
+        }
+
         let brief = Portfolio { cores: &[], witnesses: &[], labels: &outline.labels, is_brief: true };
         for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
             // The defining equation of a sum over a set would only unfold it without end.
@@ -121,11 +125,11 @@ impl Search<'_, '_> {
             let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
         }
 
-        // Liveness theorems fail more often, so they come last, unless others need them.
+        // Untyped proofs need only be repeated. Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> =
             outline.theorems.iter().filter(|it| !it.method.starts_with(vcgen::decompose::BY_STEPS)).collect();
-        theorems.sort_by_key(|it| !it.tactics.is_empty() && !is_used(&it.name));
+        theorems.sort_by_key(|it| (it.untyped.is_empty(), !it.tactics.is_empty() && !is_used(&it.name)));
 
         let mut unconfirmed = BTreeSet::new();
         for theorem in theorems {

@@ -37,6 +37,9 @@ pub fn format_constants(module: &Module, instance: &Instance, names: &Names<'_>)
     }));
     let without_witness = instance.choices.without_witness.values();
     lines.extend(without_witness.map(|value| format!("CHOOSE without a witness is {}", names.value(value))));
+    if instance.choices.undefined.is_some() {
+        lines.push("undefined terms have arbitrary values, here 0, FALSE, {} and so on".to_owned());
+    }
     lines
 }
 

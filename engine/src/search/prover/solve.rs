@@ -310,7 +310,10 @@ impl Prover<'_> {
             let is_wanted = round <= last_round && self.is_due(idx, round);
             // The counterexample of a theorem explains its failure, even if no round follows.
             let is_explained = effort == SearchEffort::Brief && self.pool.derivation(id).is_theorem;
-            if self.pool.is_proved(idx) || ((is_wanted || is_explained) && self.is_refuted(id, idx, effort)) {
+            if self.pool.is_proved(idx)
+                || self.is_over()
+                || ((is_wanted || is_explained) && self.is_refuted(id, idx, effort))
+            {
                 break;
             }
             if is_wanted {

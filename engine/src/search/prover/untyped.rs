@@ -42,6 +42,8 @@ pub(in crate::search) struct Untyped {
     pub(super) replaced: OnceLock<Replaced>,
     /// The queries so far, which later searches need not pay for.
     queries: Option<Pool>,
+    /// The other costs of the last search for a goal. The next one repeats that work before it gets any further.
+    overheads: BTreeMap<GoalId, u64>,
     /// The processor time of the searches so far, in milliseconds.
     pub(in crate::search) millis: Arc<AtomicU64>,
 }
@@ -160,7 +162,8 @@ impl Prover<'_> {
             timed(&mut self.times.search, || model.map(|it| SampledStates::of(it, &assumptions, &self.stop)));
         let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
 
-        let queries = self.queries(pass.allowance);
+        let queries =
+            self.queries(pass.allowance, self.untyped.overheads.get(&goals[0]).copied().unwrap_or(0));
         let request = Request {
             source: self.untyped.source.get_or_insert_with(|| crate::kernel_source::source(self.front)),
             theorems: &theorems,
@@ -184,6 +187,7 @@ impl Prover<'_> {
             "task: untyped {:?}",
             pass.effort
         );
+        self.untyped.overheads.extend(goals.iter().map(|it| (*it, queries.overhead())));
         self.keep_queries(queries);
 
         for (goal, name) in goals.iter().zip(&theorems) {
@@ -232,14 +236,14 @@ impl Prover<'_> {
         Vec::from_iter(texts.cloned().collect::<indexmap::IndexSet<_>>())
     }
 
-    fn queries(&mut self, allowance: Duration) -> Pool {
+    fn queries(&mut self, allowance: Duration, repeated: u64) -> Pool {
         let workers =
             (0..self.settings.n_workers.max(1)).map(|it| self.settings.backends.backend(it, &self.stop));
         let limits = Limits { timeout: self.settings.limits.timeout.min(CALL_TIME), ..self.settings.limits };
         let budget =
             u64::try_from(allowance.as_nanos() / Work::ResourceUnit.times(1).as_nanos()).unwrap_or(u64::MAX);
 
-        let pool = Pool::new(workers, limits, &self.stop).with_budget(budget);
+        let pool = Pool::new(workers, limits, &self.stop).with_budget(budget.saturating_add(repeated));
         match self.untyped.queries.take() {
             Some(earlier) => pool.after(earlier),
             None => pool.with_results(

@@ -167,6 +167,16 @@ impl<'m> Generator<'m> {
         best.map_or(ended.map(|()| None), |(_, action, state)| Ok(Some((action, state))))
     }
 
+    /// The end of a random step of an action, if compiled code finds one.
+    pub(crate) fn step_of(&mut self, from: &State, action: ActionId, dice: &Dice) -> Option<State> {
+        let compiled: Vec<usize> = (0..self.actions.len()).filter(|at| self.actions[*at] == action).collect();
+        let (handles, order) =
+            (self.import(from), Order::OfAction { seed: dice.roll(), action: *dice.pick(&compiled)? });
+
+        let step = self.compiled.successors(Some(&handles), order)?.pop()?;
+        self.export(&step.state)
+    }
+
     /// Up to `limit` random steps that change the state, of as many actions as possible. The state need not be
     /// reachable, so a failure of compiled code does not count against that code.
     pub fn random_steps(

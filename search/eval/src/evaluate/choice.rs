@@ -10,7 +10,7 @@ use lang::sort::Sort;
 
 use super::enumerate::Enumeration;
 use super::lazy::LazyValue;
-use super::{Evaluation, Stuck, StuckReason, stuck};
+use super::{Evaluation, Stuck, StuckReason};
 use crate::instance::Choices;
 use crate::value::Value;
 
@@ -104,7 +104,7 @@ impl Evaluation<'_> {
         if candidates.is_empty() {
             return match choices.without_witness.get(&e.sort) {
                 Some(value) => Ok(value.clone()),
-                None => stuck(StuckReason::Unspecified, e.span),
+                None => self.undefined(e),
             };
         }
         pick(choices, candidates).cloned().ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span })

@@ -513,6 +513,9 @@ pub(super) fn constants_hull(evaluator: &Evaluator<'_>) -> Option<Hull> {
     for value in evaluator.instance.choices.without_witness.values() {
         is_finite &= hull.add_value(value);
     }
+    if evaluator.instance.choices.undefined.is_some() {
+        is_finite &= hull.add_value(&Value::set([Value::Int(-1), Value::Int(0)]));
+    }
     for (candidates, value) in &evaluator.instance.choices.table {
         is_finite &= candidates.iter().chain([value]).all(|value| hull.add_value(value));
     }

@@ -83,6 +83,10 @@ impl Evaluation<'_> {
             }
             ExprKind::Arithmetic(operator, a, b) => {
                 let (a, b) = (self.int(a)?, self.int(b)?);
+                let is_undefined = b == 0 && matches!(operator, Arithmetic::Divide);
+                if is_undefined && let Value::Int(number) = self.undefined(e)? {
+                    return Ok(number);
+                }
                 arithmetic(*operator, a, b, e.span)
             }
             _ => {
@@ -224,7 +228,7 @@ impl Evaluation<'_> {
                 Value::sequence(items)
             }
             ExprKind::Function(binder, body) => return self.function(binder, body, e.span),
-            ExprKind::Index(function, argument) => return self.index(function, argument, e.span),
+            ExprKind::Index(function, argument) => return self.index(e, function, argument),
             ExprKind::Except(function, argument, value) => self.except(function, argument, value, e.span)?,
             ExprKind::Domain(function) => return self.domain_of(function, e.span),
             ExprKind::Cardinality(set) => {
@@ -256,7 +260,9 @@ impl Evaluation<'_> {
         };
         match self.slot(sort, shape, field).and_then(|slot| values.get(slot)) {
             Some(value) => Ok(LazyValue::Plain(value.clone())),
-            None => stuck(StuckReason::Unspecified, e.span),
+            // A field of another sort, such as another variant of a union, has a value.
+            None if self.has_field_of_name(sort, shape, field) => stuck(StuckReason::Unspecified, e.span),
+            None => self.undefined(e).map(LazyValue::Plain),
         }
     }
 
@@ -296,17 +302,31 @@ impl Evaluation<'_> {
     }
 
     /// `f[x]`
-    fn index(&mut self, function: &Expr, argument: &Expr, span: Span) -> Result<LazyValue, Stuck> {
+    fn index(&mut self, e: &Expr, function: &Expr, argument: &Expr) -> Result<LazyValue, Stuck> {
         let argument = self.eval(argument)?;
         if let (Some(Value::Function(entries)), LazyValue::Plain(argument)) = (self.peek(function), &argument)
         {
-            return match self.position(entries, argument, span)? {
+            return match self.position(entries, argument, e.span)? {
                 Some(position) => Ok(LazyValue::Plain(entries[position].1.clone())),
-                None => stuck(StuckReason::Unspecified, span),
+                None => self.undefined(e).map(LazyValue::Plain),
             };
         }
+        if self.instance.choices.undefined.is_some() {
+            let domain = self.domain_of(function, e.span)?;
+            if !self.is_member(&argument, &domain, e.span)? {
+                return self.undefined(e).map(LazyValue::Plain);
+            }
+        }
+
         let function = self.eval_deferred(function)?;
-        self.apply_function(&function, argument, span)
+        self.apply_function(&function, argument, e.span)
+    }
+
+    /// The value that the instance gives to an undefined term, if it gives one.
+    pub(super) fn undefined(&self, e: &Expr) -> Result<Value, Stuck> {
+        let value =
+            self.instance.choices.undefined.and_then(|it| it.value(self.module, self.instance, &e.sort));
+        value.ok_or(Stuck { reason: StuckReason::Unspecified, span: e.span })
     }
 
     /// The value of a function at an argument.

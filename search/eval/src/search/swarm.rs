@@ -36,8 +36,8 @@ const FREE_WALK_PERIOD: usize = 8;
 /// The number of scripts in a walk, and the number of random ones of which each is the longest.
 const SCRIPTS_PER_WALK: usize = 3;
 const SCRIPTS_PER_DRAW: usize = 4;
-/// The most steps among which one of a given action is looked for.
-const MAX_SCRIPTED_OFFERS: usize = 200;
+/// How often a script is begun, since the random arguments of one step may disable the next.
+const TRIES_PER_SCRIPT: usize = 4;
 /// The default of [`Swarm::max_fruitless`].
 const MAX_FRUITLESS_WALKS: usize = 30;
 
@@ -201,8 +201,11 @@ impl<'m> Swarm<'m> {
     fn walk(&mut self, is_over: &dyn Fn() -> bool) -> Result<(), SuccessorError> {
         let Some(mut at) = self.start(is_over)? else { return Ok(()) };
         if self.scripts.as_ref().is_some_and(|it| !it.is_empty()) && self.dice.below(FREE_WALK_PERIOD) != 0 {
+            while let Some(parent) = self.states[at].parent {
+                at = parent;
+            }
             for _ in 0..SCRIPTS_PER_WALK {
-                at = self.follow_script(at, is_over)?;
+                at = self.follow_script(at, is_over);
             }
             return Ok(());
         }
@@ -221,9 +224,9 @@ impl<'m> Swarm<'m> {
         Ok(())
     }
 
-    /// Takes the enabled actions of a random script from the state at a position, and returns that of the last state.
-    fn follow_script(&mut self, mut at: usize, is_over: &dyn Fn() -> bool) -> Result<usize, SuccessorError> {
-        let Some(scripts) = &self.scripts else { return Ok(at) };
+    /// Follows a random script from the state at a position. Returns that of its end, or the same if it gets stuck.
+    fn follow_script(&mut self, at: usize, is_over: &dyn Fn() -> bool) -> usize {
+        let Some(scripts) = &self.scripts else { return at };
         let drawn = (0..SCRIPTS_PER_DRAW).map(|_| &scripts[self.dice.below(scripts.len())]);
         let mut script = drawn.max_by_key(|it| it.len()).cloned().unwrap_or_default();
 
@@ -232,16 +235,12 @@ impl<'m> Swarm<'m> {
             script.remove(self.dice.below(script.len()));
         }
 
-        for wanted in script {
-            let (from, penalty) = (&self.states.keys()[at], |action| usize::from(action != wanted));
-            let step = self.generator.pick(Some(from), &self.dice, MAX_SCRIPTED_OFFERS, &penalty, is_over)?;
-            if let Some((action, state)) =
-                step.filter(|(action, _)| *action == wanted && self.states[at].depth < MAX_DEPTH)
-            {
-                at = self.record_step(at, action, state);
-            }
-        }
-        Ok(at)
+        let mut step = |from: usize, action: &ActionId| {
+            let state = self.generator.step_of(&self.states.keys()[from], *action, &self.dice)?;
+            (self.states[from].depth < MAX_DEPTH && !is_over())
+                .then(|| self.record_step(from, *action, state))
+        };
+        (0..TRIES_PER_SCRIPT).find_map(|_| script.iter().try_fold(at, &mut step)).unwrap_or(at)
     }
 
     /// Records a step from the state at a position, and returns that of its end.
