@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use serde_json::Value;
 
-use crate::program::{project, run_in};
+use crate::program::{command, project, run_in};
 use crate::schema::Schema;
 
 /// `Rate[visits]` is undefined beyond the constraint, so the sorted prover has no proof. `Counted` needs the type
@@ -222,13 +222,13 @@ fn a_conjunct_that_a_sample_violates_gets_no_preconditions() {
     let body = format!(
         "{BATH}\nRECURSIVE Zero(_)\nZero(n) == IF n =< 0 THEN 0 ELSE Zero(n - 1)\nBelow(n) == \\A g \\in Guest : visits < n\nFew == Zero(1) = 0 /\\ (lock => Below(6))"
     );
-    let (code, text) = run_in(&bath("sampled", &body, "Few Alone"), &["M.tla", "-vv"]);
+    let folder = bath("sampled", &body, "Few Alone");
+    let output = command(&["M.tla", "-vv"]).current_dir(folder).output().expect("the program runs");
+    let [report, log] = [&output.stdout, &output.stderr].map(|it| String::from_utf8_lossy(it));
 
-    assert!(
-        code == 3 && text.contains("Alone: proved") && text.contains("false in a sample: Few.2"),
-        "{text}"
-    );
-    assert!(!text.contains("preconditions of step Enter Few"), "{text}");
+    assert!(report.contains("Alone: proved") && report.contains("warning[outside-model]: `Few`"), "{report}");
+    assert!(log.contains("false in a sample: Few.2"), "{log}");
+    assert!(!log.lines().any(|it| it.contains("preconditions of") && it.contains("Few")), "{log}");
 }
 
 #[test]
