@@ -158,7 +158,7 @@ impl Candidates {
             }
             _ => false,
         };
-        !is_subsumed && !self.is_dropped(position) && !self.all[position].is_false
+        !is_subsumed && !self.is_dropped(position)
     }
 }
 

@@ -247,8 +247,11 @@ impl Selector<'_> {
 
     fn offered(&self, goal: GoalId) -> impl Iterator<Item = (usize, &Candidate)> {
         let all = self.candidates.all.iter().enumerate();
-        all.filter(move |(at, _)| {
-            self.candidates.is_offered(*at) && self.induction.may_assume(goal.case, *at)
+        all.filter(move |(at, it)| {
+            // Without itself as a hypothesis, a false conjunct would also fail at steps that preserve it.
+            (!it.is_false || *at == goal.conjunct)
+                && self.candidates.is_offered(*at)
+                && self.induction.may_assume(goal.case, *at)
         })
     }
 

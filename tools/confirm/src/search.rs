@@ -125,11 +125,14 @@ impl Search<'_, '_> {
             let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
         }
 
-        // Untyped proofs need only be repeated. Liveness theorems fail most often, so they come last, unless others need them.
+        // Untyped proofs need only be repeated, so they come first, with the lemmas that they may use.
+        // Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> =
             outline.theorems.iter().filter(|it| !it.method.starts_with(vcgen::decompose::BY_STEPS)).collect();
-        theorems.sort_by_key(|it| (it.untyped.is_empty(), !it.tactics.is_empty() && !is_used(&it.name)));
+        theorems.sort_by_key(|it| {
+            (it.is_temporal && it.untyped.is_empty(), !it.tactics.is_empty() && !is_used(&it.name))
+        });
 
         let mut unconfirmed = BTreeSet::new();
         for theorem in theorems {
