@@ -32,8 +32,9 @@ use crate::verdict::VacuityVerdict;
 const TIME_LIMIT_FACTOR: u32 = 4;
 /// The share of that time, in percent, that a further family gets however long the earlier ones have taken.
 const FURTHER_PERCENT: u32 = 25;
-/// The share after which the kernel stops too, unless all theorems are proved.
+/// The share after which the kernel stops too, and the same if all theorems are proved, which is worth more time.
 const WITH_KERNEL_PERCENT: u32 = 115;
+const PROVED_PERCENT: u32 = 140;
 
 /// The run for a wider family than that of the reported one.
 #[derive(Debug)]
@@ -104,10 +105,14 @@ pub(super) fn prove(
     }
     let mut run = combine(runs, finish);
 
-    // A proof that has succeeded is worth the time to confirm it.
-    let is_limited = run.model.is_some() && exit(&run) != ExitStatus::Proved;
-    if let Some(proof) = run.proof.as_mut().filter(|_| is_limited) {
-        proof.time_left = Some(left(WITH_KERNEL_PERCENT));
+    let time_left = if exit(&run) == ExitStatus::Proved {
+        // A proof that has taken yet longer had no time limit.
+        Some(left(PROVED_PERCENT)).filter(|it| !it.is_zero())
+    } else {
+        Some(left(WITH_KERNEL_PERCENT))
+    };
+    if let Some(proof) = run.proof.as_mut().filter(|_| run.model.is_some()) {
+        proof.time_left = time_left;
     }
     Ok(run)
 }
