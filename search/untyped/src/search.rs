@@ -127,7 +127,8 @@ pub(crate) fn run(
                 search.attempt(goals, effort);
                 waiting.insert((cost + pool.spent() - before, theorem));
             } else if conjuncts.contains(&goals[0].conjunct) && search.n_failures(goals[0]) > 0 {
-                result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, goals[0]));
+                let open = search.failed_steps.get(&goals[0].conjunct).copied().unwrap_or(goals[0]);
+                result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, open));
             }
         }
     }

@@ -75,6 +75,8 @@ pub(crate) struct TheoremOutline {
     pub(crate) tactics: Vec<Tactic>,
     /// The steps of its untyped proof, if it has one.
     pub(crate) untyped: Vec<kernel::certificate::Step>,
+    /// Whether that proof assumes more than the reported one, and so does not confirm it unless it is repeated.
+    pub(crate) needs_repetition: bool,
 }
 
 /// An unsat core: the labels of the hypotheses that the proof of one obligation used.
@@ -128,6 +130,11 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
         }
         root_outline = Reader { proof, decomposition, module: &decomposition.program.module_with_locals() }
             .outline(root_outline);
+
+        let confirmed = run.confirmed_by_construction();
+        for theorem in &mut root_outline.theorems {
+            theorem.needs_repetition = !theorem.untyped.is_empty() && !confirmed.contains_key(&theorem.name);
+        }
     }
     all.push(root_outline);
     Ok(())
@@ -283,6 +290,7 @@ impl Reader<'_> {
                 .get(&plan.name)
                 .map(|it| it.steps.clone())
                 .unwrap_or_default(),
+            needs_repetition: false,
             inferred: self.auxiliary_invariants(plan),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),

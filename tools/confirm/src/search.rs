@@ -125,13 +125,14 @@ impl Search<'_, '_> {
             let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
         }
 
-        // Untyped proofs need only be repeated, so they come first, with the lemmas that they may use.
+        // Repetitions are cheap, so the needed ones come first, with the lemmas that they may use. Other theorems keep
+        // their order, since each becomes a hypothesis of the next.
         // Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> =
             outline.theorems.iter().filter(|it| !it.method.starts_with(vcgen::decompose::BY_STEPS)).collect();
         theorems.sort_by_key(|it| {
-            (it.is_temporal && it.untyped.is_empty(), !it.tactics.is_empty() && !is_used(&it.name))
+            (it.is_temporal && !it.needs_repetition, !it.tactics.is_empty() && !is_used(&it.name))
         });
 
         let mut unconfirmed = BTreeSet::new();
