@@ -9,7 +9,7 @@ use eval::samples::Samples;
 use eval::specification::specification;
 use eval::successors::SpecPlan;
 use eval::value::{State, Value};
-use refute::violation::{Method, NoViolation, ViolationSearch};
+use refute::violation::{Method, NoViolation, Violation, ViolationSearch};
 use tests::read;
 
 /// Runs a check with the search for a property of a counter that starts at 0.
@@ -84,8 +84,10 @@ THEOREM x = 0 /\ [][x < 4 /\ x' = x + 2]_x => [](x < 9)
     }
 }
 
+type Find = fn(&ViolationSearch<'_>, &Instance) -> Option<Violation>;
+
 /// The instance of a violation in a system whose `fee` is this term, which is undefined from the third step on.
-fn violation_past(term: &str, guard: &str, invariant: &str, method: Method<'_>) -> Option<Instance> {
+fn violation_past(term: &str, guard: &str, invariant: &str, find: Find) -> Option<Instance> {
     let text = format!(
         r"---- MODULE M ----
 EXTENDS Integers VARIABLES x, fee
@@ -97,7 +99,7 @@ THEOREM x = 0 /\ fee = 1 /\ [][Next]_<<x, fee>> => []({invariant})
     let instance = instances(&module, &Sizes::all(&module, 2, 0..=2)).next().expect("an instance").instance;
 
     let search = ViolationSearch::of_theorem(&module, module.facts.last().expect("a theorem"), &stop);
-    search.expect("an invariant").find(&instance, method, Budget::UNLIMITED).ok().map(|it| it.instance)
+    find(&search.expect("an invariant"), &instance).map(|it| it.instance)
 }
 
 #[test]
@@ -108,9 +110,13 @@ fn a_trace_passes_an_undefined_term_unless_its_value_is_the_cause() {
         r"1 \div (IF x < 2 THEN 1 ELSE 0)",
         r"(IF x < 2 THEN [a |-> 1] ELSE [b |-> 1]).a",
     ];
-    for (term, method) in
-        terms.iter().flat_map(|it| [(it, Method::BreadthFirst(99)), (it, Method::Walks(99))])
-    {
+    let methods: [Find; 4] = [
+        |search, instance| search.find(instance, Method::BreadthFirst(99), Budget::UNLIMITED).ok(),
+        |search, instance| search.find(instance, Method::Walks(99), Budget::UNLIMITED).ok(),
+        |search, instance| search.find_each(instance, Budget::UNLIMITED).pop(),
+        |search, _| search.find_deep(None, Budget::new(Duration::from_millis(50))),
+    ];
+    for (term, method) in terms.iter().flat_map(|term| methods.map(|method| (term, method))) {
         let is_past = |guard, invariant| {
             violation_past(term, guard, invariant, method).map(|it| it.choices.undefined.is_some())
         };

@@ -17,6 +17,7 @@ use lang::typed::{ConstantId, Expr, LocalId, Module, VariableId};
 use crate::choose::Choice;
 use crate::circuit::{Circuit, Lit, Truth};
 use crate::families::PossibleFamily;
+use crate::undefined::Assignment;
 use crate::value::{Atom, Node, V, Values};
 
 /// The size bounds of one round of the counterexample search.
@@ -75,6 +76,15 @@ pub(crate) struct FixedOperator {
 /// The unknown results created so far for applications of constant operators.
 pub(crate) type Table = IndexMap<(ConstantId, Vec<V>), V>;
 
+/// What states may contain besides finite, defined values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Extension {
+    /// Infinite families in sets (see `families.rs`).
+    Families,
+    /// The values of undefined terms, after the step (see `undefined.rs`).
+    Undefined,
+}
+
 /// The context of symbolic evaluation, which translates expressions into a circuit.
 #[allow(clippy::struct_excessive_bools, reason = "the flags are independent")]
 pub(crate) struct Builder<'m> {
@@ -121,8 +131,11 @@ pub(crate) struct Builder<'m> {
     /// quickly. If so, sets get a guard for each possible element, and `CHOOSE` takes the first candidate,
     /// which makes it deterministic by construction.
     pub(crate) is_exhaustive: bool,
-    /// Whether sets may contain infinite families (see `families.rs`).
-    pub(crate) has_families: bool,
+    pub(crate) extension: Option<Extension>,
+    /// Whether a step had to be restricted to those that assign defined values.
+    pub(crate) may_assign_undefined: bool,
+    /// With [`Extension::Undefined`], the assignments of each path through the last step, and whether it is taken.
+    pub(crate) assignments: Vec<(Lit, Vec<Assignment>)>,
     /// The families that sets may contain.
     pub(crate) families: Vec<PossibleFamily>,
     /// Whether `Nat` and `Int` expand only to the integers that an unknown may take, rather than to the wider
@@ -194,7 +207,9 @@ impl<'m> Builder<'m> {
             ranks: Vec::new(),
             is_state: false,
             is_exhaustive: false,
-            has_families: false,
+            extension: None,
+            may_assign_undefined: false,
+            assignments: Vec::new(),
             families: Vec::new(),
             is_choosing: false,
             outer: Vec::new(),

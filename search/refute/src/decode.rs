@@ -138,11 +138,11 @@ impl Builder<'_> {
         self.decode_choices(model, &mut choices);
         let lowest = self.integers.first().copied().unwrap_or(-1).clamp(-16, -1);
         let highest = self.integers.last().copied().unwrap_or(0).clamp(self.size.highest, 16) + 1;
-        let instance = Instance { sizes, constants, integers: lowest..=highest, choices };
+        let mut instance = Instance { sizes, constants, integers: lowest..=highest, choices };
         let before = self.now.clone();
-        let after = self.next.clone();
         let before = if has_states || has_step { Some(self.decode_state(model, &before)?) } else { None };
-        let after = if has_step { Some(self.decode_state(model, &after)?) } else { None };
+        let after =
+            if has_step { Some(self.decode_next(model, &mut instance, before.as_ref())?) } else { None };
         let before = before.map(|state| self.lift_to_families(model, state));
         let after = after.map(|state| self.lift_to_families(model, state));
         Some(Counterexample { instance, before, after })

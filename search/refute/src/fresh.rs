@@ -7,7 +7,7 @@
 use indexmap::IndexMap;
 use lang::sort::{RecordId, Sort};
 
-use crate::builder::Builder;
+use crate::builder::{Builder, Extension};
 use crate::circuit::{Lit, Truth};
 use crate::value::{Atom, Node, V};
 
@@ -137,7 +137,7 @@ impl Builder<'_> {
                 Some((items, is_exact)) => {
                     let is_scalar = !self.is_composite(of);
                     // A partial expansion is not used for one guard per element.
-                    let is_bounded = !self.has_families && self.is_bounded(of);
+                    let is_bounded = self.extension != Some(Extension::Families) && self.is_bounded(of);
                     let is_whole = is_exact || is_scalar || is_bounded;
                     let most = if self.is_exhaustive { MAX_LISTED } else { MAX_LISTED_PER_SLOT * n };
                     (is_whole && (is_scalar || items.len() <= most)).then_some(items)
@@ -168,7 +168,7 @@ impl Builder<'_> {
             items.push((value, Truth::total(present)));
         }
         let mut slots: Vec<(V, Lit)> = items.iter().map(|(value, present)| (*value, present.yes)).collect();
-        if self.has_families && self.is_state && level == 0 && n > 0 {
+        if self.extension == Some(Extension::Families) && self.is_state && level == 0 && n > 0 {
             // The first slot is no longer interchangeable with the others.
             let (element, present) = slots.remove(0);
             self.with_family(element, present, of, &mut items, &mut parts);

@@ -28,6 +28,7 @@ mod sets;
 mod shrink;
 mod step;
 mod symmetry;
+mod undefined;
 mod unknowns;
 mod unroll;
 mod value;

@@ -14,7 +14,7 @@ use lang::sort::Sort;
 use lang::typed::reads::Dependencies;
 use lang::typed::{Expr, ExprKind, Module, Time};
 
-use crate::builder::{Builder, InstanceSize, Literals};
+use crate::builder::{Builder, Extension, InstanceSize, Literals};
 use crate::circuit::Lit;
 use crate::evaluate::Polarity;
 use crate::fallback;
@@ -38,8 +38,8 @@ const MAX_INCONSISTENT: usize = 200;
 const MINIMIZE_CONFLICTS: u64 = 1_000;
 /// The time limit is divided by this to get the share reserved for infinite sets, if they may matter.
 const SHARE_FOR_FAMILIES: u32 = 10;
-/// The number of sizes tried with infinite sets.
-const SIZES_WITH_FAMILIES: usize = 3;
+/// The number of sizes tried with each extension.
+const EXTENDED_SIZES: usize = 3;
 /// The time limit for minimizing a counterexample.
 const MINIMIZE_TIME: Duration = Duration::from_millis(1_500);
 
@@ -70,16 +70,17 @@ pub fn refute(
     let is_over = || watch.is_over();
     let mut tried: Vec<(usize, InstanceSize)> = Vec::new();
     let mut waiting: Vec<(usize, SizeSearch<'_>)> = Vec::new();
-    let mut is_unconfirmed = false;
+    let (mut is_unconfirmed, mut may_assign_undefined) = (false, false);
     let mut sizes = budget.sizes.iter().enumerate();
     let mut n_due = FIRST_SIZES;
     loop {
         let mut unfinished = Vec::new();
         let started = sizes.by_ref().take(n_due).map(|(position, size)| {
-            (position, SizeSearch::new(query, size, &literals, &is_over, budget, allowance, false))
+            (position, SizeSearch::new(query, size, &literals, &is_over, budget, allowance, None))
         });
         // Unfinished sizes come first, with a larger budget; each turn starts one more size.
         for (position, mut search) in std::mem::take(&mut waiting).into_iter().chain(started) {
+            may_assign_undefined |= search.builder.may_assign_undefined;
             match search.run_turn(confirm) {
                 TurnOutcome::Found(counterexample) => {
                     let size = search.builder.size.clone();
@@ -111,10 +112,14 @@ pub fn refute(
     {
         return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
     }
-    if with_families
-        && let Some((counterexample, size)) = search_with_families(query, &literals, budget, last, confirm)
-    {
-        return SearchOutcome::Found { counterexample: Box::new(counterexample), size };
+    let extensions = [
+        with_families.then_some((Extension::Families, last)),
+        may_assign_undefined.then_some((Extension::Undefined, allowance)),
+    ];
+    for (extension, allowance) in extensions.into_iter().flatten() {
+        if let Some(found) = search_extended(query, extension, &literals, budget, allowance, confirm) {
+            return found;
+        }
     }
     tried.sort_by_key(|(position, _)| *position);
     let tried: Vec<InstanceSize> = tried.into_iter().map(|(_, size)| size).collect();
@@ -126,33 +131,35 @@ pub fn refute(
     }
 }
 
-/// Searches states whose sets may contain infinite families: tuples or records in which one number ranges
-/// over all naturals. Finite states have already been searched, and failure here does not count as exhausting
-/// a size.
-fn search_with_families(
+/// Searches the states that an extension adds. The others have already been searched, and failure here does not
+/// count as exhausting a size.
+fn search_extended(
     query: &CounterexampleQuery<'_>,
+    extension: Extension,
     literals: &Literals,
     budget: &SearchBudget<'_>,
     allowance: Budget,
     confirm: &mut dyn FnMut(&Counterexample) -> bool,
-) -> Option<(Counterexample, InstanceSize)> {
+) -> Option<SearchOutcome> {
     let watch = StopCondition::new(budget.stop, allowance);
     let is_over = || watch.is_over();
     // Reject candidates that cannot be evaluated, rather than report them as possible counterexamples:
     // quantifiers over infinite sets are rarely decidable.
     let mut confirm = |candidate: &Counterexample| {
-        let infinite = candidate.before.iter().chain(&candidate.after).flat_map(|state| state.iter());
-        infinite.into_iter().any(|value| matches!(value, Value::Families(_)))
-            && replay(query, candidate)
-            && confirm(candidate)
+        let mut values = candidate.before.iter().chain(&candidate.after).flat_map(|state| state.iter());
+        let is_extended = match extension {
+            Extension::Families => values.any(|value| matches!(value, Value::Families(_))),
+            Extension::Undefined => candidate.instance.choices.undefined.is_some(),
+        };
+        is_extended && replay(query, candidate) && confirm(candidate)
     };
-    for size in budget.sizes.iter().take(SIZES_WITH_FAMILIES) {
-        let mut search = SizeSearch::new(query, size, literals, &is_over, budget, allowance, true);
+    for size in budget.sizes.iter().take(EXTENDED_SIZES).take_while(|_| !is_over()) {
+        let mut search = SizeSearch::new(query, size, literals, &is_over, budget, allowance, Some(extension));
         if let TurnOutcome::Found(counterexample) = search.run_turn(&mut confirm) {
-            return Some((counterexample, size.clone()));
-        }
-        if is_over() {
-            break;
+            return Some(SearchOutcome::Found {
+                counterexample: Box::new(counterexample),
+                size: size.clone(),
+            });
         }
     }
     None
@@ -199,10 +206,10 @@ impl<'a> SizeSearch<'a> {
         is_over: &'a dyn Fn() -> bool,
         budget: &SearchBudget<'a>,
         allowance: Budget,
-        has_families: bool,
+        extension: Option<Extension>,
     ) -> Self {
         let mut builder = Builder::new(query.module, size.clone(), literals, is_over);
-        builder.has_families = has_families;
+        builder.extension = extension;
         let mut sat = Sat::new(StopCondition::new(budget.stop, allowance));
         for lit in require(&mut builder, query) {
             sat.require(&builder.circuit, &[lit]);
@@ -219,7 +226,7 @@ impl<'a> SizeSearch<'a> {
         confirm: &mut dyn FnMut(&Counterexample) -> bool,
     ) -> Option<Counterexample> {
         let candidate = self.builder.decode_all(model, self.has_states, self.has_step)?;
-        if !self.builder.has_families {
+        if self.builder.extension != Some(Extension::Families) {
             return confirm(&candidate).then_some(candidate);
         }
         // The evaluator decides quantifiers over infinite sets only if `CHOOSE` takes the least candidate.

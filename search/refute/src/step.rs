@@ -8,9 +8,10 @@
 use lang::ids::IdVec;
 use lang::typed::{Expr, ExprKind, LocalId, Quantifier, Time, VariableId};
 
-use crate::builder::Builder;
+use crate::builder::{Builder, Extension};
 use crate::circuit::{Lit, Truth};
 use crate::evaluate::Polarity;
+use crate::undefined::Assignment;
 use crate::value::V;
 
 /// One path through an action.
@@ -21,6 +22,7 @@ struct Branch {
     next: IdVec<VariableId, Option<V>>,
     /// Deferred formulas, which read variables that are not yet assigned.
     waiting: Vec<Deferred>,
+    assignments: Vec<Assignment>,
 }
 
 /// A deferred formula, the values of its bound variables, and whether it is primed.
@@ -36,13 +38,14 @@ impl Builder<'_> {
         for _ in &self.module.variables {
             none.push(None);
         }
-        let start = Branch { guards: Vec::new(), next: none.clone(), waiting: Vec::new() };
+        let start =
+            Branch { guards: Vec::new(), next: none.clone(), waiting: Vec::new(), assignments: Vec::new() };
         let branches = self.execute(action, start);
-        let mut finished: Vec<(Lit, IdVec<VariableId, Option<V>>)> = Vec::new();
-        for branch in branches {
-            let (guard, next) = self.finish(branch);
+        let mut finished: Vec<(Lit, Branch)> = Vec::new();
+        for mut branch in branches {
+            let guard = self.finish(&mut branch);
             if guard != Lit::FALSE {
-                finished.push((guard, next));
+                finished.push((guard, branch));
             }
         }
         if finished.is_empty() {
@@ -62,11 +65,13 @@ impl Builder<'_> {
             let cases: Vec<(Lit, V)> = chosen
                 .iter()
                 .zip(&finished)
-                .filter_map(|(chosen, (_, next))| Some((*chosen, next[variable]?)))
+                .filter_map(|(chosen, (_, branch))| Some((*chosen, branch.next[variable]?)))
                 .collect();
             next[variable] = Some(self.select(&cases, true));
         }
         self.set_next(next);
+        self.assignments =
+            chosen.into_iter().zip(finished.into_iter().map(|(_, it)| it.assignments)).collect();
         self.circuit.and(required)
     }
 
@@ -179,6 +184,10 @@ impl Builder<'_> {
                     {
                         self.set_next(branch.next.clone());
                         branch.next[variable] = Some(self.value(value));
+                        if self.extension == Some(Extension::Undefined) {
+                            let locals = self.captured(value);
+                            branch.assignments.push(Assignment { variable, value: value.clone(), locals });
+                        }
                         return vec![branch];
                     }
                 }
@@ -269,8 +278,8 @@ impl Builder<'_> {
     }
 
     /// Completes a path: performs the assignments that have become ready, gives the unassigned variables
-    /// unknown values, and evaluates the remaining deferred formulas.
-    fn finish(&mut self, mut branch: Branch) -> (Lit, IdVec<VariableId, Option<V>>) {
+    /// unknown values, and evaluates the remaining deferred formulas. Returns its condition.
+    fn finish(&mut self, branch: &mut Branch) -> Lit {
         loop {
             let n_assigned = branch.next.iter().flatten().count();
             for (formula, locals, is_primed) in std::mem::take(&mut branch.waiting) {
@@ -282,7 +291,7 @@ impl Builder<'_> {
                 if is_assignment {
                     let mut after = self.execute(&formula, branch.clone());
                     if let (Some(only), true) = (after.pop(), after.is_empty()) {
-                        branch = only;
+                        *branch = only;
                     }
                 } else {
                     branch.waiting.push((formula, locals, is_primed));
@@ -301,8 +310,8 @@ impl Builder<'_> {
             }
         }
         self.set_next(branch.next.clone());
-        let mut guards = branch.guards;
-        for (formula, locals, is_primed) in branch.waiting {
+        let mut guards = std::mem::take(&mut branch.guards);
+        for (formula, locals, is_primed) in std::mem::take(&mut branch.waiting) {
             let outer_locals = std::mem::take(&mut self.locals);
             self.locals.extend(locals);
             let outer_primed = std::mem::replace(&mut self.is_primed, is_primed);
@@ -311,9 +320,13 @@ impl Builder<'_> {
             self.is_primed = outer_primed;
             self.locals = outer_locals;
         }
-        for value in branch.next.iter().flatten().copied().collect::<Vec<V>>() {
-            guards.push(self.defined(value));
+        if self.extension != Some(Extension::Undefined) {
+            for value in branch.next.iter().flatten() {
+                let is_defined = self.defined(*value);
+                self.may_assign_undefined |= is_defined != Lit::TRUE;
+                guards.push(is_defined);
+            }
         }
-        (self.circuit.and(guards), branch.next)
+        self.circuit.and(guards)
     }
 }

@@ -14,7 +14,7 @@ use budget::Budget;
 use eval::compiled::Generator;
 use eval::evaluate::temporal::TemporalPart;
 use eval::evaluate::{Bounds, Evaluator, Moment};
-use eval::instance::{Arbitrary, Instance};
+use eval::instance::Instance;
 use eval::samples::Samples;
 use eval::search::symmetry::{Permutation, Symmetry};
 use eval::search::{
@@ -122,13 +122,7 @@ impl<'a> ViolationSearch<'a> {
         method: Method<'_>,
         budget: Budget,
     ) -> Result<Violation, NoViolation> {
-        match self.explore(instance, method, budget) {
-            Err(NoViolation::Failed(error)) if error.is_undefined() && !self.invariants().is_empty() => {
-                let interpreted = instance.with_undefined(Some(Arbitrary::First));
-                self.explore(&interpreted, method, budget).or(Err(NoViolation::Failed(error)))
-            }
-            result => result,
-        }
+        self.past_undefined(instance, |instance| self.explore(instance, method, budget))
     }
 
     fn explore(
@@ -148,22 +142,31 @@ impl<'a> ViolationSearch<'a> {
                 self.check_steps(instance, max_states, Some(step), budget)
             }
             (Method::Walks(max_states), _) => {
-                let mut swarm = Swarm::new(self.task(instance), 0);
-                let found = self.walk(&mut swarm, max_states, budget);
-                let incomplete = NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 };
-                found.ok_or(swarm.error.map_or(incomplete, NoViolation::Failed))
+                self.walk(&mut Swarm::new(self.task(instance), 0), max_states, budget)
             }
         }
     }
 
     /// A violation of each invariant that is the first false one in some state of scripted walks in an instance.
     pub fn find_each(&self, instance: &Instance, budget: Budget) -> Vec<Violation> {
+        let mut found = BTreeMap::new();
+        let _ = self.past_undefined(instance, |instance| self.walk_scripts(instance, budget, &mut found));
+        found.into_values().flatten().collect()
+    }
+
+    /// Adds the first violation of each further invariant to `found`, or `None` if it is not confirmed.
+    fn walk_scripts(
+        &self,
+        instance: &Instance,
+        budget: Budget,
+        found: &mut BTreeMap<usize, Option<Violation>>,
+    ) -> Result<(), NoViolation> {
         let (mut swarm, is_over) = (Swarm::with_scripts(self.task(instance), 0), || self.is_over(budget));
-        let (mut found, mut position) = (BTreeMap::new(), 0);
+        let mut position = 0;
         while found.len() < self.invariants().len() && !is_over() {
             swarm.grow(position + 1, &is_over);
             if position == swarm.states().len() {
-                break;
+                return Err(end_of(&swarm));
             }
 
             if let Some(invariant) = swarm.false_predicate(position, &is_over) {
@@ -173,7 +176,7 @@ impl<'a> ViolationSearch<'a> {
             }
             position += 1;
         }
-        found.into_values().flatten().collect()
+        Ok(())
     }
 
     /// Confirms a trace whose end violates an invariant, or is known to violate the refinement.
@@ -331,7 +334,12 @@ impl<'a> ViolationSearch<'a> {
     }
 
     /// Continues random walks until one violates the property.
-    fn walk(&self, swarm: &mut Swarm<'_>, max_states: usize, budget: Budget) -> Option<Violation> {
+    fn walk(
+        &self,
+        swarm: &mut Swarm<'_>,
+        max_states: usize,
+        budget: Budget,
+    ) -> Result<Violation, NoViolation> {
         let (instance, is_over) = (swarm.task().instance, || self.is_over(budget));
         let evaluator = Evaluator::new(self.steps.module(), instance, Bounds::Strict).until(&is_over);
 
@@ -343,15 +351,22 @@ impl<'a> ViolationSearch<'a> {
 
             let invariant = swarm.false_predicate(position, &is_over);
             if is_bad_step || invariant.is_some() {
-                return self.confirm(instance, swarm.trace(position)?, invariant);
+                let found = swarm.trace(position).and_then(|trace| self.confirm(instance, trace, invariant));
+                return found.ok_or_else(|| end_of(swarm));
             }
         }
 
         if swarm.states().len() > n_checked {
             self.keep(instance, swarm.states());
         }
-        None
+        Err(end_of(swarm))
     }
+}
+
+/// Why walks have ended without a violation.
+fn end_of(swarm: &Swarm<'_>) -> NoViolation {
+    let incomplete = NoViolation::Incomplete { n_states: swarm.states().len(), depth: 0 };
+    swarm.error.clone().map_or(incomplete, NoViolation::Failed)
 }
 
 /// The end of the step that corresponds to a given one, and starts in a symmetric state.

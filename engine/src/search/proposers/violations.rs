@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use budget::Budget;
-use eval::samples::{Size, most_typical};
+use eval::samples::{Sample, Size, most_typical};
 use eval::search::conjuncts;
 use eval::specification::{invariance_claim, specification};
 use eval::successors::SpecPlan;
@@ -71,6 +71,6 @@ pub(in crate::search) fn deep(
 
     let steps = SpecPlan::new(&module, &specification(&module, theorem)?);
     let samples = prover.front.samples.of_size(&steps, TYPICAL, &|| prover.stop.is_set());
-    let typical = most_typical(samples.all.iter()).map(|it| &it.instance);
-    search.find_deep(typical, Budget::new(allowance)).map(Into::into)
+    let typical = most_typical(samples.all.iter()).map(Sample::instance_for_walks);
+    search.find_deep(typical.as_ref(), Budget::new(allowance)).map(Into::into)
 }

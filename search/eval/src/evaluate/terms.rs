@@ -311,14 +311,14 @@ impl Evaluation<'_> {
                 None => self.undefined(e).map(LazyValue::Plain),
             };
         }
+
+        let function = self.eval_deferred(function)?;
         if self.instance.choices.undefined.is_some() {
-            let domain = self.domain_of(function, e.span)?;
+            let domain = self.domain_of_value(function.clone(), e.span)?;
             if !self.is_member(&argument, &domain, e.span)? {
                 return self.undefined(e).map(LazyValue::Plain);
             }
         }
-
-        let function = self.eval_deferred(function)?;
         self.apply_function(&function, argument, e.span)
     }
 
@@ -423,7 +423,12 @@ impl Evaluation<'_> {
         if let ExprKind::Except(function, ..) = &function.kind {
             return self.domain_of(function, span);
         }
-        Ok(match self.eval_deferred(function)? {
+        let function = self.eval_deferred(function)?;
+        self.domain_of_value(function, span)
+    }
+
+    fn domain_of_value(&self, function: LazyValue, span: Span) -> Result<LazyValue, Stuck> {
+        Ok(match function {
             LazyValue::Plain(Value::Function(entries)) => {
                 LazyValue::Plain(Value::Set(entries.iter().map(|(argument, _)| argument.clone()).collect()))
             }

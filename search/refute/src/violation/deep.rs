@@ -70,7 +70,9 @@ impl ViolationSearch<'_> {
                         .iter_mut()
                         .find_map(|(scope, depths)| self.unroll(*scope, depths, part(long / 4)))
                 })
-                .or_else(|| swarms.iter_mut().find_map(|swarm| self.walk(swarm, MAX_STATES, part(long))));
+                .or_else(|| {
+                    swarms.iter_mut().find_map(|swarm| self.walk(swarm, MAX_STATES, part(long)).ok())
+                });
 
             unrollings.retain(|(_, depths)| !depths.is_empty() && !self.invariants().is_empty());
             swarms.retain(|swarm| !swarm.is_saturated() && swarm.states().len() < MAX_STATES);
@@ -85,7 +87,10 @@ impl ViolationSearch<'_> {
         let module = self.steps.module();
         let instance = random_instance(module, seed, &|| self.is_over(budget));
         let instance = instance.filter(|it| it.has_distinct_model_values(module))?;
-        self.walk(&mut Swarm::new(self.task(&instance), seed), MAX_STATES, budget)
+        self.past_undefined(&instance, |it| {
+            self.walk(&mut Swarm::new(self.task(it), seed), MAX_STATES, budget)
+        })
+        .ok()
     }
 
     /// Runs bounded model checking at some `depths`, and leaves those that more work could still decide.

@@ -10,12 +10,26 @@ use eval::successors::{Reads, Stepper};
 use eval::value::State;
 use lang::typed::Time;
 
-use super::ViolationSearch;
+use super::{NoViolation, ViolationSearch};
 
 /// The most traces that are followed at once.
 const MAX_TRACES: usize = 32;
 
 impl ViolationSearch<'_> {
+    /// Runs a search for false invariants. If an undefined term stops it, it goes on with arbitrary values.
+    pub(super) fn past_undefined<T>(
+        &self,
+        instance: &Instance,
+        mut search: impl FnMut(&Instance) -> Result<T, NoViolation>,
+    ) -> Result<T, NoViolation> {
+        match search(instance) {
+            Err(NoViolation::Failed(error)) if error.is_undefined() && !self.invariants().is_empty() => {
+                search(&instance.with_undefined(Some(Arbitrary::First))).or(Err(NoViolation::Failed(error)))
+            }
+            result => result,
+        }
+    }
+
     /// Whether the same actions violate an invariant if undefined terms have other values, while its variables do not.
     pub(super) fn recurs_with_other_values(
         &self,
