@@ -139,11 +139,8 @@ pub(crate) fn load(
             |id: &DefId| module.defs[*id].span.file == file && module.defs[*id].owner.is_none();
         module.defs.ids().rfind(is_in_module)
     };
-    let formulas = files
-        .split_off(n_assumptions)
-        .into_iter()
-        .filter_map(|(file, text)| Some((text, definition(file)?)))
-        .collect();
+    let formulas = files.split_off(n_assumptions).into_iter();
+    let formulas = formulas.filter_map(|(file, text)| Some((text, definition(file)?))).collect();
     Ok(Loaded {
         module,
         sources,

@@ -70,11 +70,8 @@ impl<'a> Translator<'a> {
 
     /// A fresh constant for each parameter of a definition.
     pub(crate) fn parameters(&self, id: DefId) -> Vec<Term> {
-        self.module.defs[id]
-            .params
-            .iter()
-            .map(|param| Term::fresh(&self.module.locals[*param].text))
-            .collect()
+        let params = self.module.defs[id].params.iter();
+        params.map(|param| Term::fresh(&self.module.locals[*param].text)).collect()
     }
 
     /// An application of a definition in the current state.

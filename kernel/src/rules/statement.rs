@@ -49,12 +49,14 @@ impl Statement {
             let inner = rest.unlabeled().clone();
             let premise;
             (premise, rest) = match (&inner.op, &inner.args[..]) {
-                (Op::Or, [unless, conclusion]) if unless.op == Op::Not => (not(unless), conclusion.clone()),
-                (Op::Forall, [domain, body]) if is_temporal => {
-                    let (variable, body) = open_fresh(body);
-                    this.variables.push(variable.clone());
-                    (member(&variable, domain), body)
-                }
+                (Op::Or, [unless, conclusion]) if unless.op == Op::Not => match not(unless).unlabeled() {
+                    // `(\E x \in S : F) => G` is `\A x \in S : F => G`.
+                    some if some.op == Op::Exists && some.level == Level::Temporal => {
+                        this.fix_variable(some, |body| implies(&body, conclusion.clone()))
+                    }
+                    _ => (not(unless), conclusion.clone()),
+                },
+                (Op::Forall, _) if is_temporal => this.fix_variable(&inner, |body| body),
                 _ => break,
             };
             this.premises.extend(conjuncts("premise", &premise));
@@ -67,6 +69,13 @@ impl Statement {
             return Err("an action is not under `[]`".to_owned());
         }
         Ok(this)
+    }
+
+    /// Makes the variable of a quantifier an outer one. Returns its bound, and what remains to be shown.
+    fn fix_variable(&mut self, quantifier: &Term, rest: impl Fn(Term) -> Term) -> (Term, Term) {
+        let (variable, body) = open_fresh(&quantifier.args[1]);
+        self.variables.push(variable.clone());
+        (member(&variable, &quantifier.args[0]), rest(body))
     }
 
     /// Strengthens each conclusion `[](P => []Q)` to `[](P => Q)` and `[][P => P']`, which induction can prove.
@@ -93,12 +102,8 @@ impl Statement {
 
     /// The highest TLA+ level of its premises and conclusions.
     pub(crate) fn level(&self) -> Level {
-        self.premises
-            .iter()
-            .chain(&self.conclusions)
-            .map(|part| part.formula.level)
-            .max()
-            .unwrap_or(Level::Constant)
+        let parts = self.premises.iter().chain(&self.conclusions);
+        parts.map(|part| part.formula.level).max().unwrap_or(Level::Constant)
     }
 
     /// Primes a statement about one state.
