@@ -127,7 +127,7 @@ pub(crate) fn run(
                 search.attempt(goals, effort);
                 waiting.insert((cost + pool.spent() - before, theorem));
             } else if conjuncts.contains(&goals[0].conjunct) && search.n_failures(goals[0]) > 0 {
-                let open = search.failed_steps.get(&goals[0].conjunct).copied().unwrap_or(goals[0]);
+                let open = search.reported_failure(goals[0]);
                 result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, open));
             }
         }
@@ -261,11 +261,15 @@ impl Search<'_, '_> {
         Vec::new()
     }
 
+    /// What to report for a failed goal. If its property was not preserved before, that step says more.
+    fn reported_failure(&self, goal: GoalId) -> GoalId {
+        self.failed_steps.get(&goal.conjunct).copied().unwrap_or(goal)
+    }
+
     /// Drops the conjunct of a goal, unless it is a property that may yet follow from the others.
     fn give_up(&mut self, goal: GoalId) {
         let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
-        let candidate = &mut self.candidates.all[goal.conjunct];
-        if is_step && candidate.class == Class::Property {
+        if is_step && self.candidates.all[goal.conjunct].class == Class::Property {
             self.induction.set_implied(goal.conjunct, true);
             if self.induction.is_implied(goal.conjunct) {
                 self.failed_steps.insert(goal.conjunct, goal);
@@ -273,7 +277,8 @@ impl Search<'_, '_> {
             }
         }
 
-        let failure = self.failed_steps.get(&goal.conjunct).copied().unwrap_or(goal);
+        let failure = self.reported_failure(goal);
+        let candidate = &mut self.candidates.all[goal.conjunct];
         tracing::debug!(?candidate.origin, "dropped at {}", self.induction.path(failure).join(" "));
         candidate.failure = Some(failure);
 

@@ -47,7 +47,7 @@ pub struct Outline {
 impl Outline {
     /// Leaves out the theorems that only the kernel has proved, which no other proof uses, and those for which both
     /// provers have failed, so that only a model check has proved them.
-    pub fn skip_untyped(&mut self) {
+    pub fn retain_sorted_proofs(&mut self) {
         self.theorems.retain(|it| it.method != UNTYPED && it.method != BY_MODEL_CHECK);
     }
 }

@@ -178,10 +178,8 @@ impl Search<'_, '_> {
         let mut measures = theorem.measures.iter().filter(|_| theorem.method.contains("induction"));
         let brief =
             Portfolio { is_brief: portfolio.is_brief || theorem.method.contains("induction"), ..portfolio };
-        if self.step(name, Rule::Deduction, &[], brief).is_ok()
-            || measures.any(|measure| {
-                self.step(name, Rule::WellFounded, std::slice::from_ref(measure), portfolio).is_ok()
-            })
+        if measures.any(|it| self.step(name, Rule::WellFounded, std::slice::from_ref(it), portfolio).is_ok())
+            || self.step(name, Rule::Deduction, &[], brief).is_ok()
         {
             return;
         }

@@ -158,7 +158,7 @@ impl<'a> KernelRun<'a> {
 
         // The kernel cannot be interrupted while it builds terms, so its thread is left behind if necessary.
         let mut outlines = outlines(run, &self.session.solving(self.stop, &unwatched))?;
-        outlines.iter_mut().filter(|_| !self.is_required).for_each(Outline::skip_untyped);
+        outlines.iter_mut().filter(|_| !self.is_required).for_each(Outline::retain_sorted_proofs);
         let (source, solver) = (confirm::source(&run.front), Arc::clone(&pool));
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
