@@ -247,3 +247,63 @@ Zeros == \A i \in DOMAIN s : s[i] = 0
     let text = succeeds(&project("untyped-words", &[("M.tla", module), ("M.cfg", config)]), &["M.tla"]);
     assert!(text.contains("with `Words <- Few`") && text.contains("; `Short` also for any `Max`"), "{text}");
 }
+
+#[test]
+fn a_specification_below_an_existential_quantifier_has_one_arbitrary_witness() {
+    let claims = [
+        (r"Spec => [](\A p \in P : x[p] >= 0)", true),
+        (r"Spec => [](\A p \in P : x[p] >= 1)", false),
+        (r"Spec => [](\A p \in P : x[p] = 0)", false),
+        (r"\A k \in Nat : Spec => From(k)", false),
+    ];
+    for (claim, is_true) in claims {
+        let module = format!(
+            r"---- MODULE M ----
+EXTENDS Integers CONSTANT P VARIABLE x
+From(n) == x = [p \in P |-> n] /\ [][\E p \in P : x' = [x EXCEPT ![p] = @ + n]]_x
+Spec == \E n \in Nat : From(n)
+THEOREM {claim}
+===="
+        );
+        let (code, text) = run_in(&project("untyped-existential", &[("M.tla", &module)]), &["M.tla"]);
+        assert!(if is_true { code == 0 } else { matches!(code, 1 | 3) }, "{claim}: {text}");
+    }
+}
+
+#[test]
+fn a_counterexample_to_induction_assigns_an_undefined_term_that_does_not_matter() {
+    let has_counterexample = |guard: &str, invariant: &str| {
+        let module = format!(
+            r"---- MODULE M ----
+EXTENDS Integers VARIABLES x, y, fee
+Rate == [n \in 0..1 |-> 1]
+Next == \E k \in 2..3 : {guard} /\ x' = x + y /\ y' = y /\ fee' = Rate[k] + 7
+THEOREM x = 0 /\ y = 0 /\ fee = 1 /\ [][Next]_<<x, y, fee>> => [](y \in 0..1 /\ {invariant})
+===="
+        );
+        let (code, text) = run_in(&project("untyped-step", &[("M.tla", &module)]), &["M.tla", "--no-infer"]);
+        assert!(matches!(code, 1 | 3), "{text}");
+        text.contains("undefined terms have arbitrary values")
+    };
+
+    assert!(has_counterexample("TRUE", r"x \in 0..1"));
+    assert!(!has_counterexample("Rate[k] = 0", r"x \in 0..1"));
+    assert!(!has_counterexample("TRUE", "fee = 1"));
+}
+
+#[test]
+fn a_stated_invariant_is_tried_before_the_search_for_conjuncts() {
+    let body = r"CONSTANT Guest VARIABLES paid, total
+RECURSIVE Sum(_, _)
+Sum(f, S) == IF S = {} THEN 0 ELSE LET g == CHOOSE g \in S : TRUE IN f[g] + Sum(f, S \ {g})
+Init == paid = [g \in Guest |-> 0] /\ total = 0
+Next == \E g \in Guest, n \in 0..1 : paid' = [paid EXCEPT ![g] = n] /\ total' = total + n - paid[g]
+Early == TRUE
+Solvent == total >= 0
+Inductive == paid \in [Guest -> 0..1] /\ total = Sum(paid, Guest)";
+
+    for theorem in ["", "THEOREM Init /\\ [][Next]_<<paid, total>> => []Inductive"] {
+        let text = succeeds(&bath("stated", &format!("{body}\n{theorem}"), "Solvent"), &["M.tla", "-vv"]);
+        assert_eq!(text.contains("task: untyped Strengthened"), theorem.is_empty(), "{text}");
+    }
+}
