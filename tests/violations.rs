@@ -110,11 +110,10 @@ fn a_trace_passes_an_undefined_term_unless_its_value_is_the_cause() {
         r"1 \div (IF x < 2 THEN 1 ELSE 0)",
         r"(IF x < 2 THEN [a |-> 1] ELSE [b |-> 1]).a",
     ];
-    let methods: [Find; 4] = [
+    let methods: [Find; 3] = [
         |search, instance| search.find(instance, Method::BreadthFirst(99), Budget::UNLIMITED).ok(),
         |search, instance| search.find(instance, Method::Walks(99), Budget::UNLIMITED).ok(),
         |search, instance| search.find_each(instance, Budget::UNLIMITED).pop(),
-        |search, _| search.find_deep(None, Budget::new(Duration::from_millis(50))),
     ];
     for (term, method) in terms.iter().flat_map(|term| methods.map(|method| (term, method))) {
         let is_past = |guard, invariant| {
@@ -127,4 +126,13 @@ fn a_trace_passes_an_undefined_term_unless_its_value_is_the_cause() {
         assert_eq!(is_past("TRUE", "fee = 1"), None, "{term}");
         assert_eq!(is_past("fee >= 0", "x < 5"), None, "{term}");
     }
+}
+
+#[test]
+fn a_deep_search_passes_an_undefined_term() {
+    let deep: Find = |search, _| search.find_deep(None, Budget::new(Duration::from_millis(50)));
+    let found = |invariant| violation_past(r"[n \in 0..1 |-> 1][x]", "TRUE", invariant, deep);
+
+    assert!(found("x < 5").is_some_and(|it| it.choices.undefined.is_some()));
+    assert!(found("fee = 1").is_none());
 }

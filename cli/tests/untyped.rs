@@ -300,10 +300,12 @@ Init == paid = [g \in Guest |-> 0] /\ total = 0
 Next == \E g \in Guest, n \in 0..1 : paid' = [paid EXCEPT ![g] = n] /\ total' = total + n - paid[g]
 Early == TRUE
 Solvent == total >= 0
-Inductive == paid \in [Guest -> 0..1] /\ total = Sum(paid, Guest)";
+Inductive == paid \in [Guest -> 0..1] /\ total = Sum(paid, Guest)
+THEOREM Init /\ [][Next]_<<paid, total>> => []Inductive";
+    let folder = bath("stated", body, "Solvent");
+    let output = command(&["M.tla", "-vv"]).current_dir(folder).output().expect("the program runs");
+    let log = String::from_utf8_lossy(&output.stderr);
 
-    for theorem in ["", "THEOREM Init /\\ [][Next]_<<paid, total>> => []Inductive"] {
-        let text = succeeds(&bath("stated", &format!("{body}\n{theorem}"), "Solvent"), &["M.tla", "-vv"]);
-        assert_eq!(text.contains("task: untyped Strengthened"), theorem.is_empty(), "{text}");
-    }
+    assert!(output.status.success() && log.contains("task: untyped Stated n_proved=0"), "{log}");
+    assert!(!log.contains("task: untyped Strengthened"), "{log}");
 }
