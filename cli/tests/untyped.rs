@@ -292,20 +292,20 @@ THEOREM x = 0 /\ y = 0 /\ fee = 1 /\ [][Next]_<<x, y, fee>> => [](y \in 0..1 /\ 
 }
 
 #[test]
-fn a_stated_invariant_is_tried_before_the_search_for_conjuncts() {
-    let body = r"CONSTANT Guest VARIABLES paid, total
+fn an_equation_with_a_conditional_sum_is_proved_by_the_kernel() {
+    let body = r"CONSTANT Guest VARIABLES inside, paid, total
 RECURSIVE Sum(_, _)
 Sum(f, S) == IF S = {} THEN 0 ELSE LET g == CHOOSE g \in S : TRUE IN f[g] + Sum(f, S \ {g})
-Init == paid = [g \in Guest |-> 0] /\ total = 0
-Next == \E g \in Guest, n \in 0..1 : paid' = [paid EXCEPT ![g] = n] /\ total' = total + n - paid[g]
+Init == inside = [g \in Guest |-> FALSE] /\ paid = [g \in Guest |-> 0] /\ total = 0
+Enter(g, n) == ~inside[g] /\ paid' = [paid EXCEPT ![g] = n] /\ total' = total + n
+Leave(g) == inside[g] /\ paid' = paid /\ total' = total - paid[g]
+Next == \E g \in Guest : inside' = [inside EXCEPT ![g] = ~@] /\ (Leave(g) \/ \E n \in 1..2 : Enter(g, n))
 Early == TRUE
-Solvent == total >= 0
-Inductive == paid \in [Guest -> 0..1] /\ total = Sum(paid, Guest)
-THEOREM Init /\ [][Next]_<<paid, total>> => []Inductive";
-    let folder = bath("stated", body, "Solvent");
+Balanced == total = Sum([g \in Guest |-> IF inside[g] THEN paid[g] ELSE 0], Guest)";
+    let folder = bath("balanced", body, "Balanced");
     let output = command(&["M.tla", "-vv"]).current_dir(folder).output().expect("the program runs");
     let log = String::from_utf8_lossy(&output.stderr);
 
-    assert!(output.status.success() && log.contains("task: untyped Stated n_proved=0"), "{log}");
-    assert!(!log.contains("task: untyped Strengthened"), "{log}");
+    assert!(output.status.success(), "{log}");
+    assert!(log.lines().any(|it| it.contains("task: untyped") && it.contains("n_proved=1")), "{log}");
 }

@@ -4,8 +4,7 @@
 
 use std::time::Duration;
 
-use eval::specification::invariance_claim;
-use lang::typed::{Expr, ExprKind, FactKind};
+use lang::typed::FactKind;
 use solver::discharge::Round::{self, Cheap, Full, Moderate};
 use untyped::Effort::{Stated, Strengthened, Thorough};
 use vcgen::decompose::has_written_proof;
@@ -375,8 +374,6 @@ impl Plan {
                 || program.recursive().next().is_some();
         if plan.is_costly {
             plan.optional_work /= 2;
-        }
-        if plan.is_costly && !states_own_invariant(front, program) {
             plan.rows.iter_mut().filter(|it| it.task == EARLY_SEARCH.task).for_each(|it| *it = EARLY_SEARCH);
         }
 
@@ -452,17 +449,6 @@ impl Plan {
     pub(super) fn budget_of(&self, row: Row) -> Duration {
         self.budget_at(RESERVED_LEVEL).saturating_add(self.unit * row.share / 100)
     }
-}
-
-/// Whether a theorem of a model states an invariant that its configuration does not name. Its author has then probably
-/// supplied the conjuncts that the kernel's second search would look for.
-fn states_own_invariant(front: &Front, program: &Program) -> bool {
-    let (Some(model), module) = (&front.model, &program.module) else { return false };
-    let is_own = |it: &Expr| matches!(it.kind, ExprKind::Apply(id, ..) if !model.is_configured(&module.operators[id].name));
-
-    let theorems =
-        module.facts.iter().filter(|it| it.kind == FactKind::Theorem && !model.is_configured(&it.name));
-    theorems.filter_map(|it| invariance_claim(module, it)).any(|claim| claim.invariants.iter().any(is_own))
 }
 
 /// Whether the options permit a task.

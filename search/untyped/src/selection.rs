@@ -144,6 +144,12 @@ impl Selector<'_> {
         let mut attempt = with_facts(stage, mentioned, context, self.axioms, self.withheld);
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
 
+        // A step preserves an equation between sums by their laws of equality, which those of order only crowd out.
+        let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
+        if is_step && stage.selection != Selection::All && self.induction.formula(goal).op == Op::Equal {
+            attempt.using.retain(|it| !it.starts_with("order "));
+        }
+
         // The sizes of constants need only be numbers. For other sets, even that law is costly.
         let has_size = formulas.iter().any(|it| symbols(it).contains("Cardinality"));
         if has_size && !formulas.iter().any(|it| has_count(it)) {
