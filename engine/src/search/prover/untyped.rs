@@ -44,7 +44,8 @@ pub(in crate::search) struct Untyped {
     queries: Option<Pool>,
     /// The other costs of the last search for a goal. The next one repeats that work before it gets any further.
     overheads: BTreeMap<GoalId, u64>,
-    /// The processor time of the searches so far, in milliseconds.
+    /// The processor time of the searches so far, in milliseconds, by which the time limit is extended. A search in
+    /// progress has the whole extension, or its own time would end the sorted prover's.
     pub(in crate::search) millis: Arc<AtomicU64>,
 }
 
@@ -112,9 +113,11 @@ impl Prover<'_> {
 
         let formulas = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
         let pass = Pass { effort, allowance, conjectures: &formulas, lemmas: &[] };
-        let stopwatch = Stopwatch::start();
+        let (stopwatch, before) = (Stopwatch::start(), self.untyped.millis.swap(u64::MAX, Ordering::Relaxed));
         let attempted = self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
-        self.untyped.millis.fetch_add(u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
+        self.untyped
+            .millis
+            .store(before + u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
 
         // No effort helps a goal that the kernel ignores even as the first. Any other that it ignores is still due.
         self.untyped.efforts.insert((goals[0], excluding.clone()), Effort::Thorough);
