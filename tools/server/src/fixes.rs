@@ -3,8 +3,11 @@
 use engine::driver::Front;
 use gen_lsp_types::{Position, Range, TextEdit};
 use lang::ast::{self, ExprKind, UnitKind};
-use lang::diag::Diagnostic;
+use lang::diag::{Checked, Diagnostic};
 use lang::source::Span;
+use lang::typed::FactKind;
+use vcgen::decompose::Decomposition;
+use vcgen::step_limit::StepLimit;
 
 use crate::positions::{position, range};
 
@@ -12,6 +15,22 @@ use crate::positions::{position, range};
 pub(crate) struct Fix {
     pub(crate) title: String,
     pub(crate) edits: Vec<TextEdit>,
+}
+
+/// The warnings about the theorems of a module and their specifications. No obligation is derived, since those of a large
+/// model take minutes.
+pub(crate) fn warnings(front: &Front) -> Vec<Diagnostic> {
+    let Some(module) = &front.typed else { return Vec::new() };
+    let Checked { value: mut decomposition, mut diagnostics } =
+        Decomposition::new(module, StepLimit::default(), front.extras);
+
+    for fact in (0..module.facts.len()).filter(|it| module.facts[*it].kind == FactKind::Theorem) {
+        decomposition.subjects(fact);
+    }
+    diagnostics.extend(decomposition.take_warnings());
+    diagnostics.sort_by_key(Diagnostic::sort_key);
+    diagnostics.dedup();
+    diagnostics
 }
 
 /// The quick fix for a diagnostic, if there is one.

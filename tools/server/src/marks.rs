@@ -14,6 +14,7 @@ use engine::written::{CheckedLeaf, LeafAnswer};
 use gen_lsp_types::{Location, Position, Range, Uri};
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
+use lang::typed::FactKind;
 use report::conjuncts::Explained;
 use report::findings;
 use report::picture::texts::declaration;
@@ -166,8 +167,8 @@ pub(crate) fn at(marks: &[Mark], position: Position) -> Option<&Mark> {
 /// The in-progress marks for a module's theorems when a proof starts.
 pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
     let file = front.ast.name.span.file;
-    let plans = front.decomposition.iter().flat_map(|it| &it.tree.theorems);
-    let root_plans = plans.filter(|plan| plan.root && plan.span.file == file);
+    let facts = front.typed.iter().flat_map(|it| &it.facts);
+    let theorems = facts.filter(|it| it.kind == FactKind::Theorem && it.root && it.span.file == file);
     let mark = |span, name: &str| Mark {
         range: range(&front.sources, span),
         whole: range(&front.sources, declaration(front, span).unwrap_or(span)),
@@ -176,7 +177,7 @@ pub(crate) fn pending_marks(front: &Front) -> Vec<Mark> {
         hover: front.unnamed.describe(&format!("`{name}` is being proved")),
         parts: Vec::new(),
     };
-    root_plans.map(|plan| mark(plan.span, &plan.name)).collect()
+    theorems.map(|it| mark(it.span, &it.name)).collect()
 }
 
 /// The marks for the result of a proof.

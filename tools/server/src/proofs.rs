@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, Result};
 use crossbeam_channel::Sender;
 use engine::attempt::Solving;
-use engine::driver::{Front, Until};
+use engine::driver::Until;
 use engine::event::{EarlyCounterexample, Event};
 use engine::select::Selection;
 use engine::session::Session;
@@ -131,13 +131,10 @@ impl ProofJob {
     }
 
     fn prove(&self) -> Result<ProofResult> {
-        let analyse = |until: Until| -> Result<Front> {
-            let (root, loader) =
-                self.documents.root_and_loader(&self.file).context("the document is not open")?;
-            self.session.analyse(root, &loader, until)
-        };
-        let known = analyse(Until::Typed)?.diagnostics;
-        let front = analyse(Until::Obligations)?;
+        let (root, loader) =
+            self.documents.root_and_loader(&self.file).context("the document is not open")?;
+        let front = self.session.analyse(root, &loader, Until::Typed)?;
+        let known = front.diagnostics.clone();
         self.send(ProofEvent::Begun(marks::pending_marks(&front)));
 
         // The answers for saved conjuncts come within seconds, and so before the proof.

@@ -6,6 +6,7 @@
 //! Invariant: a request is answered from the editor's current version of the document, and never waits for a
 //! solver.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -47,6 +48,8 @@ const SET_CURRENT: &str = "tlaplus.tlaps.currentProofStep.set.lsp";
 struct DocumentAnalysis {
     front: Front,
     names: Names,
+    /// The warnings that may have quick fixes. An editor asks for those at each move of the cursor.
+    warnings: OnceCell<Vec<lang::diag::Diagnostic>>,
     /// The diagnostics of the last proof, with ranges moved to follow later edits.
     found: Vec<Diagnostic>,
     marks: Vec<Mark>,
@@ -264,7 +267,10 @@ impl Server<'_> {
         let names = Names::of(&front);
         let before = self.analysis_of.remove(path).map(|known| (known.found, known.marks));
         let (found, marks) = before.unwrap_or_default();
-        self.analysis_of.insert(path.to_owned(), DocumentAnalysis { front, names, found, marks });
+        self.analysis_of.insert(
+            path.to_owned(),
+            DocumentAnalysis { front, names, warnings: OnceCell::new(), found, marks },
+        );
         self.publish(path)
     }
 
@@ -479,9 +485,8 @@ impl Server<'_> {
 
     /// The quick fixes for the diagnostics in a range.
     fn fixes(&self, given: &CodeActionParams) -> Option<Vec<CodeAction>> {
-        let path = path_of(&given.text_document.uri);
-        let (root, loader) = self.documents.root_and_loader(&path)?;
-        let front = self.proofs.session().analyse(root, &loader, Until::Obligations).ok()?;
+        let DocumentAnalysis { front, warnings, .. } =
+            self.analysis_of.get(&path_of(&given.text_document.uri))?;
         let is_meant = |found: &&lang::diag::Diagnostic| {
             let range = range(&front.sources, found.primary.span);
             range.start.line <= given.range.end.line && given.range.start.line <= range.end.line
@@ -496,7 +501,7 @@ impl Server<'_> {
             }),
             ..CodeAction::default()
         };
-        let found = front.diagnostics.iter().filter(is_meant);
-        Some(found.filter_map(|found| fixes::fix(&front, found)).map(action).collect())
+        let found = warnings.get_or_init(|| fixes::warnings(front)).iter().filter(is_meant);
+        Some(found.filter_map(|found| fixes::fix(front, found)).map(action).collect())
     }
 }
