@@ -90,7 +90,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let base = with_inferred(file, with_only(written, &targets), &original);
     let strength = original.front.model.as_ref().map_or(Strength::Basic, |model| model.strength);
     let related = base.configuration.iter().flat_map(|it| names(&it.config)).map(|it| it.text).collect();
-    let kernel = KernelSearch::new(&original, &sorted(file, base.clone()), related);
+    let kernel = KernelSearch::new(&original, &front(file, prepared(base.clone())), related);
     let prover = Prover { file, strength, cache: &cache, kernel };
 
     let mut mutants = mutants::of_model(&base, &original);
@@ -116,7 +116,7 @@ impl Prover<'_> {
         let mut loaded = prepared(mutant.clone());
         loaded.model = loaded.model.as_ref().map(ConfiguredModel::for_mutant);
         loaded.model.iter_mut().for_each(|model| model.strength = self.strength);
-        let front = Some(front(self.file, loaded)).filter(|it| it.decomposition.is_some())?;
+        let front = Some(front(self.file, loaded)).filter(|it| it.typed.is_some())?;
 
         let stopwatch = Stopwatch::start();
         Some(Stop::default().with_limit(
@@ -237,12 +237,10 @@ fn prepared(mut loaded: LoadedModule) -> LoadedModule {
     loaded
 }
 
+/// The module with sorts. As on the command line, the search derives obligations on demand, since all of a large model may
+/// take many minutes.
 fn front(file: &Path, loaded: LoadedModule) -> Front {
-    driver::front(file, loaded, StageTimes::default(), Until::Obligations)
-}
-
-fn sorted(file: &Path, loaded: LoadedModule) -> Front {
-    driver::front(file, prepared(loaded), StageTimes::default(), Until::Typed)
+    driver::front(file, loaded, StageTimes::default(), Until::Typed)
 }
 
 fn prove(front: Front, solving: &Solving<'_>) -> Run {
