@@ -29,7 +29,6 @@ pub(crate) mod typed_formulas;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use anyhow::Result;
@@ -225,12 +224,10 @@ impl Search<'_, '_> {
         limit: Option<Duration>,
         phase: impl FnOnce(&mut Self) -> T,
     ) -> T {
-        let (millis, most) = (Arc::clone(&self.prover.untyped.millis), self.prover.plan.extension);
-        let of_kernel = || Duration::from_millis(millis.load(Ordering::Relaxed)).min(most);
-
+        let (clock, most) = (self.prover.untyped.clock.clone(), self.prover.plan.extension);
         let user = self.prover.settings.stop;
         let result = user.with_limit(
-            || limit.is_some_and(|limit| stopwatch.has_reached(limit + of_kernel())),
+            || limit.is_some_and(|limit| stopwatch.has_reached(limit + clock.extension(most))),
             |stop| {
                 self.prover.set_stop(stop);
                 let result = phase(self);

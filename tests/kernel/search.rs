@@ -49,6 +49,7 @@ pub(super) fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BT
             may_propose: true,
             samples,
             effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
+            on_proof: &|_| {},
         };
         untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name)
     };

@@ -59,6 +59,8 @@ pub struct Request<'a> {
     pub samples: &'a [&'a dyn Samples],
     /// The last pass.
     pub effort: Effort,
+    /// Is called with the name of each theorem as soon as it is proved.
+    pub on_proof: &'a (dyn Fn(&str) + Sync),
 }
 
 /// Proves as many of the theorems as the pool's budget allows. An error says why the kernel cannot read the module.

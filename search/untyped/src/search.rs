@@ -123,6 +123,9 @@ pub(crate) fn run(
             let (before, goals) = (pool.spent(), search.next_goals(conjuncts));
             if goals.is_empty() || conjuncts.iter().any(|it| search.candidates.is_dropped(*it)) {
                 outcome::record(&mut search, name, conjuncts, &mut result);
+                if result.proofs.contains_key(*name) {
+                    (request.on_proof)(name);
+                }
             } else if !pool.is_exhausted() {
                 search.attempt(goals, effort);
                 waiting.insert((cost + pool.spent() - before, theorem));

@@ -8,7 +8,7 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
-use crate::symbols::{symbols, variables};
+use crate::symbols::{is_law_of_order, symbols, variables};
 
 /// The most clauses in one query.
 const MAX_CLAUSES: usize = 100;
@@ -145,9 +145,11 @@ impl Selector<'_> {
         attempt.using.extend(conjuncts.iter().map(|it| it.name.clone()));
 
         // A step preserves an equation between sums by their laws of equality, which those of order only crowd out.
-        let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
-        if is_step && stage.selection != Selection::All && self.induction.formula(goal).op == Op::Equal {
-            attempt.using.retain(|it| !it.starts_with("order "));
+        if self.is_step(goal)
+            && stage.selection != Selection::All
+            && self.induction.formula(goal).op == Op::Equal
+        {
+            attempt.using.retain(|it| !is_law_of_order(it));
         }
 
         // The sizes of constants need only be numbers. For other sets, even that law is costly.
@@ -158,11 +160,14 @@ impl Selector<'_> {
         attempt
     }
 
+    fn is_step(&self, goal: GoalId) -> bool {
+        self.induction.cases()[goal.case].kind == CaseKind::Step
+    }
+
     /// The symbols of `all` formulas of a query that get their laws. Those of counts and sums are costly, so the first stages
     /// leave them out unless the goal or its guards, which are its `own` formulas, need them.
     fn interpreted(&self, goal: GoalId, stage: Stage, own: &[&Term], all: &[&Term]) -> BTreeSet<String> {
-        let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
-        let is_counting = if is_step { own } else { all }.iter().any(|it| has_count(it));
+        let is_counting = if self.is_step(goal) { own } else { all }.iter().any(|it| has_count(it));
         let in_goal = symbols(self.induction.formula(goal));
 
         let mut mentioned: BTreeSet<String> =

@@ -48,3 +48,8 @@ pub fn variables(formula: &Term) -> BTreeSet<usize> {
     let index = |symbol: &String| symbol.strip_prefix("variable ")?.trim_end_matches('\'').parse().ok();
     symbols(formula).iter().filter_map(index).collect()
 }
+
+/// Whether a hypothesis with this name is a law that compares sums. Such laws are costly, and few steps need them.
+pub fn is_law_of_order(name: &str) -> bool {
+    name.starts_with("order ")
+}

@@ -55,6 +55,7 @@ impl KernelSearch {
             may_propose: true,
             samples: &[],
             effort: Effort::Strengthened,
+            on_proof: &|_| {},
         };
 
         let stop = Stop::default();

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
-use untyped::symbols::{is_typing, symbols};
+use untyped::symbols::{is_law_of_order, is_typing, symbols};
 
 use crate::outline::Core;
 
@@ -258,9 +258,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
             Role::Premise | Role::Axiom => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
-            Role::Constant if name.starts_with("order ") => {
-                selection > Selection::Core || goal.path[0] != "step"
-            }
+            Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",
             _ if selection == Selection::Slice && !symbols(&hypothesis.formula).iter().all(is_in_slice) => {
                 false
             }

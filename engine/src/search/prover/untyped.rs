@@ -5,21 +5,21 @@
 //! search is over, and the sorted prover may still find its own. Only formulas pass between the two, as candidates.
 
 mod adoption;
+mod clock;
 mod failures;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
 use budget::Work;
-use budget::clock::Stopwatch;
 use lang::typed::{FactKind, ImplicitAssumptionKind};
 use solver::backend::Limits;
 use untyped::pool::Pool;
 use untyped::{Effort, Failure, Lemma, Proof, Request, Samples};
 
+use self::clock::SearchClock;
 use crate::model::assumptions::Strength;
 use crate::model::sampled_states::SampledStates;
 use crate::resources::timed;
@@ -44,9 +44,7 @@ pub(in crate::search) struct Untyped {
     queries: Option<Pool>,
     /// The other costs of the last search for a goal. The next one repeats that work before it gets any further.
     overheads: BTreeMap<GoalId, u64>,
-    /// The processor time of the searches so far, in milliseconds, by which the time limit is extended. A search in
-    /// progress has the whole extension, or its own time would end the sorted prover's.
-    pub(in crate::search) millis: Arc<AtomicU64>,
+    pub(in crate::search) clock: SearchClock,
 }
 
 impl Untyped {
@@ -113,11 +111,8 @@ impl Prover<'_> {
 
         let formulas = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
         let pass = Pass { effort, allowance, conjectures: &formulas, lemmas: &[] };
-        let (stopwatch, before) = (Stopwatch::start(), self.untyped.millis.swap(u64::MAX, Ordering::Relaxed));
-        let attempted = self.search_untyped(&goals, &(self.assumptions.granted() | &excluding), pass)?;
-        self.untyped
-            .millis
-            .store(before + u64::try_from(stopwatch.elapsed().as_millis())?, Ordering::Relaxed);
+        let (clock, offered) = (self.untyped.clock.clone(), self.assumptions.granted() | &excluding);
+        let attempted = clock.measure(|| self.search_untyped(&goals, &offered, pass))?;
 
         // No effort helps a goal that the kernel ignores even as the first. Any other that it ignores is still due.
         self.untyped.efforts.insert((goals[0], excluding.clone()), Effort::Thorough);
@@ -158,6 +153,13 @@ impl Prover<'_> {
         let (theorems, related, facts, assumptions) =
             (names(goals), names(&related), self.written_assumptions(goals[0]), self.implicit_texts(offered));
 
+        let (announced, observer) = (self.announced_names(goals)?, self.settings.on_proof);
+        let on_proof = |theorem: &str| {
+            if announced.contains(theorem) {
+                observer(theorem);
+            }
+        };
+
         let may_propose = self.plan.adds_invariants && pass.lemmas.is_empty();
         let wants_samples = may_propose && pass.effort > Effort::Stated && self.plan.proposes_clauses;
         let model = self.front.model.as_ref().filter(|it| wants_samples && it.is_original());
@@ -178,6 +180,7 @@ impl Prover<'_> {
             may_propose,
             samples: &samples,
             effort: pass.effort,
+            on_proof: &on_proof,
         };
         let outcome = timed(&mut self.times.solve, || untyped::prove(&request, &queries));
         let mut outcome = outcome
@@ -204,22 +207,21 @@ impl Prover<'_> {
                     .collect();
                 self.untyped.proofs.insert(*goal, (proof, used));
                 self.untyped.failures.remove(goal);
-                self.announce_untyped(*goal)?;
             }
         }
         Ok(goals.iter().copied().filter(|it| !outcome.ignored.contains(self.pool.name(*it))).collect())
     }
 
-    /// The kernel has checked that its premises are not plainly contradictory.
-    fn announce_untyped(&mut self, goal: GoalId) -> Result<()> {
-        let is_root = self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].root;
-        if is_root
-            && self.selection.is_everything()
-            && !self.is_contradictory(&self.assumptions.initial().clone())?
-        {
-            (self.settings.on_proof)(self.pool.name(goal));
+    /// The names of those goals whose proofs the observer is told of. The kernel itself checks that their premises are not
+    /// plainly contradictory.
+    fn announced_names(&mut self, goals: &[GoalId]) -> Result<BTreeSet<String>> {
+        if !self.selection.is_everything() || self.is_contradictory(&self.assumptions.initial().clone())? {
+            return Ok(BTreeSet::new());
         }
-        Ok(())
+
+        let facts = &self.pool.decomposition.program.module.facts;
+        let roots = goals.iter().filter(|it| facts[self.pool.goals[**it].fact].root);
+        Ok(roots.map(|it| self.pool.name(*it).to_owned()).collect())
     }
 
     /// The names of the module's assumptions and axioms before a goal, and of the lemmas with a confirmed written proof.
