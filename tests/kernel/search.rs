@@ -1,6 +1,7 @@
 //! The kernel as a prover: joint induction with inferred types, on true theorems and false twins.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
 
 use checker::Value;
 use engine::driver::Front;
@@ -38,6 +39,7 @@ pub(super) fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BT
     let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
 
     let prove = |name: &String| {
+        let announced = OnceLock::new();
         let request = Request {
             source: &source,
             theorems: std::slice::from_ref(name),
@@ -49,9 +51,11 @@ pub(super) fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BT
             may_propose: true,
             samples,
             effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
-            on_proof: &|_| {},
+            on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
         };
-        untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name)
+        let proof = untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name);
+        assert_eq!(announced.get(), proof.as_ref().map(|(name, _)| name));
+        proof
     };
     related.iter().filter_map(prove).collect()
 }
@@ -66,6 +70,22 @@ fn the_search_proves_true_theorems_and_not_their_false_twins() {
             "in\n{block}"
         );
     }
+}
+
+#[test]
+fn a_type_is_proposed_with_natural_numbers_and_as_the_rules_give_it() {
+    let front = example(
+        r"CONSTANTS Node, Link, Most VARIABLES turn, free, used
+Init == turn = 0 /\ free = Most /\ used = {}
+Next == \E a, b \in Node : {a, b} \in Link /\ used' = used \cup {{a, b}} /\ turn' = 1 - turn /\ free' = free - 1
+THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
+",
+    );
+
+    let types = untyped::well_defined_types(&confirm::source(&front), "Goal");
+    assert_eq!(types["turn"].memberships, [r"turn \in {0, 1}"]);
+    assert_eq!(types["free"].memberships, [r"free \in Nat", r"free \in Int \cup {Most}"]);
+    assert_eq!(types["used"].memberships, [r"used \subseteq Link"]);
 }
 
 #[test]

@@ -157,7 +157,7 @@ pub(super) struct Pool {
     /// For each inferred conjunct, the text of the formula that it is part of, as inference has written it.
     pub(super) readable: BTreeMap<Key, String>,
     /// The types by rule of each specification that has needed them.
-    pub(super) types: BTreeMap<Key, Vec<Leaf>>,
+    pub(super) types: BTreeMap<Key, BTreeMap<VariableId, infer::ProposedType>>,
 }
 
 impl Pool {

@@ -35,7 +35,7 @@ use crate::result::Violation;
 use crate::separate::{Language, Separator};
 use crate::stage::{Selection, Stage, StageContext, StageOutcome};
 use crate::states::{Explorer, InstanceSet};
-use crate::typing::{TypeInvariant, infer_type_invariant};
+use crate::typing::{ProposedType, TypeInvariant, infer_type_invariant};
 use crate::vocabulary::{Vocabulary, extract_vocabulary};
 
 /// The clause language of each stage, from least to most expressive.
@@ -119,6 +119,8 @@ pub struct Problem {
     pub module: Module,
     /// The specification and its properties.
     pub protocol: Protocol,
+    /// The types by rule, in the terms of the module.
+    pub types: BTreeMap<VariableId, ProposedType>,
     /// The store from which instances are taken.
     pub samples: Arc<Samples>,
     /// An instance like that of the TLC configuration.
@@ -140,6 +142,7 @@ pub struct Storage<'a> {
 pub(crate) struct Inputs {
     pub(crate) module: Arc<Module>,
     pub(crate) protocol: Protocol,
+    types: BTreeMap<VariableId, ProposedType>,
     vocabulary: Vocabulary,
     bounded: BoundedClaims,
     relaxed: Option<Module>,
@@ -171,7 +174,7 @@ impl<'a> Storage<'a> {
         options: Options,
         stop: &Stop,
     ) -> Prepared<'a> {
-        let Problem { mut module, protocol, samples, configured, instance_names } = problem;
+        let Problem { mut module, protocol, types, samples, configured, instance_names } = problem;
         let mut phrase_sources = vec![protocol.next.clone()];
         let examples = module.operators.iter().filter(|it| it.name.starts_with(EXAMPLE_PREFIX));
         phrase_sources.extend(examples.map(|it| it.body.clone()));
@@ -189,6 +192,7 @@ impl<'a> Storage<'a> {
         let inputs: &Inputs = self.inputs.alloc(Inputs {
             module: Arc::new(module),
             protocol,
+            types,
             vocabulary,
             bounded,
             relaxed,
@@ -265,7 +269,7 @@ pub struct Session<'a> {
 }
 
 impl<'a> Session<'a> {
-    /// Samples the reachable states of small instances, and infers types from them. Returns an error if no
+    /// Samples the reachable states of small instances, and tests the types on them. Returns an error if no
     /// states can be generated.
     pub fn new(
         storage: &'a Storage<'a>,
@@ -276,11 +280,12 @@ impl<'a> Session<'a> {
     ) -> Result<Self> {
         let Prepared { inputs, explorer, instances } = storage.prepare(problem, sources, options, stop);
         let instances = instances?;
-        let Inputs { module, protocol, vocabulary, is_stopped, .. } = inputs;
+        let Inputs { module, protocol, types, vocabulary, is_stopped, .. } = inputs;
         let Some(main) = instances.instances.ids().next() else { bail!("no instance was picked in time") };
         let separator = Separator::new(module, vocabulary, explorer.options, is_stopped);
         let pool = Pool::new(explorer, instances, separator);
-        let typing = infer_type_invariant(module, protocol, vocabulary, instances, &pool.reached_states());
+        let typing =
+            infer_type_invariant(module, protocol, vocabulary, types, instances, &pool.reached_states());
 
         let added = typing.added.iter().map(|it| (it.text.clone(), it.formula.clone()));
         let added: Vec<Predicate> =

@@ -1,14 +1,12 @@
 //! Finds a type invariant. The type of each variable comes from the properties, from a predicate of the
-//! module, or else from the sampled states.
+//! module, or else from the types by rule that hold in the sampled states.
 //!
 //! Invariant: the result is not trusted. The prover must prove it like any other conjunct.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few formulas are type constraints")]
 
-mod guess;
+mod finiteness;
 
-mod parts;
-
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use eval::evaluate::{Bounds, Evaluator, Moment};
@@ -16,11 +14,9 @@ use eval::search::{Predicate, conjuncts};
 use eval::value::State;
 use lang::ids::IdVec;
 use lang::print_typed::expr as print;
-use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Expr, ExprKind as K, Module, Symbol, Time, VariableId};
 use vcgen::decompose::{Decomposition, Leaf};
-use vcgen::expr::visit_reachable;
 
 use crate::candidate::Candidate;
 use crate::judge::Formula;
@@ -28,7 +24,16 @@ use crate::pretty::readable_formula;
 use crate::protocol::Protocol;
 use crate::states::{InstanceId, InstanceSet};
 use crate::vocabulary::Vocabulary;
-use guess::{Observed, TypeGuesser};
+use finiteness::Finiteness;
+
+/// The type of a variable, as the text of its specification suggests it.
+#[derive(Clone, Debug, Default)]
+pub struct ProposedType {
+    /// Formulas `x \in S` or `x \subseteq S`, in the order of preference.
+    pub memberships: Vec<Expr>,
+    /// Formulas about its components, the outer ones first.
+    pub parts: Vec<Expr>,
+}
 
 /// A type invariant.
 #[derive(Clone, Debug, Default)]
@@ -79,26 +84,12 @@ fn constrained_variable(e: &Expr) -> Option<VariableId> {
     if let K::Variable(id, Time::Now) = &element.kind { Some(*id) } else { None }
 }
 
-/// The variables whose next values are arguments of constant operators, as in `Send(p, channel, channel')`. The
-/// samples have only one interpretation of such an operator, so they say nothing about the type.
-fn uninterpreted_variables(module: &Module, protocol: &Protocol) -> BTreeSet<VariableId> {
-    let mut variables = BTreeSet::new();
-    visit_reachable(module, [&protocol.next], |e| {
-        let K::ConstantApply(_, args) = &e.kind else { return };
-        for arg in args {
-            if let K::Variable(id, Time::Next) = arg.kind {
-                variables.insert(id);
-            }
-        }
-    });
-    variables
-}
-
 /// Finds a type constraint for each variable, and states which of its sets are finite.
 pub(crate) fn infer_type_invariant(
     module: &Module,
     protocol: &Protocol,
     vocabulary: &Vocabulary,
+    proposed: &BTreeMap<VariableId, ProposedType>,
     instances: &InstanceSet,
     reached: &[(InstanceId, &State)],
 ) -> TypeInvariant {
@@ -119,7 +110,11 @@ pub(crate) fn infer_type_invariant(
         .iter()
         .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
         .collect();
-    let states = || reached.iter().copied();
+    let holds = |formula: &Expr| {
+        reached.iter().all(|(instance, state)| {
+            evaluators[*instance].formula(formula, Moment { now: Some(state), next: None }) == Ok(true)
+        })
+    };
     let mut predicates: Vec<_> = protocol
         .predicates
         .iter()
@@ -133,47 +128,30 @@ pub(crate) fn infer_type_invariant(
         parts.iter().filter(|part| constrained_variable(&part.formula).is_none()).count()
     });
     for (parts, predicate) in predicates {
-        let holds = |(instance_id, state): (InstanceId, _)| {
-            evaluators[instance_id].formula(&predicate, Moment { now: Some(state), next: None }) == Ok(true)
-        };
         if !is_complete
             && parts.iter().any(|part| constrained_variable(&part.formula).is_some())
-            && states().all(holds)
+            && holds(&predicate)
         {
             let (is_new, now_whole) = take(&parts, &mut invariant);
             is_complete = now_whole;
             invariant.added.extend(is_new.then(|| AddedType::of_formula(module, predicate)));
         }
     }
-    let guesser = |span| TypeGuesser {
-        module,
-        vocabulary,
-        evaluators: &evaluators,
-        roles: vocabulary.roles.clone(),
-        span,
-    };
-    for id in &missing - &uninterpreted_variables(module, protocol) {
-        let span = module.variables[id].span;
-        let observed: Observed<'_> = states().map(|(instance_id, state)| (instance_id, &state[id])).collect();
-        let mut shapes = guesser(span);
-        let variable = Expr::new(K::Variable(id, Time::Now), module.variables[id].sort.clone(), span);
-        let Some(set) = shapes.guess_type(&variable.sort, vocabulary.variables[id], &observed) else {
-            for clause in shapes.describe_parts(&variable, vocabulary.variables[id], &observed, &[]) {
-                invariant.add(AddedType::of_clause(module, vocabulary, &clause, span));
-            }
-            continue;
+
+    for ProposedType { memberships, parts } in missing.iter().filter_map(|id| proposed.get(id)) {
+        let formulas = match memberships.iter().find(|it| holds(it)) {
+            Some(whole) => vec![whole],
+            None => parts.iter().filter(|it| holds(it)).collect(),
         };
-        let constraint = match &set.kind {
-            K::Powerset(of) => K::SubsetEq(variable, of.clone()),
-            _ => K::In(variable, set),
-        };
-        invariant.add(AddedType::of_formula(module, Expr::new(constraint, Sort::Bool, span)));
+        for formula in formulas {
+            invariant.add(AddedType::of_formula(module, formula.clone()));
+        }
     }
 
-    // No finite instance has a counterexample that asks for these.
     for (id, Symbol { sort, span, .. }) in module.variables.iter_enumerated() {
         let variable = Expr::new(K::Variable(id, Time::Now), sort.clone(), *span);
-        for clause in guesser(*span).describe_finite(&variable, vocabulary.variables[id], &[]) {
+        let mut finiteness = Finiteness { module, vocabulary, roles: vocabulary.roles.clone() };
+        for clause in finiteness.clauses(&variable, vocabulary.variables[id], &[]) {
             invariant.added.push(AddedType::of_clause(module, vocabulary, &clause, protocol.next.span));
         }
     }

@@ -32,7 +32,7 @@ use kernel::check::{Checker, Kernel};
 
 pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
 use self::pool::Pool;
-pub use self::proposals::well_defined_types;
+pub use self::proposals::{TypeFormulas, well_defined_types};
 pub use self::samples::Samples;
 pub use self::selection::Effort;
 use self::triggers::Selective;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use budget::stop::Stop;
-use indexmap::{IndexMap, IndexSet};
+use indexmap::IndexMap;
 use kernel::certificate::{Origin, Step};
 use kernel::term::{Level, Op, Symbol};
 use kernel::{Induction, Role, Source};
@@ -104,9 +104,18 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
     Ok((proposals, laws))
 }
 
+/// The type of a variable as formulas.
+pub struct TypeFormulas {
+    /// Its memberships in sets: one with `Nat` for its numbers, and last that of the rules. There is none unless the
+    /// values of the type form a set.
+    pub memberships: Vec<String>,
+    /// The domains and types of its components, the outer ones first.
+    pub parts: Vec<String>,
+}
+
 /// Formulas for the type of each variable under the premises of a theorem, for a prover whose hypotheses must be well
 /// defined. There are none if the kernel cannot read the theorem.
-pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, Vec<String>> {
+pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, TypeFormulas> {
     let (declared, no_solver) = (names::declared(source), Pool::new([], Limits::default(), &Stop::default()));
     let formulas = with_checker(source, Vec::new(), declared.clone(), &no_solver, &|checker| {
         let names = Names::new(source, &declared, checker);
@@ -117,12 +126,11 @@ pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, Ve
             if let Op::Variable(index, Time::Now) = term.op
                 && let Some(of) = types.variables.get(&index)
             {
-                // The caller splits a membership, but cannot read one that mixes its sorts. The domain is then still of use.
-                let (whole, mut places) = (membership(name, of), places::of(name, of, &names));
-                places.truncate(if whole.is_some() { 1 } else { places.len() });
-                let all: IndexSet<String> =
-                    places.iter().filter_map(Place::well_defined).chain(whole).collect();
-                formulas.insert(name.clone(), Vec::from_iter(all));
+                let parts = places::of(name, of, &names).iter().filter_map(Place::well_defined).collect();
+                let mut memberships: Vec<String> =
+                    [&of.with_naturals(), of].iter().filter_map(|it| membership(name, it)).collect();
+                memberships.dedup();
+                formulas.insert(name.clone(), TypeFormulas { memberships, parts });
             }
         }
         Ok(formulas)

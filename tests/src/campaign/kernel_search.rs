@@ -29,7 +29,7 @@ impl KernelSearch {
     pub(super) fn new(original: &Run, base: &Front, related: Vec<String>) -> Self {
         let proofs = original.proof.iter().flat_map(|it| it.findings.untyped.values());
         let conjectures: BTreeSet<String> =
-            proofs.flat_map(|it| &it.lemmas).filter_map(|it| it.inferred().cloned()).collect();
+            proofs.flat_map(|it| &it.lemmas).filter_map(|it| it.of.text().cloned()).collect();
         let assumptions = added_assumptions(original).map(|it| it.statement.clone()).collect();
 
         let this = Self {

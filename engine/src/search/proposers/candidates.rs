@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use infer::ProposedType;
 use lang::typed::Expr;
 use solver::discharge::Round;
 use vcgen::alpha::{Key, key};
@@ -15,37 +16,53 @@ use crate::search::prover::Prover;
 use crate::search::prover::inductive::Target;
 use crate::search::typed_formulas::TypedFormulas;
 
-/// The types that the text of a specification suggests, which need no samples.
-fn types_by_rule(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
-    if let Some(known) = prover.pool.types.get(&target.subject.key) {
-        return known.clone();
+/// Adds the types that the text of a target's specification suggests to the pool, once.
+pub(in crate::search) fn add_types_by_rule(prover: &mut Prover<'_>, target: &Target) {
+    if prover.pool.types.contains_key(&target.subject.key) {
+        return;
     }
 
     let texts = prover
         .ask(|it| untyped::well_defined_types(&kernel_source::source(it.front), it.pool.name(target.goal)));
     if texts.is_empty() {
         // The kernel may still read another theorem about this specification.
-        return Vec::new();
+        return;
     }
 
-    let checked = prover.ask(|it| {
-        TypedFormulas::new(it.front, texts.values().flatten().map(String::as_str).collect(), &BTreeSet::new())
-    });
+    let all =
+        texts.values().flat_map(|it| it.memberships.iter().chain(&it.parts)).map(String::as_str).collect();
+    let checked = prover.ask(|it| TypedFormulas::new(it.front, all, &BTreeSet::new()));
 
-    let (decomposition, mut types) = (&mut prover.pool.decomposition, Vec::new());
-    for (variable, texts) in &texts {
-        let formulas: Vec<Expr> = texts.iter().filter_map(|it| checked.import(decomposition, it)).collect();
-        types.extend(numbered_conjuncts(decomposition, variable, &formulas));
+    let (decomposition, mut types) = (&mut prover.pool.decomposition, BTreeMap::new());
+    for variable in decomposition.program.module.variables.ids() {
+        let Some(texts) = texts.get(&decomposition.program.module.variables[variable].name) else { continue };
+        let mut import =
+            |all: &[String]| all.iter().filter_map(|it| checked.import(decomposition, it)).collect();
+        types.insert(
+            variable,
+            ProposedType { memberships: import(&texts.memberships), parts: import(&texts.parts) },
+        );
     }
-    prover.pool.types.insert(target.subject.key.clone(), types.clone());
-    types
+    prover.pool.types.insert(target.subject.key.clone(), types);
 }
 
-/// These types, and the variants that the values of a union must have.
+/// The conjuncts of these types, and the variants that the values of a union must have.
 fn types_in_text(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
-    let (types, decomposition) = (types_by_rule(prover, target), &prover.pool.decomposition);
+    add_types_by_rule(prover, target);
+
+    let (decomposition, mut conjuncts) = (&prover.pool.decomposition, Vec::new());
+    for (variable, proposed) in prover.pool.types.get(&target.subject.key).into_iter().flatten() {
+        let formulas = match proposed.memberships.last() {
+            // A function may keep its domain although its values leave their set.
+            Some(whole) => proposed.parts.first().into_iter().chain([whole]).cloned().collect(),
+            None => proposed.parts.clone(),
+        };
+        let name = &decomposition.program.module.variables[*variable].name;
+        conjuncts.extend(numbered_conjuncts(decomposition, name, &formulas));
+    }
+
     let variants = decomposition.variant_candidates(target.subject.position);
-    [types, numbered_conjuncts(decomposition, "defined", variants.as_slice())].concat()
+    [conjuncts, numbered_conjuncts(decomposition, "defined", variants.as_slice())].concat()
 }
 
 fn numbered_conjuncts(decomposition: &Decomposition, name: &str, formulas: &[Expr]) -> Vec<Leaf> {

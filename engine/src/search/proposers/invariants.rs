@@ -82,13 +82,20 @@ impl<'s> Invariants<'s> {
         self.slots.get(&self.key(prover, target))?.session.as_ref()
     }
 
-    fn new_session(&self, prover: &Prover<'_>, module: Module, protocol: Protocol) -> Option<Session<'s>> {
+    fn new_session(
+        &self,
+        prover: &Prover<'_>,
+        target: &Target,
+        module: Module,
+        protocol: Protocol,
+    ) -> Option<Session<'s>> {
         (prover.settings.on_event)(Event::Phase(Phase::Strengthen));
         let model = prover.front.model.as_ref();
         let problem = Problem {
             configured: model.and_then(|model| model.similar_instance(&module)),
             module,
             protocol,
+            types: prover.pool.types.get(&target.subject.key).cloned().unwrap_or_default(),
             samples: self.thorough.as_ref().map_or(&prover.front.samples, |it| it).clone(),
             instance_names: prover.front.instance_names(),
         };
@@ -103,11 +110,7 @@ impl<'s> Invariants<'s> {
     /// Begins a session for the theorems of a target's specification and their conditions, from some proved `lemmas`.
     pub(in crate::search) fn sample(&mut self, prover: &Prover<'_>, target: &Target, lemmas: Vec<Expr>) {
         let Slot { left_out, conditions, .. } = self.slot(prover, target);
-        let module = if conditions.is_empty() {
-            Module::clone(&prover.assumptions.module(&target.assumptions))
-        } else {
-            prover.module_with_locals(&target.assumptions)
-        };
+        let module = prover.module_with_locals(&target.assumptions);
 
         let mut protocol = Protocol::of_theorem(&module, target.subject.position.0, left_out);
         if let Some(protocol) = &mut protocol {
@@ -119,7 +122,7 @@ impl<'s> Invariants<'s> {
             }
         }
 
-        let session = protocol.and_then(|it| self.new_session(prover, module, it));
+        let session = protocol.and_then(|it| self.new_session(prover, target, module, it));
         let slot = self.slot(prover, target);
         (slot.has_failed, slot.session) = (session.is_none(), session);
     }
@@ -134,7 +137,7 @@ impl<'s> Invariants<'s> {
         prover.plan.sampling?;
         let module = prover.module_with_locals(&target.assumptions);
         let protocol = Protocol::of_demand(&module, demand)?;
-        self.new_session(prover, module, protocol)
+        self.new_session(prover, target, module, protocol)
     }
 
     /// Ends the search for the first target that it has failed for, and returns the candidates that it has selected.

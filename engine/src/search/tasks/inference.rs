@@ -21,6 +21,7 @@ use super::definedness::lacking_conditions;
 use crate::evidence::ViolatingTrace;
 use crate::model::assumptions::Strength;
 use crate::search::pool::{GoalId, Inference, Origin, Status};
+use crate::search::proposers::candidates::add_types_by_rule;
 use crate::search::proposers::invariants::Invariants;
 use crate::search::prover::Prover;
 use crate::search::prover::inductive::Target;
@@ -127,6 +128,7 @@ pub(in crate::search) fn infer_for_premises(
     demand: &Demand,
     allowance: Duration,
 ) -> Result<bool> {
+    add_types_by_rule(prover, target);
     let Some(mut session) = prover.ask(|it| invariants.session_for(it, target, demand)) else {
         return Ok(false);
     };
@@ -191,6 +193,7 @@ pub(in crate::search) fn open_session(
         if slot.session.is_none() && !slot.has_failed {
             // A session with conditions replaces an earlier one, so it starts from what that has proved.
             let lemmas = if slot.has_conditions() { auxiliary_conjuncts(prover, target) } else { Vec::new() };
+            add_types_by_rule(prover, target);
             prover.ask(|it| invariants.sample(it, target, lemmas));
         }
 

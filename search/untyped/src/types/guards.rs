@@ -91,8 +91,13 @@ impl Interpreter<'_> {
         let own = self.type_of(term);
         let is_listed = |it: &Type| it.variants().keys().all(|it| matches!(it, Variant::Atom(_)));
         let is_scalar = allowed.variants().values().all(Vec::is_empty) && !allowed.is_unknown();
+        // A constant set of sets or tuples, such as the edges of a graph, says more than the types of their components.
+        let is_in_relation = matches!(
+            (own.only_variant(), allowed.only_variant()),
+            (Some(Variant::Set | Variant::Tuple(2..)), Some(Variant::Member(_)))
+        );
 
-        if self.is_unassigned(term) || own.is_unknown() {
+        if self.is_unassigned(term) || own.is_unknown() || is_in_relation {
             self.narrow(term, allowed.clone())
         } else if (is_listed(&own) && is_listed(allowed))
             || own.exact_number().and(allowed.exact_number()).is_some()

@@ -254,6 +254,10 @@ fn arithmetic(name: &str, left: &Type, right: &Type) -> Type {
     match (name, left.exact_number(), right.exact_number()) {
         ("+", Some(a), Some(b)) => Type::scalar(Variant::Number(a.saturating_add(b))),
         ("-", Some(a), Some(b)) => Type::scalar(Variant::Number(a.saturating_sub(b))),
+        // As in `1 - turn`.
+        ("-", Some(_), _) if right.variants().keys().all(|it| matches!(it, Variant::Number(_))) => {
+            right.flat_map(|number, _| arithmetic(name, left, &Type::scalar(number.clone())))
+        }
         ("+", ..) => Type::integer(least.map(|(a, b)| a.saturating_add(b))),
         ("-", _, amount) => Type::integer(left.least().zip(amount).map(|(a, b)| a.saturating_sub(b))),
         ("mod", ..) => Type::integer(Some(0)),
