@@ -45,6 +45,8 @@ const SEARCH_TIME: Duration = Duration::from_secs(10);
 /// The processor time after which the proof of a mutant is abandoned. The first strategies, which suffice for the
 /// original, take a small part of it.
 const PROOF_TIME: Duration = Duration::from_secs(2);
+/// The time of one solver call. In this process, nothing else ends one that is in a matching loop.
+const CALL_TIME: Duration = Duration::from_secs(5);
 
 /// The results for the mutants of one model.
 #[derive(Debug, Default)]
@@ -71,13 +73,8 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
     let written = load_configured(file, &[], None).map_err(|error| format!("{error:#}"))?;
     let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
     let (stop, cache) = (Stop::default(), Cache::new(Mode::Rw, folder.path()));
-    let inferring = Solving {
-        learning: Some(Duration::ZERO),
-        search: Some(SEARCH_TIME),
-        cache: Some(&cache),
-        n_workers: 1,
-        ..local_solving(&stop)
-    };
+    let inferring =
+        Solving { learning: Some(Duration::ZERO), search: Some(SEARCH_TIME), ..solving(&stop, &cache) };
     let original = prove(front(file, prepared(written.clone())), &inferring);
     let mut targets = proved(&original);
     let names = |config: &Config| [config.invariants.clone(), config.properties.clone()].concat();
@@ -121,10 +118,7 @@ impl Prover<'_> {
         let stopwatch = Stopwatch::start();
         Some(Stop::default().with_limit(
             || stopwatch.elapsed() > PROOF_TIME,
-            |stop| {
-                let alone = Solving { n_workers: 1, cache: Some(self.cache), ..local_solving(stop) };
-                (prove(front, &alone), stop.is_set())
-            },
+            |stop| (prove(front, &solving(stop, self.cache)), stop.is_set()),
         ))
     }
 }
@@ -230,6 +224,12 @@ fn with_inferred(file: &Path, model: LoadedModule, run: &Run) -> LoadedModule {
 
     let is_valid = parsed.diagnostics.is_empty() && !front(file, prepared(extended.clone())).has_errors();
     if is_valid { extended } else { model }
+}
+
+fn solving<'a>(stop: &'a Stop, cache: &'a Cache) -> Solving<'a> {
+    let mut solving = Solving { n_workers: 1, cache: Some(cache), ..local_solving(stop) };
+    solving.limits.timeout = CALL_TIME;
+    solving
 }
 
 fn prepared(mut loaded: LoadedModule) -> LoadedModule {

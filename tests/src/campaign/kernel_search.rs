@@ -7,10 +7,11 @@ use engine::assumptions::added_assumptions;
 use engine::driver::{Front, Run};
 use engine::stop::Stop;
 use lang::typed::FactKind;
+use solver::backend::Limits;
 use untyped::pool::Pool;
 use untyped::{Effort, Request};
 
-use crate::local_solving;
+use crate::{local_limits, z3};
 
 /// The resource units of one search.
 const BUDGET: u64 = 10_000_000;
@@ -59,8 +60,8 @@ impl KernelSearch {
         };
 
         let stop = Stop::default();
-        let solving = local_solving(&stop);
-        let pool = Pool::new([solving.backends.backend(0, &stop)], solving.limits, &stop).with_budget(BUDGET);
+        let limits = Limits { timeout: super::CALL_TIME, ..local_limits() };
+        let pool = Pool::new([z3()], limits, &stop).with_budget(BUDGET);
         untyped::prove(&request, &pool).map(|it| it.proofs.into_keys().collect()).unwrap_or_default()
     }
 }
