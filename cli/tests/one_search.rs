@@ -203,3 +203,19 @@ fn selecting_a_theorem_keeps_its_proof_by_the_model_check() {
     let (code, text) = run_in(&folder, &["M", "--only", "Avoids", "--no-infer"]);
     assert!(code == 0 && text.contains("model-check"), "{text}");
 }
+
+/// `last \in [by : Client \cup {"none"}]` would change the sorts of the module.
+#[test]
+fn a_type_that_changes_the_sorts_keeps_no_other_from_inference() {
+    let body = r#"CONSTANT Client VARIABLES pc, lock, last
+Init == pc = [c \in Client |-> "out"] /\ lock = FALSE /\ last = [by |-> "none"]
+Enter(c) == ~lock /\ lock' = TRUE /\ pc' = [pc EXCEPT ![c] = "in"] /\ last' = [by |-> c]
+Leave(c) == pc[c] = "in" /\ lock' = FALSE /\ pc' = [pc EXCEPT ![c] = "out"] /\ UNCHANGED last
+Next == \E c \in Client : Enter(c) \/ Leave(c)
+Known == \A c \in Client : pc[c] = "in" => last = [by |-> c]"#;
+    let folder = model("mixed-field", body, "INIT Init NEXT Next CONSTANT Client = {a, b} INVARIANT Known");
+
+    let (code, text) = run_in(&folder, &["M"]);
+    assert!(code == 0 && text.ends_with("; confirmed by the kernel\n"), "{text}");
+    assert!(text.contains(r#"last \in [by : {"none"}] \cup [by : Client]"#), "{text}");
+}

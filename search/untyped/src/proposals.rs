@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use budget::stop::Stop;
-use indexmap::IndexMap;
+use indexmap::{IndexMap, IndexSet};
 use kernel::certificate::{Origin, Step};
 use kernel::term::{Level, Op, Symbol};
 use kernel::{Induction, Role, Source};
@@ -13,7 +13,7 @@ use solver::backend::Limits;
 use crate::clauses::{self, Roles, Vocabulary};
 use crate::names::{self, Names};
 use crate::pool::Pool;
-use crate::types::formulas::{has_type, membership};
+use crate::types::formulas::{has_type, membership, split_membership};
 use crate::types::places::{self, Place};
 use crate::types::{self, Types};
 use crate::{Effort, Request, recursion, samples, with_checker};
@@ -106,8 +106,7 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
 
 /// The type of a variable as formulas.
 pub struct TypeFormulas {
-    /// Its memberships in sets: one with `Nat` for its numbers, and last that of the rules. There is none unless the
-    /// values of the type form a set.
+    /// Its memberships in sets, the plainest first. There is none unless the values of the type form a set.
     pub memberships: Vec<String>,
     /// The domains and types of its components, the outer ones first.
     pub parts: Vec<String>,
@@ -127,10 +126,11 @@ pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, Ty
                 && let Some(of) = types.variables.get(&index)
             {
                 let parts = places::of(name, of, &names).iter().filter_map(Place::well_defined).collect();
-                let mut memberships: Vec<String> =
-                    [&of.with_naturals(), of].iter().filter_map(|it| membership(name, it)).collect();
-                memberships.dedup();
-                formulas.insert(name.clone(), TypeFormulas { memberships, parts });
+                let forms =
+                    [&of.with_naturals(), of].map(|it| [membership(name, it), split_membership(name, it)]);
+                let memberships: IndexSet<String> = forms.into_iter().flatten().flatten().collect();
+                formulas
+                    .insert(name.clone(), TypeFormulas { memberships: Vec::from_iter(memberships), parts });
             }
         }
         Ok(formulas)

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use infer::ProposedType;
 use lang::typed::Expr;
 use solver::discharge::Round;
+use untyped::TypeFormulas;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{Decomposition, Leaf, is_constant};
 
@@ -29,21 +30,32 @@ pub(in crate::search) fn add_types_by_rule(prover: &mut Prover<'_>, target: &Tar
         return;
     }
 
-    let all =
-        texts.values().flat_map(|it| it.memberships.iter().chain(&it.parts)).map(String::as_str).collect();
-    let checked = prover.ask(|it| TypedFormulas::new(it.front, all, &BTreeSet::new()));
+    let groups: Vec<&[String]> =
+        texts.values().flat_map(|it| it.memberships.chunks(1).chain([&it.parts[..]])).collect();
+    let imported = import_groups(prover, &groups);
+    let formulas = |all: &[String]| all.iter().filter_map(|it| imported.get(it.as_str()).cloned()).collect();
 
-    let (decomposition, mut types) = (&mut prover.pool.decomposition, BTreeMap::new());
-    for variable in decomposition.program.module.variables.ids() {
-        let Some(texts) = texts.get(&decomposition.program.module.variables[variable].name) else { continue };
-        let mut import =
-            |all: &[String]| all.iter().filter_map(|it| checked.import(decomposition, it)).collect();
-        types.insert(
-            variable,
-            ProposedType { memberships: import(&texts.memberships), parts: import(&texts.parts) },
-        );
+    let mut types = BTreeMap::new();
+    for (id, variable) in prover.pool.decomposition.program.module.variables.iter_enumerated() {
+        if let Some(TypeFormulas { memberships, parts }) = texts.get(&variable.name) {
+            types.insert(id, ProposedType { memberships: formulas(memberships), parts: formulas(parts) });
+        }
     }
     prover.pool.types.insert(target.subject.key.clone(), types);
+}
+
+/// Gives groups of formulas their sorts. A formula that changes the sorts of the module makes all that are analyzed with it
+/// unusable, so its group is found by bisection.
+fn import_groups<'t>(prover: &mut Prover<'_>, groups: &[&'t [String]]) -> BTreeMap<&'t str, Expr> {
+    let texts: Vec<&str> = groups.iter().copied().flatten().map(String::as_str).collect();
+    let checked = prover.ask(|it| TypedFormulas::new(it.front, texts.clone(), &BTreeSet::new()));
+    let import = |text| Some((text, checked.import(&mut prover.pool.decomposition, text)?));
+    let imported: BTreeMap<_, _> = texts.into_iter().filter_map(import).collect();
+    if !imported.is_empty() || groups.len() < 2 || prover.stop.is_set() {
+        return imported;
+    }
+
+    groups.chunks(groups.len().div_ceil(2)).flat_map(|half| import_groups(prover, half)).collect()
 }
 
 /// The conjuncts of these types, and the variants that the values of a union must have.
@@ -52,11 +64,10 @@ fn types_in_text(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
 
     let (decomposition, mut conjuncts) = (&prover.pool.decomposition, Vec::new());
     for (variable, proposed) in prover.pool.types.get(&target.subject.key).into_iter().flatten() {
-        let formulas = match proposed.memberships.last() {
-            // A function may keep its domain although its values leave their set.
-            Some(whole) => proposed.parts.first().into_iter().chain([whole]).cloned().collect(),
-            None => proposed.parts.clone(),
-        };
+        // A function may keep its domain although its values leave their set.
+        let n_parts = if proposed.memberships.is_empty() { proposed.parts.len() } else { 1 };
+        let formulas: Vec<Expr> =
+            proposed.parts.iter().take(n_parts).chain(&proposed.memberships).cloned().collect();
         let name = &decomposition.program.module.variables[*variable].name;
         conjuncts.extend(numbered_conjuncts(decomposition, name, &formulas));
     }

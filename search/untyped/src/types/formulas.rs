@@ -20,11 +20,24 @@ pub(crate) fn has_type(value: &str, of: &Type, names: &Names, n_bound: usize) ->
 
 /// The same, if the values of the type form a set that has a text.
 pub(crate) fn membership(value: &str, of: &Type) -> Option<String> {
+    membership_by(value, of, variant_as_set)
+}
+
+/// The same with two sets for a record in whose fields a string stands for no value, as in `[by : {"none"}] \cup
+/// [by : Node]`. Sort inference keeps these records apart.
+pub(crate) fn split_membership(value: &str, of: &Type) -> Option<String> {
+    membership_by(value, of, split_variant_as_set)
+}
+
+/// Writes the set of the values of a variant with these components.
+type VariantWriter = fn(&Variant, &[Type]) -> Option<String>;
+
+fn membership_by(value: &str, of: &Type, write: VariantWriter) -> Option<String> {
     Some(match of.only_variant() {
         Some(Variant::Set) => {
-            format!(r"{value} \subseteq {}", bare(&as_set(&of.variants()[&Variant::Set][0])?))
+            format!(r"{value} \subseteq {}", bare(&union(&of.variants()[&Variant::Set][0], write)?))
         }
-        _ => format!(r"{value} \in {}", bare(&as_set(of)?)),
+        _ => format!(r"{value} \in {}", bare(&union(of, write)?)),
     })
 }
 
@@ -87,10 +100,14 @@ fn has_variant(
 
 /// The set of all values of a type, as an operand of any operator.
 pub(crate) fn as_set(of: &Type) -> Option<String> {
+    union(of, variant_as_set)
+}
+
+fn union(of: &Type, write: VariantWriter) -> Option<String> {
     let listed: Vec<String> = of.variants().keys().filter_map(Variant::value).collect();
     let others = of.variants().iter().filter(|(it, _)| it.value().is_none());
     let mut sets: Vec<String> =
-        others.map(|(it, components)| variant_as_set(it, components)).collect::<Option<_>>()?;
+        others.map(|(it, components)| write(it, components)).collect::<Option<_>>()?;
 
     if listed == ["FALSE", "TRUE"] {
         sets.push("BOOLEAN".to_owned());
@@ -101,7 +118,26 @@ pub(crate) fn as_set(of: &Type) -> Option<String> {
 }
 
 fn variant_as_set(variant: &Variant, components: &[Type]) -> Option<String> {
-    let sets: Vec<String> = components.iter().map(as_set).collect::<Option<_>>()?;
+    constructed_set(variant, components, variant_as_set)
+}
+
+fn split_variant_as_set(variant: &Variant, components: &[Type]) -> Option<String> {
+    let [strings, others] = [true, false].map(|is_string| {
+        let part =
+            |field: &Type| Some(field.filter(|it| it.is_string() == is_string)).filter(|it| !it.is_empty());
+        components.iter().map(|it| part(it).unwrap_or_else(|| it.clone())).collect::<Vec<_>>()
+    });
+
+    let set = |components: &[Type]| constructed_set(variant, components, split_variant_as_set);
+    if matches!(variant, Variant::Record(_)) && strings != others {
+        Some(format!(r"({} \cup {})", set(&strings)?, set(&others)?))
+    } else {
+        set(components)
+    }
+}
+
+fn constructed_set(variant: &Variant, components: &[Type], write: VariantWriter) -> Option<String> {
+    let sets: Vec<String> = components.iter().map(|it| union(it, write)).collect::<Option<_>>()?;
     Some(match variant {
         Variant::Unknown | Variant::Map | Variant::Tuple(1) => return None,
         Variant::Atom(_) | Variant::Number(_) => format!("{{{}}}", variant.value()?),

@@ -47,6 +47,10 @@ impl Variant {
         }
     }
 
+    pub(crate) fn is_string(&self) -> bool {
+        matches!(self, Self::Atom(text) if text.starts_with('"'))
+    }
+
     pub(crate) fn is_number(&self) -> bool {
         matches!(self, Self::Number(_) | Self::Range(_) | Self::Integer(_))
     }
@@ -122,7 +126,7 @@ impl Type {
     pub(crate) fn with_naturals(&self) -> Self {
         let has_integers = self.0.keys().any(|it| matches!(it, Variant::Integer(_)));
         self.flat_map(|variant, components| match variant {
-            Variant::Atom(text) if text.starts_with('"') => Self::scalar(variant.clone()),
+            _ if variant.is_string() => Self::scalar(variant.clone()),
             Variant::Integer(_) | Variant::Atom(_) | Variant::Member(_) if has_integers => {
                 Self::integer(Some(0))
             }
