@@ -40,6 +40,8 @@ use crate::random_specs::Random;
 const INFERRED: &str = "InferredForCampaign";
 /// The budget of one model check. A violation that takes longer to find is not used.
 const CHECK: Limits = Limits { states: 20_000, depth: usize::MAX, steps: 2_000_000, memory: 256 << 20 };
+/// The most mutants that are checked for each violated one that is wanted. Some properties depend on little of a large model.
+const MAX_CHECKED: usize = 50;
 /// The time for each search of the original's proof, as on the command line.
 const SEARCH_TIME: Duration = Duration::from_secs(10);
 /// The processor time after which the proof of a mutant is abandoned. The first strategies, which suffice for the
@@ -65,7 +67,7 @@ pub struct Tally {
     pub false_proofs: Vec<String>,
 }
 
-/// Tries mutants of a model in a random order, until `n_violated` of them violate a property.
+/// Tries mutants of a model in a random order, until `n_violated` of them violate a property or too many have not.
 ///
 /// # Errors
 /// If the file is not a TLC model with a property that is proved.
@@ -92,7 +94,7 @@ pub fn run(file: &Path, n_violated: usize, seed: u64) -> Result<Tally, String> {
 
     let mut mutants = mutants::of_model(&base, &original);
     let (mut tally, mut random) = (Tally::default(), Random::new(seed));
-    while tally.n_violated < n_violated && !mutants.is_empty() {
+    while tally.n_violated < n_violated && tally.n_checked / MAX_CHECKED < n_violated && !mutants.is_empty() {
         let mutant = mutants.swap_remove(random.below(mutants.len()));
         try_mutant(&prover, &base, &mutant, &mut tally);
     }
