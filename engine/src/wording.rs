@@ -1,7 +1,10 @@
 //! Helpers for wording messages: counts, lists of names, and reasons for unknown results.
 
 use solver::backend::UnknownReason;
+use solver::discharge::is_skipped;
 use vcgen::obligation::ObligationKind;
+
+use crate::search::is_cut_off;
 
 /// Describes why the solver returned unknown, and whether a larger budget may help.
 pub fn reason_text(reason: &UnknownReason) -> String {
@@ -9,7 +12,7 @@ pub fn reason_text(reason: &UnknownReason) -> String {
         UnknownReason::ResourceLimit => "resource limit reached; try a higher `--rlimit`".to_owned(),
         UnknownReason::Timeout => "time limit reached; try a higher `--timeout`".to_owned(),
         UnknownReason::Memory => "memory limit reached; try a higher `--memory`".to_owned(),
-        UnknownReason::Incomplete(why) if solver::discharge::is_skipped(reason) => why.clone(),
+        UnknownReason::Incomplete(why) if is_skipped(reason) || is_cut_off(reason) => why.clone(),
         UnknownReason::Incomplete(why) => {
             format!("the solver gave up, and a larger budget will not help ({why})")
         }

@@ -306,3 +306,16 @@ fn out_of_time_warning(at: lang::source::Span) -> Diagnostic {
     );
     error.help("raise `--search`, or choose one property with `--invariant`").warning()
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_solver_is_not_said_to_give_up_on_what_the_time_limit_cuts_off() {
+        let text = |why: &str| crate::wording::reason_text(&UnknownReason::Incomplete(why.to_owned()));
+
+        assert_eq!(text(OUT_OF_TIME), OUT_OF_TIME);
+        assert!(text("incomplete quantifiers").starts_with("the solver gave up"));
+    }
+}
