@@ -203,8 +203,7 @@ impl Interpreter<'_> {
 
 /// The components of a variant that a key of this type may select.
 pub(super) fn positions(variant: &Variant, key: &Type) -> Vec<usize> {
-    let is_literal =
-        |it: &Variant| matches!(it, Variant::Number(_)) || it.value().is_some_and(|it| it.starts_with('"'));
+    let is_literal = |it: &Variant| matches!(it, Variant::Number(_)) || it.is_string();
     let may_be = |wanted: Variant| key.variants().keys().any(|it| *it == wanted || !is_literal(it));
     match variant {
         Variant::Sequence | Variant::Function(_) => vec![0],
@@ -222,7 +221,7 @@ pub(super) fn positions(variant: &Variant, key: &Type) -> Vec<usize> {
 fn members(sets: &Type) -> Type {
     sets.flat_map(|variant, components| match variant {
         Variant::Set => components[0].clone(),
-        Variant::Atom(set) if !set.starts_with('"') => Type::scalar(Variant::Member(set.clone())),
+        Variant::Atom(set) if !variant.is_string() => Type::scalar(Variant::Member(set.clone())),
         Variant::Member(family) => derived_member(format!("(UNION {family})")),
         Variant::Unknown => Type::unknown(),
         _ => Type::default(),

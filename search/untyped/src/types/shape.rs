@@ -121,13 +121,13 @@ impl Type {
         self.0.keys().map(least).min().flatten()
     }
 
-    /// The same with `Nat` for integers and for the declared constants among them. The rules cannot tell whether such a
+    /// The same with `Nat` for `Int` and for the declared constants among integers. The rules cannot tell whether such a
     /// constant is a number, or whether a counter that decreases stays natural.
     pub(crate) fn with_naturals(&self) -> Self {
         let has_integers = self.0.keys().any(|it| matches!(it, Variant::Integer(_)));
         self.flat_map(|variant, components| match variant {
             _ if variant.is_string() => Self::scalar(variant.clone()),
-            Variant::Integer(_) | Variant::Atom(_) | Variant::Member(_) if has_integers => {
+            Variant::Integer(None) | Variant::Atom(_) | Variant::Member(_) if has_integers => {
                 Self::integer(Some(0))
             }
             _ => Self::new(variant.clone(), components.iter().map(Self::with_naturals).collect()),
