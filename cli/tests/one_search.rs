@@ -219,3 +219,17 @@ Known == \A c \in Client : pc[c] = "in" => last = [by |-> c]"#;
     assert!(code == 0 && text.ends_with("; confirmed by the kernel\n"), "{text}");
     assert!(text.contains(r#"last \in [by : {"none"}] \cup [by : Client]"#), "{text}");
 }
+
+/// Sort inference turns the product into a set of sequences, whose bound variables all have one name.
+#[test]
+fn an_inferred_type_is_written_as_it_was_proposed() {
+    let body = r"CONSTANT Node VARIABLES pair, route
+Init == pair \in Node \X Node /\ route = <<>>
+Next == \/ \E a, b \in Node : pair' = <<a, b>> /\ UNCHANGED route
+        \/ route' = pair \o pair /\ UNCHANGED pair
+Known == route \in Seq(Node)";
+    let folder = model("product", body, "INIT Init NEXT Next CONSTANT Node = {a, b} INVARIANT Known");
+
+    let (code, text) = run_in(&folder, &["infer", "M.tla"]);
+    assert!(code == 0 && text.contains(r"pair \in Node \X Node"), "{text}");
+}

@@ -39,7 +39,7 @@ pub use expr::{fresh_name, is_plain_name, used_names};
 pub use judge::{Effort, Formula, Gaps, Judge, Proposal, ProverCounterexample};
 pub use protocol::{Demand, Protocol, distinctness_assumption, is_type_constraint};
 pub use session::{EXAMPLE_PREFIX, Options, Problem, Request, SearchEnd, Session, Storage};
-pub use typing::{ProposedType, type_parts};
+pub use typing::{ProposedType, TypeFormula, type_parts};
 pub use vocabulary::sums::{SUM_NAME, sum_definition};
 
 /// The argument of the engine's `Session::with_learner`, which ignores it.

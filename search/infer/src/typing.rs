@@ -30,9 +30,18 @@ use finiteness::Finiteness;
 #[derive(Clone, Debug, Default)]
 pub struct ProposedType {
     /// Formulas `x \in S` or `x \subseteq S`, in the order of preference.
-    pub memberships: Vec<Expr>,
+    pub memberships: Vec<TypeFormula>,
     /// Formulas about its components, the outer ones first.
-    pub parts: Vec<Expr>,
+    pub parts: Vec<TypeFormula>,
+}
+
+/// A formula that reads one variable.
+#[derive(Clone, Debug)]
+pub struct TypeFormula {
+    /// The formula with its sorts.
+    pub formula: Expr,
+    /// Its source. Sort inference may rewrite a formula into one that does not print as valid TLA+.
+    pub text: String,
 }
 
 /// A type invariant.
@@ -110,8 +119,8 @@ pub(crate) fn infer_type_invariant(
         .iter()
         .map(|instance| Evaluator::new(module, instance, Bounds::Bounded))
         .collect();
-    let holds = |formula: &Expr| {
-        reached.iter().all(|(instance, state)| {
+    let holds = |formula: &Expr, states: &[(InstanceId, &State)]| {
+        states.iter().all(|(instance, state)| {
             evaluators[*instance].formula(formula, Moment { now: Some(state), next: None }) == Ok(true)
         })
     };
@@ -130,7 +139,7 @@ pub(crate) fn infer_type_invariant(
     for (parts, predicate) in predicates {
         if !is_complete
             && parts.iter().any(|part| constrained_variable(&part.formula).is_some())
-            && holds(&predicate)
+            && holds(&predicate, reached)
         {
             let (is_new, now_whole) = take(&parts, &mut invariant);
             is_complete = now_whole;
@@ -138,13 +147,17 @@ pub(crate) fn infer_type_invariant(
         }
     }
 
-    for ProposedType { memberships, parts } in missing.iter().filter_map(|id| proposed.get(id)) {
-        let formulas = match memberships.iter().find(|it| holds(it)) {
+    for (id, ProposedType { memberships, parts }) in proposed.iter().filter(|it| missing.contains(it.0)) {
+        let mut values = BTreeSet::new();
+        let mut distinct = reached.to_vec();
+        distinct.retain(|&(instance, state)| values.insert((instance, &state[*id])));
+
+        let formulas = match memberships.iter().find(|it| holds(&it.formula, &distinct)) {
             Some(whole) => vec![whole],
-            None => parts.iter().filter(|it| holds(it)).collect(),
+            None => parts.iter().filter(|it| holds(&it.formula, &distinct)).collect(),
         };
-        for formula in formulas {
-            invariant.add(AddedType::of_formula(module, formula.clone()));
+        for TypeFormula { formula, text } in formulas.into_iter().cloned() {
+            invariant.add(AddedType { formula, text, readable: None });
         }
     }
 

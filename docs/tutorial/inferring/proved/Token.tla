@@ -28,7 +28,7 @@ OneHolder == \A m, n \in holders : m = n
 
 IndInv ==
   /\ holders \subseteq Node
-  /\ msgs \subseteq [type : {"token"}, to : Node]
+  /\ msgs \subseteq [to : Node, type : {"token"}]
   /\ OneHolder
   /\ holders # {} => msgs = {}
   /\ \A m, m2 \in msgs : m = m2

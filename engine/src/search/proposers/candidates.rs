@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use infer::ProposedType;
+use infer::{ProposedType, TypeFormula};
 use lang::typed::Expr;
 use solver::discharge::Round;
 use untyped::TypeFormulas;
@@ -33,7 +33,9 @@ pub(in crate::search) fn add_types_by_rule(prover: &mut Prover<'_>, target: &Tar
     let groups: Vec<&[String]> =
         texts.values().flat_map(|it| it.memberships.chunks(1).chain([&it.parts[..]])).collect();
     let imported = import_groups(prover, &groups);
-    let formulas = |all: &[String]| all.iter().filter_map(|it| imported.get(it.as_str()).cloned()).collect();
+    let formula =
+        |text: &String| Some(TypeFormula { formula: imported.get(&**text)?.clone(), text: text.clone() });
+    let formulas = |all: &[String]| all.iter().filter_map(formula).collect();
 
     let mut types = BTreeMap::new();
     for (id, variable) in prover.pool.decomposition.program.module.variables.iter_enumerated() {
@@ -66,8 +68,8 @@ fn types_in_text(prover: &mut Prover<'_>, target: &Target) -> Vec<Leaf> {
     for (variable, proposed) in prover.pool.types.get(&target.subject.key).into_iter().flatten() {
         // A function may keep its domain although its values leave their set.
         let n_parts = if proposed.memberships.is_empty() { proposed.parts.len() } else { 1 };
-        let formulas: Vec<Expr> =
-            proposed.parts.iter().take(n_parts).chain(&proposed.memberships).cloned().collect();
+        let chosen = proposed.parts.iter().take(n_parts).chain(&proposed.memberships);
+        let formulas: Vec<Expr> = chosen.map(|it| it.formula.clone()).collect();
         let name = &decomposition.program.module.variables[*variable].name;
         conjuncts.extend(numbered_conjuncts(decomposition, name, &formulas));
     }
