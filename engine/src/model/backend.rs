@@ -35,8 +35,10 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 /// That of the random walks that follow an incomplete check, since a breadth-first search sees only short traces.
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
-/// The processor time of both, for work that the budget does not count, such as a large symmetry group.
+/// The processor time of the check, for work that the budget does not count, such as a large symmetry group.
 const TIME_LIMIT: Duration = Duration::from_secs(5);
+/// That of the check and the walks together. It is longer, so that a slow check does not leave the walks out.
+const TIME_LIMIT_WITH_WALKS: Duration = Duration::from_secs(6);
 /// Divides the brief budgets, where a run checks many models.
 pub(super) const SHORT_DIVISOR: u8 = 10;
 
@@ -260,7 +262,8 @@ fn time_limit(allowed: Duration, stop: &Stop) -> impl Fn() -> Option<Limit> + Sy
 
 /// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
 pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
-    let limit = time_limit(TIME_LIMIT / u32::from(divisor), stop);
+    let [limit, total_limit] =
+        [TIME_LIMIT, TIME_LIMIT_WITH_WALKS].map(|it| time_limit(it / u32::from(divisor), stop));
     let divided = |limits: Limits| Limits {
         states: limits.states / usize::from(divisor),
         steps: limits.steps / u64::from(divisor),
@@ -269,12 +272,14 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
 
     let options = Options { limits: divided(BRIEF), stop: &limit, ..Options::default() };
     let mut report = checker::check(model, &options);
-    if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory)) {
+    if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory | Limit::Time))
+    {
         return report;
     }
 
     let walks = Some(Walks { count: u64::MAX, seed: 0 });
-    let deep = checker::check(model, &Options { limits: divided(WALKS), walks, ..options });
+    let deep =
+        checker::check(model, &Options { limits: divided(WALKS), walks, stop: &total_limit, ..options });
     if matches!(
         check_end(model, &deep),
         CheckEnd::Violated(_) | CheckEnd::EvaluationError(_) | CheckEnd::InternalError(_)
