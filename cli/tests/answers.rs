@@ -1,7 +1,46 @@
 //! Tests of how `prove` answers a module that does not go through: early violations, cached reports, dead
 //! actions.
 
-use crate::program::{COUNTER, command, folder, module, run};
+use crate::program::{COUNTER, command, folder, module, root, run};
+
+/// A member can vote twice, so both theorems are false. The second has a proof from a false helper lemma.
+const DOUBLE_VOTE: &str = r"---- MODULE Example ----
+EXTENDS Naturals, FiniteSets
+CONSTANTS Member, Motion
+ASSUME IsFiniteSet(Member)
+VARIABLES round, box
+Majority == {Q \in SUBSET Member : 2 * Cardinality(Q) > Cardinality(Member)}
+Carried(r, m) == \E Q \in Majority : \A p \in Q : [who |-> p, round |-> r, for |-> m] \in box
+Init == round = [p \in Member |-> 0] /\ box = {}
+Advance(p) == round' = [round EXCEPT ![p] = @ + 1] /\ UNCHANGED box
+Cast(p, m) == box' = box \cup {[who |-> p, round |-> round[p], for |-> m]} /\ UNCHANGED round
+Spec == Init /\ [][\E p \in Member : Advance(p) \/ \E m \in Motion : Cast(p, m)]_<<round, box>>
+Inv == round \in [Member -> Nat] /\ \A a, b \in box : a.who = b.who /\ a.round = b.round => a.for = b.for
+THEOREM Kept == Spec => []Inv
+THEOREM Agreed == Spec => [](\A r \in Nat, m, n \in Motion : Carried(r, m) /\ Carried(r, n) => m = n)
+====";
+
+/// The report and the log of a proof of a false theorem.
+fn refutation(file: &str) -> [String; 2] {
+    let output =
+        command(&[file, "--no-kernel", "-vv"]).current_dir(root()).output().expect("the program runs");
+    assert_eq!(output.status.code(), Some(1));
+    [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).expect("text"))
+}
+
+#[test]
+fn a_false_consequence_of_a_false_theorem_is_refuted_before_the_kernel_searches() {
+    let [report, log] = refutation(&module("answers-consequence", DOUBLE_VOTE));
+    assert!(report.contains("\nrefuted: `Kept`, `Agreed`\n"), "{report}");
+    assert!(log.contains("task: Derive") && !log.contains("task: untyped"), "{log}");
+}
+
+#[test]
+fn a_violated_refinement_is_not_retried_with_another_abstract_step() {
+    let [report, log] = refutation("specs/broken/lamport_paxos_promise_mapped_to_vote.pax");
+    assert!(report.contains("\nrefuted: `Mapped`\n"), "{report}");
+    assert!(!log.contains("task: Retry") && !log.contains("task: untyped"), "{log}");
+}
 
 #[test]
 fn a_violation_comes_first_and_only_once() {

@@ -374,13 +374,24 @@ fn is_met(prover: &mut Prover<'_>, goal: GoalId, row: Row) -> bool {
         Condition::Lemma => prover.pool.subjects(goal).is_empty(),
         Condition::Temporal => !prover.pool.subjects(goal).is_empty(),
         Condition::Safety => needs_safety,
-        Condition::Undecided => prover
-            .pool
-            .latest(goal)
-            .is_some_and(|id| prover.pool.status(id) == Status::Open && !prover.has_counterexample(id)),
+        Condition::Undecided => is_undecided(prover, goal) && !follows_from_false_theorem(prover, goal),
         Condition::Ready => needs_safety && is_ready(prover),
         Condition::LacksInvariant => needs_safety && is_ready(prover) && lacks_invariant(prover, goal),
     }
+}
+
+/// Whether the last derivation of a goal has an open obligation, but no counterexample.
+fn is_undecided(prover: &Prover<'_>, goal: GoalId) -> bool {
+    prover.pool.latest(goal).is_some_and(|id| {
+        prover.pool.status(id) == Status::Open && !prover.has_counterexample(id) && !prover.is_violated(id)
+    })
+}
+
+/// Whether the written derivation of a goal uses a false theorem. Such a goal is likely to be false too.
+fn follows_from_false_theorem(prover: &Prover<'_>, goal: GoalId) -> bool {
+    let pool = &prover.pool;
+    let mut used = pool.goals[goal].written.iter().flat_map(|id| &pool.progress[id].uses);
+    used.any(|fact| pool.goal_of_fact(*fact).is_some_and(|it| pool.goals[it].is_false))
 }
 
 /// Whether most conjuncts of a goal that has had a task are type constraints.

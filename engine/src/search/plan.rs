@@ -162,7 +162,7 @@ pub(super) enum Condition {
     /// It is about no specification, or about some.
     Lemma,
     Temporal,
-    /// Its last derivation has an open obligation, but no counterexample.
+    /// Its last derivation has an open obligation but no counterexample, and it follows from no false theorem.
     Undecided,
     /// It is selected as a whole, and more than a liveness property is open.
     Safety,

@@ -10,7 +10,7 @@ use eval::replay::Counterexample;
 use lang::typed::Module;
 use solver::discharge::Round;
 use vcgen::decompose::{DerivationId, Premises};
-use vcgen::obligation::{Effort as Worth, ObligationIdx, ObligationKind};
+use vcgen::obligation::{Alternative, Effort as Worth, ObligationIdx, ObligationKind};
 
 use crate::attempt::theorem_name;
 use crate::event::{Event, Phase};
@@ -131,9 +131,15 @@ impl Prover<'_> {
         self.refutations(id).iter().any(|(idx, _)| all[*idx].effort == Worth::Decisive)
     }
 
-    /// Whether a derivation has a counterexample that shows its theorem to be false.
+    /// Whether some alternative of a derivation has a counterexample that shows its theorem to be false.
     pub(in crate::search) fn is_violated(&self, id: DerivationId) -> bool {
-        self.refutations(id).iter().any(|(_, it)| it.refutes_theorem)
+        let alternatives = &self.pool.derivation(id).plan.alternatives;
+        alternatives.iter().flat_map(Alternative::all_obligations).any(|idx| self.shows_violation(idx))
+    }
+
+    fn shows_violation(&self, idx: ObligationIdx) -> bool {
+        let claim = self.pool.decomposition.tree.obligations[idx].original.as_ref();
+        claim.and_then(|it| self.pool.searches.refutation(it)).is_some_and(|it| it.refutes_theorem)
     }
 
     /// Whether a derivation of a goal from new premises might succeed where its last one has not. A
@@ -241,7 +247,21 @@ impl Prover<'_> {
         if self.pool.progress[&id].round.is_none() {
             self.solve(&[id], Effort::until_failure(Round::Cheap))?;
         }
+
+        self.attempt_violated(id)?;
         self.exclude_violation(goal, id, &violation.instance)
+    }
+
+    /// Attempts the obligations that a trace violates, with their helper lemmas, since a trace is only reported at an
+    /// obligation that has failed. So far, they may have been skipped, or proved from a false helper lemma.
+    fn attempt_violated(&mut self, id: DerivationId) -> Result<()> {
+        if self.failed_obligations(id).into_iter().any(|idx| self.shows_violation(idx)) {
+            return Ok(());
+        }
+
+        let mut violated = self.required_obligations(id);
+        violated.retain(|idx| self.shows_violation(*idx));
+        self.attempt_dependencies(&violated, Round::Cheap, &self.selection.clone())
     }
 
     /// Acts on a counterexample that shows a goal to be false.

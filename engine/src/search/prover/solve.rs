@@ -473,7 +473,7 @@ impl Prover<'_> {
 
     /// Retries the undecided obligations of a goal's last derivation, one alternative after another.
     pub(in crate::search) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
-        let Some(id) = self.pool.latest(goal) else { return Ok(()) };
+        let Some(id) = self.pool.latest(goal).filter(|id| !self.is_violated(*id)) else { return Ok(()) };
 
         while self.pool.progress[&id].round == Some(Round::Full) && self.pool.status(id) < Status::Complete {
             let lemmas =
