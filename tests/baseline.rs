@@ -18,7 +18,7 @@ use studies::baseline::compare::{
 };
 use studies::baseline::{Baseline, add_medians, file, observe};
 use tests::edits::{KINDS, Kind as Edit, apply_random_edit};
-use tests::{local_solving, read, read_file, render_run, root, specs, z3};
+use tests::{fresh_z3, local_solving, read, read_file, render_run, root, specs, z3};
 use vcgen::vc::{Stage, Vc};
 
 /// Solver settings with the given backends and an optional cache.
@@ -86,7 +86,7 @@ fn unchanged_source_has_unchanged_cost() {
     let source = read_file(&root().join("tests/mutants/Lock.pax"));
     let stop = Stop::default();
     let old = record_baseline("Lock", &source, &solving(None, &|_: usize| z3(), &stop));
-    let (status, same) = check_against(&old, "Lock", &source, &solving(None, &|_: usize| z3(), &stop));
+    let (status, same) = check_against(&old, "Lock", &source, &solving(None, &|_: usize| fresh_z3(), &stop));
     assert_eq!((status, same.findings, same.n_changed), (ExitStatus::Proved, Vec::new(), 0));
     assert!(same.n_same > 0);
     let costlier = |_: usize| -> Box<dyn Backend + Send> { Box::new(Costlier(z3())) };
@@ -306,6 +306,7 @@ fn check_harmless_edits(specs: &[&str], n_edits: usize) -> EditStats {
 }
 
 #[test]
+#[ignore = "ci: random edits, beyond the written ones"]
 fn edits_that_change_nothing_raise_no_alarm() {
     let wanted = std::env::var("PAXPROVE_EDITS").ok().map(|n| n.parse::<usize>().expect("a number"));
     let all = ["paxos", "multipaxos", "multipaxos_preemption", "voting", "lamport_paxos", "consensus"];

@@ -1,5 +1,5 @@
 //! The HTML report in a real browser: links, keyboard use, phone width, no JavaScript, dark mode, and the
-//! absence of network requests. The tests are skipped with a notice if Chromium is not installed.
+//! absence of network requests.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -41,8 +41,9 @@ fn write_page(name: &str, runs: &[Run]) -> (PathBuf, Vec<String>) {
 }
 
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn every_obligation_has_an_anchor_and_no_requests_are_made() {
-    let Some(mut browser) = Browser::find("anchors", &folder()) else { return };
+    let mut browser = Browser::find("anchors", &folder());
     let hostile = run("tests/picture/Hostile.pax");
     let both = [run("specs/voting.pax"), run("specs/broken/refinement_node_decides_twice.pax")];
     for (file, ids) in [
@@ -88,8 +89,9 @@ fn every_obligation_has_an_anchor_and_no_requests_are_made() {
 }
 
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn everything_can_be_done_by_keyboard() {
-    let Some(mut browser) = Browser::find("keyboard", &folder()) else { return };
+    let mut browser = Browser::find("keyboard", &folder());
     let (file, ids) = write_page("keys", &[run("specs/voting.pax")]);
     browser.load(&file, DESKTOP, false);
     let active = "document.activeElement.id || document.activeElement.textContent";
@@ -162,8 +164,9 @@ fn everything_can_be_done_by_keyboard() {
 }
 
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn the_page_fits_a_phone_screen() {
-    let Some(mut browser) = Browser::find("phone", &folder()) else { return };
+    let mut browser = Browser::find("phone", &folder());
     let (hostile, broken) =
         (run("tests/picture/Hostile.pax"), run("specs/broken/refinement_node_decides_twice.pax"));
     for (file, _) in [
@@ -184,8 +187,9 @@ fn the_page_fits_a_phone_screen() {
 }
 
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn the_page_is_readable_without_javascript() {
-    let Some(mut browser) = Browser::find("plain", &folder()) else { return };
+    let mut browser = Browser::find("plain", &folder());
     let (file, ids) = write_page("plain", &[run("specs/voting.pax")]);
     browser.call("Emulation.setScriptExecutionDisabled", &json!({"value": true}));
     browser.load(&file, DESKTOP, false);
@@ -205,8 +209,9 @@ fn the_page_is_readable_without_javascript() {
 }
 
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn the_theme_follows_the_system_and_the_toggle() {
-    let Some(mut browser) = Browser::find("theme", &folder()) else { return };
+    let mut browser = Browser::find("theme", &folder());
     let (file, _) = write_page("theme", &[run("tests/picture/Counter.pax")]);
     let background = "getComputedStyle(document.body).backgroundColor";
     browser.load(&file, DESKTOP, true);
@@ -223,8 +228,9 @@ fn the_theme_follows_the_system_and_the_toggle() {
 
 /// Takes screenshots. `cargo xtask screenshots` sets the output folder through `PAXPROVE_SCREENSHOTS`.
 #[test]
+#[ignore = "ci: needs Chromium"]
 fn photographs_can_be_taken() {
-    let Some(mut browser) = Browser::find("photographs", &folder()) else { return };
+    let mut browser = Browser::find("photographs", &folder());
     let wanted = std::env::var_os("PAXPROVE_SCREENSHOTS").map(PathBuf::from);
     let proved = if wanted.is_some() { "specs/multipaxos.pax" } else { "tests/picture/Counter.pax" };
     let broken = if wanted.is_some() {

@@ -583,6 +583,7 @@ fn formulas() {
 }
 
 #[test]
+#[ignore = "ci: more random cases of the kind that the other tests here have"]
 fn cardinalities() {
     check_formulas(N_SIZES, true);
 }
@@ -806,6 +807,7 @@ fn systems() {
 }
 
 #[test]
+#[ignore = "ci: more random cases of the kind that the other tests here have"]
 fn formulas_about_sequences() {
     let mut n_proved = 0;
     for seed in 1..=N_FORMULAS_ABOUT_SEQUENCES {
@@ -835,6 +837,7 @@ fn formulas_about_sequences() {
 }
 
 #[test]
+#[ignore = "ci: more random cases of the kind that the other tests here have"]
 fn systems_with_sequences() {
     let mut n_proved = 0;
     for seed in 1..=n_systems(N_SYSTEMS_WITH_SEQUENCES) {

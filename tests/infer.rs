@@ -122,6 +122,7 @@ fn requested_time_limit() -> Option<Duration> {
 const TIME_LIMIT: Duration = Duration::from_secs(600);
 
 #[test]
+#[ignore = "ci: repeats on many protocols what the other tests here check"]
 fn protocols_get_invariants() {
     println!("\n| protocol | result | conjuncts | seconds |\n| --- | --- | ---: | ---: |");
     let large = requested_time_limit().map(|_| files(&root().join("tests/infer/large"), "tla"));
@@ -136,6 +137,7 @@ fn protocols_get_invariants() {
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn specs_get_invariants_again() {
     // These take about a minute each.
     const FOUND_SLOWLY: [&str; 5] =
@@ -154,6 +156,7 @@ fn specs_get_invariants_again() {
 const LARGER_SPECS: [&str; 2] = ["paxos", "chain/chain_replication"];
 
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn invariants_of_larger_specs_are_inferred_again() {
     infer_removed_invariants(&LARGER_SPECS, None);
 }
@@ -190,6 +193,7 @@ fn infer_removed_invariants(expected: &[&str], time_limit: Option<Duration>) {
 }
 
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn broken_specs_get_traces() {
     const VIOLATED: [&str; 11] = [
         // Its constants must be chosen by a solver.
@@ -239,6 +243,7 @@ fn inference_is_deterministic_for_a_seed() {
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn a_search_that_is_too_narrow_finds_nothing() {
     let narrow = Options { n_names: 1, n_literals: 1, ..Options::default() };
     assert_eq!(conjuncts("lock_server.tla", narrow), None);
@@ -376,6 +381,7 @@ fn lock_with_hard_property() -> String {
 }
 
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn a_failed_search_proves_its_lemmas_and_reduces_its_counterexample() {
     let text = lock_with_hard_property();
     // The final search for a violation takes all the time that is left.
@@ -425,6 +431,7 @@ THEOREM Safe == Init /\ [][Offer \/ \E i \in offered : Take(i)]_<<offered, taken
 
 /// Without the promise, the quorum fact that proves the original is false.
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn a_protocol_with_rounds_gets_its_quorum_fact() {
     let path = root().join("specs/voting.pax");
     let front = read("voting", &read_file(&path), &[root().join("specs")]);

@@ -8,7 +8,7 @@ use engine::driver::{Front, Run};
 use engine::verdict::TheoremStatus;
 use kernel::certificate::{Rule, Step, Tactic};
 use kernel::check::Kernel;
-use tests::confirmation::{Everything, InProcess};
+use tests::confirmation::{Everything, TestSolver};
 use tests::{Setup, prove};
 use vcgen::decompose::{Approach, decompose_within};
 use vcgen::step_limit::StepLimit;
@@ -52,7 +52,7 @@ fn is_confirmed(run: &Run, name: &str) -> bool {
     let steps =
         [step(Rule::AuxiliaryInduction, types), Step { liveness, ..step(Rule::Induction, Vec::new()) }];
     let source = confirm::source(&run.front);
-    let mut kernel = Kernel::new(&source, [].into(), &InProcess, &confirm::triggers::Selective);
+    let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &confirm::triggers::Selective);
     let report = kernel.module(&run.front.ast.name.text, &formulas, &mut |checker| {
         for step in &steps {
             // The report has the outcome.

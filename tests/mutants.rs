@@ -252,6 +252,7 @@ fn spec(name: &str, judging: &MutationOptions<'_>) -> MutationTarget {
 }
 
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn documented_survivors_exist() {
     let stop = Stop::default();
     let judging = judging(2, &stop);

@@ -9,7 +9,7 @@ use engine::driver::Run;
 use engine::driver::exit;
 use engine::exit::ExitStatus;
 use engine::verdict::ObligationVerdict;
-use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
+use tests::{Setup, files, prove, read, read_file, render_run, root};
 
 /// Budget for the obligations of an instantiating module.
 const RLIMIT: u32 = 1_000_000;
@@ -20,7 +20,7 @@ const SCHEME_OBLIGATIONS: [&str; 3] = ["Reflexive*", "Overlap*", "Safe.assumptio
 
 fn run(folder: &str, name: &str, source: &str, only: &[&str]) -> Run {
     let front = read(name, source, &[root().join("specs").join(folder)]);
-    prove(front, &Setup { only, rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() })
+    prove(front, &Setup { only, rlimit: Some(RLIMIT), ..Setup::default() })
 }
 
 fn spec(folder: &str, name: &str) -> String {
@@ -38,6 +38,7 @@ fn proved_assumptions(run: &Run) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "ci: proves case studies"]
 fn instances_of_adob_inherit_its_safety() {
     for name in ["adob", "benign", "byzantine", "benign_printed"] {
         let run = run("adob", name, &spec("adob", name), &[]);
@@ -46,6 +47,7 @@ fn instances_of_adob_inherit_its_safety() {
 }
 
 #[test]
+#[ignore = "ci: proves case studies"]
 fn schemes_prove_the_assumptions_of_adore() {
     let assumed: BTreeSet<String> =
         ["A!Root", "A!First", "A!Configurations", "A!Reflexive", "A!Overlap"].map(str::to_owned).into();
@@ -64,6 +66,7 @@ fn schemes_prove_the_assumptions_of_adore() {
 }
 
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn quorums_that_are_too_small_are_not_proved() {
     let changes = [
         ("adore", "single_node", "c = d \\cup {s} \\/", "\\E t \\in Nid : c = d \\cup {s, t} \\/"),
@@ -93,6 +96,7 @@ fn quorums_that_are_too_small_are_not_proved() {
 
 /// A theorem that is not proved in its module is not available to an instance of that module.
 #[test]
+#[ignore = "long: repeats on larger specs what the other tests check"]
 fn unproved_theorems_are_not_inherited() {
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unproved");
     std::fs::create_dir_all(&folder).expect("a folder");

@@ -1,5 +1,4 @@
-//! Cross-checks with cvc5, if it is installed: it confirms the whole proof of a spec and rejects a false
-//! goal.
+//! Cross-checks with cvc5: it confirms the whole proof of a spec and rejects a false goal.
 
 use std::time::Duration;
 
@@ -14,7 +13,7 @@ use lang::typed::{Expr, ExprKind};
 use solver::cvc5::Cvc5;
 use studies::certify::{CrossCheck, CrossCheckOutcome, certify, find_cvc5, version};
 use studies::stability::stability;
-use tests::{local_solving, read_file, root};
+use tests::{fresh_z3, local_solving, read_file, root};
 
 /// Timeout per query. On an idle machine a query takes milliseconds.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -29,21 +28,16 @@ fn with_run<T>(path: &str, only: &[String], work: impl FnOnce(&mut Run, &Solving
     work(&mut run, &solving)
 }
 
-fn cvc5() -> Option<Cvc5> {
+fn cvc5() -> Cvc5 {
     let cvc5 = Cvc5::new(find_cvc5(None), TIMEOUT);
-    if let Err(error) = version(&cvc5) {
-        #[expect(clippy::print_stderr, reason = "a skipped test must be visible")]
-        {
-            eprintln!("SKIPPED: {error:#}");
-        }
-        return None;
-    }
-    Some(cvc5)
+    version(&cvc5).expect("cvc5 is installed");
+    cvc5
 }
 
 #[test]
+#[ignore = "ci: needs cvc5"]
 fn cvc5_agrees_on_paxos() {
-    let Some(cvc5) = cvc5() else { return };
+    let cvc5 = cvc5();
     let certified = with_run("specs/paxos.pax", &[], |run, solving| {
         recheck(run, solving).expect("no I/O errors");
         certify(run, &cvc5, solving).expect("cvc5 runs")
@@ -56,8 +50,9 @@ fn cvc5_agrees_on_paxos() {
 }
 
 #[test]
+#[ignore = "ci: needs cvc5"]
 fn cvc5_disagrees_on_a_false_goal() {
-    let Some(cvc5) = cvc5() else { return };
+    let cvc5 = cvc5();
     let only = vec!["Invariance.step.Phase1a.AccInv.2".to_owned()];
     let certified = with_run("specs/paxos.pax", &only, |run, solving| {
         let decomposition = run.front.decomposition.as_mut().expect("no errors");
@@ -78,7 +73,9 @@ fn cvc5_disagrees_on_a_false_goal() {
 fn stability_trials_are_deterministic() {
     let only = vec!["Invariance.step.Phase1b.*".to_owned()];
     let [first, second] = [(); 2].map(|()| {
-        with_run("specs/paxos.pax", &only, |run, solving| stability(run, 2, solving).expect("finished"))
+        with_run("specs/paxos.pax", &only, |run, solving| {
+            stability(run, 2, &Solving { backends: &|_: usize| fresh_z3(), ..*solving }).expect("finished")
+        })
     });
     assert!(first.len() > 10);
     assert_eq!(first, second);

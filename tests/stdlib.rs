@@ -4,11 +4,11 @@
 use engine::driver::exit;
 use engine::exit::ExitStatus;
 use engine::verdict::TheoremStatus;
-use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
+use tests::{Setup, files, prove, read, read_file, render_run, root};
 
 mod values;
 
-/// The modules with theorems for the automatic prover. `tests/kernel/steps.rs` checks the written proofs.
+/// The modules with theorems for the automatic prover. `tests/examples/kernel.rs` checks the written proofs.
 const WITH_THEOREMS: [&str; 5] =
     ["BagsTheorems", "CacheTree", "FiniteSetTheorems", "FiniteSetsExtTheorems", "QuorumTheorems"];
 
@@ -31,10 +31,8 @@ fn theorems_of_standard_modules_are_proved() {
 
         // As a library, a module gives the automatic prover only its theorems without a written proof.
         let source = format!("---- MODULE Example ----\nEXTENDS {name}\nLEMMA TRUE\n====\n");
-        let run = prove(
-            read("Example.pax", &source, &[]),
-            &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
-        );
+        let run =
+            prove(read("Example.pax", &source, &[]), &Setup { rlimit: Some(RLIMIT), ..Setup::default() });
         assert_eq!(exit(&run), ExitStatus::Proved, "{name}:\n{}", render_run(&run));
         let theorems = &run.proof.as_ref().expect("a proof attempt").verdicts.theorems;
         assert!(theorems.len() > 1 && theorems.iter().all(|it| it.status == TheoremStatus::Proved), "{name}");
@@ -49,7 +47,7 @@ fn theorems_about_finite_sets_may_be_cited() {
         LEMMA Less == \\A Q \\in SUBSET Acceptors : Cardinality(Q) < Cardinality(Acceptors)\n  BY FS_Subset, Finite\n====\n";
     let run = prove(
         read("Example.pax", module, &[root().join("stdlib")]),
-        &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
+        &Setup { rlimit: Some(RLIMIT), ..Setup::default() },
     );
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
     let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
@@ -68,10 +66,7 @@ fn quorum_assumptions_prove_agreement() {
         (\\A s \\in P \\cap Honest : vote[s] = v) /\\ (\\A s \\in Q \\cap Honest : vote[s] = w) => v = w\n\
         LEMMA Two == \\A vote \\in [Node -> Value] : \\A P, Q \\in Quorums, v, w \\in Value :\n\
         (\\A s \\in P \\cap Honest : vote[s] = v) /\\ (\\E s \\in Q \\cap Honest : vote[s] = w) => v = w\n====\n";
-    let run = prove(
-        read("Example.pax", module, &[]),
-        &Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() },
-    );
+    let run = prove(read("Example.pax", module, &[]), &Setup { rlimit: Some(RLIMIT), ..Setup::default() });
     let verdicts = &run.proof.as_ref().expect("a proof attempt").verdicts;
     let plans = &run.front.decomposition.as_ref().expect("a decomposition").tree.theorems;
     for (plan, verdict) in plans.iter().zip(&verdicts.theorems) {
@@ -97,7 +92,7 @@ fn false_quorum_intersection_properties_are_not_proved() {
         let module = format!(
             "---- MODULE Example ----\nEXTENDS QuorumSystems\nCONSTANT Node\nLEMMA Claim == {claim}\n====\n"
         );
-        let setup = Setup { rlimit: Some(RLIMIT), cache: Some(shared_cache()), ..Setup::default() };
+        let setup = Setup { rlimit: Some(RLIMIT), ..Setup::default() };
         let run = prove(read("Example.pax", &module, &[]), &setup);
         assert_ne!(exit(&run), ExitStatus::Proved, "{claim}");
         assert_ne!(exit(&run), ExitStatus::Usage, "{claim}:\n{}", render_run(&run));

@@ -1,22 +1,7 @@
-//! Snapshots of rendered diagnostics, including the first example of each page in `docs/errors`.
+//! Snapshots of rendered diagnostics. `examples/error_pages.rs` has those of the pages in `docs/errors`.
 
 use engine::verdict::TheoremStatus;
-use tests::{
-    Setup, diagnose_example, examples, files, prove, read, read_file, render_diagnostics, render_run, root,
-};
-
-#[test]
-fn each_error_example_matches_its_snapshot() {
-    for (code, path) in files(&root().join("docs/errors"), "md") {
-        let Some(example) = examples(&read_file(&path)).into_iter().next() else {
-            continue;
-        };
-        let (front, found, _) = diagnose_example(&code, &example);
-        insta::with_settings!({ snapshot_path => "ui", prepend_module_to_snapshot => false, omit_expression => true }, {
-            insta::assert_snapshot!(code, render_diagnostics(&front, &found));
-        });
-    }
-}
+use tests::{Setup, prove, read, read_file, render_run, root};
 
 /// One run reports all independent errors, whichever stage finds them, and no follow-on errors.
 #[test]

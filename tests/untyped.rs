@@ -1,18 +1,14 @@
-//! Checks that proved theorems are true in untyped TLA+: examples, the chapters of `soundness/`, and random
-//! theorems and systems.
+//! Checks that proved theorems are true in untyped TLA+: random theorems and systems.
 //!
 //! `PAXPROVE_UNTYPED=N` runs the prover on N random theorems and N / 10 random systems, starting at the seed
 //! `PAXPROVE_SEED`, and prints statistics.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 
 use engine::verdict::TheoremStatus;
-use tests::expectations::{module, parse_expectations};
-use tests::untyped::Untyped;
 use tests::untyped::claims::{RandomModule, constant_theorem, instance, system, with_unions};
 use tests::untyped::leaks::leak;
-use tests::{Setup, examples, files, prove, read, read_file, render_run, root};
+use tests::{Setup, load_untyped, prove, read, render_run};
 
 /// Default numbers of random modules.
 const N_THEOREMS: usize = 50;
@@ -24,72 +20,6 @@ const N_UNDEFINED_TERMS: usize = 32;
 const RLIMIT: u32 = 30_000;
 /// Number of states in a behavior; the last one stutters forever.
 const N_STATES: usize = 4;
-
-/// Loads a module for untyped evaluation, with the sort assumptions that its report lists.
-fn untyped(text: &str, folders: &[PathBuf]) -> Untyped {
-    let front = read("Example.pax", text, folders);
-    match &front.typed {
-        Some(typed) => Untyped::with_sorts(text, typed, folders),
-        None => Untyped::new(&front.ast, &front.library),
-    }
-}
-
-/// Returns the names that follow `mark` in an example's comments.
-fn annotated_names<'b>(block: &'b str, mark: &str) -> Vec<&'b str> {
-    let lines = block.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(mark));
-    lines.flat_map(|names| names.split(", ")).collect()
-}
-
-/// The untyped evaluator classifies the true and false examples correctly.
-#[test]
-fn examples_evaluate_as_annotated() {
-    let mut report = Vec::new();
-    for block in examples(&read_file(&root().join("tests/untyped/examples.md"))) {
-        // No implicit sort assumptions are added here.
-        let front = read("Example.pax", &module(&block), &[]);
-        let untyped = Untyped::new(&front.ast, &front.library);
-        for (mark, is_false) in [("false: ", true), ("true: ", false)] {
-            for theorem in annotated_names(&block, mark) {
-                let search = untyped.find_counterexample(theorem, 300, N_STATES, 1);
-                if search.refutation.is_some() != is_false || search.n_decided == 0 {
-                    report.push(format!("{theorem} is {mark}{search:?}"));
-                }
-            }
-        }
-    }
-    assert!(report.is_empty(), "{}", report.join("\n"));
-}
-
-/// No theorem that the soundness suite marks as proved has an untyped counterexample.
-#[test]
-fn chapters_prove_nothing_false() {
-    let (mut n_checked, mut open, mut report) = (0, Vec::new(), Vec::new());
-    for (chapter, path) in files(&root().join("tests/soundness"), "md") {
-        for block in examples(&read_file(&path)) {
-            let untyped = untyped(&module(&block), &[root().join("tests/soundness/modules")]);
-            for theorem in parse_expectations(&block).proved {
-                let search = untyped.find_counterexample(&theorem, 8, N_STATES, 1);
-                n_checked += 1;
-                if search.n_decided == 0 {
-                    open.push(format!(
-                        "{chapter}.{theorem}: {} models, {:?}",
-                        search.n_models, search.undecided_reason
-                    ));
-                }
-                if let Some(model) = search.refutation {
-                    report.push(format!("{chapter}: {theorem} is false\n{block}\n{model}"));
-                }
-            }
-        }
-    }
-    assert!(report.is_empty(), "{}", report.join("\n"));
-    assert!(
-        open.len() * 4 < n_checked,
-        "{} of {n_checked} were not decided:\n{}",
-        open.len(),
-        open.join("\n")
-    );
-}
 
 /// Statistics for random modules.
 #[derive(Default)]
@@ -118,7 +48,7 @@ impl RandomStats {
 
     fn check_module(&mut self, claim: &RandomModule, seed: u64) -> &'static str {
         // One in four such false modules is given to the prover anyway.
-        let sorted = untyped(&claim.sorted, &[]).find_counterexample("Goal", 30, N_STATES, seed);
+        let sorted = load_untyped(&claim.sorted, &[]).find_counterexample("Goal", 30, N_STATES, seed);
         if sorted.refutation.is_some() && !seed.is_multiple_of(4) {
             return "false";
         }
@@ -134,7 +64,7 @@ impl RandomStats {
             return "without sorts";
         };
         assert!(proof.verdicts.internal.is_empty(), "seed {seed}\n{}\n{}", claim.text, render_run(&run));
-        let untyped = untyped(&claim.text, &folders);
+        let untyped = load_untyped(&claim.text, &folders);
         let mut is_proved = false;
         for (plan, verdict) in decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems) {
             is_proved = verdict.status == TheoremStatus::Proved;
@@ -194,11 +124,13 @@ fn systems() {
 }
 
 #[test]
+#[ignore = "ci: more random cases of the kind that the other tests here have"]
 fn instances() {
     println!("{}", check(instance, N_INSTANCES, 20));
 }
 
 #[test]
+#[ignore = "ci: more random cases of the kind that the other tests here have"]
 fn unions() {
     println!("{}", check(with_unions, N_WITH_UNIONS, 1));
 }

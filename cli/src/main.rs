@@ -6,7 +6,7 @@ use allocator as _;
 use cli::args::{Cli, Command};
 use engine::resources::allow_huge_pages;
 
-fn main() -> ExitCode {
+pub(crate) fn main() -> ExitCode {
     // The first allocations would take several huge pages. `model-check` allows them when a search is large.
     let were_allowed = allow_huge_pages(false);
     if let Some(code) = cli::java_tools::run_if_asked() {

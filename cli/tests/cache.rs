@@ -8,7 +8,8 @@ use engine::cache::entry::{Answer, Entry};
 use engine::cache::folder::CacheFolder;
 use engine::saved::SavedRun;
 
-#[cfg(feature = "shared-cache")]
+use crate::program::program;
+
 mod shared;
 
 /// Three consecutive lemmas that need the solver.
@@ -70,7 +71,7 @@ impl Fixture {
     }
 
     fn command(&self, args: &[&str]) -> Command {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
+        let mut command = program();
         command
             .env_remove("PAXPROVE_CACHE")
             .env_remove("PAXPROVE_SHARED_CACHE")

@@ -1,14 +1,16 @@
 //! Fault injection tests of the cache: corrupt files, concurrent runs and killed runs must neither change a
 //! verdict nor cause a crash.
 //!
-//! A few trials run by default; `PAXPROVE_TRIALS=1000 cargo xtask test cache_faults:: --nocapture`
+//! A few trials run by default; `PAXPROVE_TRIALS=1000 cargo xtask test cache_faults:: --include-ignored`
 //! runs more.
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 use std::thread;
 use std::time::Duration;
+
+use crate::program::empty_folder;
 
 /// True invariants, a false invariant and a lemma: about twenty verification conditions with mixed verdicts.
 const MODULE: &str = "---- MODULE Example ----
@@ -68,7 +70,10 @@ impl Random {
 }
 
 fn spawn_run(folder: &Path, cache_dir: &Path, mode: &str) -> Child {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
+    spawn(Command::new(env!("CARGO_BIN_EXE_paxprove")), folder, cache_dir, mode)
+}
+
+fn spawn(mut command: Command, folder: &Path, cache_dir: &Path, mode: &str) -> Child {
     command.env("PAXPROVE_CACHE", mode).env("PAXPROVE_CACHE_DIR", cache_dir).current_dir(folder);
     command.args(["Example.pax", "--format", "json", "--search", "1", "--bug-dir", "bugs"]);
     command
@@ -81,7 +86,10 @@ fn spawn_run(folder: &Path, cache_dir: &Path, mode: &str) -> Child {
 
 /// Waits for a run and returns its exit code and the verdict of each theorem, obligation and vacuity check.
 fn verdicts(run: Child) -> Vec<String> {
-    let output = run.wait_with_output().expect("the process exits");
+    verdicts_of(&run.wait_with_output().expect("the process exits"))
+}
+
+fn verdicts_of(output: &Output) -> Vec<String> {
     let mut lines = vec![format!("exit code {:?}", output.status.code())];
     let report: serde_json::Value = serde_json::from_slice(&output.stdout).expect("a report");
     for (list, name) in [("theorems", "name"), ("obligations", "id"), ("vacuity", "id")] {
@@ -101,7 +109,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     files
 }
 
-fn inject_fault(fault: Fault, folder: &Path, cache_dir: &Path, random: &mut Random) {
+fn inject_fault(fault: Fault, folder: &Path, cache_dir: &Path, random: &mut Random, expected: &[String]) {
     let some = |random: &mut Random| {
         let all = files(cache_dir);
         let n_some = 1 + random.below(all.len());
@@ -154,55 +162,46 @@ fn inject_fault(fault: Fault, folder: &Path, cache_dir: &Path, random: &mut Rand
             assert!(command.output().expect("the program runs").status.success());
             verdicts(run);
         }
-        Fault::FullDisk => {}
-    }
-}
+        Fault::FullDisk => {
+            // Under a limit on the size of files, a write fails as on a full disk: at once, or after one block.
+            for n_blocks in [0, 1] {
+                fs::remove_dir_all(cache_dir).expect("the cache exists");
+                let mut shell = Command::new("sh");
+                let script = format!(r#"trap "" XFSZ; ulimit -f {n_blocks}; exec "$0" "$@""#);
+                shell.args(["-c", &script, env!("CARGO_BIN_EXE_paxprove")]);
+                let output =
+                    spawn(shell, folder, cache_dir, "rw").wait_with_output().expect("the process exits");
 
-/// A tmpfs mount with a size limit. Creating one returns `None` if mounting fails.
-struct Tmpfs {
-    folder: PathBuf,
-}
-
-impl Tmpfs {
-    fn new(folder: PathBuf, kilobytes: usize) -> Option<Self> {
-        fs::create_dir_all(&folder).expect("a folder");
-        let size = format!("size={kilobytes}k");
-        let mut command = Command::new("mount");
-        command.args(["-t", "tmpfs", "-o", &size, "none"]).arg(&folder).stderr(Stdio::null());
-        let is_there = command.status().is_ok_and(|status| status.success());
-        is_there.then_some(Self { folder })
-    }
-}
-
-impl Drop for Tmpfs {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg(&self.folder).status();
+                let warnings = String::from_utf8_lossy(&output.stderr);
+                assert!(n_blocks > 0 || warnings.contains("cannot write to the cache"), "{warnings}");
+                assert_eq!(verdicts_of(&output), expected);
+            }
+        }
     }
 }
 
 #[test]
 fn no_fault_changes_a_verdict() {
-    let n_trials = std::env::var("PAXPROVE_TRIALS").ok().and_then(|text| text.parse().ok()).unwrap_or(21);
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("harm");
-    let _ = fs::remove_dir_all(&folder);
-    fs::create_dir_all(&folder).expect("a folder for tests");
+    run_trials("each", FAULTS.len(), Random(0x9e37_79b9_7f4a_7c15));
+}
+
+#[test]
+#[ignore = "ci: more random trials"]
+fn no_further_trial_changes_a_verdict() {
+    let wanted = std::env::var("PAXPROVE_TRIALS").ok().and_then(|text| text.parse().ok());
+    run_trials("further", wanted.unwrap_or(2 * FAULTS.len()), Random(0x2545_f491_4f6c_dd1d));
+}
+
+fn run_trials(name: &str, n_trials: usize, mut random: Random) {
+    let folder = empty_folder(name);
     fs::write(folder.join("Example.pax"), MODULE).expect("a module");
     let expected = verdicts(spawn_run(&folder, &folder.join("none"), "off"));
     assert!(expected.iter().any(|line| line.contains("refuted")), "{expected:#?}");
     assert!(expected.iter().filter(|line| line.contains("\"proved\" \"Z3\"")).count() >= 5, "{expected:#?}");
 
-    let mut random = Random(0x9e37_79b9_7f4a_7c15);
-    let mut n_skipped = 0;
+    let cache_dir = folder.join("answers");
     for trial in 0..n_trials {
         let kind = FAULTS[trial % FAULTS.len()];
-        let tmpfs =
-            matches!(kind, Fault::FullDisk).then(|| Tmpfs::new(folder.join("small"), 4 + random.below(60)));
-        if let Some(None) = tmpfs {
-            n_skipped += 1;
-            continue;
-        }
-        let tmpfs = tmpfs.flatten();
-        let cache_dir = tmpfs.as_ref().map_or_else(|| folder.join("answers"), |tmpfs| tmpfs.folder.clone());
         if files(&cache_dir).is_empty() {
             assert_eq!(
                 verdicts(spawn_run(&folder, &cache_dir, "rw")),
@@ -210,12 +209,11 @@ fn no_fault_changes_a_verdict() {
                 "trial {trial}, {kind:?}: cold"
             );
         }
-        inject_fault(kind, &folder, &cache_dir, &mut random);
+        inject_fault(kind, &folder, &cache_dir, &mut random, &expected);
         assert_eq!(verdicts(spawn_run(&folder, &cache_dir, "rw")), expected, "trial {trial}, {kind:?}");
         // Start some trials with an empty cache, so that faults also interrupt writes.
-        if tmpfs.is_none() && random.below(3) == 0 {
+        if random.below(3) == 0 {
             fs::remove_dir_all(&cache_dir).expect("the cache exists");
         }
     }
-    println!("{n_trials} trials, {n_skipped} skipped because no tmpfs could be mounted");
 }

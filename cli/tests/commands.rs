@@ -239,12 +239,13 @@ THEOREM Typed == Init /\\ [][Next]_<<taken, mine>> => []Typing
 #[test]
 fn an_infinite_state_is_shown_symbolically() {
     let set = "{<<n, p1>> : n \\in Nat}";
-    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer"]);
+    let json_file = program::empty_folder("infinite").join("report.json");
+    let emit = format!("--emit=json={}", json_file.display());
+    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", &emit]);
     assert_eq!(code, 3, "{text}");
     assert!(text.contains(&format!("taken = {set}\n")), "{text}");
     assert!(text.contains("mine[p1]: 0 \u{2192} -1\n"), "{text}");
-    let (code, text) = run_on_module("infinite", TICKETS, &["--no-infer", "--format", "json"]);
-    assert_eq!(code, 3, "{text}");
+    let text = std::fs::read_to_string(json_file).expect("a report");
     let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
     let obligations = report["modules"][0]["obligations"].as_array().expect("a list");
     let of_typing =

@@ -7,7 +7,7 @@ use std::fs;
 
 use serde_json::Value;
 
-use crate::program::{command, empty_folder, run};
+use crate::program::{command, empty_folder, fresh_command, run};
 
 /// A part of a model, with its own variables and one invariant.
 struct Part {
@@ -119,6 +119,7 @@ fn proofs(args: &[&str]) -> BTreeMap<String, BTreeSet<String>> {
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn unrelated_changes_lose_no_proof_and_strengthen_no_assumption() {
     let mut alone = BTreeMap::new();
     for part in 0..PARTS.len() {
@@ -151,7 +152,7 @@ fn unrelated_changes_lose_no_proof_and_strengthen_no_assumption() {
 fn the_tasks_depend_on_neither_the_workers_nor_the_load() {
     let file = PLAIN.write("workers");
     let tasks = |jobs: &str| {
-        let output = command(&[&file, "--no-kernel", "-vv", "-j", jobs]).output().expect("a run");
+        let output = fresh_command(&[&file, "--no-kernel", "-vv", "-j", jobs]).output().expect("a run");
         assert!(output.status.success());
         let log = String::from_utf8(output.stderr).expect("UTF-8");
         log.lines().filter_map(|line| Some(line.split_once("task: ")?.1.to_owned())).collect::<Vec<_>>()
@@ -177,14 +178,8 @@ fn all_commands_agree() {
     assert_eq!(proofs(&["merge", &saved]), expected);
     assert_eq!(proofs(&[&file, "--only", "Covered"]).get("Covered"), expected.get("Covered"));
 
-    let commands: [&[&str]; 6] = [
-        &["baseline", "write"],
-        &["baseline", "check"],
-        &["vacuity"],
-        &["stability"],
-        &["table"],
-        &["certify"],
-    ];
+    let commands: [&[&str]; 5] =
+        [&["baseline", "write"], &["baseline", "check"], &["vacuity"], &["stability"], &["table"]];
     for words in commands {
         let (code, report) = run(&[words, &[&file]].concat());
         assert_eq!(code, 0, "{words:?}: {report}");
@@ -192,6 +187,13 @@ fn all_commands_agree() {
 
     let (_, report) = run(&["mutate", &Variant { checked: &[1], ..PLAIN }.write("mutants"), "--limit", "4"]);
     assert!(report.contains("4 mutants"), "{report}");
+}
+
+#[test]
+#[ignore = "ci: needs cvc5"]
+fn certify_agrees_too() {
+    let (code, report) = run(&["certify", &Variant { checked: &[0, 1], ..PLAIN }.write("certify")]);
+    assert_eq!(code, 0, "{report}");
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::program::{SOUND, empty_folder, module, run};
+use crate::program::{SOUND, empty_folder, fresh_command, module, run};
 
 /// Both lemmas are proved, but the kernel confirms only `Plain`.
 pub(crate) const HALF_CONFIRMED: &str = "---- MODULE Example ----
@@ -108,11 +108,14 @@ fn a_failure_of_another_theorem_keeps_its_exit_code_and_the_marks() {
 fn neither_the_cache_nor_the_number_of_workers_changes_the_result() {
     let file = module("same", HALF_CONFIRMED);
     let cache = empty_folder("same-cache").display().to_string();
-    let prove = |options: &[&str]| run(&[&[file.as_str(), "--format", "short"][..], options].concat());
+    let prove = |options: &[&str]| {
+        let output = fresh_command(&[&file, "--format", "short"]).args(options).output().expect("a run");
+        (output.status.code(), String::from_utf8(output.stdout).expect("text"))
+    };
     let cached = ["-j", "1", "--cache", "rw", "--cache-dir", &cache];
 
     let cold = prove(&cached);
-    assert!(cold.0 == 0 && cold.1.ends_with("the kernel confirmed 1\n"), "{cold:?}");
+    assert!(cold.0 == Some(0) && cold.1.ends_with("the kernel confirmed 1\n"), "{cold:?}");
     assert_eq!(prove(&cached), cold);
     assert_eq!(prove(&["-j", "2"]), cold);
 }

@@ -277,18 +277,24 @@ fn without_a_model_check_other_constants_refute_nothing() {
 
 #[test]
 fn an_assertion_needs_a_complete_model_check() {
-    for (definitions, expected) in [
-        ("Next == Assert(x < 300000, \"large\") /\\ x' = x + 1", 1),
-        ("Next == Assert(x < 30000000, \"large\") /\\ x' = x + 1", 3),
-        ("Next == x' \\in Nat /\\ Assert(x < 3, \"large\")", 3),
-        ("Next == Assert(x < 300000, \"large\") /\\ x < 5 /\\ x' = x + 1", 0),
-        ("ASSUME Assert(1 < 2, \"odd\")\nNext == x' = x + 1", 0),
-    ] {
-        let body = format!("VARIABLE x\nInit == x = 0\n{definitions}\nInv == x \\in Nat");
-        let (code, text) = run(&[&write_model("assertion", &body, "")]);
-        let is_reported = text.contains("`Assert` was not checked in all states");
-        assert_eq!((code, is_reported), (expected, expected == 3), "{definitions}: {text}");
-    }
+    assert_exit_code("assertion", "Next == x' \\in Nat /\\ Assert(x < 3, \"large\")", 3);
+    assert_exit_code("assertion", "Next == Assert(x < 300000, \"large\") /\\ x < 5 /\\ x' = x + 1", 0);
+    assert_exit_code("assertion", "ASSUME Assert(1 < 2, \"odd\")\nNext == x' = x + 1", 0);
+}
+
+#[test]
+#[ignore = "ci: repeats the test before it with hundreds of thousands of states"]
+fn an_assertion_beyond_the_first_model_check_is_violated_or_unchecked() {
+    assert_exit_code("late-assertion", "Next == Assert(x < 300000, \"large\") /\\ x' = x + 1", 1);
+    assert_exit_code("late-assertion", "Next == Assert(x < 30000000, \"large\") /\\ x' = x + 1", 3);
+}
+
+/// Proves a counter with an `Assert`. The exit code is 3 exactly if the report calls the assertion unchecked.
+fn assert_exit_code(name: &str, definitions: &str, expected: i32) {
+    let body = format!("VARIABLE x\nInit == x = 0\n{definitions}\nInv == x \\in Nat");
+    let (code, text) = run(&[&write_model(name, &body, "")]);
+    let is_reported = text.contains("`Assert` was not checked in all states");
+    assert_eq!((code, is_reported), (expected, expected == 3), "{definitions}: {text}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-use crate::program::{COUNTER, SOUND, WEAK, folder, module, run};
+use crate::program::{COUNTER, SOUND, WEAK, command, folder, module, run};
 use crate::schema::Schema;
 
 /// A run with its report in each format.
@@ -233,16 +233,19 @@ fn conform_matches_its_schema() {
 }
 
 #[test]
-fn certify_matches_its_schema_if_cvc5_is_installed() {
-    let schema = Schema::strict("certify");
-    let file = module("schema-certify", SOUND);
-    let (code, report) = run(&["certify", &file, "--format", "json"]);
-    // If cvc5 is not installed, the command prints an error and no report.
-    if report.is_empty() {
-        assert_eq!(code, 2);
-    } else {
-        schema.assert_valid("certify", &json(&report));
-    }
+#[ignore = "ci: needs cvc5"]
+fn certify_matches_its_schema() {
+    let (code, report) = run(&["certify", &module("schema-certify", SOUND), "--format", "json"]);
+    assert_eq!(code, 0, "{report}");
+    Schema::strict("certify").assert_valid("certify", &json(&report));
+}
+
+#[test]
+fn certify_without_cvc5_is_an_error_and_no_report() {
+    let mut certify = command(&["certify", &module("no-cvc5", SOUND), "--format", "json"]);
+    let output = certify.env("PATH", "").env_remove("PAXPROVE_CVC5").output().expect("the program runs");
+    assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
+    assert!(String::from_utf8_lossy(&output.stderr).contains("cvc5"), "{output:?}");
 }
 
 fn sarif_schema() -> Schema {

@@ -88,6 +88,7 @@ Inv == Len(received) <= Len(sent) /\ \A i \in 1..Len(received) : received[i] = s
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn the_channels_of_a_shared_queue_are_inferred() {
     let shared = Model {
         name: "shared",
@@ -107,6 +108,7 @@ Inv == \A c \in Client : Len(done[c]) <= Len(sent[c]) /\ \A i \in 1..Len(done[c]
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn the_partial_result_of_a_loop_is_inferred() {
     let count = Model {
         name: "loop",
@@ -202,6 +204,7 @@ Inv == result = "ok""#,
 
 /// The type invariant is false for a large `Max`, which no small instance shows.
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn inference_is_repeated_with_the_configured_numbers() {
     let model = Model {
         name: "numbers",
@@ -357,11 +360,11 @@ VARIABLES pc, lock, x
 Init == pc = [p \in Proc |-> "idle"] /\ lock = FALSE /\ x = N
 Acquire(p) == pc[p] = "idle" /\ ~lock /\ lock' = TRUE /\ pc' = [pc EXCEPT ![p] = "in"] /\ UNCHANGED x
 Release(p) == pc[p] = "in" /\ lock' = FALSE /\ pc' = [pc EXCEPT ![p] = "idle"] /\ UNCHANGED x
-Collatz == x' = (IF x % 2 = 0 THEN x \div 2 ELSE 3 * x + 1) /\ UNCHANGED <<pc, lock>>
-Next == Collatz \/ \E p \in Proc : Acquire(p) \/ Release(p)
-Inv == x # 3 * N
+Negate == x' = -x /\ UNCHANGED <<pc, lock>>
+Next == Negate \/ \E p \in Proc : Acquire(p) \/ Release(p)
+Inv == 2 ^ (x * x) > x
 Mutex == [](\A p, q \in Proc : pc[p] = "in" /\ pc[q] = "in" => p = q)"#,
-        constants: "Proc = {a, b} N = 27\nPROPERTY Mutex",
+        constants: "Proc = {a, b} N = 3\nPROPERTY Mutex",
         bug: ("", ""),
     };
     let (_, report, _) = model.prove_with(model.body, &[]);

@@ -174,6 +174,7 @@ Inv == pc = "Done" => q = A \div B"#,
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn a_queue_without_duplicates_shortens_a_counting_argument() {
     Model {
         name: "waiters",
@@ -219,6 +220,7 @@ Inv == 1..committed \subseteq done",
 }
 
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn the_last_item_with_a_key_is_found() {
     Model {
         name: "log",

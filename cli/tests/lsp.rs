@@ -420,14 +420,10 @@ fn keystrokes_get_diagnostics_and_saving_proves_again() {
     editor.end();
 }
 
-/// Tests with a real editor. Skipped with a notice if Neovim is not installed.
+/// Tests with a real editor.
 #[test]
+#[ignore = "ci: needs Neovim"]
 fn neovim_shows_and_clears_diagnostics() {
-    let is_there = Command::new("nvim").arg("--version").stdout(Stdio::null()).status().is_ok();
-    if !is_there {
-        eprintln!("skipped: there is no Neovim");
-        return;
-    }
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("neovim");
     std::fs::create_dir_all(&folder).unwrap();
     std::fs::write(folder.join("Counter.tla"), COUNTER.replace("x + 1", "z + 1")).unwrap();

@@ -3,8 +3,6 @@
 mod answers;
 mod assumptions;
 mod baseline;
-mod book;
-mod broken;
 mod cache;
 mod cache_faults;
 mod ci;
@@ -30,7 +28,6 @@ mod kernel;
 mod lsp;
 mod mcp;
 mod model_check;
-mod models;
 mod one_search;
 mod options;
 mod program;

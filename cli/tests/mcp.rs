@@ -147,6 +147,7 @@ fn diagnostics_are_located_and_bounded() {
 }
 
 #[test]
+#[ignore = "ci: needs the Python client of MCP, which it installs with pip"]
 fn the_official_client_works_through_the_loop() {
     let files = [
         ("Tickets.tla", include_str!("../../examples/Tickets.tla")),

@@ -1,9 +1,8 @@
 //! End-to-end tests of `paxprove model-check` and its alias `simulate`: output and exit codes.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
 
-use crate::program::{project, run_in};
+use crate::program::{command, project, run_in};
 
 /// Clients request a lock from a server. Tests replace `GUARD` with the condition for granting it.
 const LOCK: &str = r"---- MODULE Lock ----
@@ -48,14 +47,8 @@ fn write_module(name: &str, text: &str) -> PathBuf {
 
 /// Model checks a module, and returns the exit code and standard output followed by standard error.
 fn simulate(name: &str, text: &str, args: &[&str]) -> (i32, String) {
-    let output = Command::new(env!("CARGO_BIN_EXE_paxprove"))
-        .env("PAXPROVE_CACHE", "off")
-        .arg("simulate")
-        .arg(write_module(name, text))
-        .args(args)
-        .stdin(Stdio::null())
-        .output()
-        .expect("the program runs");
+    let output =
+        command(&["simulate"]).arg(write_module(name, text)).args(args).output().expect("the program runs");
     let text = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).expect("text"));
     (output.status.code().expect("an exit code"), text.concat())
 }
@@ -446,9 +439,9 @@ fn the_tutorial_picture_is_up_to_date() {
     let picture = Path::new(env!("CARGO_TARGET_TMPDIR")).join("byzantine.svg");
     let args =
         "simulate specs/adob/byzantine_can.pax --size Nid=4 --unroll 5 --check NeverForks --draw Drawing";
-    let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
+    let mut command = command(&[]);
     command.args(args.split(' ')).arg("--picture").arg(&picture).current_dir(&root);
-    command.env("PAXPROVE_CACHE", "off").output().expect("the program runs");
+    command.output().expect("the program runs");
     let read = |path: &Path| std::fs::read_to_string(path).expect("a picture");
     assert_eq!(read(&picture), read(&root.join("docs/tutorial/byzantine.svg")), "paxprove {args}");
 }

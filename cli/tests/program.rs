@@ -1,5 +1,6 @@
 //! Helpers that run the paxprove executable on modules in per-test directories.
 
+use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
@@ -40,10 +41,27 @@ THEOREM Inv == Spec => []Natural
 ====
 ";
 
+/// The program that keeps the solver's answers between tests, without any other setting.
+pub(crate) fn program() -> Command {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove-for-tests"));
+    let answers = Path::new(env!("CARGO_TARGET_TMPDIR")).join(harness::answers::FOLDER);
+    command.arg0("paxprove").env("PAXPROVE_TEST_ANSWERS", answers);
+    command
+}
+
 /// Builds a paxprove command without cache, standard input or GitHub step summary.
 pub(crate) fn command(args: &[&str]) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_paxprove"));
-    command.env("PAXPROVE_CACHE", "off");
+    isolated(program(), args)
+}
+
+/// Like [`command`], with the program of users, which solves every query anew. A test that the solver's answers are
+/// reproducible needs this.
+pub(crate) fn fresh_command(args: &[&str]) -> Command {
+    isolated(Command::new(env!("CARGO_BIN_EXE_paxprove")), args)
+}
+
+fn isolated(mut command: Command, args: &[&str]) -> Command {
+    command.env("PAXPROVE_CACHE", "off").env_remove("PAXPROVE_SHARED_CACHE");
     command.args(args).stdin(Stdio::null()).env_remove("GITHUB_STEP_SUMMARY");
     command
 }

@@ -87,6 +87,7 @@ impl<'a> Tree<'a> {
 }
 
 #[test]
+#[ignore = "long: searches for deep traces"]
 fn trees_match_the_traces() {
     let commands = CHAPTER.lines().filter_map(|line| line.strip_prefix("    paxprove simulate "));
     let mut drawn = 0;

@@ -114,8 +114,9 @@ fn the_lemma_of_explain_closes_its_obligation() {
 fn the_lemma_closes_its_goal_in_an_untyped_proof() {
     let guarded = FINISHED.replace("Scale(p, f) ==", r"Scale(p, f) == 100 \div f > 0 /\");
     let folder = project("untyped", &[("SquaresProof.tla", &guarded)]);
-    for command in [&["prove", "--kernel"], &["baseline", "write"], &["baseline", "check"]] {
-        let (code, text) = run_in(&folder, &[command[0], command[1], "SquaresProof.tla"]);
+    for command in [&["prove", "--kernel", "--no-infer"][..], &["baseline", "write"], &["baseline", "check"]]
+    {
+        let (code, text) = run_in(&folder, &[command, &["SquaresProof.tla"]].concat());
         assert!(code == 0 && (command[0] != "prove" || text.contains("untyped)")), "{text}");
     }
 }

@@ -136,6 +136,7 @@ fn the_example_of_the_manual_is_proved_and_its_twin_is_not() {
 
 /// Each level of definitions doubles the conditions under which `f` is applied.
 #[test]
+#[ignore = "ci: a costly variation of the other tests here"]
 fn a_value_that_is_too_large_for_the_sorted_prover_stops_no_other_proof() {
     let levels: Vec<String> =
         (0..14).map(|n| format!("F{}(a) == IF a > {n} THEN F{n}(a + 1) ELSE F{n}(2 * a)", n + 1)).collect();

@@ -1,5 +1,5 @@
 //! Checks the pages of the error codes of the parser and the PlusCal translator: the first example has that
-//! code. `tests/docs.rs` checks its repair.
+//! code. `tests/examples/error_pages.rs` checks its repair.
 
 use lang::ids::Id;
 use lang::source::FileId;

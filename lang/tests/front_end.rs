@@ -781,7 +781,8 @@ fn facts_without_a_name_are_numbered() {
 
 // ---- pages of errors ----
 
-/// The codes of resolution and sort errors, whose failing examples are checked; `tests/docs.rs` checks the repairs.
+/// The codes of resolution and sort errors, whose failing examples are checked; `tests/examples/error_pages.rs`
+/// checks the repairs.
 const CODES: &[&str] = &[
     "arity-mismatch",
     "double-prime",

@@ -62,12 +62,24 @@ struct Reply {
 ///
 /// At the end of `input` this returns immediately, even in the middle of a check, because the parent no
 /// longer waits for the result. The caller should then exit the process.
-pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> io::Result<()> {
+pub fn serve(input: impl Read, output: impl Write + Send + 'static) -> io::Result<()> {
+    serve_with(input, output, || Ok(Box::new(DepthBoundedZ3::new()?)))
+}
+
+/// Creates the backend that answers one request.
+pub type MakeBackend = fn() -> Result<Box<dyn Backend>, SolverError>;
+
+/// Like [`serve`], with another backend than Z3.
+pub fn serve_with(
+    mut input: impl Read,
+    mut output: impl Write + Send + 'static,
+    make_backend: MakeBackend,
+) -> io::Result<()> {
     let (requests, inbox) = mpsc::channel::<Vec<u8>>();
     budget::threads::builder().spawn(move || {
         for bytes in inbox {
             let start = process_time();
-            let result = handle_request(&bytes);
+            let result = handle_request(&bytes, make_backend);
             let time = process_time().saturating_sub(start);
             let reply = Reply { fingerprint: fingerprint(&bytes), result, time };
             let sent = postcard::to_stdvec(&reply)
@@ -87,7 +99,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write + Send + 'static) -> i
     Ok(())
 }
 
-fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
+fn handle_request(bytes: &[u8], make_backend: MakeBackend) -> Result<Check, SolverError> {
     let request = postcard::from_bytes(bytes)
         .map_err(|error| SolverError::Internal(format!("the worker cannot decode the request: {error}")))?;
     let (Request::Condition(_, _, limits) | Request::Script(_, limits)) = request;
@@ -95,9 +107,10 @@ fn handle_request(bytes: &[u8]) -> Result<Check, SolverError> {
 
     // The solver measures wall-clock time, so the parent enforces the limit.
     let limits = Limits { timeout: limits.timeout.saturating_mul(2 * WALL_CLOCK_FACTOR), ..limits };
+    let mut backend = make_backend()?;
     match request {
-        Request::Condition(vc, stage, _) => DepthBoundedZ3::new()?.check(&vc, &stage, limits),
-        Request::Script(script, _) => script.check(limits),
+        Request::Condition(vc, stage, _) => backend.check(&vc, &stage, limits),
+        Request::Script(script, _) => backend.check_script(&script, limits),
     }
 }
 

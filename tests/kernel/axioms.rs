@@ -7,6 +7,7 @@ use checker::{Model, Task, Value};
 use engine::model_check::{Prepared, prepare};
 use lang::ast::UnitKind;
 use lang::config::Config;
+use tests::kernel::example;
 
 /// The values of a parameter, by its name.
 fn values(parameter: &str) -> &'static str {
@@ -23,7 +24,7 @@ fn values(parameter: &str) -> &'static str {
 /// The truth value of each axiom of a module like [`kernel::AXIOMS`], for all values of its parameters.
 fn evaluate(axioms: &str) -> Vec<(String, Option<Value>)> {
     let (mut checks, mut names) = (String::new(), Vec::new());
-    for unit in super::example(axioms).ast.units {
+    for unit in example(axioms).ast.units {
         let (UnitKind::Operator(definition), false) = (unit.kind, unit.local) else { continue };
         let name = definition.name.text;
         let params: Vec<&str> = definition.params.iter().map(|it| it.name.text.as_str()).collect();
@@ -33,7 +34,7 @@ fn evaluate(axioms: &str) -> Vec<(String, Option<Value>)> {
         let _ = writeln!(checks, "Check{name} == {bounds}{name}{args}.fact");
         names.push(name);
     }
-    let mut front = super::example(&axioms.replacen("\n====", &format!("\n{checks}===="), 1));
+    let mut front = example(&axioms.replacen("\n====", &format!("\n{checks}===="), 1));
     let config = Config::default();
     let Prepared { mut module, settings } =
         prepare(&mut front.sources, &front.ast, &front.library, &config).expect("no errors");

@@ -8,19 +8,17 @@ use engine::driver::Front;
 use engine::stop::Stop;
 use kernel::certificate::{Attempt, Certificate, FORMAT, ModuleProof, Rule, Step};
 use kernel::check::{Report, check};
-use tests::{Setup, local_solving, prove, read, read_file, root, shared_cache};
-
-use super::{InProcess, example};
+use tests::confirmation::TestSolver;
+use tests::kernel::example;
+use tests::{Setup, local_solving, prove, read, read_file, root};
 
 /// Proves a module, and returns it with its certificate.
 fn certify(front: Front) -> (Front, Certificate) {
-    let run = prove(front, &Setup { cache: Some(shared_cache()), ..Setup::default() });
+    let run = prove(front, &Setup::default());
     let stop = Stop::default();
-    let outlines =
-        outlines(&run, &engine::attempt::Solving { cache: Some(shared_cache()), ..local_solving(&stop) })
-            .expect("outlines");
+    let outlines = outlines(&run, &local_solving(&stop)).expect("outlines");
     let (certificate, report) =
-        search(&confirm::source(&run.front), &outlines, &InProcess).expect("a certificate");
+        search(&confirm::source(&run.front), &outlines, &TestSolver).expect("a certificate");
     assert_eq!(unconfirmed(&report), Vec::<&str>::new());
     let saved = serde_json::to_string(&certificate).expect("JSON");
     (run.front, serde_json::from_str(&saved).expect("a certificate"))
@@ -33,8 +31,8 @@ fn unconfirmed(report: &Report) -> Vec<&str> {
 
 /// The theorems that a certificate does not confirm, or why it is rejected.
 fn replay(front: &Front, certificate: &Certificate) -> Result<Vec<String>, String> {
-    let report =
-        check(&confirm::source(front), certificate, &InProcess, &Selective).map_err(|error| error.message)?;
+    let report = check(&confirm::source(front), certificate, &TestSolver, &Selective)
+        .map_err(|error| error.message)?;
     Ok(unconfirmed(&report).into_iter().map(str::to_owned).collect())
 }
 
@@ -55,11 +53,13 @@ fn multipaxos() {
 }
 
 #[test]
+#[ignore = "long: repeats on a larger spec what the other tests check"]
 fn multipaxos_preemption() {
     confirm_spec("multipaxos_preemption");
 }
 
 #[test]
+#[ignore = "long: repeats on a larger spec what the other tests check"]
 fn lamport_paxos() {
     confirm_spec("lamport_paxos");
 }
@@ -127,7 +127,7 @@ fn a_tampered_certificate_is_not_confirmed() {
     let mut assumed = certificate.clone();
     assumed.modules[0].assumptions.push("N > 1".to_owned());
     let report =
-        check(&confirm::source(&front), &assumed, &InProcess, &Selective).expect("a consistent assumption");
+        check(&confirm::source(&front), &assumed, &TestSolver, &Selective).expect("a consistent assumption");
     assert_eq!(report.assumptions, ["ASSUME N > 1"]);
 }
 
@@ -331,7 +331,7 @@ fn a_type_premise_only_gives_shapes() {
         };
         let proof = ModuleProof { module: "Example".to_owned(), assumptions: Vec::new(), steps: vec![step] };
         let certificate = Certificate { paxprove_certificate: FORMAT, modules: vec![proof] };
-        let report = check(&confirm::source(&front), &certificate, &InProcess, &Selective).expect(premise);
+        let report = check(&confirm::source(&front), &certificate, &TestSolver, &Selective).expect(premise);
         report.theorems[0].outcome.clone()
     };
 

@@ -1,10 +1,8 @@
 //! The clauses and counts that the kernel's search reads off samples. Each false twin has the samples of its true theorem.
 
 use checker::Value;
+use tests::kernel::{example, proofs, usual_pool};
 use untyped::Samples;
-
-use super::example;
-use super::search::{proofs, usual_pool};
 
 /// Two processes go through their phases, one after the other. `used` counts those that have begun, from `Start` on.
 struct Walk {

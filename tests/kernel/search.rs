@@ -1,76 +1,14 @@
 //! The kernel as a prover: joint induction with inferred types, on true theorems and false twins.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::OnceLock;
+use std::collections::BTreeSet;
 
 use checker::Value;
-use engine::driver::Front;
-use engine::stop::Stop;
 use kernel::certificate::{Conjunct, Origin, Rule, Step};
 use kernel::check::Kernel;
-use lang::ast::UnitKind;
-use lang::resolve::{UnparsedNames, resolve};
-use lang::typed::FactKind;
-use tests::confirmation::{Everything, InProcess};
-use tests::expectations::parse_expectations;
-use tests::{examples, local_limits, read_file, root, z3};
-use untyped::pool::Pool;
+use tests::confirmation::{Everything, TestSolver};
+use tests::kernel::{example, proofs, proved, usual_pool};
+use untyped::Samples;
 use untyped::triggers::Selective;
-use untyped::{Effort, Proof, Request, Samples};
-
-use super::example;
-
-pub(super) fn usual_pool() -> Pool {
-    Pool::new([z3()], local_limits(), &Stop::default())
-}
-
-/// The named theorems of a module that the search proves.
-pub(super) fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
-    proofs(front, pool, &[]).into_keys().collect()
-}
-
-pub(super) fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
-    let theorems = front.ast.units.iter().filter_map(|unit| {
-        let UnitKind::Theorem(theorem) = &unit.kind else { return None };
-        theorem.name.as_ref().map(|name| name.text.clone())
-    });
-    let (related, source): (Vec<String>, _) = (theorems.collect(), confirm::source(front));
-    let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
-    let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
-
-    let prove = |name: &String| {
-        let announced = OnceLock::new();
-        let request = Request {
-            source: &source,
-            theorems: std::slice::from_ref(name),
-            related: &related,
-            facts: &facts,
-            assumptions: &[],
-            conjectures: &[],
-            lemmas: &[],
-            may_propose: true,
-            samples,
-            effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
-            on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
-        };
-        let proof = untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name);
-        assert_eq!(announced.get(), proof.as_ref().map(|(name, _)| name));
-        proof
-    };
-    related.iter().filter_map(prove).collect()
-}
-
-#[test]
-fn the_search_proves_true_theorems_and_not_their_false_twins() {
-    for block in examples(&read_file(&root().join("tests/kernel/search.md"))) {
-        let front = example(&block);
-        assert_eq!(
-            proved(&front, &usual_pool()),
-            BTreeSet::from_iter(parse_expectations(&block).proved),
-            "in\n{block}"
-        );
-    }
-}
 
 #[test]
 fn a_type_is_proposed_with_natural_numbers_and_as_the_rules_give_it() {
@@ -86,14 +24,6 @@ THEOREM Goal == Init /\ [][Next]_<<turn, free, used>> => [](turn < 2)
     assert_eq!(types["turn"].memberships, [r"turn \in {0, 1}"]);
     assert_eq!(types["free"].memberships, [r"free \in Nat", r"free \in Int \cup {Most}"]);
     assert_eq!(types["used"].memberships, [r"used \subseteq Link"]);
-}
-
-#[test]
-fn the_search_proves_no_false_twin_of_the_other_rules() {
-    for block in examples(&read_file(&root().join("tests/kernel/rules.md"))) {
-        let false_ones = BTreeSet::from_iter(parse_expectations(&block).not_proved);
-        assert_eq!(&proved(&example(&block), &usual_pool()) & &false_ones, BTreeSet::new(), "in\n{block}");
-    }
 }
 
 #[test]
@@ -113,7 +43,7 @@ fn conjuncts_of_a_certificate_cannot_imply_each_other() {
             ..Step::new("Goal", Rule::JointInduction, Vec::new())
         };
 
-        let (mut kernel, mut open) = (Kernel::new(&source, [].into(), &InProcess, &Selective), Vec::new());
+        let (mut kernel, mut open) = (Kernel::new(&source, [].into(), &TestSolver, &Selective), Vec::new());
         kernel
             .module("Example", &formulas, &mut |it| open = it.step(&step, &Everything).expect("a rule").open)
             .expect("a module");
@@ -134,7 +64,7 @@ fn a_signature_cannot_assume_itself() {
         let formulas = formulas.map(|it| format!("LAMBDA k : {it}"));
         let step = Step::new("Half#1", Rule::Signature, formulas.to_vec());
 
-        let (mut kernel, mut is_proved) = (Kernel::new(&source, [].into(), &InProcess, &Selective), false);
+        let (mut kernel, mut is_proved) = (Kernel::new(&source, [].into(), &TestSolver, &Selective), false);
         kernel
             .module("Example", &formulas, &mut |it| {
                 is_proved = it.step(&step, &Everything).is_ok_and(|it| it.open.is_empty());

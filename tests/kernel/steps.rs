@@ -1,92 +1,16 @@
-//! Written proofs: each rule with false twins, temporal logic against lassos, and the standard library.
+//! Written proofs: temporal logic against lassos, and the libraries together.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
 use engine::driver::{self, Until};
-use engine::load::{LoadedModule, load, load_text};
+use engine::load::load_text;
 use engine::resources::StageTimes;
 use kernel::proofs::Proofs;
-use lang::resolve::{Options, Purpose, UnparsedNames, resolve_with};
-use lang::resolved::Module;
-use lang::resolved::proofs::LeafId;
-use steps::{Outcome, Request, ordered_atoms};
-use tests::expectations::parse_expectations;
+use steps::ordered_atoms;
+use tests::kernel::{elaborate, usual_pool, written_example};
 use tests::random_specs::Random;
-use tests::{examples, files, read_file, root};
 use untyped::triggers::Selective;
-
-use super::search::usual_pool;
-
-fn elaborate(loaded: &LoadedModule) -> Module {
-    let options = Options { purpose: Purpose::Steps, ..Options::default() };
-    let resolved = resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &options);
-    assert!(!resolved.has_errors(), "{:?}", resolved.diagnostics);
-    resolved.value
-}
-
-fn example(block: &str) -> Module {
-    let wrapped = format!("---- MODULE Example ----\nEXTENDS Integers, TLAPS\n{block}\n====\n");
-    let text = if block.starts_with("----") { block.to_owned() } else { wrapped };
-    let loaded = load_text("Example.tla", text, &[]).expect("a module");
-    assert!(loaded.diagnostics.is_empty(), "{:?}", loaded.diagnostics);
-    elaborate(&loaded)
-}
-
-/// Checks all leaves but the theorems without a proof, and all that they use.
-fn check(module: &Module) -> Outcome {
-    let written = module.proofs.leaves.iter_enumerated().filter(|(_, it)| !it.is_bare_theorem());
-    let leaves: Vec<LeafId> = written.map(|(id, _)| id).collect();
-    let request = Request {
-        module,
-        leaves: &leaves,
-        is_transitive: true,
-        probes: &[],
-        is_false: &|_| false,
-        on_result: &|_, _, _| {},
-    };
-    steps::check(&request, &usual_pool()).expect("a thread")
-}
-
-#[test]
-fn each_rule_proves_a_true_theorem_and_not_its_false_twins() {
-    for block in examples(&read_file(&root().join("tests/kernel/steps.md"))) {
-        let module = example(&block);
-        let proved: BTreeSet<&str> =
-            check(&module).proved.iter().map(|id| module.proofs.claims[*id].name.as_str()).collect();
-        for name in parse_expectations(&block).proved {
-            assert!(proved.contains(name.as_str()), "{name} in\n{block}");
-        }
-        for name in
-            block.lines().filter_map(|it| it.strip_prefix("\\* not proved: ")).flat_map(|it| it.split(", "))
-        {
-            assert!(
-                module.proofs.claims.iter().any(|it| it.name == name) && !proved.contains(name),
-                "{name} in\n{block}"
-            );
-        }
-    }
-}
-
-/// A run trusts these proofs.
-#[test]
-fn every_written_proof_of_the_standard_modules_is_confirmed() {
-    let mut n_leaves = 0;
-    for (name, path) in files(&root().join("stdlib"), "pax") {
-        let mut loaded = load(&path, &[]).expect("a standard module");
-        loaded.root.standard &= !engine::written::has_proofs(&loaded.root, &[]);
-        let module = elaborate(&loaded);
-        assert!(module.proofs.errors.is_empty(), "{name}: {:?}", module.proofs.errors);
-
-        let outcome = check(&module);
-        for id in outcome.leaves.keys() {
-            let theorem = module.proofs.leaves[*id].theorem;
-            assert!(outcome.proved.contains(&theorem), "{name}: {}", module.proofs.claims[theorem].name);
-        }
-        n_leaves += outcome.leaves.len();
-    }
-    assert!(n_leaves > 500, "only {n_leaves} leaves");
-}
 
 #[test]
 fn all_libraries_can_be_extended_together() {
@@ -159,7 +83,7 @@ fn temporal_logic_agrees_with_short_lassos() {
         writeln!(text, "THEOREM {formula}").expect("a string grows");
     }
 
-    let (module, pool, lassos) = (example(&text), usual_pool(), Lasso::all(4).collect::<Vec<_>>());
+    let (module, pool, lassos) = (written_example(&text), usual_pool(), Lasso::all(4).collect::<Vec<_>>());
     let (mut kernel, mut n_valid) = (Proofs::new(&module, &pool, &Selective), 0);
     for (leaf, (formula, meaning)) in module.proofs.leaves.ids().zip(&formulas) {
         let is_valid = lassos.iter().all(|it| meaning(it, 0));
@@ -188,7 +112,7 @@ fn temporal_logic_follows_a_long_chain_of_fair_steps() {
         let leaves = (0..N_STEPS).filter(|at| Some(*at) != unfair).map(|at| format!("[]<>(x # {at})"));
         let premises = moves.chain(leaves).collect::<Vec<_>>().join(r" /\ ");
 
-        let module = example(&format!("VARIABLE x\nTHEOREM {premises} => (x = 0 ~> x = {N_STEPS})"));
+        let module = written_example(&format!("VARIABLE x\nTHEOREM {premises} => (x = 0 ~> x = {N_STEPS})"));
         let (pool, leaf) = (usual_pool(), module.proofs.leaves.ids().next().expect("a leaf"));
         let result = Proofs::new(&module, &pool, &Selective).decide(
             leaf,

@@ -1,40 +1,10 @@
-//! The kernel's simplification with types: each rule with its false twins, and random updates against the evaluator.
+//! The kernel's simplification with types, on random updates against the evaluator.
 
-use std::collections::BTreeSet;
-
-use engine::stop::Stop;
-use solver::backend::{Backend, Check, Limits, SolverError};
+use tests::kernel::{example, proved, usual_pool};
 use tests::random_specs::Random;
 use tests::untyped::Untyped;
-use tests::{examples, local_limits, read_file, root};
-use untyped::pool::Pool;
-use vcgen::vc::{Stage, Vc};
 
-use super::search::{proved, usual_pool};
-use super::{example, long_run};
-
-/// A solver that proves nothing.
-struct Silent;
-
-impl Backend for Silent {
-    fn check(&mut self, _: &Vc, _: &Stage, _: Limits) -> Result<Check, SolverError> {
-        unreachable!("the kernel has only scripts")
-    }
-}
-
-#[test]
-fn each_rule_proves_a_true_lemma_and_not_its_false_twins() {
-    for block in examples(&read_file(&root().join("tests/kernel/typing.md"))) {
-        let names = block.lines().filter_map(|line| line.strip_prefix("LEMMA ")?.split(' ').next());
-        let expected: BTreeSet<String> =
-            names.filter(|it| it.ends_with(char::is_alphabetic)).map(str::to_owned).collect();
-
-        let silent =
-            Pool::new([Box::new(Silent) as Box<dyn Backend + Send>], local_limits(), &Stop::default());
-        assert_eq!(proved(&example(&block), &silent), expected);
-        assert_eq!(proved(&example(&block), &usual_pool()), expected);
-    }
-}
+use super::long_run;
 
 #[test]
 fn random_updates_that_are_proved_are_true() {

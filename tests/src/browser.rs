@@ -1,9 +1,7 @@
 //! Drives headless Chromium over a pipe to load pages, evaluate scripts and take screenshots.
-//!
-//! If Chromium is not installed, [`Browser::find`] returns `None` and prints a notice.
 
 use std::collections::VecDeque;
-use std::io::{self, BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
@@ -41,20 +39,13 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Starts a browser. If none is installed, prints that the test is skipped and returns `None`.
+    /// Starts the installed browser.
     ///
     /// # Panics
-    /// If `PAXPROVE_CHROMIUM` names something that cannot be run.
-    pub fn find(test: &str, folder: &Path) -> Option<Self> {
-        let Some(program) = program() else {
-            // Unlike `eprintln!`, a direct write is not captured: a skipped test must not look as if it ran.
-            let notice = format!(
-                "\nSKIPPED: {test}: Chromium was not found; install it, or set `PAXPROVE_CHROMIUM`\n"
-            );
-            let _ = io::stderr().write_all(notice.as_bytes());
-            return None;
-        };
-        Some(Self::start(&program, &folder.join(format!("{test}-profile"))))
+    /// If there is none, or `PAXPROVE_CHROMIUM` names something that cannot be run.
+    pub fn find(test: &str, folder: &Path) -> Self {
+        let program = program().expect("Chromium was not found; install it, or set `PAXPROVE_CHROMIUM`");
+        Self::start(&program, &folder.join(format!("{test}-profile")))
     }
 
     fn start(program: &Path, profile: &Path) -> Self {

@@ -6,11 +6,11 @@ use engine::stop::Stop;
 use kernel::certificate::{Attempt, Triggers};
 use kernel::{Advisor, Answer, GoalView, Query, Role, Solver};
 
-/// Z3 in this process.
+/// The Z3 of the tests.
 #[derive(Debug)]
-pub struct InProcess;
+pub struct TestSolver;
 
-impl Solver for InProcess {
+impl Solver for TestSolver {
     fn solve(&self, queries: &[Query]) -> Vec<Answer> {
         let pool = Pool::new([crate::z3()], crate::local_limits(), &Stop::default());
         let answers = pool.solve(queries);

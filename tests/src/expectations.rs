@@ -8,13 +8,14 @@
 
 use std::path::Path;
 
+use engine::cache::{Cache, Mode};
 use engine::driver::{self, Run, Until};
 use engine::load::{LoadedModule, load_text};
 use engine::resources::StageTimes;
 use engine::verdict::TheoremStatus;
 
 use crate::twin_budget::{Effort, TwinBudget};
-use crate::{Setup, prove_without_witnesses, render_run, root, shared_cache, twin_models};
+use crate::{Setup, prove_without_witnesses, render_run, root, twin_models};
 
 /// The file name of an example.
 pub const FILE: &str = "Example.pax";
@@ -48,6 +49,17 @@ pub fn parse_expectations(block: &str) -> Expectations {
         undecided: named(&["undecided"]),
         refused: named(&["refused"]),
     }
+}
+
+/// The names that follow `mark` in an example's comments.
+pub fn annotated_names<'b>(block: &'b str, mark: &str) -> Vec<&'b str> {
+    let lines = block.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(mark));
+    lines.flat_map(|names| names.split(", ")).collect()
+}
+
+/// The theorems that an example marks as false.
+pub fn false_theorems(block: &str) -> Vec<&str> {
+    annotated_names(block, "not proved: ")
 }
 
 /// The module of an example; one without a header extends `Integers`.
@@ -93,6 +105,32 @@ const MODEL_SAMPLE: usize = 5;
 /// The largest number of false theorems that are also attempted together.
 const MAX_TOGETHER: usize = 3;
 
+/// A form in which the false theorems of an example are attempted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Form {
+    /// One at a time, so that the others cannot hide an unsound proof.
+    Alone,
+    /// All at once if they are few, to check that proofs from other false theorems do not count.
+    Together,
+    /// One at a time [as a TLC model](twin_models).
+    AsModel,
+}
+
+fn is_attempted_together(block: &str) -> bool {
+    (2..=MAX_TOGETHER).contains(&parse_expectations(block).not_proved.len())
+}
+
+fn is_sampled_as_model(twin: &str) -> bool {
+    twin.len().is_multiple_of(MODEL_SAMPLE)
+}
+
+/// Whether a brief check attempts a false theorem of this example in another form than [`Form::Alone`].
+pub fn has_other_forms(block: &str) -> bool {
+    parse_expectations(block).refused.is_empty()
+        && (is_attempted_together(block)
+            || false_twins(block).iter().any(|(_, twin)| is_sampled_as_model(twin)))
+}
+
 /// The diagnostics that reject a module.
 struct Refusal {
     codes: Vec<String>,
@@ -100,16 +138,11 @@ struct Refusal {
 }
 
 /// Proves an example without its false theorems.
-pub fn run_true_theorems(block: &str) -> Run {
-    run(&without_theorems(block, &parse_expectations(block).not_proved))
+pub fn run_true_theorems(block: &str, setup: &Setup<'_>) -> Run {
+    run(&without_theorems(block, &parse_expectations(block).not_proved), setup)
 }
 
-/// Proves an example.
-fn run(block: &str) -> Run {
-    run_with(block, &Setup { cache: Some(shared_cache()), ..Setup::default() })
-}
-
-fn run_with(block: &str, setup: &Setup<'_>) -> Run {
+fn run(block: &str, setup: &Setup<'_>) -> Run {
     prove_without_witnesses(
         driver::front(Path::new(FILE), load(block), StageTimes::default(), Until::Obligations),
         setup,
@@ -148,19 +181,22 @@ fn theorem_statuses(run: &Run) -> Result<Vec<(String, TheoremStatus)>, Refusal> 
 
 /// Lists the differences between a block's expected and actual results.
 ///
-/// False theorems are attempted one at a time, so that the others cannot hide an unsound proof. If they are few,
-/// they are also attempted together, to check that proofs from other false theorems do not count.
-/// Some are also attempted [as TLC models](twin_models).
-pub fn problems(block: &str, effort: Effort) -> Vec<String> {
+/// The false theorems are attempted in these forms, with the cache that the true theorems have filled.
+pub fn problems(block: &str, effort: Effort, forms: &[Form]) -> Vec<String> {
     let expected = parse_expectations(block);
     if !expected.refused.is_empty() {
-        let codes = theorem_statuses(&run(block)).err().map(|refusal| refusal.codes).unwrap_or_default();
+        let codes = theorem_statuses(&run(block, &Setup::default()))
+            .err()
+            .map(|refusal| refusal.codes)
+            .unwrap_or_default();
         let missing = expected.refused.iter().filter(|code| !codes.contains(code));
         return missing.map(|code| format!("expected `{code}`, found {codes:?}")).collect();
     }
 
-    let of_true_theorems = run_true_theorems(block);
-    let budget = TwinBudget::new(effort, &of_true_theorems);
+    let cache_folder = tempfile::tempdir().expect("a folder");
+    let cache = Cache::new(Mode::Rw, cache_folder.path()).without_hints();
+    let of_true_theorems = run_true_theorems(block, &Setup { cache: Some(&cache), ..Setup::default() });
+    let budget = TwinBudget::new(effort, &of_true_theorems, cache_folder.path());
     let setup = budget.setup();
     // Inference may find the invariant that a true theorem lacks.
     let may_be_proved = |name: &String| effort == Effort::Full && expected.undecided.contains(name);
@@ -185,29 +221,30 @@ pub fn problems(block: &str, effort: Effort) -> Vec<String> {
             Vec::new()
         }
     };
-    let mut attempted: Vec<(String, TheoremStatus)> = Vec::new();
+    let mut missing = Vec::new();
     let mut as_models = Vec::new();
-    if (2..=MAX_TOGETHER).contains(&expected.not_proved.len()) {
-        compare(&run_with(block, &setup));
+    if forms.contains(&Form::Together) && is_attempted_together(block) {
+        compare(&run(block, &setup));
     }
     for (name, alone) in false_twins(block) {
-        attempted.extend(compare(&run_with(&alone, &setup)));
-        if !may_be_proved(&name) && (effort == Effort::Full || alone.len() % MODEL_SAMPLE == 0) {
+        if forms.contains(&Form::Alone)
+            && !compare(&run(&alone, &setup)).iter().any(|(found, _)| *found == name)
+        {
+            missing.push(format!("there is no theorem `{name}`"));
+        }
+        let is_sampled = effort == Effort::Full || is_sampled_as_model(&alone);
+        if forms.contains(&Form::AsModel) && is_sampled && !may_be_proved(&name) {
             as_models.extend(twin_models::problem(&alone, &name, &setup));
         }
     }
     let only_true = compare(&of_true_theorems);
+    problems.extend(missing);
     problems.extend(as_models);
     for name in &expected.proved {
         match only_true.iter().find(|(found, _)| found == name) {
             Some((_, TheoremStatus::Proved)) => {}
             Some((_, status)) => problems.push(format!("`{name}`: {status:?}")),
             None => problems.push(format!("there is no theorem `{name}`")),
-        }
-    }
-    for name in &expected.not_proved {
-        if !attempted.iter().any(|(found, _)| found == name) {
-            problems.push(format!("there is no theorem `{name}`"));
         }
     }
     problems

@@ -1,6 +1,7 @@
 //! The test harness: runs modules in this process, the way the command line does, with any backend.
 //!
-//! Each suite is a file next to this crate's `src`, with its data in a folder of the same name.
+//! Each suite is a file next to this crate's `src`, with its data in a folder of the same name. The suites in
+//! `examples/` make a test of each file or block of such data.
 
 pub mod browser;
 pub mod campaign;
@@ -8,19 +9,20 @@ pub mod confirmation;
 pub mod cross_check;
 pub mod edits;
 pub mod expectations;
+pub mod kernel;
 pub mod random_specs;
 pub mod scale;
+mod solvers;
 pub mod stripped;
 pub mod twin_budget;
 pub mod twin_models;
 pub mod untyped;
 
 use std::path::{Path, PathBuf};
-use std::sync::LazyLock;
 use std::time::Duration;
 
 use engine::attempt::Solving;
-use engine::cache::{Cache, Mode};
+use engine::cache::Cache;
 use engine::driver::{self, exit};
 use engine::driver::{Front, Run, Until};
 use engine::exit::ExitStatus;
@@ -34,10 +36,12 @@ use report::Request;
 use report::findings::proof_diagnostics;
 use report::text::Style;
 use report::vacuity::VacuityRun;
-use solver::backend::{Backend, Limits};
-use solver::depth::DepthBoundedZ3;
+use solver::backend::Limits;
 use solver::discharge::CallCache;
 use studies::vacuity;
+
+pub use crate::solvers::{fresh_z3, z3};
+use crate::untyped::Untyped;
 
 /// Prover options for a test.
 #[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
@@ -91,34 +95,14 @@ impl Default for Setup<'_> {
     }
 }
 
-/// The cache shared by the tests of this build, so that obligations common to many examples are proved once.
-/// `cargo xtask ci` names the cache that its baseline check has filled.
-pub fn shared_cache() -> &'static Cache {
-    static ANSWERS: LazyLock<Cache> =
-        LazyLock::new(|| Cache::new(Mode::Rw, &shared_cache_folder()).without_hints());
-    &ANSWERS
-}
-
-fn shared_cache_folder() -> PathBuf {
-    let own = std::env::current_exe().expect("a program").with_file_name("answers");
-    std::env::var_os("PAXPROVE_TEST_CACHE").map_or(own, PathBuf::from)
-}
-
-/// Z3 in this process.
-///
-/// # Panics
-/// If the library is not the pinned one.
-pub fn z3() -> Box<dyn Backend + Send> {
-    Box::new(DepthBoundedZ3::new().expect("the pinned Z3"))
-}
-
-/// Limits under which only budgets decide results. Z3 would apply a memory limit to all tests of this process together.
+/// Limits under which only budgets decide results.
 pub fn local_limits() -> Limits {
-    Limits { timeout: Duration::from_secs(600), memory_mb: 0, ..Limits::default() }
+    Limits { timeout: Duration::from_secs(600), ..Limits::default() }
 }
 
-/// Default solver settings, with two workers in this process.
+/// Default solver settings, with two workers.
 pub fn local_solving(stop: &Stop) -> Solving<'_> {
+    solvers::keep_processes();
     Solving { n_workers: 2, limits: local_limits(), ..Solving::new(&|_: usize| z3(), stop) }
 }
 
@@ -134,6 +118,15 @@ pub fn root() -> PathBuf {
 pub fn read(name: &str, text: &str, folders: &[PathBuf]) -> Front {
     let loaded = load_text(name, text.to_owned(), folders).expect("readable files");
     driver::front(Path::new(name), loaded, StageTimes::default(), Until::Obligations)
+}
+
+/// Loads a module for untyped evaluation, with the sort assumptions that its report lists.
+pub fn load_untyped(text: &str, folders: &[PathBuf]) -> Untyped {
+    let front = read("Example.pax", text, folders);
+    match &front.typed {
+        Some(typed) => Untyped::with_sorts(text, typed, folders),
+        None => Untyped::new(&front.ast, &front.library),
+    }
 }
 
 /// Proves a module.
@@ -308,6 +301,42 @@ pub fn examples(page: &str) -> Vec<String> {
         }
     }
     examples
+}
+
+/// An example on a Markdown page.
+#[derive(Clone, Debug)]
+pub struct Block {
+    /// The name of the page and the line of the example, as in `sets::line_12`.
+    pub name: String,
+    /// The text of the example.
+    pub text: String,
+}
+
+/// The [`examples`] of a page, with their names.
+///
+/// # Panics
+/// If the page cannot be read, or has no example.
+pub fn blocks(path: &Path) -> Vec<Block> {
+    let page = read_file(path);
+    let stem = path.file_stem().expect("a name").to_string_lossy();
+    let texts = examples(&page);
+    let starts: Vec<usize> = (1..)
+        .zip(page.lines())
+        .filter(|(_, line)| ["```pax", "```diff"].contains(line))
+        .map(|(number, _)| number)
+        .collect();
+    assert!(!texts.is_empty() && texts.len() == starts.len(), "{}: an example is missing", path.display());
+
+    starts
+        .into_iter()
+        .zip(texts)
+        .map(|(line, text)| Block { name: format!("{stem}::line_{line}"), text })
+        .collect()
+}
+
+/// The examples of all pages in `tests/soundness`.
+pub fn soundness_blocks() -> Vec<Block> {
+    files(&root().join("tests/soundness"), "md").iter().flat_map(|(_, path)| blocks(path)).collect()
 }
 
 /// Applies a unified diff without line numbers, whose hunks are separated by empty lines.

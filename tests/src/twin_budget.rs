@@ -1,5 +1,6 @@
 //! The solver budget of a false twin, which uses up whatever it is given.
 
+use std::path::Path;
 use std::time::Duration;
 
 use engine::cache::{Cache, Mode};
@@ -10,7 +11,7 @@ use solver::backend::{Backend, Check, Limits, SolverError};
 use solver::discharge::CallCache;
 use vcgen::vc::{Stage, Vc};
 
-use crate::{Setup, shared_cache, shared_cache_folder, z3};
+use crate::{Setup, z3};
 
 /// A brief call gets this multiple of the costliest obligation of the median true theorem, within these limits.
 const FACTOR: u64 = 4;
@@ -26,7 +27,7 @@ const FULL_CALL: Duration = Duration::from_secs(10);
 pub enum Effort {
     /// With a few times what the true theorems needed. An unsound rule proves a twin about as fast as it proves them.
     Brief,
-    /// With the full budget, invariant inference and the cache.
+    /// With the full budget and invariant inference.
     Full,
 }
 
@@ -35,14 +36,14 @@ pub(crate) struct TwinBudget {
     effort: Effort,
     /// The resource units of a brief call.
     rlimit: u32,
-    /// The shared cache, in which a brief attempt must not record its failures.
-    read_only: Cache,
+    /// The cache that the true theorems have filled. A brief attempt must not record its failures in it.
+    cache: Cache,
     /// The calls that the twins have in common.
     calls: CallCache,
 }
 
 impl TwinBudget {
-    pub(crate) fn new(effort: Effort, true_theorems: &Run) -> Self {
+    pub(crate) fn new(effort: Effort, true_theorems: &Run, cache_folder: &Path) -> Self {
         let mut costs = Vec::new();
         if let (Some(proof), Some(decomposition)) = (&true_theorems.proof, &true_theorems.front.decomposition)
         {
@@ -55,27 +56,29 @@ impl TwinBudget {
         let median = costs.get(costs.len() / 2).copied().unwrap_or(0);
 
         let rlimit = u32::try_from((FACTOR * median).clamp(FLOOR, CEILING)).unwrap_or(u32::MAX);
+        let mode = match effort {
+            Effort::Brief => Mode::Read,
+            Effort::Full => Mode::Rw,
+        };
         Self {
             effort,
             rlimit,
             calls: CallCache::default(),
-            read_only: Cache::new(Mode::Read, &shared_cache_folder()).without_hints(),
+            cache: Cache::new(mode, cache_folder).without_hints(),
         }
     }
 
     /// The options. A query that has used up its budget is not asked again with other solver settings.
     pub(crate) fn setup(&self) -> Setup<'_> {
-        let usual = Setup { may_retry: false, calls: Some(&self.calls), ..Setup::default() };
+        let usual = Setup {
+            may_retry: false,
+            calls: Some(&self.calls),
+            cache: Some(&self.cache),
+            ..Setup::default()
+        };
         match self.effort {
-            Effort::Brief => {
-                Setup { make_backend: self, timeout: Some(BRIEF_CALL), cache: Some(&self.read_only), ..usual }
-            }
-            Effort::Full => Setup {
-                learning: Some(Duration::ZERO),
-                timeout: Some(FULL_CALL),
-                cache: Some(shared_cache()),
-                ..usual
-            },
+            Effort::Brief => Setup { make_backend: self, timeout: Some(BRIEF_CALL), ..usual },
+            Effort::Full => Setup { learning: Some(Duration::ZERO), timeout: Some(FULL_CALL), ..usual },
         }
     }
 }

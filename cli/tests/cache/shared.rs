@@ -260,6 +260,7 @@ fn start_server() -> MockS3Server {
 }
 
 #[test]
+#[ignore = "ci: needs an S3 server, which it installs with pip"]
 fn results_are_shared_through_s3() {
     let server = start_server();
     let fixture = Fixture::new("shared-server");

@@ -11,7 +11,7 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use crate::{Problem, build_release, run_for_json};
+use crate::{Problem, build_program, run_for_json, target};
 
 /// The number of runs for each spec.
 const N_RUNS: usize = 5;
@@ -23,7 +23,8 @@ const STAGES: [&str; 7] = ["parse", "resolve", "check", "decompose", "lower", "s
 
 /// Builds the release program, runs it, and prints the table.
 pub(crate) fn bench(root: &Path) -> Result<(), Problem> {
-    let (program, target) = build_release()?;
+    let program = build_program()?;
+    let target = target()?;
     let cache_dir = target.join("bench-answers");
     let mut rows = Vec::new();
     for spec in SPECS {

@@ -4,27 +4,30 @@ mod bench;
 mod checks;
 mod extracted;
 mod mutants;
+mod one_build;
 mod package;
 mod platforms;
 mod resolver;
 mod scale;
+mod stage;
 mod survivors;
 mod systems;
 mod tidy;
+mod tiers;
 mod tlc;
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitCode};
+use std::process::{Command, ExitCode, Stdio};
 
 /// An error message.
 type Problem = String;
 
-const USAGE: &str = "cargo xtask quick  run the lints and the fast tests; use it before each commit
-cargo xtask ci     run all continuous integration checks
+const USAGE: &str = "cargo xtask quick  run the lints and `cargo test --release`; use it before each commit
+cargo xtask ci [--after-tests] run all continuous integration checks, or those after `cargo test --release`
 cargo xtask long   run the tests that take too long for `ci`
 cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
 cargo xtask test [FILTER...] run the tests whose names contain a filter
-cargo xtask build  build an optimized `paxprove` incrementally, and print its path
+cargo xtask build  build `paxprove`, and print its path
 cargo xtask tidy   check the repository's conventions; fast
 cargo xtask bless  accept the current snapshots, and rewrite the baselines and the generated files
 cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
@@ -53,9 +56,10 @@ fn main() -> ExitCode {
     let result = match args.as_slice() {
         ["quick"] => checks::quick(),
         ["ci"] => checks::ci(),
+        ["ci", "--after-tests"] => checks::after_tests(),
         ["long"] => checks::long(),
         ["large"] => checks::large(),
-        ["test", filters @ ..] => checks::test(filters, &[]),
+        ["test", filters @ ..] => tiers::test(filters, &[]),
         ["build"] => build_program().map(|program| print_message(&program.to_string_lossy())),
         ["tidy"] => tidy::tidy(&root()),
         ["bless"] => checks::bless(),
@@ -89,27 +93,24 @@ fn main() -> ExitCode {
     }
 }
 
-/// Selects all crates and features, so that one build serves all checks and measurements.
-const ALL: [&str; 3] = ["--workspace", "--features", "cli/shared-cache"];
-/// Selects the `paxprove` that the tests use. The example enables the features that the tests' dependencies add.
-/// Without it, the tests would need another build.
-const TESTED_PROGRAM: [&str; 4] = ["--bin", "paxprove", "--example", "embedding"];
+/// Selects the program of the README's first command. All tasks share that build.
+const PROGRAM: [&str; 3] = ["--release", "--bin", "paxprove"];
 
-/// Builds the `paxprove` that the tests use, and returns its path.
+/// Builds `paxprove`, and returns its path.
 fn build_program() -> Result<PathBuf, Problem> {
-    cargo(&[&["build"], &ALL[..], &TESTED_PROGRAM].concat(), &[])?;
+    cargo(&[&["build"], &PROGRAM[..]].concat(), &[])?;
     program()
 }
 
-/// The `paxprove` that the tests use.
+/// The path of the program that [`build_program`] builds.
 fn program() -> Result<PathBuf, Problem> {
-    Ok(target()?.join("debug/paxprove"))
+    Ok(target()?.join("release/paxprove"))
 }
 
 /// Runs one of the test suites with a variable that enlarges it, and shows what it prints.
 fn run_suite(filters: &[&str], variable: &str, value: &str) -> Result<(), Problem> {
-    let options = ["--test", "suites", "--", "--nocapture"];
-    cargo(&[&["test"], &ALL[..], &options, filters].concat(), &[(variable, value)])
+    let command = ["test", "--release", "--test", "suites", "--", "--nocapture", "--include-ignored"];
+    cargo(&[&command, filters].concat(), &[(variable, value)])
 }
 
 /// Runs the mutation campaign on the given models.
@@ -144,13 +145,6 @@ fn screenshots(folder: &str) -> Result<(), Problem> {
     run_suite(&["browser::photographs"], "PAXPROVE_SCREENSHOTS", &folder.to_string_lossy())
 }
 
-/// Builds the release binary, and returns its path and the target directory.
-fn build_release() -> Result<(PathBuf, PathBuf), Problem> {
-    cargo(&["build", "--release", "-p", "cli"], &[])?;
-    let target = target()?;
-    Ok((target.join("release/paxprove"), target))
-}
-
 /// Runs the program and parses its output as JSON.
 fn run_for_json(program: &Path, root: &Path, args: &[&str]) -> Result<serde_json::Value, Problem> {
     let output = Command::new(program).args(args).current_dir(root).output();
@@ -163,14 +157,38 @@ fn cargo(args: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
     run(&cargo_program(), args, environment)
 }
 
+/// Runs cargo in the root of the workspace, and returns its standard output.
+fn cargo_output(args: &[&str], environment: &[(&str, &str)]) -> Result<String, Problem> {
+    let output = command(&cargo_program(), args, environment).stderr(Stdio::inherit()).output();
+    let output = output.map_err(|error| format!("cannot run cargo: {error}"))?;
+    let text = String::from_utf8_lossy(&output.stdout).into_owned();
+    if output.status.success() { Ok(text) } else { Err(format!("{text}`cargo {}` failed", args.join(" "))) }
+}
+
+/// Runs a build, and returns what cargo says about each crate and build script.
+fn cargo_messages(args: &[&str], environment: &[(&str, &str)]) -> Result<Vec<serde_json::Value>, Problem> {
+    let args = [args, &["--message-format=json-render-diagnostics"]].concat();
+    Ok(json_lines(&cargo_output(&args, environment)?))
+}
+
+fn json_lines(text: &str) -> Vec<serde_json::Value> {
+    text.lines().filter_map(|line| serde_json::from_str(line).ok()).collect()
+}
+
 fn cargo_program() -> PathBuf {
     std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()).into()
 }
 
+/// A command that names hundreds of tests is printed in part.
+const MAX_SHOWN_ARGUMENTS: usize = 12;
+
 /// Runs a program in the root of the workspace.
 fn run(program: &Path, args: &[&str], environment: &[(&str, &str)]) -> Result<(), Problem> {
     let name = program.file_name().unwrap_or_default().to_string_lossy();
-    let shown = format!("{name} {}", args.join(" "));
+    let mut shown = format!("{name} {}", args[..args.len().min(MAX_SHOWN_ARGUMENTS)].join(" "));
+    if args.len() > MAX_SHOWN_ARGUMENTS {
+        shown.push_str(" ...");
+    }
     print_message(&shown);
 
     let status = command(program, args, environment).status();

@@ -4,11 +4,10 @@
 //! Invariant: a package is tested outside the checkout, without anything from the build environment.
 
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 
 use serde_json::Value;
 
-use crate::{ALL, Problem, TESTED_PROGRAM, cargo_program, command, run, target};
+use crate::{PROGRAM, Problem, cargo_messages, run, target};
 
 pub(crate) const PYTHON: &str = if cfg!(windows) { "python" } else { "python3" };
 /// Selects the build for packages.
@@ -17,12 +16,12 @@ pub(crate) const DIST: [&str; 3] = ["--locked", "--profile", "dist"];
 /// Builds the fully optimized program and writes its packages to `folder`.
 pub(crate) fn package(folder: &str) -> Result<(), Problem> {
     let folder = std::path::absolute(folder).map_err(|error| format!("`{folder}`: {error}"))?;
-    Build::run(&DIST, &[])?.pack(&folder)
+    Build::run(&[&DIST[..], &["-p", "cli"]].concat(), &[])?.pack(&folder)
 }
 
-/// Packages the build used by the tests, and installs it as a user would.
+/// Packages the release build, and installs it as a user would.
 pub(crate) fn trial() -> Result<(), Problem> {
-    Build::run(&[&ALL[..], &TESTED_PROGRAM].concat(), &[])?.try_out("package-trial", &["specs/voting.pax"])
+    Build::run(&PROGRAM, &[])?.try_out("package-trial", &["specs/voting.pax"])
 }
 
 /// Installs the latest commit with Cargo, as a user with a Rust toolchain would.
@@ -41,18 +40,12 @@ pub(crate) struct Build {
 impl Build {
     /// Runs `cargo build` with these options.
     pub(crate) fn run(options: &[&str], environment: &[(&str, &str)]) -> Result<Self, Problem> {
-        let args = [&["build", "--message-format=json-render-diagnostics"], options].concat();
-        let output = command(&cargo_program(), &args, environment).stderr(Stdio::inherit()).output();
-        let output = output.map_err(|error| format!("cannot run cargo: {error}"))?;
-
-        let build = Self::from_messages(&String::from_utf8_lossy(&output.stdout));
-        build
-            .filter(|_| output.status.success())
-            .ok_or_else(|| format!("`cargo build {}` failed", options.join(" ")))
+        let messages = cargo_messages(&[&["build"], options].concat(), environment)?;
+        Self::from_messages(&messages)
+            .ok_or_else(|| format!("`cargo build {}` built no program", options.join(" ")))
     }
 
-    fn from_messages(lines: &str) -> Option<Self> {
-        let messages: Vec<Value> = lines.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
+    fn from_messages(messages: &[Value]) -> Option<Self> {
         let program =
             messages.iter().find(|it| it["target"]["name"] == "paxprove")?["executable"].as_str()?;
 
@@ -89,6 +82,7 @@ fn python(args: &[&str]) -> Result<(), Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::json_lines;
 
     #[test]
     fn the_program_and_its_libraries_are_found_in_the_messages_of_cargo() {
@@ -97,7 +91,7 @@ mod tests {
         let program = r#"{"target": {"name": "paxprove"}, "executable": "/a b/paxprove"}"#;
         let expected = Build { program: "/a b/paxprove".into(), library_folders: vec!["/a b/z3".into()] };
 
-        assert_eq!(Build::from_messages(&format!("{libraries}\n{program}")), Some(expected));
-        assert_eq!(Build::from_messages(libraries), None);
+        assert_eq!(Build::from_messages(&json_lines(&format!("{libraries}\n{program}"))), Some(expected));
+        assert_eq!(Build::from_messages(&json_lines(libraries)), None);
     }
 }

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::{Problem, build_release};
+use crate::{Problem, build_program, target};
 use module::Size;
 
 const HEADING: [&str; 10] = [
@@ -32,7 +32,8 @@ const HEADING: [&str; 10] = [
 /// Builds the release program, runs it on generated modules, and prints the table. `wanted` lists numbers of
 /// obligations; the default is about 100, 1,000 and 10,000, plus some modules of unusual shape.
 pub(crate) fn scale(wanted: &[&str]) -> Result<(), Problem> {
-    let (program, target) = build_release()?;
+    let program = build_program()?;
+    let target = target()?;
     let folder = target.join("scale");
     std::fs::create_dir_all(&folder).map_err(|error| format!("cannot create a folder: {error}"))?;
     let mut rows = vec![HEADING.map(str::to_owned).to_vec()];

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
 
-use crate::{Problem, build_release, print_message};
+use crate::{Problem, build_program, print_message};
 
 /// The page that lists the survivors.
 const PAGE: &str = "docs/soundness/survivors.md";
@@ -13,7 +13,7 @@ const PAGE: &str = "docs/soundness/survivors.md";
 /// Builds the release program, runs the mutants of each spec on the page, and compares the results with the
 /// page.
 pub(crate) fn survivors(root: &Path) -> Result<(), Problem> {
-    let (program, _) = build_release()?;
+    let program = build_program()?;
     let page =
         std::fs::read_to_string(root.join(PAGE)).map_err(|error| format!("cannot read `{PAGE}`: {error}"))?;
     let mut problems = Vec::new();

@@ -18,6 +18,7 @@ pub(crate) fn check_briefly() -> Result<(), Problem> {
 
 /// Extracts and compiles all systems, for `cargo xtask long`.
 pub(crate) fn build_all() -> Result<(), Problem> {
+    build_program()?;
     in_workspace("build", &["--features", "full"])
 }
 

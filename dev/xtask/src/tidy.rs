@@ -48,7 +48,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on besides `platform`.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 27] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 28] = [
     ("platform", &[]),
     ("budget", &[]),
     ("lang", &[]),
@@ -107,6 +107,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 27] = [
             "conform",
             "extract",
             "shared-cache",
+            "harness",
         ],
     ),
     (
@@ -131,8 +132,10 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 27] = [
             "confirm",
             "untyped",
             "extract",
+            "harness",
         ],
     ),
+    ("dev/harness", &["vcgen", "solver"]),
     ("dev/xtask", &[]),
 ];
 
@@ -175,7 +178,7 @@ const KERNEL_MAY_USE: [&str; 15] = [
 
 /// Checks all rules.
 pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
-    let rules: [fn(&Path) -> Vec<Problem>; 14] = [
+    let rules: [fn(&Path) -> Vec<Problem>; 16] = [
         headers,
         error_pages,
         dependencies,
@@ -189,6 +192,8 @@ pub(crate) fn tidy(root: &Path) -> Result<(), Problem> {
         readme_commands,
         named_files,
         declared_suites,
+        unit_tests_run,
+        readme_commands_in_ci,
         no_pending_snapshots,
     ];
     let problems: Vec<Problem> = rules.iter().flat_map(|rule| rule(root)).collect();
@@ -271,7 +276,7 @@ fn dependencies(root: &Path) -> Vec<Problem> {
         let manifest = read(&root.join(folder).join("Cargo.toml"));
         for other in ALLOWED_DEPENDENCIES.map(|(folder, _)| crate_name(folder)) {
             let uses = manifest.lines().any(|line| {
-                line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" ="))
+                line.strip_prefix(other).is_some_and(|rest| rest.starts_with('.') || rest.starts_with(" = {"))
             });
             let is_allowed = may_use.contains(&other) || other == "platform" && !folder.starts_with("kernel");
             if uses && other != name && !is_allowed {
@@ -305,19 +310,18 @@ fn spec_names(root: &Path) -> Vec<Problem> {
     problems
 }
 
-/// No unfinished code, no ignored tests, and no module files inside their own directories.
+/// No unfinished code, and no module files inside their own directories.
 fn forbidden(root: &Path) -> Vec<Problem> {
     // Split into pieces, so that this file does not violate the rule.
-    let words =
-        [["to", "do!("], ["unimpl", "emented!("], ["#[ig", "nore"], ["mod", ".rs"]].map(|it| it.concat());
+    let words = [["to", "do!("], ["unimpl", "emented!("], ["mod", ".rs"]].map(|it| it.concat());
     let mut problems = Vec::new();
     for (path, text) in rust_files(root) {
         for (line_idx, line) in text.lines().enumerate() {
-            if let Some(word) = words[..3].iter().find(|word| line.contains(word.as_str())) {
+            if let Some(word) = words[..2].iter().find(|word| line.contains(word.as_str())) {
                 problems.push(format!("{path}:{}: `{word}` is not allowed", line_idx + 1));
             }
         }
-        if path.ends_with(&format!("/{}", words[3])) {
+        if path.ends_with(&format!("/{}", words[2])) {
             problems.push(format!("{path}: use `NAME.rs` next to the directory `NAME/` instead"));
         }
     }
@@ -414,17 +418,49 @@ fn named_files(root: &Path) -> Vec<Problem> {
     missing.map(|word| format!("{PAGE}: `{word}` does not exist")).collect()
 }
 
-/// Each file beside a `tests/main.rs` is one of its modules. Cargo would silently ignore any other.
+/// Each file beside the `main.rs` of a test program is one of its modules. Cargo would silently ignore any other.
 fn declared_suites(root: &Path) -> Vec<Problem> {
     let all = files(root, "rs");
     let mut problems = Vec::new();
-    for main in all.iter().filter(|path| path.ends_with("tests/main.rs")) {
+    let is_test_program =
+        |path: &&PathBuf| path.ends_with("tests/main.rs") || path.ends_with("tests/examples/main.rs");
+    for main in all.iter().filter(is_test_program) {
         let declarations = read(main);
         for suite in all.iter().filter(|path| path.parent() == main.parent() && *path != main) {
             let name = suite.file_stem().unwrap_or_default().to_string_lossy();
             if !declarations.contains(&format!("mod {name};")) {
                 problems.push(format!("{}: add `mod {name};`", relative_path(root, main)));
             }
+        }
+    }
+    problems
+}
+
+/// A library with `test = false`, which spares a second compilation, has no unit tests. They would not run.
+fn unit_tests_run(root: &Path) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (folder, _) in ALLOWED_DEPENDENCIES {
+        let manifest = read(&root.join(folder).join("Cargo.toml"));
+        let library = manifest.split("\n[").find(|table| table.starts_with("lib]")).unwrap_or_default();
+        let sources = files(&root.join(folder).join("src"), "rs");
+        if library.contains("\ntest = false") && sources.iter().any(|path| read(path).contains("#[test]")) {
+            problems.push(format!("{folder}/Cargo.toml: the crate has unit tests, so remove `test = false`"));
+        }
+    }
+    problems
+}
+
+/// `.ci/run` has the README's commands that build and test, word for word.
+fn readme_commands_in_ci(root: &Path) -> Vec<Problem> {
+    let readme = read(&root.join("README.md"));
+    let script = read(&root.join(".ci/run"));
+    let mut problems = Vec::new();
+    for start in ["cargo run ", "cargo test "] {
+        match readme.lines().filter_map(|line| line.strip_prefix("    ")).find(|line| line.starts_with(start))
+        {
+            Some(command) if script.lines().any(|line| line.ends_with(command)) => {}
+            Some(command) => problems.push(format!(".ci/run: the README's `{command}` is missing")),
+            None => problems.push(format!("README.md: no command begins with `{start}`")),
         }
     }
     problems

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
-use crate::{Problem, build_release, print_message, target};
+use crate::{Problem, build_program, print_message, target};
 
 const MODELS: &str = "checker/benches/models";
 /// TLC is stopped at its first report after this many seconds.
@@ -46,7 +46,7 @@ struct Row {
 pub(crate) fn compare(root: &Path, class_path: &str, given: &[&str]) -> Result<(), Problem> {
     let program = match std::env::var_os("PAXPROVE_PROGRAM") {
         Some(program) => PathBuf::from(program),
-        None => build_release()?.0,
+        None => build_program()?,
     };
     let mut models: Vec<String> = given.iter().map(|it| (*it).to_owned()).collect();
     if models.is_empty() {

@@ -37,7 +37,7 @@ fn misses(path: &Path) -> Vec<String> {
     let module = common::module(&path.display().to_string(), &text);
     let questions = common::questions(&module);
     let mut missed = Vec::new();
-    // Refinement obligations are tested in `tests/specs.rs`.
+    // Refinement obligations are tested in `tests/examples/broken.rs`.
     let is_refinement = |name: &String| {
         let theorem = module.facts.iter().find(|fact| name.split('.').next() == Some(fact.name.as_str()));
         theorem.is_some_and(|fact| {
@@ -65,6 +65,7 @@ fn misses(path: &Path) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "ci: the suite `broken` refutes the same specs through the prover"]
 fn every_broken_spec_is_refuted() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../specs/broken");
     let mut paths: Vec<_> = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();

@@ -9,12 +9,22 @@
 use std::fmt::Write as _;
 
 use engine::verdict::TheoremStatus;
-use tests::expectations::{parse_expectations, problems, run_true_theorems};
-use tests::twin_budget::Effort;
-use tests::{assert_up_to_date, examples, files, read_file, root};
+use harness::examples::Example;
+use tests::expectations::{parse_expectations, run_true_theorems};
+use tests::{Setup, assert_up_to_date, blocks, examples, files, read_file, root};
+
+use crate::soundness::tests_of;
 
 const BEGIN: &str = "<!-- constructs: written by `cargo xtask bless` from tests/constructs -->\n";
 const END: &str = "<!-- end of constructs -->\n";
+
+pub(crate) fn all() -> Vec<Example> {
+    let pages = files(&root().join("tests/constructs"), "md");
+    let blocks = pages.iter().flat_map(|(_, path)| blocks(path));
+    let mut all: Vec<Example> = blocks.flat_map(|block| tests_of("constructs", block)).collect();
+    all.push(Example::new("constructs::the_table_is_up_to_date", the_table_is_up_to_date));
+    all
+}
 
 /// A construct of the language.
 struct Construct {
@@ -59,7 +69,7 @@ fn support_status(construct: &Construct) -> String {
         let codes: Vec<String> = refused.iter().map(|code| format!("`{code}`")).collect();
         return codes.join(", ");
     }
-    let run = run_true_theorems(&construct.example);
+    let run = run_true_theorems(&construct.example, &Setup::default());
     let theorems = run.proof.iter().flat_map(|proof| &proof.verdicts.theorems);
     if theorems.into_iter().any(|verdict| verdict.status == TheoremStatus::Proved) {
         return "supported".to_owned();
@@ -85,28 +95,6 @@ fn render_tables(constructs: &[Construct]) -> String {
     table
 }
 
-#[test]
-fn examples_have_their_expected_verdicts() {
-    check_examples(Effort::Brief);
-}
-
-#[test]
-fn all_twins_in_depth() {
-    check_examples(Effort::Full);
-}
-
-fn check_examples(effort: Effort) {
-    let report: Vec<String> = constructs()
-        .iter()
-        .flat_map(|construct| {
-            let found = problems(&construct.example, effort);
-            found.into_iter().map(|problem| format!("{}: {problem}", construct.title)).collect::<Vec<_>>()
-        })
-        .collect();
-    assert!(report.is_empty(), "{}", report.join("\n\n"));
-}
-
-#[test]
 fn the_table_is_up_to_date() {
     let path = root().join("specs/CONSTRUCTS.md");
     let page = read_file(&path);

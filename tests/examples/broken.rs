@@ -1,6 +1,6 @@
 //! The protocols with deliberate bugs in `specs/broken`. Each must be refuted, by a replayed counterexample,
-//! at the obligations that its header names, unless the header gives another verdict. `cargo xtask ci` checks
-//! the correct specs against their baselines.
+//! at the obligations that its header names, unless the header gives another verdict. The correct specs are
+//! checked against their baselines, in `cli/tests/examples/baselines.rs`.
 
 use std::path::Path;
 use std::time::Duration;
@@ -9,65 +9,67 @@ use engine::driver::exit;
 use engine::driver::{Proof, Run};
 use engine::exit::ExitStatus;
 use engine::verdict::{ObligationVerdict, TheoremStatus, VacuityVerdict};
-use tests::{Setup, files, prove, read, read_file, render_run, root, shared_cache};
+use harness::examples::Example;
+use tests::{Setup, files, prove, read, read_file, render_run, root};
 use vcgen::decompose::Decomposition;
 
 /// A small budget: more would not prove false obligations and would slow down the hard ones.
 const BROKEN_RLIMIT: u32 = 400_000;
 
-#[test]
-fn each_broken_spec_has_the_verdict_in_its_header() {
-    let mut problems = Vec::new();
+pub(crate) fn all() -> Vec<Example> {
+    let mut all = Vec::new();
     for (name, path) in files(&root().join("specs/broken"), "pax") {
         let source = read_file(&path);
-        let header = |key: &str| {
-            let lines = source.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(key));
-            lines.map(str::trim).collect::<Vec<&str>>()
-        };
-        let expected = header("fails: ");
-        if expected.is_empty() && !header("run: ").is_empty() {
-            // Only the model checker refutes this spec, in `cli/tests/broken.rs`.
+        // `cli/tests/examples/broken.rs` has the model checker refute such a spec.
+        let has_run = !header(&source, "run: ").is_empty();
+        if has_run && header(&source, "fails: ").is_empty() {
             continue;
         }
-
-        let verdict = header("verdict: ").first().copied().unwrap_or("refuted");
-        // Select only the obligations named in the header: this budget is too small for some true ones. A
-        // refused theorem has no obligations.
-        let expected: Vec<&str> = match verdict {
-            "refused" => expected.iter().filter_map(|id| id.split('.').next()).collect(),
-            _ => expected,
-        };
-        let parts = expected.iter().flat_map(|id| [(*id).to_owned(), format!("{id}.*")]);
-        let only: Vec<String> = if verdict == "vacuous" { Vec::new() } else { parts.collect() };
-        let only: Vec<&str> = only.iter().map(String::as_str).collect();
-        let rlimit = (verdict != "vacuous").then_some(BROKEN_RLIMIT);
-        let run = run(&path, &only, rlimit);
-        if expected.is_empty() {
-            problems.push(format!("{name}: the header names no failure"));
-        }
-        if run.proof.is_none() {
-            problems.push(format!("{name}: no proof was attempted:\n{}", render_run(&run)));
-            continue;
-        }
-        let status = exit(&run);
-        let wanted = match verdict {
-            // A counterexample to induction does not by itself refute the theorem.
-            "refuted" if status == ExitStatus::Undecided => ExitStatus::Undecided,
-            "refuted" | "violated" => ExitStatus::Refuted,
-            "undecided" | "refused" => ExitStatus::Undecided,
-            "vacuous" => ExitStatus::Vacuous,
-            other => panic!("{name}: `{other}` is not a verdict"),
-        };
-        if status != wanted {
-            problems.push(format!("{name}: exits with {status:?}"));
-        }
-        for id in expected {
-            if !is_not_proved(&run, id, verdict == "refuted") {
-                problems.push(format!("{name}: `{id}` is not {verdict}"));
-            }
-        }
+        // The variants that are derived from a spec directly in `specs` get both checks at once.
+        let is_of_other_spec = header(&source, "from: ").iter().all(|spec| spec.contains('/'));
+        let example = Example::new(format!("broken::{name}"), move || check(&path));
+        all.push(example.ignore_if(has_run && is_of_other_spec, "ci: `broken::run` refutes it too"));
     }
-    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    all
+}
+
+/// The values of the header lines with this key.
+fn header<'s>(source: &'s str, key: &str) -> Vec<&'s str> {
+    source.lines().filter_map(|line| line.strip_prefix("\\* ")?.strip_prefix(key)).map(str::trim).collect()
+}
+
+fn check(path: &Path) {
+    let source = read_file(path);
+    let expected = header(&source, "fails: ");
+    assert!(!expected.is_empty(), "the header names no failure");
+
+    let verdict = header(&source, "verdict: ").first().copied().unwrap_or("refuted");
+    // Select only the obligations named in the header: this budget is too small for some true ones. A
+    // refused theorem has no obligations.
+    let expected: Vec<&str> = match verdict {
+        "refused" => expected.iter().filter_map(|id| id.split('.').next()).collect(),
+        _ => expected,
+    };
+    let parts = expected.iter().flat_map(|id| [(*id).to_owned(), format!("{id}.*")]);
+    let only: Vec<String> = if verdict == "vacuous" { Vec::new() } else { parts.collect() };
+    let only: Vec<&str> = only.iter().map(String::as_str).collect();
+    let rlimit = (verdict != "vacuous").then_some(BROKEN_RLIMIT);
+    let run = run(path, &only, rlimit);
+    assert!(run.proof.is_some(), "no proof was attempted:\n{}", render_run(&run));
+
+    let status = exit(&run);
+    let wanted = match verdict {
+        // A counterexample to induction does not by itself refute the theorem.
+        "refuted" if status == ExitStatus::Undecided => ExitStatus::Undecided,
+        "refuted" | "violated" => ExitStatus::Refuted,
+        "undecided" | "refused" => ExitStatus::Undecided,
+        "vacuous" => ExitStatus::Vacuous,
+        other => panic!("`{other}` is not a verdict"),
+    };
+    assert_eq!(status, wanted);
+    for id in expected {
+        assert!(is_not_proved(&run, id, verdict == "refuted"), "`{id}` is not {verdict}");
+    }
 }
 
 fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
@@ -76,7 +78,7 @@ fn run(path: &Path, only: &[&str], rlimit: Option<u32>) -> Run {
     let front = read(&path.display().to_string(), &read_file(path), &[folder, root().join("specs")]);
     // A generous limit, so that the search ends only by finding a counterexample or exhausting all sizes.
     let search = rlimit.map(|_| Duration::from_secs(120));
-    prove(front, &Setup { only, rlimit, search, cache: Some(shared_cache()), ..Setup::default() })
+    prove(front, &Setup { only, rlimit, search, ..Setup::default() })
 }
 
 fn parts(run: &Run) -> (&Proof, &Decomposition) {

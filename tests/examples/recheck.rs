@@ -1,68 +1,78 @@
 //! `--recheck`, which gives Z3 the formulas that decomposition proved or split without a solver. Z3 confirms
 //! them for the specs, never disagrees with a correct decomposition, and detects an incorrect one.
 
+use std::path::Path;
+
 use engine::attempt::Solving;
 use engine::driver::{Front, Until, front};
 use engine::load::load_text;
-use engine::recheck::{RecheckOutcome, RecheckResults, recheck_formulas, select_rechecks};
+use engine::recheck::{RecheckOutcome, RecheckResults, RecheckedFormula, recheck_formulas, select_rechecks};
 use engine::resources::StageTimes;
 use engine::stop::Stop;
-use tests::{examples, files, local_solving, read_file, root};
+use harness::examples::{Coverage, Example, Survey};
+use tests::expectations::{FILE, annotated_names, load, parse_expectations};
+use tests::{Block, files, local_solving, read_file, root, soundness_blocks};
 use vcgen::obligation::{Closed, ClosingMethod, ObligationIdx, ProofTree};
 
 /// Budget for modules that are only checked for disagreements.
 const SMALL: u32 = 50_000;
 
-#[test]
-fn closed_obligations_of_the_specs_are_confirmed() {
+pub(crate) fn all() -> Vec<Example> {
+    let mut all = vec![
+        Example::new("recheck::a_wrongly_closed_case_is_detected", a_wrongly_closed_case_is_detected),
+        Example::new("recheck::a_missing_case_is_detected", a_missing_case_is_detected),
+    ];
     for (name, path) in files(&root().join("specs"), "pax") {
-        let front = read(&path.display().to_string(), &read_file(&path));
-        let rechecked = recheck(&front, None);
-        let (n_confirmed, n_closed) = rechecked.closed_counts();
-        assert_eq!(disagreements(&rechecked), "", "{name}");
-        let at_least =
-            if ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name.as_str()) {
-                8
-            } else {
-                100
-            };
-        assert!(n_closed > at_least, "{name}: only {n_closed} obligations are closed");
-        // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
-        // solver receives only some of their axioms.
-        let n_allowed = match name.as_str() {
-            "consensus" | "consensus_decides" => 2,
-            "ado" => 7,
-            "ado_calls" => 8,
-            _ => 0,
-        };
-        assert!(n_closed - n_confirmed <= n_allowed, "{name}: {n_confirmed} of {n_closed}");
+        let example = Example::new(format!("recheck::specs::{name}"), move || check_spec(&name, &path));
+        all.push(example.ignore("long: repeats on a spec what `recheck::soundness` checks"));
     }
+
+    let is_accepted = |block: &Block| parse_expectations(&block.text).refused.is_empty();
+    let mut survey = Survey::default();
+    let mut of_blocks = Vec::new();
+    for Block { name, text } in soundness_blocks().into_iter().filter(is_accepted) {
+        of_blocks.push(survey.example(format!("recheck::soundness::{name}"), move || check_block(&text)));
+    }
+    of_blocks.push(
+        survey.total("recheck::soundness::total", |closed| closed.n_decided * 10 >= closed.n_claims * 8),
+    );
+    all.extend(
+        of_blocks.into_iter().map(|example| example.ignore("ci: a second check of the soundness suite")),
+    );
+    all
 }
 
-#[test]
-fn correct_decompositions_have_no_disagreements() {
-    let mut problems = Vec::new();
-    let mut counts = (0, 0);
-    let pages = files(&root().join("tests/soundness"), "md");
-    let of_pages = pages.into_iter().flat_map(|(name, path)| {
-        let blocks = examples(&read_file(&path)).into_iter().enumerate();
-        blocks.map(move |(number, block)| (format!("{name} {number}"), block)).collect::<Vec<_>>()
-    });
-    for (name, text) in of_pages {
-        let front = read(&format!("{name}.pax"), &text);
-        if front.decomposition.is_none() {
-            continue;
-        }
-        let rechecked = recheck(&front, Some(SMALL));
-        let (n_confirmed, n_closed) = rechecked.closed_counts();
-        counts = (counts.0 + n_confirmed, counts.1 + n_closed);
-        let found = disagreements(&rechecked);
-        if !found.is_empty() {
-            problems.push(format!("{name}:\n{found}"));
-        }
-    }
-    assert!(problems.is_empty(), "{}", problems.join("\n"));
-    assert!(counts.0 * 10 >= counts.1 * 8, "{} of {}", counts.0, counts.1);
+fn check_spec(name: &str, path: &Path) {
+    let front = read(&path.display().to_string(), &read_file(path));
+    let rechecked = recheck(&front, None);
+    let (n_confirmed, n_closed) = rechecked.closed_counts();
+    assert_eq!(disagreements(&rechecked), "");
+    let is_small = ["ado", "atomic_calls", "consensus", "consensus_decides", "voting"].contains(&name);
+    assert!(n_closed > if is_small { 8 } else { 100 }, "only {n_closed} obligations are closed");
+    // Obligations that depend on cardinalities or sequence lengths may remain unconfirmed, because the
+    // solver receives only some of their axioms.
+    let n_allowed = match name {
+        "consensus" | "consensus_decides" => 2,
+        "ado" => 7,
+        "ado_calls" => 8,
+        _ => 0,
+    };
+    assert!(n_closed - n_confirmed <= n_allowed, "{n_confirmed} of {n_closed} are confirmed");
+}
+
+fn check_block(block: &str) -> Coverage {
+    let front = front(Path::new(FILE), load(block), StageTimes::default(), Until::Rechecks);
+    let rechecked = recheck(&front, Some(SMALL));
+    let is_disagreement =
+        |whole: &&RecheckedFormula| matches!(whole.outcome, RecheckOutcome::Disagreement(_));
+    let found: Vec<&str> =
+        rechecked.formulas.iter().filter(is_disagreement).map(|whole| whole.id.as_str()).collect();
+    // On the marked formulas, `--recheck` is known to raise a false alarm: without rewriting, the solver does not
+    // know that equal sets or records are interchangeable, or what `ENABLED` means.
+    assert_eq!(found, annotated_names(block, "recheck disagrees: "), "{}", disagreements(&rechecked));
+    assert!(!rechecked.formulas.iter().any(|whole| matches!(whole.outcome, RecheckOutcome::Failed(_))));
+    let (n_decided, n_claims) = rechecked.closed_counts();
+    Coverage { n_decided, n_claims }
 }
 
 /// A module in which neither action preserves the invariant, and each affects only one conjunct.
@@ -80,7 +90,6 @@ THEOREM Spec => []Inv
 ====
 ";
 
-#[test]
 fn a_wrongly_closed_case_is_detected() {
     let front = read("M.pax", BROKEN);
     assert_eq!(disagreements(&recheck(&front, None)), "");
@@ -96,7 +105,6 @@ fn a_wrongly_closed_case_is_detected() {
     }
 }
 
-#[test]
 fn a_missing_case_is_detected() {
     let mut front = read("M.pax", BROKEN);
     let tree = &mut front.decomposition.as_mut().expect("no errors").tree;

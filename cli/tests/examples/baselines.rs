@@ -1,0 +1,34 @@
+//! Each spec outside `specs/broken` is proved as its baseline records. Under `cargo xtask bless`, the test writes the
+//! baseline instead.
+
+use std::path::Path;
+
+use harness::examples::Example;
+
+use crate::{cached_command, files_below, test_name};
+
+pub(crate) fn all() -> Vec<Example> {
+    let mut specs = files_below(Path::new("specs"), "pax");
+    specs.retain(|spec| !spec.starts_with("specs/broken"));
+    specs.extend(files_below(Path::new("specs/inferred"), "tla"));
+
+    let mut all = Vec::new();
+    for spec in specs {
+        let folder = spec.parent().expect("a folder").to_owned();
+        let example = Example::new(test_name("baselines", &spec), move || check(&spec));
+        all.push(if folder.ends_with("large") {
+            example.ignore("large: takes up to minutes")
+        } else {
+            example.ignore_if(folder != Path::new("specs"), "ci: a case study beyond the Paxos and ADO specs")
+        });
+    }
+    all
+}
+
+fn check(spec: &Path) {
+    let is_blessing = std::env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always");
+    let action = if is_blessing { "write" } else { "check" };
+    let output =
+        cached_command(&["baseline", action, "--quiet"]).arg(spec).output().expect("the program runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
+}

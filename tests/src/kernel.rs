@@ -1,0 +1,138 @@
+//! Runs the kernel on an example: with every rule in turn, under its search, or on the written proofs.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
+
+use engine::driver::Front;
+use engine::load::{LoadedModule, load_text};
+use engine::stop::Stop;
+use kernel::certificate::{Rule, Step};
+use kernel::check::Kernel;
+use lang::ast::UnitKind;
+use lang::resolve::{Options, Purpose, UnparsedNames, resolve, resolve_with};
+use lang::resolved::Module;
+use lang::typed::FactKind;
+use untyped::pool::Pool;
+use untyped::triggers::Selective;
+use untyped::{Effort, Proof, Request, Samples};
+
+use crate::confirmation::{Everything, TestSolver};
+use crate::{expectations, local_limits, read, root, z3};
+
+/// Loads an example.
+pub fn example(block: &str) -> Front {
+    let folders = ["stdlib", "tests/soundness/modules", "tests/kernel"].map(|folder| root().join(folder));
+    read("Example.pax", &expectations::module(block), &folders)
+}
+
+/// The theorems of an example that the kernel confirms when a certificate tries every rule on each of them.
+///
+/// A comment `\* step: NAME RULE FORMULA` adds a step before these. `BY` separates several formulas.
+pub fn confirmed(front: &Front, block: &str) -> BTreeSet<String> {
+    let written = block.lines().filter_map(|line| line.strip_prefix("\\* step: ")).map(|line| {
+        let words: Vec<&str> = line.splitn(3, ' ').collect();
+        let rule = serde_json::from_value(words[1].into()).expect("the name of a rule");
+        Step::new(
+            words[0],
+            rule,
+            words[2..].iter().flat_map(|it| it.split(" BY ")).map(str::to_owned).collect(),
+        )
+    });
+    let written: Vec<Step> = written.collect();
+    let formulas: Vec<String> = written.iter().flat_map(|step| step.formulas.clone()).collect();
+    let source = confirm::source(front);
+    let mut kernel = Kernel::new(&source, [].into(), &TestSolver, &Selective);
+    let mut last = None;
+    for module in front.library.iter().rev().filter(|it| !it.standard).chain([&front.ast]) {
+        let is_root = std::ptr::eq(module, &raw const front.ast);
+        let theorems = module.units.iter().filter_map(|unit| {
+            let UnitKind::Theorem(theorem) = &unit.kind else { return None };
+            theorem.name.as_ref().map(|name| name.text.clone())
+        });
+        let theorems: Vec<String> = theorems.collect();
+        last = kernel
+            .module(&module.name.text, if is_root { &formulas } else { &[] }, &mut |checker| {
+                let mut inherited = checker.inherited();
+                inherited.sort_by_key(|(_, is_theorem)| *is_theorem);
+                let mut succeeds =
+                    |step: &Step| checker.step(step, &Everything).is_ok_and(|it| it.open.is_empty());
+                for (name, is_theorem) in inherited {
+                    succeeds(&Step::new(
+                        &name,
+                        if is_theorem { Rule::Instantiation } else { Rule::Deduction },
+                        Vec::new(),
+                    ));
+                }
+                for step in written.iter().filter(|_| is_root) {
+                    succeeds(step);
+                }
+                for name in &theorems {
+                    let _ = [Rule::Induction, Rule::Deduction]
+                        .iter()
+                        .any(|rule| succeeds(&Step::new(name, *rule, Vec::new())));
+                }
+            })
+            .ok();
+    }
+    let results = last.into_iter().flat_map(|report| report.theorems);
+    results.filter(|it| it.outcome == Ok(Vec::new())).map(|it| it.name).collect()
+}
+
+/// A pool of one solver, without a budget.
+pub fn usual_pool() -> Pool {
+    Pool::new([z3()], local_limits(), &Stop::default())
+}
+
+/// The named theorems of a module that the search proves.
+pub fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
+    proofs(front, pool, &[]).into_keys().collect()
+}
+
+/// The proofs that the search finds, by theorem.
+pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
+    let theorems = front.ast.units.iter().filter_map(|unit| {
+        let UnitKind::Theorem(theorem) = &unit.kind else { return None };
+        theorem.name.as_ref().map(|name| name.text.clone())
+    });
+    let (related, source): (Vec<String>, _) = (theorems.collect(), confirm::source(front));
+    let facts = resolve(&front.ast, &front.library, UnparsedNames::default()).value.facts.into_iter();
+    let facts = facts.filter(|it| it.kind != FactKind::Theorem).map(|it| it.name).collect();
+
+    let prove = |name: &String| {
+        let announced = OnceLock::new();
+        let request = Request {
+            source: &source,
+            theorems: std::slice::from_ref(name),
+            related: &related,
+            facts: &facts,
+            assumptions: &[],
+            conjectures: &[],
+            lemmas: &[],
+            may_propose: true,
+            samples,
+            effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
+            on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
+        };
+        let proof = untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name);
+        assert_eq!(announced.get(), proof.as_ref().map(|(name, _)| name));
+        proof
+    };
+    related.iter().filter_map(prove).collect()
+}
+
+/// Resolves a module with its written proofs.
+pub fn elaborate(loaded: &LoadedModule) -> Module {
+    let options = Options { purpose: Purpose::Steps, ..Options::default() };
+    let resolved = resolve_with(&loaded.root, &loaded.library, UnparsedNames::default(), &options);
+    assert!(!resolved.has_errors(), "{:?}", resolved.diagnostics);
+    resolved.value
+}
+
+/// Loads an example with written proofs; one without a header extends `Integers` and `TLAPS`.
+pub fn written_example(block: &str) -> Module {
+    let wrapped = format!("---- MODULE Example ----\nEXTENDS Integers, TLAPS\n{block}\n====\n");
+    let text = if block.starts_with("----") { block.to_owned() } else { wrapped };
+    let loaded = load_text("Example.tla", text, &[]).expect("a module");
+    assert!(loaded.diagnostics.is_empty(), "{:?}", loaded.diagnostics);
+    elaborate(&loaded)
+}
