@@ -30,7 +30,13 @@ const BUSY: [&str; 6] = ["--rlimit", "4000000000", "-j", "1", "--search", "0"];
 fn spawn_busy(name: &str, args: &[&str], stderr: Stdio) -> Child {
     let file = module(name, HARD);
     let args = [&[file.as_str()], &BUSY[..], args].concat();
-    command(&args).stdout(Stdio::piped()).stderr(stderr).spawn().expect("the program runs")
+    // Without `TERM`, as in a container, no bar is drawn.
+    command(&args)
+        .env("TERM", "xterm")
+        .stdout(Stdio::piped())
+        .stderr(stderr)
+        .spawn()
+        .expect("the program runs")
 }
 
 /// Sends `SIGINT`, and returns the output of a process that then exits with 3.

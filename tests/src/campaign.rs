@@ -47,7 +47,7 @@ const SEARCH_TIME: Duration = Duration::from_secs(10);
 /// The processor time after which the proof of a mutant is abandoned. The first strategies, which suffice for the
 /// original, take a small part of it.
 const PROOF_TIME: Duration = Duration::from_secs(2);
-/// The time of one solver call. In this process, nothing else ends one that is in a matching loop.
+/// The time of one solver call. Nothing else ends one that is in a matching loop.
 const CALL_TIME: Duration = Duration::from_secs(5);
 
 /// The results for the mutants of one model.

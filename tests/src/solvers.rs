@@ -2,9 +2,9 @@
 //!
 //! Z3 in this process would be slower: a call that sets global parameters excludes the calls of all other tests.
 
-use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
+use std::{env, thread};
 
 use engine::solvers::{Backends, SolverPool};
 use engine::stop::Stop;
@@ -30,9 +30,12 @@ fn shared_pool() -> Arc<SolverPool> {
     })
 }
 
-/// Keeps the solver processes until this thread ends. The prover's own threads last for one batch of queries.
+/// Keeps the solver processes until the calling test ends. Only the thread of a test is named `SUITE::TEST`; the
+/// prover's own threads never end, and must not hold the pool.
 pub(crate) fn keep_processes() {
-    POOL.with(|_| {});
+    if thread::current().name().is_some_and(|name| name.contains("::")) {
+        POOL.with(|_| {});
+    }
 }
 
 /// A folder such as `target/release`. Cargo tells a library neither where the programs nor where temporary files are.
@@ -49,5 +52,6 @@ pub fn z3() -> Box<dyn Backend + Send> {
 
 /// Z3, which solves every query anew. A test that answers are reproducible needs this.
 pub fn fresh_z3() -> Box<dyn Backend + Send> {
-    POOL.with(|pool| pool.backend(0, &Stop::default()))
+    keep_processes();
+    shared_pool().backend(0, &Stop::default())
 }
