@@ -97,7 +97,9 @@ def unpacked(folder: pathlib.Path, place: pathlib.Path, is_zip: bool) -> pathlib
         shutil.unpack_archive(only(folder, "*.zip"), place)
     else:
         with tarfile.open(only(folder, "*.tar.gz")) as archive:
-            archive.extractall(place, filter="data")
+            # The Python of Debian 12 has no filters, and later ones warn if none is chosen.
+            archive.extraction_filter = getattr(tarfile, "data_filter", None)
+            archive.extractall(place)
 
     for name in LICENSES:
         only(place, f"paxprove-*/{name}")
