@@ -43,6 +43,9 @@ pub struct Settings {
     pub integers: Option<RangeInclusive<i64>>,
     /// How `CHOOSE` picks among several candidates.
     pub choice: Choice,
+    /// Whether a result that depends on the difference between a string and a sequence is an error. In TLA+ a string
+    /// is a sequence, but here the two are of different kinds.
+    pub guards_strings: bool,
 }
 
 /// The files of the modules `Json`, `CSV` and `IOUtils`, by the paths that a module gives.

@@ -120,7 +120,7 @@ pub fn used_theorems(
 
 /// Whether a unit contains one of the used theorems.
 fn is_used(unit: Span, used: &[Span]) -> bool {
-    used.iter().any(|span| span.file == unit.file && (unit.start..unit.end).contains(&span.start))
+    used.iter().any(|span| unit.encloses(*span))
 }
 
 /// Proves a module up to the last of the `used` theorems.

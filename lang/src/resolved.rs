@@ -67,6 +67,25 @@ pub struct Module {
 }
 
 impl Module {
+    /// The parts of some formulas, and of the definitions that they apply, directly or not.
+    pub fn reachable<'m>(
+        &'m self,
+        formulas: impl IntoIterator<Item = &'m Expr>,
+    ) -> impl Iterator<Item = &'m Expr> {
+        let mut pending = Vec::from_iter(formulas);
+        let mut seen = BTreeSet::new();
+        std::iter::from_fn(move || {
+            let part = pending.pop()?;
+            if let ExprKind::Apply(id, ..) = part.kind
+                && seen.insert(id)
+            {
+                pending.push(&self.defs[id].body);
+            }
+            part.kind.for_each_child(|child| pending.push(child));
+            Some(part)
+        })
+    }
+
     /// A copy of the module with `map` applied to each definition body and to the formula of each fact.
     #[must_use]
     pub fn map_formulas(&self, map: &mut dyn FnMut(&Expr) -> Expr) -> Self {
@@ -246,6 +265,16 @@ impl Expr {
     /// Builds an expression.
     pub fn new(kind: ExprKind, level: Level, span: Span) -> Self {
         Self(Arc::new(Node { kind, level, span }))
+    }
+
+    /// The expression and all that it contains, without the bodies of the definitions that it applies.
+    pub fn parts(&self) -> impl Iterator<Item = &Self> {
+        let mut pending = vec![self];
+        std::iter::from_fn(move || {
+            let part = pending.pop()?;
+            part.kind.for_each_child(|child| pending.push(child));
+            Some(part)
+        })
     }
 }
 

@@ -35,6 +35,11 @@ impl Span {
         }
         Self { file: self.file, start: self.start.min(other.start), end: self.end.max(other.end) }
     }
+
+    /// Whether another span lies within this one.
+    pub fn encloses(self, other: Self) -> bool {
+        self.file == other.file && self.start <= other.start && other.end <= self.end
+    }
 }
 
 /// One file that was read.

@@ -8,7 +8,6 @@ use super::{Compiler, Form, Operand, tlc};
 use crate::heap::{Class, Id, Kind, MAX_WORDS};
 use crate::ir::{Node, Primitive as P};
 use crate::machine::{Abort, Eval, Failure, Machine};
-use crate::options::Choice;
 use crate::report::ErrorKind;
 
 impl Compiler<'_> {
@@ -64,18 +63,26 @@ impl Compiler<'_> {
         node: &Node,
         test: impl Fn(&Machine<'_>, Id) -> bool + Send + Sync + 'static,
     ) -> Form {
+        self.fallible_kind_test(node, move |m, value| Ok(test(m, value)))
+    }
+
+    fn fallible_kind_test(
+        &mut self,
+        node: &Node,
+        test: impl Fn(&mut Machine<'_>, Id) -> Eval<bool> + Send + Sync + 'static,
+    ) -> Form {
         let [operand] = self.array(node);
         Form::test(move |m| {
             let value = operand.value(m)?;
             if value.is_in_arena() && m.heap.arena.class(value) == Class::Symbolic {
                 return Err(m.expected("a finite value", value));
             }
-            Ok(test(m, value))
+            test(m, value)
         })
     }
 
     pub(super) fn primitive(&mut self, node: &Node, primitive: P) -> Form {
-        let choice = self.settings.choice;
+        let guards_strings = self.settings.guards_strings;
         match primitive {
             P::Arithmetic(Arithmetic::Add) => {
                 self.strict(node, |m, [a, b]| arithmetic(m, Arithmetic::Add, a, b))
@@ -134,16 +141,12 @@ impl Compiler<'_> {
                 }))
             }),
             P::IsSet => self.kind_test(node, |m, value| m.heap.arena.is_set(value)),
-            P::IsSequence if choice == Choice::Unique => {
-                self.strict(node, |m, [value]| match m.heap.arena.class(value) {
-                    Class::Symbolic => Err(m.expected("a finite value", value)),
-                    Class::String => Err(string_as_sequence(m)),
-                    Class::ModelValue | Class::Bool | Class::Int | Class::Function | Class::Set => {
-                        Ok(Id::bool(m.heap.arena.is_sequence(value)))
-                    }
-                })
-            }
-            P::IsSequence => self.kind_test(node, |m, value| m.heap.arena.is_sequence(value)),
+            P::IsSequence => self.fallible_kind_test(node, move |m, value| {
+                if guards_strings && m.heap.arena.class(value) == Class::String {
+                    return Err(string_as_sequence(m));
+                }
+                Ok(m.heap.arena.is_sequence(value))
+            }),
             P::IsInt => self.kind_test(node, |m, value| m.heap.arena.class(value) == Class::Int),
             P::IsString => self.kind_test(node, |m, value| m.heap.arena.class(value) == Class::String),
             P::HasDomain => self.strict(node, move |m, [function, domain]| {
@@ -157,8 +160,7 @@ impl Compiler<'_> {
                         .set(domain)
                         .is_none_or(|keys| keys.iter().all(|key| m.heap.arena.class(*key) == Class::Int))
                 };
-                if choice == Choice::Unique && m.heap.arena.class(function) == Class::String && is_numbered(m)
-                {
+                if guards_strings && m.heap.arena.class(function) == Class::String && is_numbered(m) {
                     return Err(string_as_sequence(m));
                 }
                 Ok(Id::bool(m.heap.arena.has_domain(function, domain)))
@@ -174,14 +176,19 @@ impl Compiler<'_> {
             }),
             P::Tail => self.strict(node, move |m, [value]| match length(m, value)? {
                 0 => Err(m.expected("a nonempty sequence", value)),
-                length => slice(m, value, 1..length, choice),
+                length => slice(m, value, 1..length, guards_strings),
             }),
             P::SubSeq => self.strict(node, move |m, [value, first, last]| {
                 let (length, first, last) = (length(m, value)?, m.int(first)?, m.int(last)?);
                 if first <= last && (first < 1 || last > length as i64) {
                     return Err(m.fail(format!("{first}..{last} is not in the domain of {}", m.show(value))));
                 }
-                slice(m, value, if first <= last { first as usize - 1..last as usize } else { 0..0 }, choice)
+                slice(
+                    m,
+                    value,
+                    if first <= last { first as usize - 1..last as usize } else { 0..0 },
+                    guards_strings,
+                )
             }),
             P::Append => self.strict(node, |m, [value, item]| {
                 m.heap.append(value, item).ok_or_else(|| m.expected("a sequence", value))
@@ -315,9 +322,9 @@ fn length(m: &mut Machine<'_>, value: Id) -> Eval<usize> {
     if m.heap.arena.is_sequence(value) { Ok(m.heap.arena.size(value)) } else { Ok(text(m, value)?.len()) }
 }
 
-fn slice(m: &mut Machine<'_>, value: Id, range: std::ops::Range<usize>, choice: Choice) -> Eval<Id> {
+fn slice(m: &mut Machine<'_>, value: Id, range: std::ops::Range<usize>, guards_strings: bool) -> Eval<Id> {
     let Some(items) = m.heap.arena.sequence(value) else {
-        if range.is_empty() && choice == Choice::Unique {
+        if range.is_empty() && guards_strings {
             return Err(string_as_sequence(m));
         }
         let part: String = text(m, value)?[range].iter().collect();
@@ -328,8 +335,7 @@ fn slice(m: &mut Machine<'_>, value: Id, range: std::ops::Range<usize>, choice: 
     Ok(m.heap.finish(Kind::Sequence, mark))
 }
 
-/// In TLA+ a string is a sequence, but here the two are of different kinds. Under [`Choice::Unique`] no result may
-/// depend on that.
+/// The error of [`crate::Settings::guards_strings`].
 fn string_as_sequence(m: &mut Machine<'_>) -> Abort {
     m.fail("a string is taken for a sequence".to_owned())
 }

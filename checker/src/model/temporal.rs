@@ -108,12 +108,5 @@ fn applied(module: &mut Module, def: &Def, body: Expr, args: &[Expr]) -> Expr {
 }
 
 fn mentions(expr: &Expr, local: LocalId) -> bool {
-    let mut waiting = vec![expr];
-    while let Some(expr) = waiting.pop() {
-        if matches!(expr.kind, ExprKind::Local(it, _) if it == local) {
-            return true;
-        }
-        expr.kind.for_each_child(|child| waiting.push(child));
-    }
-    false
+    expr.parts().any(|part| matches!(part.kind, ExprKind::Local(it, _) if it == local))
 }

@@ -17,8 +17,7 @@ use crate::driver::Front;
 pub fn is_about_module(front: &Front, module: &Module, text: &str) -> bool {
     let is_in_theorem = |span: Span| {
         let mut theorems = units(front).filter(|unit| matches!(unit.kind, UnitKind::Theorem(_)));
-        theorems
-            .any(|unit| unit.span.file == span.file && (unit.span.start..unit.span.end).contains(&span.start))
+        theorems.any(|unit| unit.span.encloses(span))
     };
     let mut named = module.constants.iter().filter(|constant| words(text).any(|word| word == constant.name));
     !named.any(|constant| is_in_theorem(constant.span))

@@ -135,7 +135,8 @@ fn written_expressions<'m>(
 ) -> Vec<(&'m Expr, &'m Expr)> {
     let mut pending: Vec<(Option<&Expr>, &Expr)> =
         formulas.into_iter().map(|formula| (None, formula)).collect();
-    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+    let mut found = Vec::new();
+    let mut seen = BTreeSet::new();
     while let Some((around, node)) = pending.pop() {
         if let Some(operand) = node.as_conversion(&module.sorts) {
             pending.push((around, operand));

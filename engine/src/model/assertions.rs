@@ -1,7 +1,5 @@
 //! Finds the `Assert`s that a model check would evaluate, and that no proof covers.
 
-use std::collections::BTreeSet;
-
 use lang::config::Config;
 use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::Span;
@@ -45,15 +43,7 @@ pub(super) fn find_expression(
     }
 
     let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
-    let mut pending: Vec<&Expr> = names.iter().filter_map(|name| module.names.get(*name)).collect();
-    pending.extend(theorems.map(|fact| &fact.statement));
-    let (mut seen, mut spans) = (BTreeSet::new(), BTreeSet::new());
-    while let Some(expr) = pending.pop() {
-        spans.extend(is_wanted(&module, expr).then_some(expr.span));
-        if let ExprKind::Apply(id, ..) = expr.kind {
-            pending.extend(seen.insert(id).then_some(&module.defs[id].body));
-        }
-        expr.kind.for_each_child(|child| pending.push(child));
-    }
-    spans.first().copied()
+    let lines = names.iter().filter_map(|name| module.names.get(*name));
+    let formulas = lines.chain(theorems.map(|fact| &fact.statement));
+    module.reachable(formulas).filter(|expr| is_wanted(&module, expr)).map(|expr| expr.span).min()
 }

@@ -73,7 +73,7 @@ impl ConfiguredModel {
             return None;
         }
 
-        let settings = Settings { choice: Choice::Unique, ..settings };
+        let settings = Settings { choice: Choice::Unique, guards_strings: true, ..settings };
         let task = Task::configured(&mut module, config, &settings).ok()?;
 
         let check = backend::check_within(&Model::new(module, task, &settings), work, solving.stop);
@@ -97,19 +97,10 @@ fn has_complete_subscripts(module: &Module, config: &Config) -> bool {
     let specification =
         module.names.get(name).filter(|_| config.specification.is_some() || config.next.is_none());
 
-    let (mut pending, mut seen) = (Vec::from_iter(specification), BTreeSet::new());
-    while let Some(expr) = pending.pop() {
-        if let ExprKind::ActionBox(_, subscript) = &expr.kind
-            && listed_variables(module, subscript).len() < module.variables.len()
-        {
-            return false;
-        }
-        if let ExprKind::Apply(id, ..) = expr.kind {
-            pending.extend(seen.insert(id).then_some(&module.defs[id].body));
-        }
-        expr.kind.for_each_child(|child| pending.push(child));
-    }
-    true
+    module.reachable(specification).all(|expr| {
+        let ExprKind::ActionBox(_, subscript) = &expr.kind else { return true };
+        listed_variables(module, subscript).len() == module.variables.len()
+    })
 }
 
 /// The variables that are components of a tuple, at any depth.

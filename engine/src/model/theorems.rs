@@ -50,8 +50,7 @@ pub(super) struct ModelOfPremises {
 impl ModelOfPremises {
     /// Whether the formula at this place is a part of the specification.
     pub(super) fn includes(&self, formula: Span) -> bool {
-        let encloses = |premise: &Span| premise.start <= formula.start && formula.end <= premise.end;
-        self.premises.iter().any(|premise| premise.file == formula.file && encloses(premise))
+        self.premises.iter().any(|premise| premise.encloses(formula))
     }
 }
 
@@ -62,12 +61,13 @@ pub(super) fn model_of_premises(spec: &ParsedSpec, base: &Config, fact: &Fact) -
         return None;
     }
     let formula_in =
-        |module| if is_property { definition(module, &fact.name) } else { statement(module, fact) };
+        |module| if is_property { exported_definition(module, &fact.name) } else { statement(module, fact) };
     let (owner, whole) =
         extended_modules(spec).into_iter().find_map(|module| Some((module, formula_in(module)?)))?;
 
     // The first premise of a configured property is the configured specification.
-    let (mut items, mut conclusion) = (Vec::new(), whole.clone());
+    let mut items = Vec::new();
+    let mut conclusion = whole.clone();
     // The condition in `\A n \in Node : Correct(n) => ...` is no premise of the whole theorem.
     while ((items.is_empty() && !is_property) || !is_quantified(owner, base, &conclusion))
         && let Some((premise, rest)) = implication(owner, base, &conclusion)
@@ -108,10 +108,19 @@ fn module_mut<'s>(spec: &'s mut ParsedSpec, name: &Name) -> &'s mut ast::Module 
 }
 
 /// The body of the definition of a name that the module exports.
-fn definition(module: &ast::Module, name: &str) -> Option<ast::Expr> {
+fn exported_definition(module: &ast::Module, name: &str) -> Option<ast::Expr> {
+    definition(module, name, |unit| !unit.local).cloned()
+}
+
+/// The body of the definition of a name, if its unit passes a test.
+fn definition<'m>(
+    module: &'m ast::Module,
+    name: &str,
+    is_wanted: impl Fn(&Unit) -> bool,
+) -> Option<&'m ast::Expr> {
     module.units.iter().find_map(|unit| {
         let UnitKind::Operator(def) = &unit.kind else { return None };
-        (def.name.text == name && !unit.local).then(|| def.body.clone())
+        (def.name.text == name && is_wanted(unit)).then_some(&def.body)
     })
 }
 
@@ -193,10 +202,7 @@ fn definition_before<'m>(root: &'m ast::Module, base: &Config, name: &Name) -> O
     if is_replaced(base, &name.text) {
         return None;
     }
-    root.units.iter().find_map(|unit| {
-        let UnitKind::Operator(def) = &unit.kind else { return None };
-        (def.name.text == name.text && unit.span.end <= name.span.start).then_some(&def.body)
-    })
+    definition(root, &name.text, |unit| unit.span.end <= name.span.start)
 }
 
 /// Whether a theorem is about states rather than constants alone.
@@ -228,10 +234,7 @@ fn statement(root: &ast::Module, fact: &Fact) -> Option<ast::Expr> {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         let is_it = match &theorem.name {
             Some(name) => name.text == fact.name,
-            None => {
-                unit.span.file == fact.span.file
-                    && (unit.span.start..unit.span.end).contains(&fact.span.start)
-            }
+            None => unit.span.encloses(fact.span),
         };
         is_it.then(|| as_formula(&theorem.statement))?
     })

@@ -7,8 +7,6 @@
 //! third operand.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few forms prime their operands")]
 
-use std::collections::BTreeSet;
-
 use indexmap::IndexMap;
 
 use super::Resolver;
@@ -56,16 +54,7 @@ impl Resolver<'_> {
     }
 
     fn reaches(&self, formula: &Expr, is_wanted: impl Fn(&K) -> bool) -> bool {
-        let (mut pending, mut seen) = (vec![formula], BTreeSet::new());
-        while let Some(expr) = pending.pop() {
-            match &expr.kind {
-                kind if is_wanted(kind) => return true,
-                K::Apply(callee, ..) if seen.insert(*callee) => pending.push(&self.out.defs[*callee].body),
-                _ => {}
-            }
-            expr.kind.for_each_child(|child| pending.push(child));
-        }
-        false
+        self.out.reachable([formula]).any(|part| is_wanted(&part.kind))
     }
 
     /// `(ENABLED A)'`, as the primed application of a new definition.

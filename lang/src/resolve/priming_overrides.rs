@@ -74,7 +74,5 @@ impl Resolver<'_> {
 
 /// Whether an expression applies a definition that does not precede `id`, as only a recursion or a stub does.
 fn applies_later(expr: &Expr, id: DefId) -> bool {
-    let mut found = matches!(expr.kind, ExprKind::Apply(callee, ..) if callee >= id);
-    expr.kind.for_each_child(|child| found = found || applies_later(child, id));
-    found
+    expr.parts().any(|part| matches!(part.kind, ExprKind::Apply(callee, ..) if callee >= id))
 }

@@ -487,20 +487,10 @@ fn local(id: LocalId, span: Span) -> Expr {
 
 /// Whether an expression applies a definition under `ENABLED`.
 fn mentions_under_enabled(expr: &Expr, id: DefId) -> bool {
-    if matches!(expr.kind, ExprKind::Temporal(..)) {
-        return mentions(expr, id);
-    }
-    let mut found = false;
-    expr.kind.for_each_child(|child| found = found || mentions_under_enabled(child, id));
-    found
+    expr.parts().any(|part| matches!(part.kind, ExprKind::Temporal(..)) && mentions(part, id))
 }
 
 /// Whether an expression applies a definition.
 fn mentions(expr: &Expr, id: DefId) -> bool {
-    if matches!(expr.kind, ExprKind::Apply(callee, _, _) if callee == id) {
-        return true;
-    }
-    let mut found = false;
-    expr.kind.for_each_child(|child| found = found || mentions(child, id));
-    found
+    expr.parts().any(|part| matches!(part.kind, ExprKind::Apply(callee, ..) if callee == id))
 }

@@ -56,6 +56,7 @@ fn compile_with_steps(
         integers: Some(task.instance.integers.clone()),
         // The two evaluators order composite values differently, so only the evaluator chooses among those.
         choice: if is_least { Choice::FirstScalar } else { Choice::Unique },
+        guards_strings: true,
         ..Settings::default()
     };
     let (module, task) = erase::erase(task, step_formulas, symmetry, converter);

@@ -467,7 +467,7 @@ impl Prover<'_> {
     /// Whether these theorems of instantiated modules are proved there, under no implicit assumption that the instance
     /// may violate.
     fn may_restate(&mut self, positions: &BTreeSet<usize>) -> bool {
-        // A failure of their run is reported when a proof uses them.
+        // Only their proofs show what they assume. An error of those recurs when the derivation is judged.
         self.are_inherited(positions).unwrap_or(false)
             && positions.iter().all(|position| {
                 let theorem = &self.pool.decomposition.program.module.inherited[*position];
