@@ -123,6 +123,8 @@ pub struct TheoremPlan {
     /// The inherited theorems that it takes over without a proof that their steps are well defined, as positions in
     /// `typed::Module::inherited`. The plan is valid only if the instance satisfies their implicit assumptions.
     pub restated: BTreeSet<usize>,
+    /// The parts of specifications that are checked for vacuity along with it, by the key of the specification.
+    pub checked_parts: BTreeSet<(Key, SpecificationPart)>,
     /// Whether the user wrote `OMITTED`.
     pub omitted: bool,
     /// How many hints (`BY ...`) its proof text has.
@@ -131,6 +133,23 @@ pub struct TheoremPlan {
     pub root: bool,
     /// The span of the theorem's name.
     pub span: Span,
+}
+
+impl ProofTree {
+    /// Whether the plan of some theorem checks a part of the specification with this key for vacuity.
+    pub fn checks(&self, specification: &Key, part: SpecificationPart) -> bool {
+        let wanted = (specification.clone(), part);
+        self.theorems.iter().any(|plan| plan.checked_parts.contains(&wanted))
+    }
+}
+
+/// A part of a specification that can make a theorem vacuous.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum SpecificationPart {
+    /// The initial predicate.
+    Initial,
+    /// The branches of the next-state action.
+    Actions,
 }
 
 impl TheoremPlan {

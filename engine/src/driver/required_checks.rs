@@ -5,10 +5,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use vcgen::decompose::{BY_MODEL_CHECK, Decomposition};
-use vcgen::obligation::TheoremPlan;
+use vcgen::decompose::BY_MODEL_CHECK;
+use vcgen::obligation::SpecificationPart;
 
-use super::{Front, Run};
+use super::Run;
 use crate::model::ConfiguredModel;
 use crate::statement_form::{is_written, may_use_irregular_premise, required_checks};
 use crate::verdict::TheoremStatus;
@@ -41,13 +41,20 @@ pub(super) fn record_missing(run: &mut Run) {
         }
 
         let has_sorts = decomposition.program.module.facts[plan.fact].rejection.is_none();
-        let has_vacuity_checks = has_vacuity_checks(&run.front, plan, decomposition);
-        let has_several_actions =
-            decomposition.first_specification(plan.fact).is_some_and(|it| it.next.len() > 1);
+        let specification = decomposition.first_specification(plan.fact);
+        let has_several_actions = specification.as_ref().is_some_and(|it| it.next.len() > 1);
+        let has_vacuity_check = |part| {
+            // A complete model check has found an initial state, and names the actions that it never took.
+            let is_model_checked = plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK);
+            let is_checked =
+                specification.as_ref().is_some_and(|it| decomposition.tree.checks(&it.key, part));
+            is_model_checked || (is_checked && !may_use_irregular_premise(&run.front, plan))
+        };
         for kind in required_checks(&run.front, plan) {
             let is_recorded = |check: &SideCheck| check.kind == kind && check.theorems.contains(&plan.fact);
             let is_filled = proof.verdicts.checks.iter().any(is_recorded)
-                || (has_vacuity_checks && kind != CheckKind::Fairness);
+                || (kind == CheckKind::InitialState && has_vacuity_check(SpecificationPart::Initial))
+                || (kind == CheckKind::DeadActions && has_vacuity_check(SpecificationPart::Actions));
             let obstacle = match (is_filled, has_sorts) {
                 _ if has_replaced_definitions && is_written(plan) => Obstacle::ReplacedDefinitions,
                 _ if kind == CheckKind::DeadActions && has_several_actions => Obstacle::SeveralActions,
@@ -73,14 +80,4 @@ pub(super) fn record_missing(run: &mut Run) {
         };
         proof.verdicts.record(&decomposition.tree, [SideCheck::new(kind, theorems, result)]);
     }
-}
-
-/// Whether the initial predicate and the actions that the proof of a theorem may use were checked along with it.
-fn has_vacuity_checks(front: &Front, plan: &TheoremPlan, decomposition: &Decomposition) -> bool {
-    // A complete model check has found an initial state, and names the actions that it never took.
-    let is_model_checked = plan.alternatives.iter().any(|alternative| alternative.name == BY_MODEL_CHECK);
-    // Every derivation has vacuity checks for the normal form of its specifications.
-    let has_normal_form =
-        decomposition.first_specification(plan.fact).is_some() && !may_use_irregular_premise(front, plan);
-    is_model_checked || has_normal_form
 }

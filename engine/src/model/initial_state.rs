@@ -4,6 +4,7 @@
 use lang::diag::{Code, Diagnostic};
 use lang::typed::Fact;
 use vcgen::decompose::Decomposition;
+use vcgen::obligation::SpecificationPart;
 
 use super::theorems::ModelOfPremises;
 use super::{ConfiguredModel, ModelCheck, backend, instances, theorems};
@@ -34,8 +35,8 @@ pub(super) fn check(model: &ConfiguredModel, check: &ModelCheck, stop: &Stop) ->
     }
 }
 
-/// Checks the proved theorems that the vacuity checks do not cover: the specification has no sorts, or a further
-/// condition on the first state follows it.
+/// Checks the proved theorems that the vacuity checks do not cover: the specification has no sorts, the constants
+/// may switch off a part of its initial predicate, or a further condition on the first state follows it.
 pub(crate) fn check_theorems(
     front: &Front,
     decomposition: &Decomposition,
@@ -49,7 +50,11 @@ pub(crate) fn check_theorems(
             |model: &ConfiguredModel| model.is_configured(&plan.name) && model.family().dropped.is_empty();
         let is_configured = front.model.as_ref().is_some_and(is_about_model);
         let form = front.statement_forms.get(&plan.name);
-        let is_uncovered = (!is_configured && decomposition.first_specification(plan.fact).is_none())
+        let has_vacuity_check = || {
+            let specification = decomposition.first_specification(plan.fact);
+            specification.is_some_and(|it| decomposition.tree.checks(&it.key, SpecificationPart::Initial))
+        };
+        let is_uncovered = (!is_configured && !has_vacuity_check())
             || form.is_some_and(StatementForm::has_condition_outside_specification);
         let is_due = verdict.status == TheoremStatus::Proved
             && is_uncovered

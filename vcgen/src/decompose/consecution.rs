@@ -22,7 +22,7 @@ use super::well_definedness::{StepConditions, is_tautology};
 use crate::action::{Branch, Step, UNNAMED_BRANCH, branches};
 use crate::expr;
 use crate::obligation::{
-    Alternative, Conjunct, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source,
+    Alternative, Conjunct, Hypothesis, NodeId, ObligationIdx, ObligationKind, Role, Source, SpecificationPart,
 };
 use crate::program::Program;
 use crate::rewrite::typing;
@@ -97,6 +97,9 @@ pub(crate) fn prove_by_induction(
         }
     });
 
+    if property.is_some() {
+        out.record_check(specification, SpecificationPart::Actions);
+    }
     let step_node = out.child(node, "step", "consecution", fact.span);
     let available = index_available(program, &pre_state);
     let before =
@@ -180,6 +183,9 @@ pub(super) fn for_each_initial_branch(
     let branches = branches(program, &init);
     // The constants of a configuration may switch off a disjunct, as they may an action.
     let is_checked = branches.len() == 1 || !program.module.may_disable_actions;
+    if is_checked {
+        out.record_check(specification, SpecificationPart::Initial);
+    }
     for branch in branches {
         let (known, guards, typing) = branch_context(program, &branch, &[]);
         let step = Step::new(program, &branch, &known);

@@ -428,6 +428,8 @@ impl Decomposition {
             let (size, n_guards, n_cones) =
                 (library.size(), out.defined_guards.len(), out.defined_cones.len());
             let plan = plan(program, out, &mut library);
+            let checked_parts = std::mem::take(&mut out.checked_parts);
+            let plan = plan.map(|plan| TheoremPlan { checked_parts, ..plan });
             out.tree.derived_invariants.append(&mut library.history);
             let (guards, cones) =
                 (out.defined_guards.split_off(n_guards), out.defined_cones.split_off(n_cones));

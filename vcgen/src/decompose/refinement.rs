@@ -40,7 +40,7 @@ use crate::action::{Branch, Step, branches};
 use crate::expr;
 use crate::obligation::{
     Alternative, CandidateProof, Effort, Goal, Hypothesis, NodeId, ObligationIdx, ObligationKind,
-    OriginalFormula, Part,
+    OriginalFormula, Part, Source, SpecificationPart,
 };
 use crate::program::Program;
 use crate::rewrite::{Known, rewrite};
@@ -108,7 +108,12 @@ pub(crate) fn prove_by_simulation(
         written,
         constants: library.constant_facts(program, |_| tier::FACTS),
     };
-    let is_typed = library.has_invariants_of(specification);
+    // The proof of a theorem about an invariant checks the actions with more hypotheses.
+    let is_theorem = |sources: &[Source]| sources.iter().any(|it| matches!(it, Source::Fact(_)));
+    let checks_actions = !library.stated_invariants(specification).any(|(_, sources)| is_theorem(sources));
+    if checks_actions {
+        out.record_check(specification, SpecificationPart::Actions);
+    }
     let mut parts = Vec::new();
     for branch in &next {
         let branch_node = out.child(step_node, &branch.name, "action", branch.span);
@@ -138,7 +143,7 @@ pub(crate) fn prove_by_simulation(
             });
         }
         out.common_dependencies.clear();
-        if !branch.is_stuttering_step && !is_typed {
+        if !branch.is_stuttering_step && checks_actions {
             let (_, guards, _) = branch_context(program, branch, &[]);
             super::vacuity::check_action(program, out, &fact.name, branch, guards, node);
         }

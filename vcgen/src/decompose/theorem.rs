@@ -39,6 +39,7 @@ pub(super) fn plan_at(program: &Program, index: usize, node: NodeId) -> TheoremP
         type_premises: Vec::new(),
         proof_of_type_premises: Vec::new(),
         restated: std::collections::BTreeSet::new(),
+        checked_parts: std::collections::BTreeSet::new(),
         omitted: matches!(fact.proof, Proof::Omitted(_)),
         hints: 0,
         root: fact.root,
@@ -317,7 +318,8 @@ fn final_alternative(
                 }
                 // No earlier theorem has checked the specification, which a substitution may have made vacuous.
                 if !known.iter().any(|source| matches!(source, Source::Fact(_))) {
-                    vacuity::check_specification(program, out, library, index, node, specification);
+                    vacuity::check_initial_predicate(program, out, library, index, node, specification);
+                    vacuity::check_actions(program, out, library, index, node, specification, &[]);
                 }
                 return Some(proof);
             }

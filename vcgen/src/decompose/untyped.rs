@@ -8,7 +8,6 @@ use lang::diag::Diagnostic;
 use lang::source::Span;
 use lang::typed::Expr;
 
-use super::consecution::for_each_initial_branch;
 use super::facts::FactLibrary;
 use super::goal::Leaf;
 use super::subject::specification_at;
@@ -16,7 +15,8 @@ use super::tree_builder::{DraftObligation, TreeBuilder};
 use super::{BY_STEPS, theorem, vacuity};
 use crate::expr;
 use crate::obligation::{
-    Alternative, Closed, ClosingMethod, Hypothesis, ObligationIdx, ObligationKind, Source, TheoremPlan,
+    Alternative, Closed, ClosingMethod, Hypothesis, ObligationIdx, ObligationKind, Source, SpecificationPart,
+    TheoremPlan,
 };
 use crate::program::Program;
 
@@ -43,6 +43,8 @@ pub struct UntypedProof {
     pub texts: BTreeMap<String, String>,
     /// Whether the actions get vacuity checks.
     pub checks_actions: bool,
+    /// Whether a model check has taken a step of each, so that they need none.
+    pub are_all_actions_taken: bool,
     /// If it is a written proof, the path and the span of each proved leaf.
     pub leaves: Option<Vec<(String, Span)>>,
     /// Why that proof is incomplete.
@@ -128,17 +130,11 @@ fn add_vacuity_checks(
     let invariants = if specifications.len() == 1 { invariants } else { Vec::new() };
 
     for specification in &specifications {
-        for_each_initial_branch(
-            program,
-            out,
-            library,
-            plan.fact,
-            plan.node,
-            specification,
-            &mut |_, _, _| {},
-        );
+        vacuity::check_initial_predicate(program, out, library, plan.fact, plan.node, specification);
         if proof.checks_actions {
             vacuity::check_actions(program, out, library, plan.fact, plan.node, specification, &invariants);
+        } else if proof.are_all_actions_taken {
+            out.record_check(specification, SpecificationPart::Actions);
         }
     }
 }

@@ -25,7 +25,8 @@ use super::well_definedness::is_error_branch;
 use crate::action::{Branch, branches};
 use crate::expr;
 use crate::obligation::{
-    Hypothesis, NodeId, ObligationKind, QuantifierInstance, Source, VacuityCheck, VacuitySubject,
+    Hypothesis, NodeId, ObligationKind, QuantifierInstance, Source, SpecificationPart, VacuityCheck,
+    VacuitySubject,
 };
 use crate::program::Program;
 use crate::rewrite::rewrite_closed;
@@ -49,8 +50,15 @@ pub(crate) fn check_assumptions(program: &Program, out: &mut TreeBuilder, librar
     out.tree.vacuity.push(VacuityCheck { subject, obligation, span, instances, branch: None });
 }
 
-/// Adds the vacuity checks for the initial predicate and the actions of a theorem whose proof examines neither.
-pub(super) fn check_specification(
+impl TreeBuilder {
+    /// Records that the current derivation checks a part of a specification.
+    pub(super) fn record_check(&mut self, specification: &Specification, part: SpecificationPart) {
+        self.checked_parts.insert((specification.key.clone(), part));
+    }
+}
+
+/// Adds the vacuity checks for the initial predicate of a theorem that has no proof by induction.
+pub(super) fn check_initial_predicate(
     program: &Program,
     out: &mut TreeBuilder,
     library: &FactLibrary,
@@ -59,7 +67,6 @@ pub(super) fn check_specification(
     specification: &Specification,
 ) {
     for_each_initial_branch(program, out, library, theorem, node, specification, &mut |_, _, _| {});
-    check_actions(program, out, library, theorem, node, specification, &[]);
 }
 
 /// Adds the vacuity checks for all branches of the next-state action of a theorem that has no proof by action.
@@ -72,6 +79,7 @@ pub(super) fn check_actions(
     specification: &Specification,
     invariants: &[Hypothesis],
 ) {
+    out.record_check(specification, SpecificationPart::Actions);
     let constants = library.constant_facts(program, |_| tier::FACTS);
     for branch in specification.next.iter().flat_map(|(action, _)| branches(program, action)) {
         let (_, guards, _) = branch_context(program, &branch, invariants);

@@ -40,8 +40,9 @@ impl Prover<'_> {
             described.goals = new.iter().map(|it| it.path.clone()).collect();
             described.sources.extend(used.iter().copied().map(Source::Fact));
             described.sources.extend(old.into_iter().map(|it| Source::Obligation(recorded[it])));
+            described.are_all_actions_taken = !self.may_have_dead_action(goal);
             described.checks_actions =
-                self.has_unchecked_specification(goal, &mut checked) && self.may_have_dead_action(goal);
+                self.has_unchecked_specification(goal, &mut checked) && !described.are_all_actions_taken;
 
             let premises =
                 Premises { assumptions: &used | self.assumptions.initial(), ..Premises::default() };
