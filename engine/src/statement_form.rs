@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::resolved::{DefId, Expr, ExprKind, Level, Module};
+use lang::resolved::{DefId, Expr, ExprKind, Level, LocalId, Module};
 use lang::source::Span;
 use lang::typed::{FactKind, Quantifier, TemporalOp};
 use vcgen::decompose::BY_STEPS;
@@ -49,7 +49,8 @@ impl StatementForm {
         let mut forms = BTreeMap::new();
         for fact in &module.facts {
             if fact.kind == FactKind::Theorem && fact.statement.level == Level::Temporal {
-                let mut reader = Reader { module, seen: BTreeSet::new(), form: Self::default() };
+                let mut reader =
+                    Reader { module, seen: BTreeSet::new(), n_quantifiers: 0, form: Self::default() };
                 reader.read(&fact.statement, Place::Statement);
                 forms.insert(fact.name.clone(), reader.form);
             }
@@ -125,6 +126,8 @@ enum Place {
 struct Reader<'m> {
     module: &'m Module,
     seen: BTreeSet<(DefId, Place)>,
+    /// The number of universal quantifiers around the current part of the statement.
+    n_quantifiers: usize,
     form: StatementForm,
 }
 
@@ -166,18 +169,19 @@ impl Reader<'_> {
     fn read_statement(&mut self, formula: &Expr) {
         match &formula.kind {
             ExprKind::Quantifier(Quantifier::Forall, _, body) => {
-                // The condition in `\A n \in Node : Correct(n) => ...` is no premise of the whole theorem.
-                let n_before = self.form.further_conditions.len();
+                self.n_quantifiers += 1;
                 self.read(body, Place::Statement);
-                self.form.further_conditions.truncate(n_before);
+                self.n_quantifiers -= 1;
             }
             ExprKind::Implies(premise, conclusion) => {
-                if self.form.has_actions && !self.is_fairness(premise) {
+                // The condition in `\A n \in Node : Correct(n) => ...` is no premise of the whole theorem.
+                let selects_values = self.n_quantifiers > 0 && has_free_variable(premise);
+                if self.form.has_actions && !self.is_fairness(premise) && !selects_values {
                     self.form.further_conditions.push(premise.span);
                 }
-                self.form
-                    .temporal_premises
-                    .extend((premise.level == Level::Temporal).then_some(premise.span));
+                if premise.level == Level::Temporal {
+                    self.form.temporal_premises.push(premise.span);
+                }
                 self.read(premise, Place::Premise);
                 self.read(conclusion, Place::Statement);
             }
@@ -263,22 +267,25 @@ impl Reader<'_> {
     }
 
     fn has_fairness(&self, formula: &Expr) -> bool {
-        let mut found = match &formula.kind {
-            _ if formula.level < Level::Temporal => return false,
+        let may_be_fairness = |part: &Expr| match &part.kind {
             ExprKind::Temporal(name, _) => matches!(name, TemporalOp::WeakFair | TemporalOp::StrongFair),
-            ExprKind::Apply(id, ..) => {
-                let def = &self.module.defs[*id];
-                def.recursive || self.has_fairness(&def.body)
-            }
+            // The body of a recursive definition may lack a part that a later definition gives it.
+            ExprKind::Apply(id, ..) => part.level == Level::Temporal && self.module.defs[*id].recursive,
             _ => false,
         };
-        formula.kind.for_each_child(|operand| found = found || self.has_fairness(operand));
-        found
+        self.module.reachable([formula]).any(may_be_fairness)
     }
 
     fn assume(&mut self, premises: Premises) {
         self.form.premises = self.form.premises.max(premises);
     }
+}
+
+/// Whether a formula mentions a bound variable or a parameter that it does not bind itself.
+fn has_free_variable(formula: &Expr) -> bool {
+    let binders = formula.parts().flat_map(|part| part.kind.binders());
+    let bound: BTreeSet<LocalId> = binders.map(|binder| binder.local).collect();
+    formula.parts().any(|part| matches!(part.kind, ExprKind::Local(id, _) if !bound.contains(&id)))
 }
 
 /// Whether a formula is `<>P` for a state predicate `P`, whose negation is an invariant.

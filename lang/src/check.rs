@@ -141,7 +141,7 @@ fn is_constant_without_booleans(infer: &Infer<'_>, name: &str) -> bool {
     let constants = infer.module.constants.iter().zip(&infer.constants);
     let mut sorts = constants.filter(|(constant, _)| constant.name.text == name).peekable();
     sorts.peek().is_some()
-        && sorts.all(|(_, (_, sort))| !sort_assumptions::mentions_boolean(&infer.store, *sort, 0))
+        && sorts.all(|(_, (_, sort))| !sort_assumptions::mentions_boolean(&infer.store, *sort))
 }
 
 /// The typed forms of the well-sorted facts of instantiated modules.

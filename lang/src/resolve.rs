@@ -172,9 +172,13 @@ struct Resolver<'a> {
     open_modules: Vec<&'a ast::Module>,
     templates: Templates<'a>,
     errors: Vec<ResolveError>,
-    /// The prefixes of instances with an assumption that mentions the instance's parameters. No theorems are
-    /// imported from these.
+    /// The prefixes of instances with an assumption that mentions the instance's parameters, or whose meaning the
+    /// substitution changes. No theorems are imported from these.
     parametrised: IndexSet<String>,
+    /// The prefixes of instances in which the substitute for a constant reads the state.
+    with_state_for_constant: IndexSet<String>,
+    /// The parameters of instances that stand for variables.
+    state_parameters: BTreeSet<LocalId>,
     /// The spans of the [`CASE` expressions without a value](case_of_actions).
     cases_without_value: BTreeSet<Span>,
     /// Whether some statement declares a state function with `NEW STATE`.
@@ -248,6 +252,8 @@ impl<'a> Resolver<'a> {
             templates: Templates::default(),
             errors,
             parametrised: IndexSet::new(),
+            with_state_for_constant: IndexSet::new(),
+            state_parameters: BTreeSet::new(),
             cases_without_value: BTreeSet::new(),
             has_declared_state: false,
             has_eliminated_marks: false,

@@ -173,8 +173,7 @@ impl<'p> Growth<'p> {
             if let (ExprKind::Constant(id), Sort::Function(..) | Sort::Record(_) | Sort::Tuple(_)) =
                 (&side.kind, &side.sort)
             {
-                let others = constants_of(&self.program.module, value).into_iter().map(Unknown::Constant);
-                let mut others = others.map(Linear::unknown);
+                let mut others = self.sources_of_parts(value).into_iter().map(Linear::unknown);
                 let excess =
                     others.try_fold(Linear::unknown(Unknown::Parts(*id)), |sum, it| sum.plus(-1, &it))?;
                 self.sums.push(excess);
@@ -183,6 +182,21 @@ impl<'p> Growth<'p> {
 
         self.at_most(left, right)?;
         self.at_most(right, left)
+    }
+
+    /// The unknowns with which the parts of a compound value may grow.
+    fn sources_of_parts(&self, value: &Expr) -> Vec<Unknown> {
+        let module = &self.program.module;
+        let source = |id: ConstantId| match module.constants[id].sort {
+            Sort::Function(..) | Sort::Record(_) | Sort::Tuple(_) => Unknown::Parts(id),
+            _ => Unknown::Constant(id),
+        };
+        match &value.kind {
+            ExprKind::Function(binder, body) if !expr::mentions_free(body, binder.local) => {
+                self.sources_of_parts(body)
+            }
+            _ => constants_of(module, value).into_iter().map(source).collect(),
+        }
     }
 
     /// The rate of the number of values of a bound variable that the disjunctions around an equation tell apart:

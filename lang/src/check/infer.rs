@@ -104,6 +104,8 @@ pub(crate) struct Infer<'a> {
     tag_sorts: BTreeMap<String, SortVar>,
     /// The record and the field of each `EXCEPT` on a field.
     pub(super) updates: Vec<(SortVar, String)>,
+    /// The record sorts to which `DOMAIN` is applied.
+    pub(super) records_with_domain: Vec<SortVar>,
     /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
     tags_in_scope: Vec<Tag>,
     /// The instance being walked.
@@ -141,6 +143,7 @@ impl<'a> Infer<'a> {
             tags: Tags::of(module),
             tag_sorts: BTreeMap::new(),
             updates: Vec::new(),
+            records_with_domain: Vec::new(),
             tags_in_scope: Vec::new(),
             current: Instance::default(),
             gave_up: false,

@@ -12,6 +12,7 @@
 //! A *fact* is an assumption or a theorem. A *shape* is one of the sets of fields that the records of a sort
 //! can have.
 
+mod formulas;
 mod indirect;
 
 use std::collections::BTreeSet;
@@ -19,6 +20,7 @@ use std::rc::Rc;
 
 use indexmap::IndexSet;
 
+use self::formulas::{constant_sort_formula, is_stated_in_part, sort_formula};
 use super::infer::Infer;
 use super::unify::{ClassId, Node, SortVar, Store};
 use super::{define_all, mark_dependencies, mark_mentioned};
@@ -29,9 +31,6 @@ use crate::source::Span;
 use crate::typed::{
     ConstantId, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Quantifier, VariableId,
 };
-
-/// The depth limit for walks over sorts, needed because record sorts can be recursive.
-const MAX_DEPTH: usize = 6;
 
 fn is_theorem(fact: &Fact) -> bool {
     match fact.kind {
@@ -55,7 +54,7 @@ fn typed_symbols(infer: &Infer<'_>) -> Symbols {
         }
     }
     for (id, variable) in module.variables.iter_enumerated() {
-        if sort_formula(infer, &variable.text, infer.variables[id.index()], 0).is_none() {
+        if sort_formula(infer, &variable.text, infer.variables[id.index()]).is_none() {
             typed.variables.insert(id);
         }
     }
@@ -109,9 +108,12 @@ fn is_typed(module: &Module, expr: &Expr, typed: &Symbols) -> bool {
         ExprKind::Local(id, _) => !typed.untyped.contains(id),
         ExprKind::SetFilter(binder, _) => binder.domain.as_ref().is_some_and(inner),
         ExprKind::Minus(set, _) => inner(set),
-        ExprKind::Apply(..) => {
+        ExprKind::Apply(_, args, _) => {
             let Symbols { constants, variables, .. } = Symbols::of(module, [expr]);
-            constants.is_subset(&typed.constants) && variables.is_subset(&typed.variables)
+            // An argument may mention a bound variable that is not typed.
+            constants.is_subset(&typed.constants)
+                && variables.is_subset(&typed.variables)
+                && args.iter().all(inner)
         }
         kind => {
             let mut all = true;
@@ -318,28 +320,38 @@ fn unknown_sorts<'f>(infer: &Infer<'_>, facts: impl Iterator<Item = &'f Fact>) -
 
 /// Whether a sort is built from Booleans only, and so is finite.
 pub(super) fn is_boolean_sort(store: &Store, sort: SortVar) -> bool {
-    is_boolean_sort_within(store, sort, 0)
+    scalar_parts(store, sort).iter().all(|part| *store.node(*part) == Node::Bool)
 }
 
-fn is_boolean_sort_within(store: &Store, sort: SortVar, depth: usize) -> bool {
-    let inner = |sort: &SortVar| is_boolean_sort_within(store, *sort, depth + 1);
-    depth < MAX_DEPTH
-        && match store.node(sort) {
-            Node::Bool => true,
-            Node::Set(element) => inner(element),
-            Node::Function(from, to) => inner(from) && inner(to),
-            Node::Tuple(parts) | Node::Literal(parts) => parts.iter().all(inner),
+/// The parts of a sort that have no parts themselves, in the fields of records too.
+fn scalar_parts(store: &Store, sort: SortVar) -> Vec<SortVar> {
+    let mut pending = vec![sort];
+    let mut seen = BTreeSet::new();
+    let mut scalars = Vec::new();
+    while let Some(part) = pending.pop() {
+        if !seen.insert(part) {
+            continue;
+        }
+        match store.node(part) {
+            Node::Set(element) => pending.push(*element),
+            Node::Function(from, to) => pending.extend([from, to]),
+            Node::Tuple(parts) | Node::Literal(parts) => pending.extend(parts),
             Node::Record(class) => {
-                store.shapes(*class).iter().flat_map(|shape| &shape.fields).all(|(_, field)| inner(field))
+                pending.extend(
+                    store.shapes(*class).iter().flat_map(|shape| &shape.fields).map(|(_, field)| field),
+                );
             }
             Node::Link(_)
             | Node::Free
             | Node::Error
+            | Node::Bool
             | Node::Int
             | Node::Str
             | Node::Uninterpreted(_)
-            | Node::Union => false,
+            | Node::Union => scalars.push(part),
         }
+    }
+    scalars
 }
 
 /// The sorts of one symbol: with all facts, and with one fact in isolation.
@@ -350,7 +362,7 @@ fn is_narrower(sorts: TwoSorts<'_>) -> bool {
     let is_finite_for_unknown = |[(store, all), (isolated, alone)]: TwoSorts<'_>| {
         matches!(isolated.node(alone), Node::Free) && is_boolean_sort(store, all)
     };
-    any_position(sorts, &is_finite_for_unknown, 0)
+    any_position(sorts, &is_finite_for_unknown, &mut BTreeSet::new())
 }
 
 /// Whether the first sort of a symbol is a tuple, of fixed length, at a position where the second is a
@@ -362,16 +374,21 @@ fn fixes_length(sorts: TwoSorts<'_>) -> bool {
             (Node::Tuple(_) | Node::Literal(_), Node::Function(..))
         )
     };
-    any_position(sorts, &is_tuple_for_function, 0)
+    any_position(sorts, &is_tuple_for_function, &mut BTreeSet::new())
 }
 
-/// Whether two sorts, or their parts at the same position, pass a test.
-fn any_position<'s>(sorts: TwoSorts<'s>, test: &dyn Fn(TwoSorts<'_>) -> bool, depth: usize) -> bool {
+/// Whether two sorts, or their parts at the same position, pass a test. The pairs that were `seen` are skipped, since
+/// a record sort may be recursive.
+fn any_position<'s>(
+    sorts: TwoSorts<'s>,
+    test: &dyn Fn(TwoSorts<'_>) -> bool,
+    seen: &mut BTreeSet<[SortVar; 2]>,
+) -> bool {
     let [(store, all), (isolated, alone)] = sorts;
-    let inner = |a: SortVar, b: SortVar| any_position([(store, a), (isolated, b)], test, depth + 1);
-    if depth >= MAX_DEPTH {
+    if !seen.insert([all, alone]) {
         return false;
     }
+    let mut inner = |a: SortVar, b: SortVar| any_position([(store, a), (isolated, b)], test, seen);
 
     test(sorts)
         || match (store.node(all), isolated.node(alone)) {
@@ -405,25 +422,8 @@ fn assumed_sort_formula(infer: &Infer<'_>, isolated: &Infer<'_>, id: ConstantId)
 }
 
 /// Whether a sort has a Boolean part.
-pub(super) fn mentions_boolean(store: &Store, sort: SortVar, depth: usize) -> bool {
-    let inner = |sort: &SortVar| mentions_boolean(store, *sort, depth + 1);
-    depth < MAX_DEPTH
-        && match store.node(sort) {
-            Node::Bool => true,
-            Node::Set(element) => inner(element),
-            Node::Function(from, to) => inner(from) || inner(to),
-            Node::Tuple(parts) | Node::Literal(parts) => parts.iter().any(inner),
-            Node::Record(class) => {
-                store.shapes(*class).iter().flat_map(|shape| &shape.fields).any(|(_, field)| inner(field))
-            }
-            Node::Link(_)
-            | Node::Free
-            | Node::Error
-            | Node::Int
-            | Node::Str
-            | Node::Uninterpreted(_)
-            | Node::Union => false,
-        }
+pub(super) fn mentions_boolean(store: &Store, sort: SortVar) -> bool {
+    scalar_parts(store, sort).iter().any(|part| *store.node(*part) == Node::Bool)
 }
 
 /// Infers sorts from only one theorem, the assumptions and the facts that its proof cites.
@@ -470,7 +470,8 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
     let module = infer.module;
     let typed = typed_symbols(infer);
     let mut found: Vec<ImplicitAssumption> = Vec::new();
-    let (mut errors, mut borrowed) = (Vec::new(), BTreeSet::new());
+    let mut errors = Vec::new();
+    let mut borrowed = BTreeSet::new();
     let is_theorem_at = |position: &usize| is_theorem(&module.facts[*position]);
     let n_theorems = kept.iter().filter(|position| is_theorem_at(position)).count();
     // Any proof may use any assumption.
@@ -485,7 +486,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
             constant_sort_formula(infer, &module.constants[id].name.text, args.len(), *result)
         };
         let variable_formula = |infer: &Infer<'_>, id: VariableId| {
-            sort_formula(infer, &module.variables[id].text, infer.variables[id.index()], 0)
+            sort_formula(infer, &module.variables[id].text, infer.variables[id.index()])
         };
         let mut known = typed.clone();
         add_typed_by_premises(module, &fact.statement, &mut known);
@@ -499,7 +500,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
             is_lemma && !known.variables.contains(id) && variable_formula(infer, *id).is_some()
         };
         let of_state: Vec<VariableId> = variables.iter().copied().filter(is_untyped).collect();
-        let has_boolean = |id: &&ConstantId| mentions_boolean(&infer.store, infer.constants[id.index()].1, 0);
+        let has_boolean = |id: &&ConstantId| mentions_boolean(&infer.store, infer.constants[id.index()].1);
         let boolean_constants: Vec<ConstantId> =
             mentioned.union(&assumed).filter(has_boolean).copied().collect();
         if untyped.is_empty() && of_state.is_empty() && boolean_constants.is_empty() {
@@ -548,7 +549,26 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
         }
     }
     indirect::add_sort_assumptions(infer, kept, &typed, &mut found);
+    errors.extend(found.iter().filter_map(|assumption| recursive_sort_error(infer, assumption)));
     AssumedSorts { assumptions: found, errors, borrowed }
+}
+
+/// The error that no formula can state all that is assumed of a symbol.
+fn recursive_sort_error(infer: &Infer<'_>, assumption: &ImplicitAssumption) -> Option<Diagnostic> {
+    let module = infer.module;
+    let constants =
+        module.constants.iter().zip(&infer.constants).map(|(constant, (_, sort))| (&constant.name, sort));
+    let mut symbols = constants.chain(module.variables.iter().zip(&infer.variables));
+    let (name, _) =
+        symbols.find(|(name, sort)| name.text == assumption.name && is_stated_in_part(infer, **sort))?;
+
+    let message = format!(
+        "the records of `{}` contain records of their own sort, and nothing states their type",
+        name.text
+    );
+    let error =
+        Diagnostic::error(Code("infinite-sort"), message, name.span, "no assumption can be added for it");
+    Some(error.help("state the set that it belongs to, in an `ASSUME` or a premise"))
 }
 
 /// The record sorts in untyped constants, whose records may have fields that the module does not mention.
@@ -574,129 +594,4 @@ pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
         | Node::Literal(_) => None,
     };
     leaves.iter().filter_map(class).collect()
-}
-
-/// The formula that states the sort of a constant; `None` if the sort does not restrict its value.
-fn constant_sort_formula(infer: &Infer<'_>, name: &str, n_args: usize, result: SortVar) -> Option<String> {
-    if n_args == 0 {
-        return sort_formula(infer, name, result, 0);
-    }
-    let args: Vec<String> =
-        (1..=n_args).map(|position| bound_name(infer.module, &format!("x{position}"))).collect();
-    let args = args.join(", ");
-    let stated = sort_formula(infer, &format!("{name}({args})"), result, 0)?;
-    Some(format!("\\A {args} : {stated}"))
-}
-
-fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar, depth: usize) -> Option<String> {
-    let store = &infer.store;
-    if depth >= MAX_DEPTH {
-        return None;
-    }
-    let of_part = |value: &str, sort: SortVar| sort_formula(infer, value, sort, depth + 1);
-    let joined = |parts: Vec<String>| (!parts.is_empty()).then(|| parts.join(" /\\ "));
-    if let Node::Set(element) = store.node(sort) {
-        if let Some(set) = set_of_sort(store, *element, depth) {
-            return Some(format!("{value} \\subseteq {set}"));
-        }
-        let name = bound_name(infer.module, ["x", "y", "z", "u", "v", "w"][depth]);
-        let quantified = format!("\\A {name} \\in {value} : {}", of_part(&name, *element)?);
-        // As a conjunct, the quantifier must not extend over the conjuncts after it.
-        return Some(if depth == 0 { quantified } else { format!("({quantified})") });
-    }
-    if let Some(set) = set_of_sort(store, sort, depth) {
-        return Some(format!("{value} \\in {set}"));
-    }
-    match store.node(sort) {
-        Node::Function(from, to) => {
-            let domain = format!("DOMAIN {value}");
-            let values = if let Some(set) = set_of_sort(store, *to, depth) {
-                format!("{value} \\in [{domain} -> {set}]")
-            } else {
-                let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
-                let is_function = format!("{value} = [{name} \\in {domain} |-> {value}[{name}]]");
-                match of_part(&format!("{value}[{name}]"), *to) {
-                    Some(stated) => format!("{is_function} /\\ (\\A {name} \\in {domain} : {stated})"),
-                    None => is_function,
-                }
-            };
-            let arguments = set_of_sort(store, *from, depth).map(|set| format!("{domain} \\subseteq {set}"));
-            let arguments = arguments.or_else(|| {
-                let name = bound_name(infer.module, ["i", "j", "k", "l", "m", "n"][depth]);
-                Some(format!("(\\A {name} \\in {domain} : {})", of_part(&name, *from)?))
-            });
-            joined(std::iter::once(values).chain(arguments).collect())
-        }
-        Node::Tuple(parts) | Node::Literal(parts) => {
-            let names: Vec<String> =
-                (1..=parts.len()).map(|position| format!("{value}[{position}]")).collect();
-            let stated = names.iter().zip(parts).filter_map(|(name, part)| of_part(name, *part));
-            let whole = format!("{value} = <<{}>>", names.join(", "));
-            joined(std::iter::once(whole).chain(stated).collect())
-        }
-        Node::Record(class) => {
-            // For records of several shapes, the user has to state the type.
-            let [shape] = store.shapes(*class) else { return None };
-            let names: Vec<String> =
-                shape.fields.iter().map(|(name, _)| format!("\"{}\"", name.text)).collect();
-            let whole = format!("{{{}}} \\subseteq DOMAIN {value}", names.join(", "));
-            let stated = shape
-                .fields
-                .iter()
-                .filter_map(|(name, field)| of_part(&format!("{value}.{}", name.text), *field));
-            joined(std::iter::once(whole).chain(stated).collect())
-        }
-        Node::Link(_)
-        | Node::Free
-        | Node::Error
-        | Node::Uninterpreted(_)
-        | Node::Union
-        | Node::Bool
-        | Node::Int
-        | Node::Str
-        | Node::Set(_) => None,
-    }
-}
-
-/// `wanted`, extended until the module does not declare it: TLA+ forbids shadowing.
-fn bound_name(module: &Module, wanted: &str) -> String {
-    let is_declared = |name: &str| {
-        module.constants.iter().any(|constant| constant.name.text == name)
-            || module.variables.iter().any(|variable| variable.text == name)
-            || module.defs.iter().any(|def| def.name.split('!').next() == Some(name))
-            || module.facts.iter().any(|fact| fact.name == name)
-    };
-    let mut name = wanted.to_owned();
-    while is_declared(&name) {
-        name.push('_');
-    }
-    name
-}
-
-/// The set of all values of a sort, in TLA+ syntax, if it can be written.
-fn set_of_sort(store: &Store, sort: SortVar, depth: usize) -> Option<String> {
-    let inner = |sort: &SortVar| set_of_sort(store, *sort, depth + 1);
-    if depth >= MAX_DEPTH {
-        return None;
-    }
-    match store.node(sort) {
-        Node::Bool => Some("BOOLEAN".to_owned()),
-        Node::Int => Some("Int".to_owned()),
-        Node::Str => Some("STRING".to_owned()),
-        Node::Set(element) => inner(element).map(|set| format!("SUBSET {set}")),
-        // TLA+ has no product of one set: `(BOOLEAN)` would be the Booleans themselves.
-        Node::Tuple(parts) | Node::Literal(parts) if parts.len() > 1 => {
-            let sets: Option<Vec<String>> = parts.iter().map(inner).collect();
-            sets.map(|sets| format!("({})", sets.join(" \\X ")))
-        }
-        Node::Link(_)
-        | Node::Free
-        | Node::Error
-        | Node::Uninterpreted(_)
-        | Node::Union
-        | Node::Function(..)
-        | Node::Tuple(_)
-        | Node::Literal(_)
-        | Node::Record(_) => None,
-    }
 }

@@ -106,13 +106,16 @@ impl<'a> Resolver<'a> {
             }
             None => return,
         };
+        // A prime on a constant has no effect, so what a module says with one need not hold of a substitute that changes.
+        let is_preserved = !self.with_state_for_constant.contains(&self.scope.prefix)
+            || (statement.level <= Level::State && !self.reaches_enabled(&statement));
         let full_name = format!("{}{fact}", self.scope.prefix);
         let meaning = self.define(full_name, Vec::new(), statement, span, inner, None);
         if let (Meaning::Def { id, captured, .. }, ResolutionRole::Instance(_), Some(module)) =
             (&meaning, &self.scope.role, self.open_modules.last())
         {
             let (prefix, module) = (self.scope.prefix.clone(), module.name.text.clone());
-            if captured.is_empty() {
+            if captured.is_empty() && is_preserved {
                 let substitutes = self.substitutes();
                 self.out.inherited.push(Inherited {
                     prefix,

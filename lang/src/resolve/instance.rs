@@ -337,6 +337,7 @@ impl<'a> Resolver<'a> {
         }
         let declared = self.module_parameters(found);
         let mut substitution = self.substitution(instance, module, &declared, rigid);
+        self.record_changed_levels(&declared, &substitution, &prefix);
         let scope = if self.is_closed(found) {
             self.resolve_directly(module)
         } else {
@@ -377,6 +378,46 @@ impl<'a> Resolver<'a> {
         let given = |name: &String| !declared.iter().any(|declared| declared.name.text == *name);
         let exports = scope.exports().filter(|(name, _)| given(name));
         Some((exports.map(|(name, entry)| (name.clone(), entry.clone())).collect(), scope.open))
+    }
+
+    /// Records the substitutes that let a constant change, or that may be a variable although they look constant. A
+    /// prime then has another effect than in the instantiated module.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "few substitutes mention a parameter")]
+    fn record_changed_levels(
+        &mut self,
+        declared: &[ModuleParameter<'a>],
+        substitution: &IndexMap<String, Meaning>,
+        prefix: &str,
+    ) {
+        for parameter in declared {
+            let substitute = &substitution[&parameter.name.text];
+            if !parameter.variable && self.may_depend_on_state(substitute) {
+                self.with_state_for_constant.insert(prefix.to_owned());
+            }
+            match substitute {
+                Meaning::Local(local) if parameter.variable => self.state_parameters.extend([local]),
+                Meaning::Value(value) if parameter.variable && value.level == Level::Constant => {
+                    self.state_parameters.extend(free_locals(value, &[]));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other substitute may read the state")]
+    fn may_depend_on_state(&self, substitute: &Meaning) -> bool {
+        match substitute {
+            Meaning::Constant { .. }
+            | Meaning::Local(_)
+            | Meaning::Component { .. }
+            | Meaning::Symbol { .. }
+            | Meaning::Primitive { .. } => false,
+            Meaning::Value(value) => self.may_read_state(value),
+            Meaning::Def { id, captured, .. } => {
+                captured.iter().chain([&self.out.defs[*id].body]).any(|part| self.may_read_state(part))
+            }
+            _ => true,
+        }
     }
 
     /// Whether a module, or one that it extends or instantiates, has an `ENABLED` or a fairness condition. A nested
@@ -668,7 +709,8 @@ impl<'a> Resolver<'a> {
 }
 
 /// The highest level of an expression that may be substituted for `of`. In a module without variables, a constant
-/// may be replaced by anything but a temporal formula. That preserves only the theorems about constants.
+/// may be replaced by anything but a temporal formula. That preserves only the theorems about one state, so no other
+/// is inherited.
 fn max_substitute_level(of: &ModuleParameter<'_>, has_variables: bool) -> Level {
     match (of.variable, has_variables) {
         (true, _) => Level::State,

@@ -9,6 +9,7 @@ mod steps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::errors::ResolveError;
 use super::prime::{error, free_locals};
 use super::scope::Meaning;
 use super::sequent::Sequent;
@@ -18,7 +19,7 @@ use crate::diag::Diagnostic;
 use crate::resolved::proofs::{Basis, Citations, Claim, ClaimId, Leaf, LeafId, LeafKind, Place};
 use crate::resolved::{Binder, DefId, Expr, ExprKind, Fact, Level, Proof};
 use crate::source::Span;
-use crate::typed::{FactKind, Quantifier, VariableId};
+use crate::typed::{FactKind, Quantifier, Time, VariableId};
 
 /// What elaboration keeps between the theorems of a module.
 #[derive(Clone, Default)]
@@ -148,6 +149,9 @@ impl<'a> Resolver<'a> {
     /// Adds a claim outside all proofs, and returns the start of its proof. That has no assumptions, so the claim holds for
     /// all arguments of an instance.
     fn global_claim(&mut self, name: Option<&ast::Name>, span: Span, formula: &Expr) -> Context {
+        let is_about_parameter =
+            free_locals(formula, &[]).iter().any(|local| self.state_parameters.contains(local));
+        let is_unsupported = is_about_parameter && self.out.reachable([formula]).any(is_about_several_states);
         let formula = self.detached(formula);
         let unbounded = |local| Binder { local, domain: None, arity: None };
         let binders: Vec<Binder> = free_locals(&formula, &[]).into_iter().map(unbounded).collect();
@@ -166,6 +170,14 @@ impl<'a> Resolver<'a> {
             operators: Vec::new(),
             n_earlier_defs: 0,
         });
+        if is_unsupported {
+            // The proof would take the parameter for a constant.
+            let n_errors = self.errors.len();
+            let what = "a theorem about the steps of a variable that a parameter of its instance replaces"
+                .to_owned();
+            self.errors.push(ResolveError::Unsupported { what, at: span, help: None });
+            self.blame_proof(theorem, n_errors);
+        }
         let usable = self.elaboration.usable.get(&self.scope.prefix).cloned().unwrap_or_default();
         Context { theorem, path: Vec::new(), steps: Vec::new(), last: None, usable, bounds: BTreeSet::new() }
     }
@@ -297,4 +309,15 @@ impl<'a> Resolver<'a> {
         };
         self.leaf(&context, kind, goal, span)
     }
+}
+
+/// Whether an expression primes a parameter, or is temporal.
+fn is_about_several_states(expr: &Expr) -> bool {
+    matches!(
+        expr.kind,
+        ExprKind::Local(_, Time::Next)
+            | ExprKind::Always(_)
+            | ExprKind::ActionBox(..)
+            | ExprKind::Temporal(..)
+    )
 }

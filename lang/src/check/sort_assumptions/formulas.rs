@@ -1,0 +1,209 @@
+//! Writes the formula, in TLA+, which says that a value lies in a sort.
+//!
+//! Invariant: the formula implies all that the sorted encoding assumes of the value, unless the sort
+//! [is stated in part](is_stated_in_part).
+
+use indexmap::IndexMap;
+
+use super::Infer;
+use crate::check::unify::{ClassId, Node, SortVar, Store};
+use crate::resolved::Module;
+
+/// The names of the bound variables at each depth, for the members of a set and for the arguments of a function.
+const MEMBERS: [&str; 6] = ["x", "y", "z", "u", "v", "w"];
+const ARGUMENTS: [&str; 6] = ["i", "j", "k", "l", "m", "n"];
+
+/// The formula that states the sort of a constant; `None` if the sort does not restrict its value.
+pub(super) fn constant_sort_formula(
+    infer: &Infer<'_>,
+    name: &str,
+    n_args: usize,
+    result: SortVar,
+) -> Option<String> {
+    if n_args == 0 {
+        return sort_formula(infer, name, result);
+    }
+    let args: Vec<String> =
+        (1..=n_args).map(|position| unused_name(infer.module, format!("x{position}"))).collect();
+    let args = args.join(", ");
+    let stated = sort_formula(infer, &format!("{name}({args})"), result)?;
+    Some(format!("\\A {args} : {stated}"))
+}
+
+/// The same for the value with this text.
+pub(super) fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar) -> Option<String> {
+    Writer::new(infer).formula(value, sort, 0)
+}
+
+/// Whether the formula for a sort leaves something out, because a record sort in it is recursive.
+pub(super) fn is_stated_in_part(infer: &Infer<'_>, sort: SortVar) -> bool {
+    let mut writer = Writer::new(infer);
+    writer.formula("", sort, 0);
+    writer.has_left_out
+}
+
+struct Writer<'i, 'm> {
+    infer: &'i Infer<'m>,
+    /// The record sorts around the current part.
+    enclosing: Vec<ClassId>,
+    has_left_out: bool,
+}
+
+impl<'i, 'm> Writer<'i, 'm> {
+    fn new(infer: &'i Infer<'m>) -> Self {
+        Self { infer, enclosing: Vec::new(), has_left_out: false }
+    }
+
+    fn formula(&mut self, value: &str, sort: SortVar, depth: usize) -> Option<String> {
+        let store = &self.infer.store;
+        match (store.node(sort), set_of_sort(store, sort)) {
+            (Node::Set(element), _) => self.of_set(value, *element, depth),
+            (_, Some(set)) => Some(format!("{value} \\in {set}")),
+            (Node::Function(from, to), None) => Some(self.of_function(value, *from, *to, depth)),
+            (Node::Tuple(parts) | Node::Literal(parts), None) => Some(self.of_tuple(value, parts, depth)),
+            (Node::Record(class), None) => self.of_record(value, *class, depth),
+            (
+                Node::Link(_)
+                | Node::Free
+                | Node::Error
+                | Node::Uninterpreted(_)
+                | Node::Union
+                | Node::Bool
+                | Node::Int
+                | Node::Str,
+                None,
+            ) => None,
+        }
+    }
+
+    fn of_set(&mut self, value: &str, element: SortVar, depth: usize) -> Option<String> {
+        if let Some(set) = set_of_sort(&self.infer.store, element) {
+            return Some(format!("{value} \\subseteq {set}"));
+        }
+        let name = self.bound_name(MEMBERS, depth);
+        let quantified = format!("\\A {name} \\in {value} : {}", self.formula(&name, element, depth + 1)?);
+        // As a conjunct, the quantifier must not extend over the conjuncts after it.
+        Some(if depth == 0 { quantified } else { format!("({quantified})") })
+    }
+
+    fn of_function(&mut self, value: &str, from: SortVar, to: SortVar, depth: usize) -> String {
+        let store = &self.infer.store;
+        let name = self.bound_name(ARGUMENTS, depth);
+        let for_each_argument = |stated: String| format!("(\\A {name} \\in DOMAIN {value} : {stated})");
+
+        let mut conjuncts = Vec::new();
+        if let Some(set) = set_of_sort(store, to) {
+            conjuncts.push(format!("{value} \\in [DOMAIN {value} -> {set}]"));
+        } else {
+            conjuncts.push(self.is_function(value, depth));
+            conjuncts.extend(self.formula(&format!("{value}[{name}]"), to, depth + 1).map(for_each_argument));
+        }
+        match set_of_sort(store, from) {
+            Some(set) => conjuncts.push(format!("DOMAIN {value} \\subseteq {set}")),
+            None => conjuncts.extend(self.formula(&name, from, depth + 1).map(for_each_argument)),
+        }
+        conjuncts.join(" /\\ ")
+    }
+
+    fn of_tuple(&mut self, value: &str, parts: &[SortVar], depth: usize) -> String {
+        let names: Vec<String> = (1..=parts.len()).map(|position| format!("{value}[{position}]")).collect();
+        let mut conjuncts = vec![format!("{value} = <<{}>>", names.join(", "))];
+        for (name, part) in names.iter().zip(parts) {
+            conjuncts.extend(self.formula(name, *part, depth + 1));
+        }
+        conjuncts.join(" /\\ ")
+    }
+
+    /// A value of a sort with several shapes is not known to have any field. Only `DOMAIN` could show that it is a
+    /// record at all.
+    fn of_record(&mut self, value: &str, class: ClassId, depth: usize) -> Option<String> {
+        let store = &self.infer.store;
+        let shapes = store.shapes(class);
+        let is_this_sort = |sort: &SortVar| *store.node(*sort) == Node::Record(class);
+        if shapes.len() > 1 && !self.infer.records_with_domain.iter().any(is_this_sort) {
+            return None;
+        }
+        if self.enclosing.contains(&class) {
+            self.has_left_out = true;
+            return None;
+        }
+
+        self.enclosing.push(class);
+        // A field may have another sort in each shape.
+        let mut fields: IndexMap<&str, Vec<Option<String>>> = IndexMap::new();
+        for (name, sort) in shapes.iter().flat_map(|shape| &shape.fields) {
+            let stated = self.formula(&format!("{value}.{}", name.text), *sort, depth + 1);
+            let alternatives = fields.entry(&name.text).or_default();
+            if !alternatives.contains(&stated) {
+                alternatives.push(stated);
+            }
+        }
+        self.enclosing.pop();
+
+        let mut conjuncts = vec![self.is_function(value, depth), format!("DOMAIN {value} \\subseteq STRING")];
+        if shapes.len() == 1 {
+            let names: Vec<String> = fields.keys().map(|name| format!("\"{name}\"")).collect();
+            conjuncts.push(format!("{{{}}} \\subseteq DOMAIN {value}", names.join(", ")));
+        }
+        for (name, alternatives) in fields {
+            match alternatives.into_iter().collect::<Option<Vec<String>>>() {
+                Some(stated) if shapes.len() == 1 => conjuncts.extend(stated),
+                Some(stated) => {
+                    conjuncts
+                        .push(format!("(\"{name}\" \\in DOMAIN {value} => ({}))", stated.join(") \\/ (")));
+                }
+                None => {}
+            }
+        }
+        Some(conjuncts.join(" /\\ "))
+    }
+
+    fn is_function(&self, value: &str, depth: usize) -> String {
+        let name = self.bound_name(ARGUMENTS, depth);
+        format!("{value} = [{name} \\in DOMAIN {value} |-> {value}[{name}]]")
+    }
+
+    fn bound_name(&self, usual: [&str; 6], depth: usize) -> String {
+        let wanted =
+            usual.get(depth).map_or_else(|| format!("{}_{depth}", usual[0]), |name| (*name).to_owned());
+        unused_name(self.infer.module, wanted)
+    }
+}
+
+/// A name, extended until the module does not declare it: TLA+ forbids shadowing.
+fn unused_name(module: &Module, mut name: String) -> String {
+    let is_declared = |name: &str| {
+        module.constants.iter().any(|constant| constant.name.text == name)
+            || module.variables.iter().any(|variable| variable.text == name)
+            || module.defs.iter().any(|def| def.name.split('!').next() == Some(name))
+            || module.facts.iter().any(|fact| fact.name == name)
+    };
+    while is_declared(&name) {
+        name.push('_');
+    }
+    name
+}
+
+/// The set of all values of a sort, if it can be written.
+fn set_of_sort(store: &Store, sort: SortVar) -> Option<String> {
+    match store.node(sort) {
+        Node::Bool => Some("BOOLEAN".to_owned()),
+        Node::Int => Some("Int".to_owned()),
+        Node::Str => Some("STRING".to_owned()),
+        Node::Set(element) => set_of_sort(store, *element).map(|set| format!("SUBSET {set}")),
+        // TLA+ has no product of one set: `(BOOLEAN)` would be the Booleans themselves.
+        Node::Tuple(parts) | Node::Literal(parts) if parts.len() > 1 => {
+            let sets: Option<Vec<String>> = parts.iter().map(|part| set_of_sort(store, *part)).collect();
+            sets.map(|sets| format!("({})", sets.join(" \\X ")))
+        }
+        Node::Link(_)
+        | Node::Free
+        | Node::Error
+        | Node::Uninterpreted(_)
+        | Node::Union
+        | Node::Function(..)
+        | Node::Tuple(_)
+        | Node::Literal(_)
+        | Node::Record(_) => None,
+    }
+}

@@ -1,0 +1,5 @@
+---- MODULE Unchanging ----
+EXTENDS Integers
+VARIABLE v
+THEOREM False == v' = v OBVIOUS
+====
