@@ -739,7 +739,7 @@ fn an_unknown_version_takes_the_sort_of_the_others() {
 #[test]
 fn lists_of_records_may_hold_themselves() {
     typed(
-        "VARIABLE tree\nLEMMA L == tree \\subseteq [up : SUBSET tree, n : Nat]",
+        "VARIABLE tree\nLEMMA L == tree = {} => tree \\subseteq [up : SUBSET tree, n : Nat]",
         &["VARIABLE tree : Set(Record1)"],
     );
 }

@@ -95,7 +95,7 @@ impl<'i, 'm> Writer<'i, 'm> {
         if let Some(set) = set_of_sort(store, to) {
             conjuncts.push(format!("{value} \\in [DOMAIN {value} -> {set}]"));
         } else {
-            conjuncts.push(self.is_function(value, depth));
+            conjuncts.push(format!("{value} = [{name} \\in DOMAIN {value} |-> {value}[{name}]]"));
             conjuncts.extend(self.formula(&format!("{value}[{name}]"), to, depth + 1).map(for_each_argument));
         }
         match set_of_sort(store, from) {
@@ -140,7 +140,12 @@ impl<'i, 'm> Writer<'i, 'm> {
         }
         self.enclosing.pop();
 
-        let mut conjuncts = vec![self.is_function(value, depth), format!("DOMAIN {value} \\subseteq STRING")];
+        // The result of `EXCEPT` is a function. Unlike a function constructor, it has the sort of the record.
+        let first = fields.keys().next()?;
+        let mut conjuncts = vec![
+            format!("{value} = [{value} EXCEPT !.{first} = @]"),
+            format!("DOMAIN {value} \\subseteq STRING"),
+        ];
         if shapes.len() == 1 {
             let names: Vec<String> = fields.keys().map(|name| format!("\"{name}\"")).collect();
             conjuncts.push(format!("{{{}}} \\subseteq DOMAIN {value}", names.join(", ")));
@@ -156,11 +161,6 @@ impl<'i, 'm> Writer<'i, 'm> {
             }
         }
         Some(conjuncts.join(" /\\ "))
-    }
-
-    fn is_function(&self, value: &str, depth: usize) -> String {
-        let name = self.bound_name(ARGUMENTS, depth);
-        format!("{value} = [{name} \\in DOMAIN {value} |-> {value}[{name}]]")
     }
 
     fn bound_name(&self, usual: [&str; 6], depth: usize) -> String {
