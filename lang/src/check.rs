@@ -46,7 +46,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         solve(module, &kept, has_errors);
     diagnostics.extend(more);
     diagnostics.sort_by_key(Diagnostic::sort_key);
-    let mut emit = Emit::new(infer);
+    let mut emit = Emit::new(infer, &kept);
     let statements: Vec<typed::Expr> =
         kept_facts().zip(facts).map(|(fact, id)| emit.body(&fact.statement, id)).collect();
     for (def, id) in extra {

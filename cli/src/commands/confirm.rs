@@ -23,7 +23,9 @@ use engine::{driver, load, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
 use lang::diag::Severity;
+use lang::resolved::{Module, Proof};
 use lang::source::Span;
+use lang::typed::FactKind;
 use report::text::Style;
 
 use super::Output;
@@ -47,12 +49,14 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         ensure!(!has_premises, "`{name}` adds type premises, which `--strict` forbids");
     }
     let mut loaded = driver::load_main(file, &args.input.wanted(&[]))?;
+    ensure_no_error(file, &loaded)?;
+    let mut others = Vec::new();
     if loaded.root.name.text != main.module {
-        let others = load::load_all(&load::find_module(file)?, &args.input.include)?;
-        loaded = others.into_iter().find(|it| it.root.name.text == main.module).unwrap_or(loaded);
-    }
-    if let Some(error) = loaded.diagnostics.iter().find(|it| it.severity == Severity::Error) {
-        bail!("`{0}` has an error: {1}; `paxprove check {0}` shows where", file.display(), error.message);
+        let all = load::load_all(&load::find_module(file)?, &args.input.include)?;
+        if let Some(named) = all.into_iter().find(|it| it.root.name.text == main.module) {
+            others = theorems_of_main_module(&std::mem::replace(&mut loaded, named), &main.module);
+            ensure_no_error(file, &loaded)?;
+        }
     }
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
@@ -89,7 +93,10 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
             (result, dropped) = (other, model.family().dropped.clone());
         }
     }
-    let (confirmation, untested) = result?;
+    let (mut confirmation, untested) = result?;
+    let module = lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost.clone()).value;
+    add_uncovered_theorems(&mut confirmation, &module, &loaded);
+    confirmation.theorems.append(&mut others);
     let is_added = |assumption: &&String| args.strict && assumption.starts_with("ASSUME ");
     if let Some(assumption) = confirmation.assumptions.iter().find(is_added) {
         bail!("`{name}` adds `{assumption}`, which `--strict` forbids");
@@ -104,7 +111,9 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
             let report = JsonReport { kernel, dropped: &dropped, untested: untested.unwrap_or_default() };
             serde_json::to_string_pretty(&report)? + "\n"
         }
-        TableFormat::Text if style.detail == 0 => without + verdict,
+        TableFormat::Text if style.detail == 0 => {
+            without + &report::kernel::premises_text(&confirmation) + verdict
+        }
         TableFormat::Text => {
             let mut text = String::new();
             for theorem in &confirmation.theorems {
@@ -120,12 +129,44 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
                 text += "note: side checks, such as those for vacuity, are run only by `prove`\n";
             }
             text += &report::kernel::text(&confirmation);
-
-            let module = lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost).value;
             UnnamedFacts::new(&module, &loaded.sources, loaded.root.name.span.file).describe(&text) + verdict
         }
     };
     Ok(Output { text, status })
+}
+
+fn ensure_no_error(file: &Path, loaded: &LoadedModule) -> Result<()> {
+    match loaded.diagnostics.iter().find(|it| it.severity == Severity::Error) {
+        Some(error) => {
+            bail!("`{0}` has an error: {1}; `paxprove check {0}` shows where", file.display(), error.message)
+        }
+        None => Ok(()),
+    }
+}
+
+fn unconfirmed(name: String, reason: String) -> TheoremConfirmation {
+    TheoremConfirmation { name, proved_at: None, outcome: Err(reason) }
+}
+
+/// The theorems and the configured properties of the main module of a file, for a certificate of another module.
+fn theorems_of_main_module(main: &LoadedModule, certified: &str) -> Vec<TheoremConfirmation> {
+    let module = lang::resolve::resolve(&main.root, &main.library, main.lost.clone()).value;
+    let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+    let names = theorems.map(|fact| format!("{}!{}", main.root.name.text, fact.name));
+    names.map(|name| unconfirmed(name, format!("the certificate is for module `{certified}`"))).collect()
+}
+
+/// Adds the user's theorems that the kernel does not list. The certificate must not decide which of them count.
+fn add_uncovered_theorems(confirmation: &mut Confirmation, module: &Module, loaded: &LoadedModule) {
+    for fact in module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem) {
+        let is_users = fact.root || !load::is_standard_file(&loaded.library, fact.span.file);
+        if is_users && confirmation.theorems.iter().all(|known| known.name != fact.name) {
+            let is_omitted = matches!(fact.proof, Proof::Omitted(_));
+            let reason =
+                if is_omitted { "its proof is omitted" } else { "the certificate has no proof of it" };
+            confirmation.theorems.push(unconfirmed(fact.name.clone(), reason.to_owned()));
+        }
+    }
 }
 
 /// The kernel's result, and how it differs from one for the configured model.

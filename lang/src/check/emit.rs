@@ -58,9 +58,9 @@ struct Cursor {
 
 impl<'a> Emit<'a> {
     /// Names the unknown sorts after constants and variables. No unification happens after this.
-    pub(crate) fn new(infer: Infer<'a>) -> Self {
+    pub(crate) fn new(infer: Infer<'a>, kept: &[usize]) -> Self {
         let scope = vec![None; infer.module.locals.len()];
-        let open = open_records(&infer);
+        let open = open_records(&infer, kept);
         let mut emit = Self {
             infer,
             open,

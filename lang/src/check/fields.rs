@@ -142,7 +142,7 @@ impl Infer<'_> {
                 Node::Free => Progress::Open,
                 Node::Error => Progress::Solved,
                 Node::Record(_) => {
-                    self.records_with_domain.push(*function);
+                    self.observed_records.push(*function);
                     let name = self.store.add(Node::Str, *why);
                     self.require(name, *result);
                     Progress::Solved

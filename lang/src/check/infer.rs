@@ -104,8 +104,8 @@ pub(crate) struct Infer<'a> {
     tag_sorts: BTreeMap<String, SortVar>,
     /// The record and the field of each `EXCEPT` on a field.
     pub(super) updates: Vec<(SortVar, String)>,
-    /// The record sorts to which `DOMAIN` is applied.
-    pub(super) records_with_domain: Vec<SortVar>,
+    /// The operands of `DOMAIN` and of `EXCEPT` on a field, which show whether a value is a record, and of what sort.
+    pub(super) observed_records: Vec<SortVar>,
     /// The tags that the enclosing formulas fix, such as `m.type = "1b"`.
     tags_in_scope: Vec<Tag>,
     /// The instance being walked.
@@ -143,7 +143,7 @@ impl<'a> Infer<'a> {
             tags: Tags::of(module),
             tag_sorts: BTreeMap::new(),
             updates: Vec::new(),
-            records_with_domain: Vec::new(),
+            observed_records: Vec::new(),
             tags_in_scope: Vec::new(),
             current: Instance::default(),
             gave_up: false,
@@ -528,6 +528,7 @@ impl<'a> Infer<'a> {
                 let tags = self.known_tags(record);
                 let record = self.infer(record);
                 let value = self.infer(value);
+                self.observed_records.push(record);
                 self.updates.push((record, field.text.clone()));
                 self.defer_field(record, field, tags, value);
                 record

@@ -41,10 +41,11 @@ fn is_theorem(fact: &Fact) -> bool {
 
 /// The symbols that assumptions type, or whose sorts need no assumption. `c \in D` types `c` only if `D` is
 /// one of them.
-fn typed_symbols(infer: &Infer<'_>) -> Symbols {
+fn typed_symbols(infer: &Infer<'_>, kept: &[usize]) -> Symbols {
     let module = infer.module;
     let converted = Rc::new(infer.converted.clone().unwrap_or_default());
-    let mut typed = Symbols { converted, ..Symbols::default() };
+    let assumptions = kept.iter().copied().filter(|position| !is_theorem(&module.facts[*position])).collect();
+    let mut typed = Symbols { converted, assumptions, ..Symbols::default() };
     for (id, constant) in module.constants.iter_enumerated() {
         let (args, result) = &infer.constants[id.index()];
         let has_formula = constant_sort_formula(infer, &constant.name.text, args.len(), *result).is_some();
@@ -72,8 +73,8 @@ fn has_records(store: &Store, sort: SortVar) -> bool {
 fn add_typed_by_assumptions(module: &Module, typed: &mut Symbols) {
     loop {
         let before = typed.len();
-        for fact in module.facts.iter().filter(|fact| !is_theorem(fact)) {
-            add_typed_by_formula(module, &fact.statement, typed);
+        for position in Rc::clone(&typed.assumptions).iter() {
+            add_typed_by_formula(module, &module.facts[*position].statement, typed);
         }
         if typed.len() == before {
             return;
@@ -219,6 +220,8 @@ struct Symbols {
     /// The expressions that are converted to another sort. A formula about such a value does not show that it
     /// belongs to its own sort.
     converted: Rc<BTreeSet<Span>>,
+    /// The positions of the assumptions that sort inference has read. One that it ignores types nothing.
+    assumptions: Rc<[usize]>,
 }
 
 impl Symbols {
@@ -468,7 +471,7 @@ pub(super) struct AssumedSorts {
 /// Computes the implicit assumptions about sorts.
 pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> AssumedSorts {
     let module = infer.module;
-    let typed = typed_symbols(infer);
+    let typed = typed_symbols(infer, kept);
     let mut found: Vec<ImplicitAssumption> = Vec::new();
     let mut errors = Vec::new();
     let mut borrowed = BTreeSet::new();
@@ -572,8 +575,8 @@ fn recursive_sort_error(infer: &Infer<'_>, assumption: &ImplicitAssumption) -> O
 }
 
 /// The record sorts in untyped constants, whose records may have fields that the module does not mention.
-pub(super) fn open_records(infer: &Infer<'_>) -> BTreeSet<ClassId> {
-    let typed = typed_symbols(infer);
+pub(super) fn open_records(infer: &Infer<'_>, kept: &[usize]) -> BTreeSet<ClassId> {
+    let typed = typed_symbols(infer, kept);
     let mut leaves = IndexSet::new();
     for (id, _) in infer.module.constants.iter_enumerated().filter(|(id, _)| !typed.constants.contains(id)) {
         infer.store.leaves(infer.constants[id.index()].1, &mut leaves);

@@ -135,9 +135,14 @@ pub fn brief_text(run: &Run, confirmation: &Confirmation) -> String {
     out
 }
 
-/// One line for each assumption that the module does not state and for each lemma that needs premises about
-/// the types of variables, then the summary.
+/// The [premises](premises_text), then the summary.
 pub fn text(confirmation: &Confirmation) -> String {
+    format!("{}kernel: {}\n", premises_text(confirmation), confirmation.summary())
+}
+
+/// One line for each assumption that the module does not state and for each lemma that needs premises about
+/// the types of variables.
+pub fn premises_text(confirmation: &Confirmation) -> String {
     let mut out = String::new();
     for assumption in &confirmation.assumptions {
         let _ = writeln!(out, "kernel: assuming `{assumption}`");
@@ -153,7 +158,6 @@ pub fn text(confirmation: &Confirmation) -> String {
             let _ = writeln!(out, "kernel: `{}` holds in states {states}", theorem.name);
         }
     }
-    let _ = writeln!(out, "kernel: {}", confirmation.summary());
     out
 }
 

@@ -114,13 +114,13 @@ impl<'i, 'm> Writer<'i, 'm> {
         conjuncts.join(" /\\ ")
     }
 
-    /// A value of a sort with several shapes is not known to have any field. Only `DOMAIN` could show that it is a
-    /// record at all.
+    /// A value of a sort with several shapes is not known to have any field. Only `DOMAIN` or `EXCEPT` could show
+    /// that it is a record at all.
     fn of_record(&mut self, value: &str, class: ClassId, depth: usize) -> Option<String> {
         let store = &self.infer.store;
         let shapes = store.shapes(class);
         let is_this_sort = |sort: &SortVar| *store.node(*sort) == Node::Record(class);
-        if shapes.len() > 1 && !self.infer.records_with_domain.iter().any(is_this_sort) {
+        if shapes.len() > 1 && !self.infer.observed_records.iter().any(is_this_sort) {
             return None;
         }
         if self.enclosing.contains(&class) {

@@ -36,7 +36,7 @@ pub(super) fn add_sort_assumptions(
         // `NEW F(_)` is bound by the fact itself.
         let is_bound = |id: &ConstantId| {
             let declared = module.constants[*id].name.span;
-            declared.file == fact.span.file && declared.start >= fact.span.start
+            is_theorem(fact) && fact.span.to(fact.statement.span).encloses(declared)
         };
         let mut untyped: Vec<ConstantId> =
             Symbols::of(module, [&fact.statement]).constants.into_iter().collect();

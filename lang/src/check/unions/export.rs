@@ -29,6 +29,7 @@ pub(super) fn export<'a>(walk: &Walk<'a>) -> Infer<'a> {
         walk.constants.iter().map(|(args, value)| (export.all(args), export.place(*value))).collect();
     infer.variables = export.all(&walk.variables);
     infer.instances = walk.bodies.iter().map(|body| export.instance(body)).collect();
+    infer.observed_records = export.all(&walk.observed);
     infer.errors.clone_from(&walk.errors);
     for (pattern, at) in &walk.patterns {
         let sort = export.place(*pattern);

@@ -104,6 +104,8 @@ pub(super) struct Walk<'a> {
     pub(super) variables: Vec<Place>,
     pub(super) bodies: IdVec<InstanceId, Body>,
     pub(super) domains: Vec<Domain>,
+    /// The operands of `DOMAIN` and of `EXCEPT` on a field.
+    pub(super) observed: Vec<Place>,
     /// The arguments of each `<<>>`.
     pub(super) empty_domains: Vec<Place>,
     /// The variable of each tuple pattern.
@@ -142,6 +144,7 @@ impl<'a> Walk<'a> {
             graph,
             bodies: IdVec::new(),
             domains: Vec::new(),
+            observed: Vec::new(),
             empty_domains: Vec::new(),
             patterns: Vec::new(),
             arbitrary: Vec::new(),
@@ -588,6 +591,7 @@ impl<'a> Walk<'a> {
                 let position = self.current.places.len();
                 let (operand, chosen) = (self.operand(function).place, self.graph.place(function.span));
                 self.convert(position, function.span, chosen);
+                self.observed.extend([operand, chosen]);
                 self.domains.push(Domain { operand, chosen, keys: members });
             }
             kind => kind.for_each_child(|set| {
@@ -629,6 +633,7 @@ impl<'a> Walk<'a> {
             }
             K::FieldUpdate(record, name, value) => {
                 let (record, field) = self.select_field(record, name);
+                self.observed.push(record);
                 self.flow(value, field);
                 return record;
             }

@@ -1,0 +1,3 @@
+---- MODULE FalseBase ----
+THEOREM False == FALSE
+====
