@@ -532,8 +532,9 @@ pub fn verification_condition(program: &Program, obligation: &Obligation, rlimit
     let mut vc = vcgen::lower::lower(program, obligation);
     let largest = vc.stages.iter().map(|stage| stage.rlimit).max().unwrap_or(1).max(1);
     let cap = match (&obligation.kind, rlimit) {
-        // Real contradictions are found early, and usually there is none, so these budgets stay small.
-        (ObligationKind::Vacuity, Some(rlimit)) => Some(rlimit.min(largest)),
+        // Real contradictions are found early, and usually there is none, so these budgets stay small. But a check
+        // that cannot find one must not pass.
+        (ObligationKind::Vacuity, Some(rlimit)) => Some(rlimit.max(BRANCH_CHECK_BUDGET).min(largest)),
         (_, rlimit) => rlimit,
     };
     if let Some(cap) = cap {

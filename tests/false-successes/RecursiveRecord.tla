@@ -6,4 +6,5 @@ THEOREM False == c.n + 0 = c.n /\ \A d \in c.up : d = c \/ d.n + 0 = d.n
 
 An assumption about `c` could state the sort of only finitely many levels.
 run: RecursiveRecord.tla --search 1
-omits: PROVED: 1 theorem
+exit: 2
+says: infinite-sort

@@ -135,14 +135,6 @@ pub struct TheoremPlan {
     pub span: Span,
 }
 
-impl ProofTree {
-    /// Whether the plan of some theorem checks a part of the specification with this key for vacuity.
-    pub fn checks(&self, specification: &Key, part: SpecificationPart) -> bool {
-        let wanted = (specification.clone(), part);
-        self.theorems.iter().any(|plan| plan.checked_parts.contains(&wanted))
-    }
-}
-
 /// A part of a specification that can make a theorem vacuous.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum SpecificationPart {

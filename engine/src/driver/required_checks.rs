@@ -46,8 +46,9 @@ pub(super) fn record_missing(run: &mut Run) {
         let has_vacuity_check = |part| {
             // A complete model check has found an initial state, and names the actions that it never took.
             let is_model_checked = plan.alternatives.iter().any(|it| it.name == BY_MODEL_CHECK);
-            let is_checked =
-                specification.as_ref().is_some_and(|it| decomposition.tree.checks(&it.key, part));
+            let is_checked = specification
+                .as_ref()
+                .is_some_and(|it| proof.verdicts.has_vacuity_checks(&decomposition.tree, &it.key, part));
             is_model_checked || (is_checked && !may_use_irregular_premise(&run.front, plan))
         };
         for kind in required_checks(&run.front, plan) {

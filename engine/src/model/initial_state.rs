@@ -52,7 +52,9 @@ pub(crate) fn check_theorems(
         let form = front.statement_forms.get(&plan.name);
         let has_vacuity_check = || {
             let specification = decomposition.first_specification(plan.fact);
-            specification.is_some_and(|it| decomposition.tree.checks(&it.key, SpecificationPart::Initial))
+            specification.is_some_and(|it| {
+                verdicts.has_vacuity_checks(&decomposition.tree, &it.key, SpecificationPart::Initial)
+            })
         };
         let is_uncovered = (!is_configured && !has_vacuity_check())
             || form.is_some_and(StatementForm::has_condition_outside_specification);

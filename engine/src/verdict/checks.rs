@@ -8,7 +8,8 @@ use std::collections::BTreeSet;
 
 use lang::diag::Diagnostic;
 
-use vcgen::obligation::{ProofTree, VacuitySubject};
+use vcgen::alpha::Key;
+use vcgen::obligation::{ProofTree, SpecificationPart, VacuitySubject};
 
 use super::{ObligationVerdict, TheoremStatus, VacuityVerdict, Verdicts};
 
@@ -160,6 +161,21 @@ impl Failure {
 }
 
 impl Verdicts {
+    /// Whether the proof of some theorem has had the vacuity checks for a part of the specification with this key. Those
+    /// of a theorem that is not proved may have been skipped.
+    pub(crate) fn has_vacuity_checks(
+        &self,
+        tree: &ProofTree,
+        specification: &Key,
+        part: SpecificationPart,
+    ) -> bool {
+        let wanted = (specification.clone(), part);
+        let mut theorems = tree.theorems.iter().zip(&self.theorems);
+        theorems.any(|(plan, verdict)| {
+            verdict.status == TheoremStatus::Proved && plan.checked_parts.contains(&wanted)
+        })
+    }
+
     /// Blocks the theorems that use one with an untyped proof. Its sorted reading is true only if it is well defined.
     pub(crate) fn separate_encodings(&mut self, tree: &ProofTree) {
         for untyped in tree.theorems.iter().filter(|plan| plan.is_untyped()) {

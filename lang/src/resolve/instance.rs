@@ -700,12 +700,20 @@ impl<'a> Resolver<'a> {
         if let Err(before) = self.scope.declare_inner(inner) {
             self.second_module(module.name.span, before);
         }
-        let theorem = module.units.iter().find(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_)));
-        if let (Some(theorem), true, true) = (theorem, self.is_root(), self.has_facts()) {
-            self.errors
-                .push(ResolveError::InnerTheorem { module: module.name.text.clone(), at: theorem.span });
+        if let Some((owner, at)) = first_theorem(module).filter(|_| self.has_facts()) {
+            self.errors.push(ResolveError::InnerTheorem { module: owner.text.clone(), at });
         }
     }
+}
+
+/// The first theorem of a module or of one that is nested in it, with the name of that module.
+fn first_theorem(module: &ast::Module) -> Option<(&ast::Name, Span)> {
+    module.units.iter().find_map(|unit| {
+        if let ast::UnitKind::Module(nested) = &unit.kind {
+            return first_theorem(nested);
+        }
+        matches!(unit.kind, ast::UnitKind::Theorem(_)).then_some((&module.name, unit.span))
+    })
 }
 
 /// The highest level of an expression that may be substituted for `of`. In a module without variables, a constant

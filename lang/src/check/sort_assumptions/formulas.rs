@@ -6,8 +6,8 @@
 use indexmap::IndexMap;
 
 use super::Infer;
-use crate::check::unify::{ClassId, Node, SortVar, Store};
-use crate::resolved::Module;
+use crate::check::unify::{ClassId, Node, Shape, SortVar, Store};
+use crate::resolved::{Module, Outline};
 
 /// The names of the bound variables at each depth, for the members of a set and for the arguments of a function.
 const MEMBERS: [&str; 6] = ["x", "y", "z", "u", "v", "w"];
@@ -21,7 +21,9 @@ pub(super) fn constant_sort_formula(
     result: SortVar,
 ) -> Option<String> {
     if n_args == 0 {
-        return sort_formula(infer, name, result);
+        let mut writer =
+            Writer { may_be_record: !has_only_model_values(infer.module, name), ..Writer::new(infer) };
+        return writer.formula(name, result, 0);
     }
     let args: Vec<String> =
         (1..=n_args).map(|position| unused_name(infer.module, format!("x{position}"))).collect();
@@ -30,7 +32,13 @@ pub(super) fn constant_sort_formula(
     Some(format!("\\A {args} : {stated}"))
 }
 
-/// The same for the value with this text.
+/// Whether the configuration makes a constant a model value, or a set of them.
+fn has_only_model_values(module: &Module, name: &str) -> bool {
+    let mut outlines = module.outlines.iter().filter(|(id, _)| module.constants[**id].name.text == name);
+    outlines.any(|(_, outline)| *outline == Outline::Atom || *outline == Outline::Set([Outline::Atom].into()))
+}
+
+/// The formula that states the sort of the value with this text.
 pub(super) fn sort_formula(infer: &Infer<'_>, value: &str, sort: SortVar) -> Option<String> {
     Writer::new(infer).formula(value, sort, 0)
 }
@@ -46,12 +54,14 @@ struct Writer<'i, 'm> {
     infer: &'i Infer<'m>,
     /// The record sorts around the current part.
     enclosing: Vec<ClassId>,
+    /// Whether the value may be a record at all.
+    may_be_record: bool,
     has_left_out: bool,
 }
 
 impl<'i, 'm> Writer<'i, 'm> {
     fn new(infer: &'i Infer<'m>) -> Self {
-        Self { infer, enclosing: Vec::new(), has_left_out: false }
+        Self { infer, enclosing: Vec::new(), may_be_record: true, has_left_out: false }
     }
 
     fn formula(&mut self, value: &str, sort: SortVar, depth: usize) -> Option<String> {
@@ -114,13 +124,13 @@ impl<'i, 'm> Writer<'i, 'm> {
         conjuncts.join(" /\\ ")
     }
 
-    /// A value of a sort with several shapes is not known to have any field. Only `DOMAIN` or `EXCEPT` could show
-    /// that it is a record at all.
+    /// A value of a sort with several shapes need not be a record, unless `DOMAIN` or `EXCEPT` is applied to that sort.
     fn of_record(&mut self, value: &str, class: ClassId, depth: usize) -> Option<String> {
         let store = &self.infer.store;
-        let shapes = store.shapes(class);
         let is_this_sort = |sort: &SortVar| *store.node(*sort) == Node::Record(class);
-        if shapes.len() > 1 && !self.infer.observed_records.iter().any(is_this_sort) {
+        let must_be_record =
+            store.shapes(class).len() == 1 || self.infer.observed_records.iter().any(is_this_sort);
+        if !must_be_record && !self.may_be_record {
             return None;
         }
         if self.enclosing.contains(&class) {
@@ -129,6 +139,45 @@ impl<'i, 'm> Writer<'i, 'm> {
         }
 
         self.enclosing.push(class);
+        let shapes = store.shapes(class);
+        let formula = if must_be_record {
+            self.is_record(value, shapes, depth)
+        } else {
+            self.if_record(value, shapes, depth)
+        };
+        self.enclosing.pop();
+        formula
+    }
+
+    /// That the fields of a value have their sorts if it is a record with one of these shapes.
+    fn if_record(&mut self, value: &str, shapes: &[Shape], depth: usize) -> Option<String> {
+        // Shapes with the same fields may differ in their sorts. One without a formula allows any values.
+        let mut by_fields: IndexMap<String, Vec<Option<String>>> = IndexMap::new();
+        for shape in shapes {
+            let mut fields = Vec::new();
+            let mut conjuncts = Vec::new();
+            for (name, sort) in &shape.fields {
+                let field = format!("{value}.{}", name.text);
+                conjuncts.extend(self.formula(&field, *sort, depth + 1));
+                fields.push(format!("{} |-> {field}", name.text));
+            }
+            let stated = (!conjuncts.is_empty()).then(|| conjuncts.join(" /\\ "));
+            let alternatives = by_fields.entry(fields.join(", ")).or_default();
+            if !alternatives.contains(&stated) {
+                alternatives.push(stated);
+            }
+        }
+
+        let implication = |(fields, alternatives): (String, Vec<Option<String>>)| {
+            let stated: Vec<String> = alternatives.into_iter().collect::<Option<_>>()?;
+            Some(format!("({value} = [{fields}] => ({}))", stated.join(") \\/ (")))
+        };
+        let conjuncts: Vec<String> = by_fields.into_iter().filter_map(implication).collect();
+        (!conjuncts.is_empty()).then(|| conjuncts.join(" /\\ "))
+    }
+
+    /// That a value is a record whose fields have their sorts. It may have further fields.
+    fn is_record(&mut self, value: &str, shapes: &[Shape], depth: usize) -> Option<String> {
         // A field may have another sort in each shape.
         let mut fields: IndexMap<&str, Vec<Option<String>>> = IndexMap::new();
         for (name, sort) in shapes.iter().flat_map(|shape| &shape.fields) {
@@ -138,7 +187,6 @@ impl<'i, 'm> Writer<'i, 'm> {
                 alternatives.push(stated);
             }
         }
-        self.enclosing.pop();
 
         // The result of `EXCEPT` is a function. Unlike a function constructor, it has the sort of the record.
         let first = fields.keys().next()?;
