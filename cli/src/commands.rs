@@ -147,9 +147,9 @@ fn note_ignored_modules(file: &Path, sources: &SourceMap, root: &Module) -> io::
     writeln!(io::stderr(), "note: using only module `{name}` of `{file}`, and ignoring {others}")
 }
 
-/// Prints the warnings that a Java override or an edited algorithm is ignored, for output without diagnostics.
+/// Prints the warnings that a Java override, an edited algorithm or a nested theorem is ignored, for output without diagnostics.
 fn warn_of_ignored_code(diagnostics: &[Diagnostic]) -> io::Result<()> {
-    let codes = [load::JAVA_OVERRIDE, Code("stale-translation")];
+    let codes = [load::JAVA_OVERRIDE, Code("stale-translation"), Code("inner-theorem")];
     for warning in diagnostics.iter().filter(|it| codes.contains(&it.code)) {
         writeln!(io::stderr(), "warning[{}]: {}", warning.code.0, sanitize_for_terminal(&warning.message))?;
     }

@@ -118,14 +118,25 @@ pub fn sibling_module_names(sources: &SourceMap, root: &ast::Module) -> Vec<Stri
 /// diagnostics move to that module.
 pub(crate) fn drop_main_without_theorems(loaded: &mut Vec<LoadedModule>) {
     let [main, next, ..] = loaded.as_mut_slice() else { return };
-    let is_error = |diagnostic: &Diagnostic| diagnostic.severity == Severity::Error;
-    if has_theorem(&main.root) || main.configuration.is_some() || main.diagnostics.iter().any(is_error) {
+    if main.configuration.is_some() || has_claim(main) || has_error(main) {
         return;
     }
     let of_file =
         main.diagnostics.iter().filter(|diagnostic| diagnostic.primary.span.file == next.root.span.file);
     next.diagnostics.extend(of_file.cloned());
     loaded.remove(0);
+}
+
+/// Whether a module has a theorem or a `USE`, or refers to such a module in another of the user's files.
+fn has_claim(loaded: &LoadedModule) -> bool {
+    let others = loaded.library.iter().filter(|it| !it.standard && it.span.file != loaded.root.span.file);
+    let mut units = others.chain([&loaded.root]).flat_map(|module| &module.units);
+    units.any(|unit| matches!(unit.kind, ast::UnitKind::Theorem(_) | ast::UnitKind::Use(_)))
+}
+
+fn has_error(loaded: &LoadedModule) -> bool {
+    let resolved = lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost.clone());
+    loaded.diagnostics.iter().chain(&resolved.diagnostics).any(|it| it.severity == Severity::Error)
 }
 
 /// Whether a module states a theorem.

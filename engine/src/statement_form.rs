@@ -87,15 +87,15 @@ impl StatementForm {
 
 /// The side checks without which the proof of a theorem may be vacuous.
 pub(crate) fn required_checks(front: &Front, plan: &TheoremPlan) -> Vec<CheckKind> {
-    let Some(form) = front.statement_forms.get(&plan.name).filter(|form| form.has_actions) else {
+    let Some(form) = front.statement_forms.get(&plan.name) else {
         return Vec::new();
     };
     // The automatic provers prove safety without liveness premises, but a written proof may use any premise.
     let may_use_liveness = is_written(plan) && form.premises > Premises::Safety;
     let cells = [
-        (CheckKind::InitialState, form.has_initial_predicate),
-        (CheckKind::DeadActions, true),
-        (CheckKind::Fairness, form.concludes_liveness || may_use_liveness),
+        (CheckKind::InitialState, form.has_actions && form.has_initial_predicate),
+        (CheckKind::DeadActions, form.has_actions),
+        (CheckKind::Fairness, (form.has_actions && form.concludes_liveness) || may_use_liveness),
     ];
     cells.into_iter().filter(|(_, is_required)| *is_required).map(|(kind, _)| kind).collect()
 }

@@ -46,6 +46,7 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         solve(module, &kept, has_errors);
     diagnostics.extend(more);
     diagnostics.sort_by_key(Diagnostic::sort_key);
+    let conditionally_typed = sort_assumptions::conditionally_typed(&infer, &kept);
     let mut emit = Emit::new(infer, &kept);
     let statements: Vec<typed::Expr> =
         kept_facts().zip(facts).map(|(fact, id)| emit.body(&fact.statement, id)).collect();
@@ -64,7 +65,12 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
     let facts = facts.collect();
     let inherited = typed_inherited(&module.inherited, &emit);
     Checked {
-        value: typed::Module { inherited, implicit_assumptions: assumed_sorts, ..emit.finish(facts) },
+        value: typed::Module {
+            inherited,
+            implicit_assumptions: assumed_sorts,
+            conditionally_typed,
+            ..emit.finish(facts)
+        },
         diagnostics,
     }
 }

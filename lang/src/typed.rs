@@ -72,6 +72,8 @@ pub struct Module {
     pub inherited: Vec<Inherited>,
     /// The implicit assumptions.
     pub implicit_assumptions: Vec<ImplicitAssumption>,
+    /// The constants that lie in their sorts only if the expressions that the assumptions relate them to are defined.
+    pub conditionally_typed: BTreeSet<ConstantId>,
     /// The conjuncts of the module's assumptions that are missing from [`Module::facts`].
     pub left_out: Vec<DroppedConjunct>,
     /// Whether a configuration fixes or restricts constants, so that an action may legitimately never be

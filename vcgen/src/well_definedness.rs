@@ -67,9 +67,6 @@ pub(crate) struct Analysis<'p> {
     program: &'p Program,
     /// Variables that are defined only where a [`TypeFact`] shows it.
     untyped_variables: BTreeSet<VariableId>,
-    /// Constants that a hypothesis puts into a possibly undefined set; they are treated like untyped
-    /// variables.
-    untyped_constants: BTreeSet<ConstantId>,
     /// Constants whose type is an implicit assumption.
     implicit_constants: BTreeSet<ConstantId>,
     /// The type facts that hold in every state.
@@ -159,14 +156,12 @@ impl<'p> Analysis<'p> {
         let mut analysis = Self {
             program,
             untyped_variables,
-            untyped_constants: BTreeSet::new(),
             implicit_constants: module.constants.ids().filter(is_implicit).collect(),
-            facts: facts.clone(),
+            facts,
             summaries: RefCell::default(),
             large_sources: RefCell::default(),
             n_scopes_left: Cell::new(None),
         };
-        analysis.distrust(&facts);
         for formula in always {
             analysis.facts.extend(TypeFact::all_of(program, formula));
             analysis.facts.extend(TypeFact::all_of(program, &expr::prime(program, formula)));
@@ -307,7 +302,9 @@ impl Walk<'_> {
         let unless = |is_defined: bool| (!is_defined).then(|| expr::bool(false, e.span));
         match &e.kind {
             K::Local(id) => unless(self.bound.iter().any(|bound| bound.local == *id && bound.is_typed)),
-            K::Constant(id) | K::ConstantApply(id, _) => unless(!analysis.untyped_constants.contains(id)),
+            K::Constant(id) | K::ConstantApply(id, _) => {
+                unless(!self.program.module.conditionally_typed.contains(id))
+            }
             K::Variable(id, Time::Now) => unless(!analysis.untyped_variables.contains(id)),
             K::Variable(id, Time::Next) => unless(self.typed_next.contains(id)),
             // The termination proof shows that a recursive function applies itself within its domain.

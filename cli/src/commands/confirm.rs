@@ -22,8 +22,9 @@ use engine::wording::listed;
 use engine::{driver, load, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
+use lang::ast;
 use lang::diag::Severity;
-use lang::resolved::{Module, Proof};
+use lang::resolved::{Fact, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
 use report::text::Style;
@@ -54,10 +55,12 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     if loaded.root.name.text != main.module {
         let all = load::load_all(&load::find_module(file)?, &args.input.include)?;
         if let Some(named) = all.into_iter().find(|it| it.root.name.text == main.module) {
-            others = theorems_of_main_module(&std::mem::replace(&mut loaded, named), &main.module);
+            others = theorems_of_main_module(&loaded, &named.root);
+            loaded = named;
             ensure_no_error(file, &loaded)?;
         }
     }
+    super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
     super::warn_of_ignored_code(&loaded.diagnostics)?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
@@ -149,18 +152,25 @@ fn unconfirmed(name: String, reason: String) -> TheoremConfirmation {
 }
 
 /// The theorems and the configured properties of the main module of a file, for a certificate of another module.
-fn theorems_of_main_module(main: &LoadedModule, certified: &str) -> Vec<TheoremConfirmation> {
+fn theorems_of_main_module(main: &LoadedModule, certified: &ast::Module) -> Vec<TheoremConfirmation> {
     let module = lang::resolve::resolve(&main.root, &main.library, main.lost.clone()).value;
-    let theorems = module.facts.iter().filter(|fact| fact.root && fact.kind == FactKind::Theorem);
+    // The theorems of the certified module are its own to confirm, also if the main module extends it.
+    let is_certified = |fact: &Fact| certified.span.encloses(fact.span);
+    let theorems = users_theorems(&module, main).filter(|fact| !is_certified(fact));
+    let certified = &certified.name.text;
     let names = theorems.map(|fact| format!("{}!{}", main.root.name.text, fact.name));
     names.map(|name| unconfirmed(name, format!("the certificate is for module `{certified}`"))).collect()
 }
 
+fn users_theorems<'m>(module: &'m Module, loaded: &'m LoadedModule) -> impl Iterator<Item = &'m Fact> {
+    let is_users = |fact: &&Fact| fact.root || !load::is_standard_file(&loaded.library, fact.span.file);
+    module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem).filter(is_users)
+}
+
 /// Adds the user's theorems that the kernel does not list. The certificate must not decide which of them count.
 fn add_uncovered_theorems(confirmation: &mut Confirmation, module: &Module, loaded: &LoadedModule) {
-    for fact in module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem) {
-        let is_users = fact.root || !load::is_standard_file(&loaded.library, fact.span.file);
-        if is_users && confirmation.theorems.iter().all(|known| known.name != fact.name) {
+    for fact in users_theorems(module, loaded) {
+        if confirmation.theorems.iter().all(|known| known.name != fact.name) {
             let is_omitted = matches!(fact.proof, Proof::Omitted(_));
             let reason =
                 if is_omitted { "its proof is omitted" } else { "the certificate has no proof of it" };

@@ -504,6 +504,7 @@ impl<'a> Emit<'a> {
             facts,
             inherited: Vec::new(),
             implicit_assumptions: Vec::new(),
+            conditionally_typed: BTreeSet::new(),
             left_out: Vec::new(),
             may_disable_actions: false,
             distinct_tags: BTreeSet::new(),

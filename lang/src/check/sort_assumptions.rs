@@ -2,7 +2,8 @@
 //!
 //! `ASSUME N \in Nat` states that `N` is a number. If no assumption does, but `N` is compared with numbers,
 //! then `N \in Int` is an implicit assumption, which the report lists in TLA+ syntax. A constant is *typed*
-//! if an assumption or a premise states its type.
+//! if an assumption or a premise states its type by a total expression. One that an assumption puts into a set that may
+//! be undefined is *conditionally typed*: nothing is assumed, and each use must show that the set is defined.
 //!
 //! A theorem's implicit assumptions come from its own uses only, and not from other theorems or unused
 //! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
@@ -14,281 +15,27 @@
 
 mod formulas;
 mod indirect;
+mod typed_symbols;
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
 
 use indexmap::IndexSet;
 
 use self::formulas::{constant_sort_formula, is_stated_in_part, sort_formula};
+pub(super) use self::typed_symbols::conditionally_typed;
+use self::typed_symbols::{Sources, Symbols, add_typed_by_premises, remove_implied, typed_symbols};
 use super::infer::Infer;
 use super::unify::{ClassId, Node, SortVar, Store};
 use super::{define_all, mark_dependencies, mark_mentioned};
 use crate::diag::{Code, Diagnostic};
 use crate::ids::Id;
-use crate::resolved::{Binder, DefId, Expr, ExprKind, Fact, Level, LocalId, Module, Proof};
-use crate::source::Span;
-use crate::typed::{
-    ConstantId, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Quantifier, VariableId,
-};
+use crate::resolved::{Fact, Level, Proof};
+use crate::typed::{ConstantId, FactKind, ImplicitAssumption, ImplicitAssumptionKind, VariableId};
 
 fn is_theorem(fact: &Fact) -> bool {
     match fact.kind {
         FactKind::Theorem => true,
         FactKind::Assumption | FactKind::Axiom => false,
-    }
-}
-
-/// The symbols that assumptions type, or whose sorts need no assumption. `c \in D` types `c` only if `D` is
-/// one of them.
-fn typed_symbols(infer: &Infer<'_>, kept: &[usize]) -> Symbols {
-    let module = infer.module;
-    let converted = Rc::new(infer.converted.clone().unwrap_or_default());
-    let assumptions = kept.iter().copied().filter(|position| !is_theorem(&module.facts[*position])).collect();
-    let mut typed = Symbols { converted, assumptions, ..Symbols::default() };
-    for (id, constant) in module.constants.iter_enumerated() {
-        let (args, result) = &infer.constants[id.index()];
-        let has_formula = constant_sort_formula(infer, &constant.name.text, args.len(), *result).is_some();
-        // A record sort with several shapes has no statement to assume, but still needs to be typed.
-        if !has_formula && !has_records(&infer.store, *result) {
-            typed.constants.insert(id);
-        }
-    }
-    for (id, variable) in module.variables.iter_enumerated() {
-        if sort_formula(infer, &variable.text, infer.variables[id.index()]).is_none() {
-            typed.variables.insert(id);
-        }
-    }
-    add_typed_by_assumptions(module, &mut typed);
-    typed
-}
-
-fn has_records(store: &Store, sort: SortVar) -> bool {
-    let mut leaves = IndexSet::new();
-    store.leaves(sort, &mut leaves);
-    leaves.iter().any(|leaf| matches!(store.node(*leaf), Node::Record(_)))
-}
-
-/// Adds the symbols that the assumptions type, up to a fixpoint.
-fn add_typed_by_assumptions(module: &Module, typed: &mut Symbols) {
-    loop {
-        let before = typed.len();
-        for position in Rc::clone(&typed.assumptions).iter() {
-            add_typed_by_formula(module, &module.facts[*position].statement, typed);
-        }
-        if typed.len() == before {
-            return;
-        }
-    }
-}
-
-/// Removes the constants whose types follow from the others: `f \in [S -> Int]` types `f` once `S` is typed.
-fn remove_implied(module: &Module, known: &Symbols, untyped: &mut Vec<ConstantId>) {
-    let mut position = 0;
-    while let Some(constant) = untyped.get(position).copied() {
-        let mut others = known.clone();
-        others.constants.extend(untyped.iter().filter(|id| **id != constant));
-        add_typed_by_assumptions(module, &mut others);
-        if others.constants.contains(&constant) {
-            untyped.remove(position);
-        } else {
-            position += 1;
-        }
-    }
-}
-
-/// Whether the type of an expression follows from the typed symbols.
-#[expect(clippy::wildcard_enum_match_arm, reason = "most forms are typed if their operands are")]
-fn is_typed(module: &Module, expr: &Expr, typed: &Symbols) -> bool {
-    let inner = |expr: &Expr| is_typed(module, expr, typed);
-    match &expr.kind {
-        // The members are integers for any bounds.
-        ExprKind::Range(..) => true,
-        ExprKind::Constant(id, _) => typed.constants.contains(id),
-        ExprKind::Variable(id, _) => typed.variables.contains(id),
-        ExprKind::Local(id, _) => !typed.untyped.contains(id),
-        ExprKind::SetFilter(binder, _) => binder.domain.as_ref().is_some_and(inner),
-        ExprKind::Minus(set, _) => inner(set),
-        ExprKind::Apply(_, args, _) => {
-            let Symbols { constants, variables, .. } = Symbols::of(module, [expr]);
-            // An argument may mention a bound variable that is not typed.
-            constants.is_subset(&typed.constants)
-                && variables.is_subset(&typed.variables)
-                && args.iter().all(inner)
-        }
-        kind => {
-            let mut all = true;
-            kind.for_each_child(|child| all &= inner(child));
-            all
-        }
-    }
-}
-
-#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
-fn add_typed_by_formula(module: &Module, formula: &Expr, typed: &mut Symbols) {
-    match &formula.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| add_typed_by_formula(module, item, typed)),
-        ExprKind::Apply(def, args, _) if args.is_empty() => {
-            add_typed_by_formula(module, &module.defs[*def].body, typed);
-        }
-        ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
-            typed.mark_typed(element);
-        }
-        ExprKind::Equal(left, right) => {
-            if is_typed(module, right, typed) {
-                typed.mark_typed(left);
-            }
-            if is_typed(module, left, typed) {
-                typed.mark_typed(right);
-            }
-        }
-        ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
-            typed.bind(module, binders);
-            // A formula about all members of a set that may be empty shows nothing about other symbols.
-            if binders.iter().all(|binder| binder.domain.is_none()) {
-                add_typed_by_formula(module, body, typed);
-            }
-            let domain_span = |binder: &Binder| binder.domain.as_ref().map(|domain| domain.span);
-            if binders.windows(2).any(|pair| domain_span(&pair[0]) != domain_span(&pair[1])) {
-                return;
-            }
-            // `\A x \in C : x \in S` is `C \subseteq S`.
-            let mut stated = Vec::new();
-            typed_bound_variables(module, body, typed, &mut stated);
-            for domain in binders
-                .iter()
-                .filter(|bound| stated.contains(&bound.local))
-                .filter_map(|bound| bound.domain.as_ref())
-            {
-                typed.mark_typed(domain);
-            }
-        }
-        _ => {}
-    }
-}
-
-/// Adds the symbols that the premises of a lemma (a non-temporal theorem) type.
-#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas have premises")]
-fn add_typed_by_premises(module: &Module, formula: &Expr, typed: &mut Symbols) {
-    match &formula.kind {
-        ExprKind::Implies(premise, conclusion) => {
-            add_typed_by_formula(module, premise, typed);
-            add_typed_by_premises(module, conclusion, typed);
-        }
-        ExprKind::Quantifier(Quantifier::Forall, binders, body) => {
-            // In a premise, a variable of the theorem stands for one value.
-            typed.bind(module, binders);
-            typed.unbounded.retain(|local| binders.iter().all(|binder| binder.local != *local));
-            add_typed_by_premises(module, body, typed);
-        }
-        ExprKind::Apply(def, args, _) if args.is_empty() => {
-            add_typed_by_premises(module, &module.defs[*def].body, typed);
-        }
-        _ => {}
-    }
-}
-
-/// Collects the bound variables that a formula types.
-#[expect(clippy::wildcard_enum_match_arm, reason = "few formulas state a type")]
-fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into: &mut Vec<LocalId>) {
-    match &formula.kind {
-        ExprKind::And(items) => {
-            for item in items {
-                typed_bound_variables(module, item, typed, into);
-            }
-        }
-        ExprKind::In(element, set) | ExprKind::SubsetEq(element, set) if is_typed(module, set, typed) => {
-            if let ExprKind::Local(id, _) = element.kind
-                && !typed.converted.contains(&element.span)
-            {
-                into.push(id);
-            }
-        }
-        _ => {}
-    }
-}
-
-/// A set of constants and variables.
-#[derive(Clone, Default)]
-struct Symbols {
-    constants: BTreeSet<ConstantId>,
-    variables: BTreeSet<VariableId>,
-    /// The bound variables without a domain.
-    unbounded: BTreeSet<LocalId>,
-    /// The bound variables whose domain is missing or untyped.
-    untyped: BTreeSet<LocalId>,
-    /// The expressions that are converted to another sort. A formula about such a value does not show that it
-    /// belongs to its own sort.
-    converted: Rc<BTreeSet<Span>>,
-    /// The positions of the assumptions that sort inference has read. One that it ignores types nothing.
-    assumptions: Rc<[usize]>,
-}
-
-impl Symbols {
-    /// The symbols that the formulas mention, directly or through definitions.
-    fn of<'f>(module: &Module, formulas: impl IntoIterator<Item = &'f Expr>) -> Self {
-        let mut reached = vec![false; module.defs.len()];
-        let mut symbols = Self::default();
-        for formula in formulas {
-            mark_mentioned(formula, &mut reached);
-            symbols.add_mentioned(formula);
-        }
-        mark_dependencies(module, &mut reached);
-        for (index, _) in reached.iter().enumerate().filter(|(_, reached)| **reached) {
-            symbols.add_mentioned(&module.defs[DefId::from_index(index)].body);
-        }
-        symbols
-    }
-
-    /// Records whether the domains of the binders are missing or untyped.
-    fn bind(&mut self, module: &Module, binders: &[Binder]) {
-        for binder in binders {
-            if binder.domain.is_none() {
-                self.unbounded.insert(binder.local);
-            }
-            if binder.domain.as_ref().is_some_and(|domain| is_typed(module, domain, self)) {
-                self.untyped.remove(&binder.local);
-            } else {
-                self.untyped.insert(binder.local);
-            }
-        }
-    }
-
-    fn len(&self) -> usize {
-        self.constants.len() + self.variables.len()
-    }
-
-    /// Marks a symbol as typed. `F(1, x)` and `F(x, x)` do not type the operator `F`, but `F(x, y)` does if `x` and
-    /// `y` are unbounded.
-    fn mark_typed(&mut self, expr: &Expr) {
-        let are_arbitrary = |args: &[Expr]| {
-            let mut seen = BTreeSet::new();
-            let is_new = |arg: &Expr| matches!(arg.kind, ExprKind::Local(id, _) if self.unbounded.contains(&id) && seen.insert(id));
-            args.iter().all(is_new)
-        };
-        let is_instance = matches!(&expr.kind, ExprKind::Constant(_, args) if !are_arbitrary(args));
-        if !is_instance && !self.converted.contains(&expr.span) {
-            self.add(expr);
-        }
-    }
-
-    /// Adds `expr` if it is a constant or a variable.
-    #[expect(clippy::wildcard_enum_match_arm, reason = "two kinds are symbols")]
-    fn add(&mut self, expr: &Expr) {
-        match &expr.kind {
-            ExprKind::Constant(id, _) => {
-                self.constants.insert(*id);
-            }
-            ExprKind::Variable(id, _) => {
-                self.variables.insert(*id);
-            }
-            _ => {}
-        }
-    }
-
-    fn add_mentioned(&mut self, expr: &Expr) {
-        self.add(expr);
-        expr.kind.for_each_child(|child| self.add_mentioned(child));
     }
 }
 
@@ -471,7 +218,10 @@ pub(super) struct AssumedSorts {
 /// Computes the implicit assumptions about sorts.
 pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> AssumedSorts {
     let module = infer.module;
-    let typed = typed_symbols(infer, kept);
+    let typed = typed_symbols(infer, kept, Sources::Total);
+    let conditional = conditionally_typed(infer, kept);
+    // The well-definedness conditions trust no variable that lacks an implicit assumption, so any source will do.
+    let typed_state = typed_symbols(infer, kept, Sources::Partial);
     let mut found: Vec<ImplicitAssumption> = Vec::new();
     let mut errors = Vec::new();
     let mut borrowed = BTreeSet::new();
@@ -493,12 +243,17 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
         };
         let mut known = typed.clone();
         add_typed_by_premises(module, &fact.statement, &mut known);
-        let is_untyped =
-            |id: &ConstantId| !known.constants.contains(id) && constant_formula(infer, *id).is_some();
+        let is_untyped = |id: &ConstantId| {
+            !known.constants.contains(id)
+                && !conditional.contains(id)
+                && constant_formula(infer, *id).is_some()
+        };
         let mut untyped: Vec<ConstantId> = mentioned.iter().copied().filter(is_untyped).collect();
         remove_implied(module, &known, &mut untyped);
         // In a temporal theorem, the specification determines the values of the variables.
         let is_lemma = fact.statement.level < Level::Temporal;
+        let mut known = typed_state.clone();
+        add_typed_by_premises(module, &fact.statement, &mut known);
         let is_untyped = |id: &VariableId| {
             is_lemma && !known.variables.contains(id) && variable_formula(infer, *id).is_some()
         };
@@ -551,7 +306,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
             }
         }
     }
-    indirect::add_sort_assumptions(infer, kept, &typed, &mut found);
+    indirect::add_sort_assumptions(infer, kept, &typed, &conditional, &mut found);
     errors.extend(found.iter().filter_map(|assumption| recursive_sort_error(infer, assumption)));
     AssumedSorts { assumptions: found, errors, borrowed }
 }
@@ -576,7 +331,7 @@ fn recursive_sort_error(infer: &Infer<'_>, assumption: &ImplicitAssumption) -> O
 
 /// The record sorts in untyped constants, whose records may have fields that the module does not mention.
 pub(super) fn open_records(infer: &Infer<'_>, kept: &[usize]) -> BTreeSet<ClassId> {
-    let typed = typed_symbols(infer, kept);
+    let typed = typed_symbols(infer, kept, Sources::Partial);
     let mut leaves = IndexSet::new();
     for (id, _) in infer.module.constants.iter_enumerated().filter(|(id, _)| !typed.constants.contains(id)) {
         infer.store.leaves(infer.constants[id.index()].1, &mut leaves);

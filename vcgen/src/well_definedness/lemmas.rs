@@ -7,13 +7,11 @@
 //! but stays a symbol for the solver.
 
 use std::collections::BTreeSet;
-use std::rc::Rc;
 
 use lang::typed::{Expr, ExprKind, Quantifier, Time, VariableId};
 
 use super::condition::{Scope, distinct, within};
 use super::exemptions::has_empty_domain;
-use super::type_facts::TypeFact;
 use super::{Analysis, BranchWalk, Condition, Demand, Range, Walk, out_of_sort};
 use crate::action::{Branch, branches};
 use crate::alpha::is_alpha_equivalent;
@@ -43,10 +41,9 @@ impl LemmaConditions {
         let premises = premises_of(program, lemma);
         // A variable that an action leaves unspecified is a mistake, not a missing premise.
         let has_action = premises.iter().any(|premise| action_branches(program, premise).is_some());
-        let facts: Vec<_> = premises.iter().flat_map(|premise| TypeFact::all_of(program, premise)).collect();
         let mut assumed = BTreeSet::new();
         loop {
-            let found = Self::given(program, lemma, &facts, &assumed);
+            let found = Self::given(program, lemma, &assumed);
             let needed = found.conditions.iter().filter_map(Condition::untyped_variable);
             let needed: BTreeSet<_> = needed.filter(|(_, time)| *time == Time::Now || !has_action).collect();
             let n_assumed = assumed.len();
@@ -65,19 +62,13 @@ impl LemmaConditions {
         Self { conditions: distinct(walk.visit(lemma, Demand::Hypothesis)), ..Self::default() }
     }
 
-    fn given(
-        program: &Program,
-        lemma: &Expr,
-        facts: &[Rc<TypeFact>],
-        assumed: &BTreeSet<(VariableId, Time)>,
-    ) -> Self {
+    fn given(program: &Program, lemma: &Expr, assumed: &BTreeSet<(VariableId, Time)>) -> Self {
         let variables = || program.module.variables.ids();
-        let mut analysis = Analysis::new(
+        let analysis = Analysis::new(
             program,
             variables().filter(|id| !assumed.contains(&(*id, Time::Now))).collect(),
             &[],
         );
-        analysis.distrust(facts);
         let typed_next: BTreeSet<VariableId> =
             variables().filter(|id| assumed.contains(&(*id, Time::Next))).collect();
         let walk = || Walk { typed_next: typed_next.clone(), ..analysis.walk() };

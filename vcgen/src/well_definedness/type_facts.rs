@@ -14,7 +14,7 @@ use std::rc::Rc;
 use lang::source::Span;
 use lang::typed::{Binder, Expr, ExprKind as K, LocalId, Quantifier, Time};
 
-use super::{Analysis, Bound, Condition, Demand, Walk, is_plain};
+use super::{Bound, Condition, Demand, Walk, is_plain};
 use crate::alpha::{AlphaEquivalent, is_alpha_equivalent};
 use crate::expr;
 use crate::program::Program;
@@ -85,22 +85,6 @@ impl TypeFact {
     /// Whether the fact is about this term, with no guard.
     pub(super) fn is_about(&self, term: &Expr) -> bool {
         self.is_unguarded() && is_alpha_equivalent(&self.subject, term)
-    }
-
-    /// Whether the fact is about a constant, or about all results of a constant operator.
-    fn types_constant(&self) -> bool {
-        let is_any = |arg: &Expr| {
-            self.binders
-                .iter()
-                .any(|it| it.domain.is_none() && matches!(arg.kind, K::Local(id) if id == it.local))
-        };
-        match &self.subject.kind {
-            K::Constant(_) => true,
-            K::ConstantApply(_, args) => args
-                .iter()
-                .all(|arg| is_any(arg) || (self.binders.is_empty() && matches!(arg.kind, K::Local(_)))),
-            _ => false,
-        }
     }
 
     fn is_unguarded(&self) -> bool {
@@ -308,9 +292,7 @@ impl Walk<'_> {
         let is_symbol =
             matches!(term.kind, K::Local(_) | K::Constant(_) | K::ConstantApply(..) | K::Variable(..));
         let is_usable = |fact: &&Rc<TypeFact>| {
-            // Sort inference adds an implicit assumption about a constant that only `<=>` relates to a truth
-            // value.
-            (fact.relation != Relation::Equivalence || matches!(term.kind, K::Constant(_)))
+            fact.relation != Relation::Equivalence
                 && !self.facts_in_use.iter().any(|used| Rc::ptr_eq(used, fact))
         };
         let facts = self.facts.iter().chain(&self.analysis.facts).filter(is_usable);
@@ -371,35 +353,5 @@ impl Walk<'_> {
             premises: premises.map(|premise| expr::substitute(program, &premise, map)).collect(),
             conditions: conditions.iter().map(|it| it.instantiate(program, map, Time::Now)).collect(),
         }
-    }
-}
-
-impl Analysis<'_> {
-    /// Marks as untyped each constant that an assumption or a premise puts into a set that may be undefined.
-    /// Sort inference takes such a constant to lie in its sort; after this, each use of it must prove the
-    /// well-definedness conditions of the set.
-    pub(super) fn distrust(&mut self, facts: &[Rc<TypeFact>]) {
-        // Check without the facts, so that a constant's type is not justified by that constant itself.
-        let trusted = std::mem::take(&mut self.facts);
-        let mut pending: Vec<&Rc<TypeFact>> = facts.iter().filter(|fact| fact.guards.is_empty()).collect();
-        pending.retain(|fact| fact.types_constant());
-        loop {
-            self.summaries.take();
-            let is_sure = |fact: &&Rc<TypeFact>| {
-                self.walk().evidence_from(fact, &BTreeMap::new()).conditions.is_empty()
-            };
-            let (sure, doubtful): (Vec<_>, Vec<_>) = pending.into_iter().partition(is_sure);
-            if doubtful.is_empty() {
-                break;
-            }
-            for fact in doubtful {
-                if let K::Constant(id) | K::ConstantApply(id, _) = fact.subject.kind {
-                    self.untyped_constants.insert(id);
-                }
-            }
-            pending = sure;
-        }
-        self.summaries.take();
-        self.facts = trusted;
     }
 }

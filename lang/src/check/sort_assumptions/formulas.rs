@@ -140,13 +140,15 @@ impl<'i, 'm> Writer<'i, 'm> {
 
         self.enclosing.push(class);
         let shapes = store.shapes(class);
-        let formula = if must_be_record {
-            self.is_record(value, shapes, depth)
-        } else {
-            self.if_record(value, shapes, depth)
-        };
+        let mut conjuncts = Vec::new();
+        if must_be_record {
+            conjuncts.extend(self.is_record(value, shapes, depth));
+        }
+        if shapes.len() > 1 {
+            conjuncts.extend(self.if_record(value, shapes, depth));
+        }
         self.enclosing.pop();
-        formula
+        (!conjuncts.is_empty()).then(|| conjuncts.join(" /\\ "))
     }
 
     /// That the fields of a value have their sorts if it is a record with one of these shapes.
@@ -241,7 +243,11 @@ fn set_of_sort(store: &Store, sort: SortVar) -> Option<String> {
         Node::Set(element) => set_of_sort(store, *element).map(|set| format!("SUBSET {set}")),
         // TLA+ has no product of one set: `(BOOLEAN)` would be the Booleans themselves.
         Node::Tuple(parts) | Node::Literal(parts) if parts.len() > 1 => {
-            let sets: Option<Vec<String>> = parts.iter().map(|part| set_of_sort(store, *part)).collect();
+            let factor = |part: &SortVar| {
+                let set = set_of_sort(store, *part)?;
+                Some(if matches!(store.node(*part), Node::Set(_)) { format!("({set})") } else { set })
+            };
+            let sets: Option<Vec<String>> = parts.iter().map(factor).collect();
             sets.map(|sets| format!("({})", sets.join(" \\X ")))
         }
         Node::Link(_)

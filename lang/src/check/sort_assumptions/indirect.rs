@@ -4,6 +4,8 @@
 //! With `ASSUME N \in Int => P`, the prover takes `N` for an integer and so proves `P` outright. That needs
 //! `N \in Int`, although `P` does not mention `N`.
 
+use std::collections::BTreeSet;
+
 use super::{
     Infer, Symbols, add_typed_by_premises, assumed_sort_formula, constant_sort_formula, infer_in_isolation,
     is_theorem, remove_implied,
@@ -12,11 +14,12 @@ use crate::ids::Id;
 use crate::typed::{ConstantId, ImplicitAssumption, ImplicitAssumptionKind};
 
 /// Adds these facts to the sort assumptions in `found`, or adds new ones. `typed` are the constants of known
-/// type.
+/// type, and `conditional` those that are conditionally typed.
 pub(super) fn add_sort_assumptions(
     infer: &Infer<'_>,
     kept: &[usize],
     typed: &Symbols,
+    conditional: &BTreeSet<ConstantId>,
     found: &mut Vec<ImplicitAssumption>,
 ) {
     let module = infer.module;
@@ -40,7 +43,8 @@ pub(super) fn add_sort_assumptions(
         };
         let mut untyped: Vec<ConstantId> =
             Symbols::of(module, [&fact.statement]).constants.into_iter().collect();
-        untyped.retain(|id| !known.constants.contains(id) && !is_bound(id) && sort_assumption(*id).is_some());
+        untyped.retain(|id| !known.constants.contains(id) && !conditional.contains(id));
+        untyped.retain(|id| !is_bound(id) && sort_assumption(*id).is_some());
         remove_implied(module, &known, &mut untyped);
         if untyped.is_empty() {
             continue;

@@ -1,0 +1,3 @@
+---- MODULE OnlyInheritsBase ----
+THEOREM False == FALSE
+====
