@@ -10,7 +10,7 @@ inputs:
     description: Further options of `paxprove prove`, separated by white space.
     default: ""
   require-proof:
-    description: With `false`, exit code 3 (undecided) is only a warning.
+    description: With `false`, a property without a proof is only a warning.
     default: "true"
 
 outputs:
@@ -65,11 +65,19 @@ runs:
         read -ra options <<< "${OPTIONS//$'\n'/ }"
 
         code=0
-        "$RUNNER_TEMP/paxprove/bin/paxprove" prove --format github "${options[@]}" -- "$FOLDER" || code=$?
+        report="$RUNNER_TEMP/paxprove-report.json"
+        rm -f "$report"
+        "$RUNNER_TEMP/paxprove/bin/paxprove" prove --format github --emit "json=$report" "${options[@]}" -- "$FOLDER" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
 
         if [ "$code" = 3 ] && [ "$REQUIRE_PROOF" = false ]; then
-          echo "::warning::paxprove has left some models undecided"
-          code=0
+          if [ ! -s "$report" ]; then
+            echo "::error::paxprove has ended without a report"
+          elif grep -Eq '"check": ?"(violated|evaluation-error)"' "$report"; then
+            echo "::error::a model is violated, or cannot be evaluated"
+          else
+            echo "::warning::paxprove has left some models undecided"
+            code=0
+          fi
         fi
         exit "$code"

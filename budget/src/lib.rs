@@ -54,6 +54,8 @@ pub enum Work {
     SolverCall,
     /// A resource unit of the SMT solver.
     ResourceUnit,
+    /// The same in a query of the kernel, which uses fewer theories.
+    KernelUnit,
 }
 
 impl Work {
@@ -78,12 +80,18 @@ impl Work {
             Self::Lowering => 700,
             Self::SolverCall => 3_000_000,
             Self::ResourceUnit => 500,
+            Self::KernelUnit => 300,
         }
     }
 
     /// The time that this many units take.
     pub const fn times(self, n_units: u64) -> Duration {
         Duration::from_nanos(self.rate().saturating_mul(n_units))
+    }
+
+    /// The number of units that take this time.
+    pub fn units_in(self, time: Duration) -> u64 {
+        nanoseconds(time) / self.rate()
     }
 
     /// Adds this many units to the work of this thread.
@@ -143,6 +151,11 @@ impl Budget {
     pub fn left(self) -> Duration {
         let start = if self.thread == current_thread() { self.start } else { 0 };
         Duration::from_nanos(self.allowed.saturating_sub(SPENT.get() - start))
+    }
+
+    /// Whether it can be exhausted.
+    pub fn is_limited(self) -> bool {
+        self.allowed < u64::MAX
     }
 
     /// Whether no more work is allowed.

@@ -2,7 +2,7 @@
 //!
 //! Invariant: the first reason is kept, and the flag is never cleared.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, OnceLock};
 use std::thread;
@@ -16,6 +16,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub struct Stop {
     flag: Arc<AtomicBool>,
     reason: Arc<OnceLock<Reason>>,
+    n_shortages: Arc<AtomicU64>,
 }
 
 /// The reason for a cancellation.
@@ -47,6 +48,16 @@ impl Stop {
     /// The reason, if the work was canceled.
     pub fn reason(&self) -> Option<Reason> {
         self.reason.get().copied()
+    }
+
+    /// Asks the work to give up its current task, because memory is short. The rest of it may go on.
+    pub fn report_shortage(&self) {
+        self.n_shortages.fetch_add(1, Ordering::Relaxed);
+    }
+
+    /// How often a shortage has been reported.
+    pub fn n_shortages(&self) -> u64 {
+        self.n_shortages.load(Ordering::Relaxed)
     }
 
     /// Runs `work` with a token that is set when this one is, or for [`Reason::Time`] once `is_due` holds.

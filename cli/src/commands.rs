@@ -127,6 +127,11 @@ fn dispatch(cli: &Cli, supervisor: &Supervisor) -> ExitStatus {
         Some(Command::Man) => pages::man(),
         Some(Command::SolveWorker) => return worker::run(),
     };
+    print_output(result)
+}
+
+/// Prints the output of a command, or its error.
+pub(crate) fn print_output(result: Result<Output>) -> ExitStatus {
     match result.and_then(|output| write_stdout(&output.text).map(|()| output.status)) {
         Ok(status) => status,
         Err(error) => {

@@ -2,7 +2,8 @@
 //!
 //! Invariant: an interrupt gets a response within half a second. Usually that is the command's own report of
 //! its results so far. If the report takes longer, a message says so, and a second interrupt exits at once.
-//! If the command does not stop, it is abandoned and the last progress status is printed.
+//! If the command does not stop, it is abandoned: the last progress status is printed, and the report that it has left
+//! for that case.
 
 use std::io::{self, Write as _};
 use std::panic::resume_unwind;
@@ -19,6 +20,7 @@ use engine::resources::memory_kb;
 use engine::stop::{Reason, Stop};
 
 use crate::args::Global;
+use crate::commands::{Output, print_output};
 use crate::progress::{ProgressForm, ProgressState};
 
 /// The interval at which interrupts and limits are polled.
@@ -30,6 +32,8 @@ const GRACE: Duration = Duration::from_millis(350);
 const ABANDON_AFTER: Duration = Duration::from_secs(3);
 /// The same in wall-clock time, for a command that is waiting for input.
 const ABANDON_IDLE_AFTER: Duration = Duration::from_secs(20);
+/// How long a command has to free memory by giving up a task, before it is stopped.
+const TIME_TO_FREE_MEMORY: Duration = Duration::from_secs(1);
 
 /// The supervisor of a command, which connects it to the terminal and enforces its limits.
 #[derive(Clone, Debug)]
@@ -56,6 +60,19 @@ struct CurrentWork {
     saves_on_stop: bool,
     progress: Option<Arc<ProgressState>>,
     limits: Option<Limits>,
+    /// Since when the memory has been beyond its limit.
+    short_since: Option<Instant>,
+    last_report: Option<LastReport>,
+    is_abandoned: bool,
+}
+
+/// Writes the report of a command that is abandoned, from the results that it has so far.
+struct LastReport(Box<dyn FnOnce(Reason) -> Result<Output> + Send>);
+
+impl std::fmt::Debug for LastReport {
+    fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        out.write_str("LastReport")
+    }
 }
 
 /// The limits on paxprove itself, excluding its solver processes.
@@ -108,14 +125,41 @@ impl Supervisor {
             stop.set(reason);
         }
         let mut at = self.at();
-        at.has_stopped_file |= at.stop.replace(stop.clone()).is_some_and(|previous| previous.is_set());
+        at.has_stopped_file |= at.stop.replace(stop.clone()).is_some_and(|previous| has_cut_work(&previous));
         stop
     }
 
     /// Whether an interrupt or a limit has stopped any work.
     pub fn has_stopped(&self) -> bool {
         let at = self.at();
-        self.stop.is_set() || at.has_stopped_file || at.stop.as_ref().is_some_and(Stop::is_set)
+        self.stop.is_set() || at.has_stopped_file || at.stop.as_ref().is_some_and(has_cut_work)
+    }
+
+    /// Runs `work`. If the command is abandoned meanwhile, `report` gives its output instead.
+    pub(crate) fn with_last_report<T>(
+        &self,
+        report: impl FnOnce(Reason) -> Result<Output> + Send + 'static,
+        work: impl FnOnce() -> T,
+    ) -> T {
+        self.at().last_report = Some(LastReport(Box::new(report)));
+        let result = work();
+        self.at().last_report = None;
+
+        // The process ends once that report is written, and there must not be a second.
+        while self.at().is_abandoned {
+            std::thread::park();
+        }
+        result
+    }
+
+    /// Ends a command that does not stop.
+    fn abandon(&self, reason: Reason) -> ExitStatus {
+        let mut at = self.at();
+        at.is_abandoned = true;
+        let _ = io::stderr().write_all(at.final_message(reason).as_bytes());
+        let Some(LastReport(report)) = at.last_report.take() else { return ExitStatus::Undecided };
+        drop(at);
+        print_output(report(reason)).and(ExitStatus::Undecided)
     }
 
     /// Registers the current progress display.
@@ -168,8 +212,7 @@ impl Supervisor {
             let patience = if reason == Reason::Asked { ABANDON_AFTER } else { ABANDON_IDLE_AFTER };
             let is_late = waited > patience || stopwatch.has_reached(ABANDON_AFTER);
             if is_urgent || is_late && !self.at().saves_on_stop {
-                let _ = io::stderr().write_all(self.at().final_message(reason).as_bytes());
-                return ExitStatus::Undecided;
+                return self.abandon(reason);
             }
             if !std::mem::replace(&mut is_acknowledged, true) && reason == Reason::Asked {
                 let _ = writeln!(
@@ -181,26 +224,40 @@ impl Supervisor {
     }
 }
 
+/// Whether a flag has stopped the work, or a task of it.
+fn has_cut_work(stop: &Stop) -> bool {
+    stop.is_set() || stop.n_shortages() > 0
+}
+
 impl CurrentWork {
     /// Forwards an interrupt or exceeded limit to the current work, and returns the reason for stopping
     /// unless that work has already finished.
-    fn poll_stop_reason(&self, interrupt: &Stop) -> Option<Reason> {
-        let stop = self.stop.as_ref().unwrap_or(interrupt);
-        let reason = interrupt.reason().or_else(|| self.exceeded_limit());
+    fn poll_stop_reason(&mut self, interrupt: &Stop) -> Option<Reason> {
+        let stop = self.stop.as_ref().unwrap_or(interrupt).clone();
+        let reason = interrupt.reason().or_else(|| self.exceeded_limit(&stop));
         if let Some(reason) = reason {
             stop.set(reason);
         }
         stop.reason().filter(|_| !self.progress.as_ref().is_some_and(|shown| shown.is_finished()))
     }
 
-    /// Returns the limit that paxprove itself has exceeded, if any.
-    fn exceeded_limit(&self) -> Option<Reason> {
+    /// Returns the limit that paxprove itself has exceeded, if any. Too much memory first ends only the current task.
+    fn exceeded_limit(&mut self, stop: &Stop) -> Option<Reason> {
         let Limits { time, memory_kb: most } = self.limits?;
         let busy = self.progress.as_ref().and_then(|shown| shown.busy_for()).unwrap_or_default();
         if busy > time {
             return Some(Reason::Time);
         }
-        memory_kb().is_some_and(|now| now > most).then_some(Reason::Memory)
+        if memory_kb().is_none_or(|now| now <= most) {
+            self.short_since = None;
+            return None;
+        }
+
+        let since = *self.short_since.get_or_insert_with(|| {
+            stop.report_shortage();
+            Instant::now()
+        });
+        (since.elapsed() > TIME_TO_FREE_MEMORY || self.is_far_beyond_memory()).then_some(Reason::Memory)
     }
 
     /// Whether paxprove takes a quarter more memory than it may. Until then, it has time to report its results.

@@ -155,12 +155,13 @@ fn the_tasks_depend_on_neither_the_workers_nor_the_load() {
         let output = fresh_command(&[&file, "--no-kernel", "-vv", "-j", jobs]).output().expect("a run");
         assert!(output.status.success());
         let log = String::from_utf8(output.stderr).expect("UTF-8");
-        log.lines().filter_map(|line| Some(line.split_once("task: ")?.1.to_owned())).collect::<Vec<_>>()
+        let task = |line: &str| Some(line.split_once("task: ")?.1.split_once(" time=")?.0.to_owned());
+        log.lines().filter_map(task).collect::<Vec<_>>()
     };
 
     // Each line states the work of its task.
     let expected = tasks("1");
-    assert!(expected.iter().any(|task| task.starts_with("Infer")), "{expected:?}");
+    assert!(expected.len() > 3, "{expected:?}");
     std::thread::scope(|scope| {
         for jobs in ["1", "2", "5"] {
             let (tasks, expected) = (&tasks, &expected);
@@ -205,7 +206,10 @@ fn a_stored_proof_spares_the_search_but_proves_nothing_by_itself() {
             .args([&file, "-vv", "--cache", "rw", "--cache-dir", &cache])
             .output()
             .expect("a run");
-        (output.status.code(), String::from_utf8(output.stderr).expect("UTF-8").contains("task: Infer"))
+        (
+            output.status.code(),
+            String::from_utf8(output.stderr).expect("UTF-8").contains("inference has ended"),
+        )
     };
     let edit = |old: &str, new: &str| {
         let text = fs::read_to_string(&file).expect("the module");

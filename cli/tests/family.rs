@@ -358,8 +358,8 @@ fn a_bounding_override_stays_if_the_proof_needs_it() {
 
 #[test]
 fn a_bounding_override_stays_if_the_model_check_is_cut_short() {
-    // The invariant is true of all of `Nat`, and false of the model after a million steps.
-    let body = "VARIABLE x\nMany == 0..1000000\nInit == x = 0\nNext == x' = x + 1\nInv == x \\in Nat";
+    // The invariant is true of all of `Nat`, and false of the model after nine million steps.
+    let body = "VARIABLE x\nMany == 0..9000000\nInit == x = 0\nNext == x' = x + 1\nInv == x \\in Nat";
     let (code, text) = run(&[&write_model("cut-short", body, "CONSTANT Nat <- Many"), "--search", "0", "-q"]);
     assert!(code == 3 && text.contains("the model check stopped"), "{text}");
 }

@@ -440,9 +440,9 @@ fn neovim_shows_and_clears_diagnostics() {
 
 #[test]
 fn saved_conjuncts_are_judged() {
-    let conjuncts = "Conjunct1 == x < 2\nConjunct2 == x = 2 => y = 0\nConjunct3 == x >= 0\nTHEOREM";
+    let conjuncts = "Conjunct1 == x < 2\nConjunct2 == y < 3\nConjunct3 == x >= 0\nTHEOREM";
     let text =
-        COUNTER.replace("Next == Up", "Next == x < 2 /\\ Up /\\ UNCHANGED y").replace("THEOREM", conjuncts);
+        COUNTER.replace("Next == Up", "Next == x < 2 /\\ Up /\\ y' = y + 1").replace("THEOREM", conjuncts);
     let mut editor = Editor::open(&text);
 
     let is_judged = |marks: &Value| marks.to_string().contains("`Conjunct3`");

@@ -35,6 +35,7 @@ mod progress;
 mod readme;
 mod reconfiguration;
 mod releases;
+mod schedule;
 mod schema;
 mod scope;
 mod settled;

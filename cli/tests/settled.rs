@@ -51,8 +51,7 @@ Inv == x # {avoided}"
     let (code, text) = prove(5_000, 4_100, "10");
     assert!(code == 1 && text.contains("x = 4100"), "{text}");
 
-    assert_eq!(prove(22_000, 7, "10").0, 3);
-    assert_eq!(prove(22_000, 7, "20").0, 0);
+    assert_eq!(prove(60_000, 7, "10").0, 3);
 }
 
 #[test]

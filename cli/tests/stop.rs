@@ -51,7 +51,7 @@ fn assert_stopped_before_proving(output: &Output) {
     let (report, log) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert_eq!(output.status.code(), Some(3), "{report}{log}");
     assert!(
-        report.lines().last().is_none_or(|line| line.starts_with("NOT PROVED") && line.contains("stopped")),
+        report.lines().last().is_some_and(|line| line.starts_with("NOT PROVED") && line.contains("stopped")),
         "{report}"
     );
     assert!(!log.contains("\"expect\""), "{log}");
@@ -62,6 +62,16 @@ fn an_interrupt_ends_decomposition() {
     let child = spawn_and_await_progress(&[&write_large_module("interrupted")]);
     signal(&child, Signal::SIGINT);
     assert_stopped_before_proving(&child.wait_with_output().expect("the process exits"));
+}
+
+#[test]
+fn a_terminated_run_writes_every_format() {
+    let file = write_large_module("terminated");
+    let json = format!("{file}.json");
+    let child = spawn_and_await_progress(&[&file, "--emit", &format!("json={json}")]);
+    signal(&child, Signal::SIGTERM);
+    assert_stopped_before_proving(&child.wait_with_output().expect("the process exits"));
+    assert!(std::fs::read_to_string(json).expect("a report").contains("interrupted"));
 }
 
 #[test]

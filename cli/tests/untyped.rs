@@ -308,5 +308,5 @@ Balanced == total = Sum([g \in Guest |-> IF inside[g] THEN paid[g] ELSE 0], Gues
     let log = String::from_utf8_lossy(&output.stderr);
 
     assert!(output.status.success(), "{log}");
-    assert!(log.lines().any(|it| it.contains("task: untyped") && it.contains("n_proved=1")), "{log}");
+    assert!(log.lines().any(|it| it.contains("the kernel's pass") && it.contains("n_proved=1")), "{log}");
 }

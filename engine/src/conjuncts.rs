@@ -208,7 +208,17 @@ impl Judgment {
 
 /// Whether a module has definitions that are judged without being named.
 pub fn has_saved_conjuncts(root: &ast::Module) -> bool {
-    definitions(root).any(|name| is_conjunct_name(&name.text))
+    !saved_conjuncts(root).is_empty()
+}
+
+/// The names of those definitions.
+pub(crate) fn saved_conjuncts(root: &ast::Module) -> Vec<String> {
+    definitions(root).map(|name| name.text.clone()).filter(|name| is_conjunct_name(name)).collect()
+}
+
+/// The place of the name of one of them.
+pub(crate) fn definition_span(root: &ast::Module, name: &str) -> Option<Span> {
+    definitions(root).find(|it| it.text == name).map(|it| it.span)
 }
 
 /// Whether an id has the form of one that only judging creates.

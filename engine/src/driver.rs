@@ -31,6 +31,7 @@ use vcgen::graph;
 use vcgen::obligation::ObligationIdx;
 use vcgen::step_limit::StepLimit;
 
+use crate::account::Account;
 use crate::assumptions::{self as implicit_assumptions, WithheldAssumption};
 use crate::attempt::{Attempt, Solving, Withdrawn};
 use crate::cache::Cache;
@@ -65,7 +66,7 @@ use crate::written::{self, CheckedProofs, WrittenTheorems};
 pub use cached_proof::last_proof_digest;
 use strict::prove_strictly;
 
-/// What a run is for. It chooses the plan of the search.
+/// What a run is for. It chooses the settings of the search.
 #[derive(Clone, Debug, Default)]
 pub enum Purpose {
     /// Proving the theorems.
@@ -218,6 +219,15 @@ pub struct Run {
     pub model: Option<ModelOutcome>,
 }
 
+impl Run {
+    /// Adds the warning that a limit has ended the run before its proof had a result.
+    pub fn record_stop(&mut self, reason: Reason) {
+        let message = format!("the proof has no result: {}", crate::wording::stop_text(reason));
+        let warning = Diagnostic::error(Code("stopped"), message, self.front.ast.name.span, "not proved");
+        self.front.add_diagnostics([warning.warning()]);
+    }
+}
+
 /// The results for a module's obligations.
 #[derive(Debug)]
 pub struct Proof {
@@ -245,8 +255,8 @@ pub struct Proof {
     pub findings: Findings,
     /// The proofs of some theorems for wider families than that of this run.
     pub wider: Vec<families::WiderProof>,
-    /// The processor time that the kernel's default run may take, if the run has a limit.
-    pub time_left: Option<Duration>,
+    /// The work that the account has left for the kernel's default run, if it limits the whole proof.
+    pub work_left: Option<Duration>,
     /// The implicit assumptions that theorems need and that were not added.
     pub withheld: Vec<WithheldAssumption>,
     /// The result of rechecking decomposition, if requested.
@@ -359,7 +369,8 @@ pub fn read_unconfigured(file: &Path, wanted: &ProofRequest, until: Until) -> Re
     Ok(loaded.into_iter().map(|loaded| front(file, loaded, StageTimes::default(), until)).collect())
 }
 
-/// Like [`read_all`], but drops the modules without a selected obligation, unless that would drop all.
+/// Like [`read_all`], but a partial selection drops the modules without a selected obligation, unless that would drop
+/// all.
 pub fn read_selected(
     file: &Path,
     wanted: &ProofRequest,
@@ -371,7 +382,7 @@ pub fn read_selected(
         let Some(it) = &front.decomposition else { return true };
         it.tree.obligations.ids().any(|idx| verdict::is_selected_with_owner(it, selection, idx))
     };
-    if fronts.iter().any(is_wanted) {
+    if !selection.is_everything() && fronts.iter().any(is_wanted) {
         fronts.retain(is_wanted);
     }
     Ok(fronts)
@@ -473,6 +484,21 @@ pub(crate) fn prove_with(
     families::prove(front, selection, solving, &implicit_assumptions::withhold_conflicting, finish)
 }
 
+/// Proves a module without a configuration within this much work, whatever its author has written.
+pub(crate) fn prove_within(front: Front, work: Duration, solving: &Solving<'_>) -> Result<Run> {
+    let request = Request {
+        selection: Selection::everything(),
+        goals: None,
+        conjectures: &[],
+        account: &Account::new(work),
+        kept: Duration::ZERO,
+        is_all_charged: true,
+    };
+    let mut run = prove_checked(Run { front, proof: None, model: None }, request, solving)?;
+    implicit_assumptions::withhold_conflicting(&mut run);
+    Ok(run)
+}
+
 /// Proves a module whose model has been checked.
 fn prove_checked(run: Run, request: Request<'_>, solving: &Solving<'_>) -> Result<Run> {
     let mut run = prove_and_relate_to_model(run, request, solving)?;
@@ -562,7 +588,11 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
         front.decomposition.take_if(|_| solving.stop.is_set());
     }
     let Some((decomposition, module)) = front.decomposition.take().zip(front.typed.clone()) else {
-        return Ok(Run { front, proof: None, model: None });
+        let mut run = Run { front, proof: None, model: None };
+        if let Some(reason) = solving.stop.reason().filter(|_| !run.front.has_errors()) {
+            run.record_stop(reason);
+        }
+        return Ok(run);
     };
 
     let start = &cached_proof::starting_point(&front, selection, solving);
@@ -633,6 +663,7 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
     let of_imports =
         others.iter().flat_map(|(module, other)| other.internal.iter().map(move |it| (module, it)));
     verdicts.internal.extend(of_imports.map(|(module, problem)| format!("in `{module}`: {problem}")));
+    let limit = limit.filter(|_| !verdicts.is_verified());
     let proof = Proof {
         attempts,
         verdicts,
@@ -646,7 +677,7 @@ fn prove_theorems(mut front: Front, request: Request<'_>, solving: &Solving<'_>)
         denied: Vec::new(),
         findings,
         wider: Vec::new(),
-        time_left: None,
+        work_left: None,
         withheld: Vec::new(),
         recheck: None,
         kernel: None,

@@ -11,14 +11,15 @@ use lang::ast::UnitKind;
 use lang::config::{self, Config};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::read;
-use lang::source::SourceMap;
+use lang::source::{SourceMap, Span};
 use walkdir::{DirEntry, WalkDir};
 
 use crate::configuration::{has_extension, is_module, module_path};
 use crate::conjuncts::theorem_name;
-use crate::driver::{Run, exit};
+use crate::driver::{self, Run, Until, exit};
 use crate::exit::ExitStatus;
 use crate::load::{self, LoadedModule, has_theorem};
+use crate::resources::StageTimes;
 use crate::verdict::TheoremStatus;
 use crate::wording::listed;
 
@@ -35,7 +36,7 @@ pub struct Entry {
 }
 
 /// A module with its configuration.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Model {
     /// The file of the module.
     pub module: PathBuf,
@@ -178,6 +179,22 @@ fn defines_all(loaded: &LoadedModule, config: &Config) -> bool {
 
     let behavior = [&config.specification, &config.init, &config.next].into_iter().flatten();
     behavior.chain(&config.invariants).chain(&config.properties).all(|name| is_defined(&name.text))
+}
+
+/// The run for an entry that cannot be checked, whose only content is the error. So every format has that.
+pub fn failed_run(path: &Path, message: &str) -> Run {
+    let mut sources = SourceMap::default();
+    let text = fs::read(path).map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).unwrap_or_default();
+    let start = Span { file: sources.add(path.display().to_string(), text), start: 0, end: 0 };
+
+    let mut root = lang::parse::parse(start.file, "").value;
+    root.name.text = path.file_stem().unwrap_or_default().to_string_lossy().into_owned();
+    let code = Code(if has_extension(path, "cfg") { "invalid-configuration" } else { "unreadable-file" });
+    let loaded = LoadedModule {
+        diagnostics: vec![Diagnostic::error(code, message, start, "not checked")],
+        ..LoadedModule::from_parsed(sources, root, Vec::new(), None)
+    };
+    Run { front: driver::front(path, loaded, StageTimes::default(), Until::Typed), proof: None, model: None }
 }
 
 /// Whether a run has found the violation that its configuration expects. If not, the run gets an error.

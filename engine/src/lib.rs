@@ -5,6 +5,7 @@
 //!      ─lower→ verification condition ─discharge→ outcome ─judge→ verdict
 //! ```
 
+mod account;
 pub mod assumptions;
 pub mod attempt;
 pub mod cache;

@@ -118,7 +118,7 @@ pub fn sibling_module_names(sources: &SourceMap, root: &ast::Module) -> Vec<Stri
 /// diagnostics move to that module.
 pub(crate) fn drop_main_without_theorems(loaded: &mut Vec<LoadedModule>) {
     let [main, next, ..] = loaded.as_mut_slice() else { return };
-    if main.configuration.is_some() || has_claim(main) || has_error(main) {
+    if main.configuration.is_some() || main.model.is_some() || has_claim(main) || has_error(main) {
         return;
     }
     let of_file =

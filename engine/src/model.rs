@@ -15,6 +15,7 @@ mod backend;
 mod cached_check;
 mod coincidences;
 mod constant_goals;
+pub(crate) mod continued_check;
 mod each_invariant;
 mod exhaustion;
 pub mod facts;
@@ -43,11 +44,14 @@ use serde::{Deserialize, Serialize};
 
 use self::assumptions::Strength;
 use self::backend::Value;
+use self::cached_check::CachedCheck;
 use self::coincidences::NeighborCheck;
+use self::continued_check::Checkpoint;
 use self::family::Family;
 use crate::attempt::Solving;
 use crate::configuration::Configuration;
 use crate::load::LoadedModule;
+use crate::module_files::ReadRecording;
 use crate::stop::Stop;
 use crate::wording::{counted, grouped};
 
@@ -75,6 +79,9 @@ struct SharedModel {
     /// Why there is no model to check, such as a constant without a value.
     unavailable: Option<String>,
     check: OnceLock<ModelCheck>,
+    /// The state of that check at its limit, and its result if it has been continued.
+    checkpoint: OnceLock<Vec<u8>>,
+    continued: OnceLock<ModelCheck>,
     /// The search that makes no arbitrary choice, if it has seen all states or a violation.
     exhaustive: OnceLock<Option<ModelCheck>>,
     truths: Mutex<BTreeMap<String, Option<bool>>>,
@@ -217,6 +224,8 @@ pub(crate) fn prepare_for(loaded: &mut LoadedModule, config: &Config) {
             spec,
             unavailable,
             check: OnceLock::new(),
+            checkpoint: OnceLock::new(),
+            continued: OnceLock::new(),
             exhaustive: OnceLock::new(),
             truths: Mutex::default(),
             neighbors: Mutex::default(),
@@ -314,14 +323,30 @@ impl ConfiguredModel {
         if !self.is_original {
             return ModelCheck::not_checked("the module was changed".to_owned());
         }
-        let SharedModel { configuration, spec, unavailable, check, .. } = &*self.shared;
-        let run = || match unavailable {
+        let run = || match &self.shared.unavailable {
             Some(reason) => ModelCheck::not_checked(reason.clone()),
-            None => cached_check::check_once(spec, solving, || {
-                backend::check(spec, &configuration.config, solving)
-            }),
+            None => self.check_briefly(solving),
         };
-        check.get_or_init(run).clone()
+        self.shared.check.get_or_init(run).clone()
+    }
+
+    fn check_briefly(&self, solving: &Solving<'_>) -> ModelCheck {
+        let SharedModel { configuration, spec, .. } = &*self.shared;
+        let cached = CachedCheck::new(spec, "brief", solving);
+        if let Some(check) = cached.load() {
+            return check;
+        }
+
+        let (recording, checkpoint) = (ReadRecording::start(), Checkpoint::to_save());
+        let check = backend::check(spec, &configuration.config, &checkpoint, solving);
+        if !solving.stop.is_set() {
+            cached.store(&check, &recording);
+        }
+        // A search that resumes would not read the same files again, and so its cached result would not depend on them.
+        if let Some(bytes) = checkpoint.take().filter(|_| recording.reads().is_empty()) {
+            self.shared.checkpoint.get_or_init(|| bytes);
+        }
+        check
     }
 
     /// The configured invariants that a short check finds false or undefined, each with its trace. The check of the

@@ -116,6 +116,11 @@ impl Content {
 pub struct FileReads(BTreeMap<String, Content>);
 
 impl FileReads {
+    /// Whether no file was read.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// The first file that the module at this path would now find changed. If there is none, the files count as
     /// read, because the caller goes on to use the result.
     pub fn first_changed(&self, module: &Path) -> Option<&str> {

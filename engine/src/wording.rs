@@ -6,6 +6,17 @@ use vcgen::obligation::ObligationKind;
 
 use crate::search::is_cut_off;
 
+/// The limit that has stopped a run, with its option.
+pub fn stop_text(reason: crate::stop::Reason) -> &'static str {
+    use crate::stop::Reason;
+    match reason {
+        Reason::Asked => "interrupted",
+        Reason::Deadline => "out of time (`--time-limit`)",
+        Reason::Time => "out of time (`--timeout`)",
+        Reason::Memory => "out of memory (`--memory`)",
+    }
+}
+
 /// Describes why the solver returned unknown, and whether a larger budget may help.
 pub fn reason_text(reason: &UnknownReason) -> String {
     match reason {

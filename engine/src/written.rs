@@ -10,9 +10,11 @@ mod theorems;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, OnceLock, PoisonError};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::Result;
+use budget::{Budget, Work};
+use kernel::Solver as _;
 use lang::ast::{self, ProofKind, UnitKind};
 use lang::diag::Diagnostic;
 use lang::ids::Id;
@@ -36,6 +38,10 @@ use crate::select::Selection;
 
 /// The processor time of one query. A matching loop is slow to use up resource units.
 const CALL_TIME: Duration = Duration::from_secs(5);
+/// How often the results of a running check are written to the cache.
+const STORING_INTERVAL: Duration = Duration::from_secs(10);
+/// The reason of a leaf that the run has not reached.
+const NOT_TRIED: &str = "it was not tried, because the run reached a limit first";
 
 /// How written proofs are checked.
 #[derive(Clone, Copy, Debug, Default)]
@@ -164,6 +170,17 @@ pub fn check(
     selection: &Selection,
     solving: &Solving<'_>,
 ) -> Result<CheckedProofs> {
+    check_within(front, wanted, selection, Budget::UNLIMITED, solving)
+}
+
+/// [`check`] within a budget. Cached results cost nothing, so a later run goes on where this one has stopped.
+pub(crate) fn check_within(
+    front: &Front,
+    wanted: &BTreeSet<usize>,
+    selection: &Selection,
+    budget: Budget,
+    solving: &Solving<'_>,
+) -> Result<CheckedProofs> {
     let options = Options { purpose: Purpose::Steps, ..Options::default() };
     let resolved = resolve_with(&front.ast, &front.library, UnparsedNames::default(), &options);
     if resolved.has_errors() {
@@ -221,15 +238,17 @@ pub fn check(
         is_false: &is_false,
         on_result: &|id, is_closed, rlimit| report_progress(&names[&id], is_closed, rlimit, solving),
     };
-    let mut outcome = search(front, &request, solving)?;
+    let mut outcome = search(front, &request, budget, solving)?;
 
     let core = probe.and_then(|id| outcome.leaves.remove(&id)?.used);
     let (_, mut found) = refuter.into_inner().unwrap_or_else(PoisonError::into_inner);
     let mut answers = BTreeMap::new();
     for id in leaves.iter().copied().chain(outcome.leaves.keys().copied()).collect::<BTreeSet<_>>() {
         let result = outcome.leaves.entry(id).or_default();
-        let answer =
-            found.remove(&id).map_or_else(|| answer(front, &module, id, result, solving), LeafAnswer::False);
+        let is_over = budget.is_exhausted() || solving.stop.is_set();
+        let answer = found
+            .remove(&id)
+            .map_or_else(|| answer(front, &module, id, result, is_over, solving), LeafAnswer::False);
         answers.insert(id, checked_leaf(front, &module, &facts, id, answer, result.rlimit));
     }
 
@@ -244,7 +263,7 @@ pub fn check(
     }
 
     Ok(CheckedProofs {
-        warnings: messages::warnings(&module, &answers, solving.stop.is_set()),
+        warnings: messages::warnings(&module, &answers),
         contradiction: core.and_then(|it| messages::contradiction(&module, &it)),
         leaves: answers.into_values().collect(),
         results: Some(ClaimResults { module, outcome, answers: all_answers }),
@@ -281,7 +300,7 @@ fn add_contradiction(module: &mut Module) -> Option<LeafId> {
 }
 
 /// Runs the kernel's search with the cached results of its queries.
-fn search(front: &Front, request: &Request<'_>, solving: &Solving<'_>) -> Result<Outcome> {
+fn search(front: &Front, request: &Request<'_>, budget: Budget, solving: &Solving<'_>) -> Result<Outcome> {
     let cache = solving.cache.filter(|_| !solving.steps.is_uncached);
     let entry =
         format!("steps {} {} {}", crate::identity::z3_version(), solving.limits.seed, front.identity(false));
@@ -290,10 +309,29 @@ fn search(front: &Front, request: &Request<'_>, solving: &Solving<'_>) -> Result
     let workers = (0..n_workers).map(|it| solving.backends.backend(it, solving.stop));
     let limits = Limits { timeout: solving.limits.timeout.min(CALL_TIME), ..solving.limits };
     let pool = Pool::new(workers, limits, solving.stop)
-        .with_results(&cache.map(|it| it.step_results(&entry)).unwrap_or_default());
-    let outcome = steps::check(request, &pool)?;
+        .with_results(&cache.map(|it| it.step_results(&entry)).unwrap_or_default())
+        .with_free_results()
+        .with_budget(Work::KernelUnit.units_in(budget.left()));
 
-    cache.inspect(|it| it.store_step_results(&entry, &pool.export()));
+    // The results are stored as they come, so that even a run that is killed has not been in vain.
+    let store = || cache.inspect(|it| it.store_step_results(&entry, &pool.export_with_unused()));
+    let last_stored = Mutex::new(Instant::now());
+    let on_result = |id, is_closed, rlimit| {
+        (request.on_result)(id, is_closed, rlimit);
+        let mut last_stored = last_stored.lock().unwrap_or_else(PoisonError::into_inner);
+        if last_stored.elapsed() >= STORING_INTERVAL {
+            store();
+            *last_stored = Instant::now();
+        }
+    };
+    let outcome = steps::check(&Request { on_result: &on_result, ..*request }, &pool)?;
+    Work::KernelUnit.charge(pool.spent());
+
+    if pool.is_exhausted() {
+        store();
+    } else {
+        cache.inspect(|it| it.store_step_results(&entry, &pool.export()));
+    }
     pool.take_error().inspect(|error| tracing::warn!("a query for a step has failed: {error}"));
     Ok(outcome)
 }
@@ -304,6 +342,7 @@ fn answer(
     module: &Module,
     id: LeafId,
     result: &mut LeafResult,
+    is_over: bool,
     solving: &Solving<'_>,
 ) -> LeafAnswer {
     if module.proofs.leaves[id].kind == LeafKind::Omitted {
@@ -314,8 +353,12 @@ fn answer(
             .map_or(LeafAnswer::Proved, LeafAnswer::LacksCitation);
     }
 
-    result.used =
-        module.proofs.leaves[id].is_written().then(|| sorted::prove(front, module, id, solving)).flatten();
+    if is_over && result.rlimit == 0 && result.obstacle.is_none() {
+        return LeafAnswer::Undecided(Some(NOT_TRIED.to_owned()));
+    }
+
+    let is_due = module.proofs.leaves[id].is_written() && !is_over;
+    result.used = is_due.then(|| sorted::prove(front, module, id, solving)).flatten();
     if result.used.is_some() {
         LeafAnswer::Unconfirmed
     } else {

@@ -44,6 +44,8 @@ pub(crate) struct Simplifier {
     terms: Memo<Term>,
     /// The remembered bounds.
     bounds: Memo<Vec<Bound>>,
+    /// The remembered lower bounds of numbers.
+    lower_bounds: Memo<Option<integers::Least>>,
     /// The number of results that were not remembered.
     pub(crate) n_steps: usize,
 }
@@ -66,6 +68,8 @@ enum Call {
     InDomain { key: Term, function: Term },
     /// See [`Simplifier::derived_bounds`].
     DerivedBounds(Term),
+    /// See [`Simplifier::least`].
+    Least(Term),
     /// See [`Simplifier::superset`].
     Superset(Term),
     /// See [`Simplifier::is_within`].

@@ -6,7 +6,7 @@ use std::sync::atomic::AtomicBool;
 
 use crate::system;
 
-/// From now on, Ctrl-C calls `handle` on another thread instead of ending the process. Earlier handlers stay.
+/// From now on, Ctrl-C, and on Unix `SIGTERM`, calls `handle` on another thread instead of ending the process. Earlier handlers stay.
 pub fn on_interrupt(handle: impl Fn() + Send + 'static) -> io::Result<()> {
     system::on_interrupt(Box::new(handle))
 }

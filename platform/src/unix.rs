@@ -10,7 +10,7 @@ use std::{io, thread};
 
 use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage};
 use nix::time::{ClockId, clock_gettime};
-use signal_hook::consts::SIGINT;
+use signal_hook::consts::{SIGINT, SIGTERM};
 use signal_hook::iterator::Signals;
 
 pub(crate) use self::usage::{resident_kb, set_memory_limit, time_of_process, total_bytes};
@@ -45,7 +45,7 @@ pub(crate) fn reservation_limit_bytes() -> Option<usize> {
 }
 
 pub(crate) fn on_interrupt(handle: Box<dyn Fn() + Send>) -> io::Result<()> {
-    let mut interrupts = Signals::new([SIGINT])?;
+    let mut interrupts = Signals::new([SIGINT, SIGTERM])?;
     let listen = move || interrupts.forever().for_each(|_| handle());
     thread::Builder::new().name("interrupts".to_owned()).spawn(listen).map(drop)
 }

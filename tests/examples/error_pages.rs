@@ -35,6 +35,7 @@ const WITHOUT_EXAMPLE: &[&str] = &[
     "out-of-time",
     "outside-model",
     "standard-module",
+    "stopped",
     "trace-mismatch",
     "trace-undecided",
     "trace-violation",

@@ -8,4 +8,4 @@ THEOREM Easy == TRUE
 
 The main module states no theorem, but inherits a false one.
 run: OnlyInherits.tla --search 1
-exit: 3
+exit: 1

@@ -10,7 +10,7 @@ Inv == x = 0
 ====
 
 The override changes the part, although this module has a constant of the same name.
-run: Scoped.tla --search 1
+run: Scoped.tla --search 1 --cache off
 exit: 0
 says: for this model
 omits: any `K`

@@ -148,6 +148,7 @@ pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<
             facts: &facts,
             assumptions: &[],
             conjectures: &[],
+            stated: &[],
             lemmas: &[],
             may_propose: true,
             samples,

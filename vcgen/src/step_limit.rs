@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
 
+use budget::Budget;
 use lang::ids::Id;
 use lang::typed::{Expr, OperatorId};
 
@@ -50,6 +51,8 @@ pub struct StepLimit {
     /// The goals that exhausted the budget, kept until they become obligations.
     take_rejection: Mutex<Vec<(Expr, TooLarge)>>,
     stop: Arc<AtomicBool>,
+    /// The work that may be done; once it is spent, the effect is that of `stop`.
+    work: Budget,
 }
 
 impl StepLimit {
@@ -61,6 +64,7 @@ impl StepLimit {
             unfolded: AtomicUsize::new(NONE),
             take_rejection: Mutex::default(),
             stop,
+            work: Budget::UNLIMITED,
         }
     }
 
@@ -70,12 +74,17 @@ impl StepLimit {
         Self { max_steps, ..self }
     }
 
+    /// The same limit, which also cancels once this work is done.
+    pub(crate) fn within(&self, work: Budget) -> Self {
+        Self { work, ..Self::new(Arc::clone(&self.stop)).with_max_steps(self.max_steps) }
+    }
+
     /// Consumes a step. Returns whether one was left.
     pub(crate) fn step(&self) -> bool {
         budget::Work::Rewrite.charge(1);
         // Only one thread uses a program at a time, so no update is lost between the load and the store.
         let n_steps = self.n_steps.load(Relaxed) + 1;
-        if n_steps > self.max_steps || (n_steps.is_multiple_of(256) && self.stop.load(Relaxed)) {
+        if n_steps > self.max_steps || (n_steps.is_multiple_of(256) && self.is_stopped()) {
             self.n_steps.store(self.max_steps, Relaxed);
             return false;
         }
@@ -110,7 +119,7 @@ impl StepLimit {
 
     /// Whether the caller has canceled the work.
     pub(crate) fn is_stopped(&self) -> bool {
-        self.stop.load(Relaxed)
+        self.stop.load(Relaxed) || self.work.is_exhausted()
     }
 
     /// Resets the counter for the next obligation.

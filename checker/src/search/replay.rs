@@ -3,11 +3,11 @@
 use std::time::Instant;
 
 use super::Search;
-use super::worker::Worker;
+use super::worker::{Finding, Worker};
 use crate::heap::Id;
 use crate::liveness::Lasso;
 use crate::machine::Witness;
-use crate::options::{Limits, Options};
+use crate::options::{Limit, Limits, Options};
 use crate::trace::{Cycle, Label, Step, Trace};
 use crate::value::Value;
 
@@ -19,6 +19,17 @@ pub(super) enum Waypoint<'a> {
     State(&'a [Value]),
     /// By its position; the number seeds the random choices in that step.
     Position(usize, u64),
+}
+
+/// The evaluation steps of the first attempt to find a waypoint.
+const FIRST_ATTEMPT_STEPS: u64 = 10_000_000;
+
+/// The successor that a waypoint identifies.
+struct Found {
+    position: usize,
+    /// Its values, and then its action.
+    row: Vec<Id>,
+    witnesses: Vec<Witness>,
 }
 
 impl Search<'_> {
@@ -47,7 +58,7 @@ impl Search<'_> {
     /// Follows a path from an initial state. Where `TLCGet` makes the steps differ this time, the trace ends
     /// early.
     pub(super) fn replay(&self, path: &[Waypoint<'_>]) -> Trace {
-        // The search has taken these steps already, so they need no further limits.
+        // The search has taken these steps already, and a violation needs its trace even after a limit.
         let limits = Limits { steps: u64::MAX, ..self.options.limits };
         let options = Options { limits, stop: &|| None, ..*self.options };
         let mut worker = Worker::new(self.model, &options, Instant::now());
@@ -57,34 +68,11 @@ impl Search<'_> {
         let (n, mut trace, mut states) = (worker.m.n_variables, Trace::default(), Vec::new());
         for (depth, waypoint) in path.iter().enumerate() {
             worker.m.effects.counters.level = depth.max(1);
-            worker.m.witnesses = Some((Vec::new(), Vec::new()));
-            if let (0, Waypoint::State(wanted)) = (depth, waypoint) {
-                // There may be too many initial states to generate.
-                worker.m.produced = wanted.iter().map(|it| worker.m.heap.import(it)).chain([Id(0)]).collect();
-            } else {
-                // A failure after the wanted successor does not matter.
-                let _ = match waypoint {
-                    Waypoint::Position(_, random) => worker.generate_for_walk(depth == 0, *random),
-                    Waypoint::Check(_) | Waypoint::State(_) => worker.generate(depth == 0),
-                };
-            }
-            let (produced, witnesses) =
-                (std::mem::take(&mut worker.m.produced), worker.m.witnesses.take().unwrap_or_default().1);
-            let found = produced.chunks_exact(n + 1).enumerate().find(|(position, row)| match waypoint {
-                Waypoint::Position(wanted, _) => position == wanted,
-                Waypoint::State(wanted) => {
-                    wanted.iter().zip(*row).all(|(value, id)| worker.m.heap.import(value) == *id)
-                }
-                Waypoint::Check(check) => {
-                    worker.fingerprint(&row[..n]).is_ok_and(|found| found as u32 == *check)
-                        && worker.is_in_model(&row[..n], depth == 0).unwrap_or(false)
-                }
-            });
-            let Some((position, row)) = found else { break };
+            let Some(Found { position, row, witnesses }) = worker.find(*waypoint, depth == 0) else { break };
             let label = match worker.fallback_labels.get(position) {
                 _ if depth == 0 => Label { action: "Init".to_owned(), ..Label::default() },
                 Some(label) => label.clone(),
-                None => worker.label(row[n].0, &witnesses[position]),
+                None => worker.label(row[n].0, &witnesses),
             };
             trace.steps.push(Step { label, state: worker.export(&row[..n]), alias: None });
             worker.current = row[..n].to_vec();
@@ -100,6 +88,57 @@ impl Search<'_> {
 }
 
 impl Worker<'_> {
+    /// Generates successors until the wanted one is among them. A limit may have ended the search within this step, so
+    /// the number of evaluation steps grows only as needed.
+    fn find(&mut self, waypoint: Waypoint<'_>, is_initial: bool) -> Option<Found> {
+        let registers = self.m.effects.registers.clone();
+        let mut n_steps = FIRST_ATTEMPT_STEPS;
+        loop {
+            self.m.witnesses = Some((Vec::new(), Vec::new()));
+            self.m.budget.steps = self.m.n_steps.saturating_add(n_steps);
+            let generated = match waypoint {
+                Waypoint::State(wanted) if is_initial => {
+                    // There may be too many initial states to generate.
+                    self.m.produced = wanted.iter().map(|it| self.m.heap.import(it)).chain([Id(0)]).collect();
+                    Ok(())
+                }
+                Waypoint::Position(_, random) => self.generate_for_walk(is_initial, random),
+                Waypoint::Check(_) | Waypoint::State(_) => self.generate(is_initial),
+            };
+            self.m.budget.steps = u64::MAX;
+
+            // A failure after the wanted successor does not matter.
+            let found = self.find_among_produced(waypoint, is_initial);
+            if found.is_some() || !matches!(generated, Err(Finding::Limit(Limit::Steps))) {
+                return found;
+            }
+            self.m.effects.registers.clone_from(&registers);
+            n_steps = n_steps.checked_mul(4)?;
+        }
+    }
+
+    fn find_among_produced(&mut self, waypoint: Waypoint<'_>, is_initial: bool) -> Option<Found> {
+        let n = self.m.n_variables;
+        let produced = std::mem::take(&mut self.m.produced);
+        let (_, witnesses) = self.m.witnesses.take().unwrap_or_default();
+        let (position, row) =
+            produced.chunks_exact(n + 1).enumerate().find(|(position, row)| match waypoint {
+                Waypoint::Position(wanted, _) => *position == wanted,
+                Waypoint::State(wanted) => {
+                    wanted.iter().zip(*row).all(|(value, id)| self.m.heap.import(value) == *id)
+                }
+                Waypoint::Check(check) => {
+                    self.fingerprint(&row[..n]).is_ok_and(|found| found as u32 == check)
+                        && self.is_in_model(&row[..n], is_initial).unwrap_or(false)
+                }
+            })?;
+        Some(Found {
+            position,
+            row: row.to_vec(),
+            witnesses: witnesses.into_iter().nth(position).unwrap_or_default(),
+        })
+    }
+
     pub(super) fn label(&self, action: u32, witnesses: &[Witness]) -> Label {
         let Some(((name, _), info)) = self.model.actions.get_index(action as usize) else {
             return Label::default();

@@ -2,6 +2,7 @@
 
 mod folder;
 mod kernel;
+mod known_runs;
 mod stream;
 
 use std::io::{self, Write as _};
@@ -27,6 +28,7 @@ use report::text::Style;
 use report::{Request, json};
 
 use self::kernel::{KernelRun, write_certificate};
+use self::known_runs::KnownRuns;
 use self::stream::ReportStream;
 use super::Output;
 use super::mcp::Details;
@@ -64,8 +66,12 @@ pub fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output
         is_unconfigured: false,
         proofs: &[],
         stream: is_streamed.then_some(&stream),
+        known: KnownRuns::default(),
     };
-    let mut runs = prove_files(&session, &wanted, &settings, supervisor)?;
+    let (known, last_request, output) = (settings.known.clone(), request.clone(), args.output.clone());
+    let last_report = move |reason| report_runs(&known.take_stopped(reason), &last_request, &output, style);
+    let mut runs =
+        supervisor.with_last_report(last_report, || prove_files(&session, &wanted, &settings, supervisor))?;
     for run in &mut runs {
         report::caveats::deny_warnings(run, &args.deny);
     }
@@ -197,6 +203,8 @@ pub struct ProveSettings<'a> {
     pub proofs: &'a [SavedProof],
     /// Prints results as they are found, if they are wanted before the report.
     pub stream: Option<&'a ReportStream<'a>>,
+    /// Receives each run when it is finished.
+    pub known: KnownRuns,
 }
 
 /// Proves the selected obligations of each file, without a cache.
@@ -226,7 +234,7 @@ pub fn prove_files(
     settings: &ProveSettings<'_>,
     supervisor: &Supervisor,
 ) -> Result<Vec<Run>> {
-    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream, steps } = settings;
+    let ProveSettings { shards, is_rechecked, is_unconfigured, proofs, stream, steps, known } = settings;
     let until = if *is_rechecked { Until::Rechecks } else { Until::Obligations };
     let selection = Selection::new(&wanted.only).context("invalid glob in `--only`")?;
     let selection = selection.in_shards(shards.clone());
@@ -235,7 +243,6 @@ pub fn prove_files(
     let on_counterexample = |found: EarlyCounterexample<'_>| {
         stream.inspect(|stream| stream.print(found, &watcher));
     };
-    let mut runs = Vec::new();
     for file in &wanted.files {
         if !session.cache().is_some_and(|cache| cache.has_seen(file)) {
             session.warm_up();
@@ -247,14 +254,15 @@ pub fn prove_files(
             steps: *steps,
             ..session.solving(&stop, &on_event)
         };
-        let mut file_runs = Vec::new();
+        let n_earlier = known.len();
         let read = if *is_unconfigured { driver::read_unconfigured } else { driver::read_all };
         for front in read(file, wanted, Until::Typed)? {
             // The proof may be slow, so the result of the model check is printed first.
             let Run { mut front, model, .. } = driver::check_model(front, &solving);
-            if let Some((stream, outcome)) = stream.zip(model) {
-                stream.print_model(&front, &outcome, &watcher);
+            if let Some((stream, outcome)) = stream.zip(model.as_ref()) {
+                stream.print_model(&front, outcome, &watcher);
             }
+            known.begin(Run { front: front.without_obligations(), proof: None, model });
             // After an interrupt, the remaining files get no obligations and are reported as not tried.
             let saved = proofs.iter().find(|it| it.file == front.file && it.module == front.ast.name.text);
             (front.extras, front.stored) = (until.extras(), saved.map(|it| it.proof.clone()));
@@ -268,14 +276,10 @@ pub fn prove_files(
             if steps.is_required {
                 report::caveats::deny_warnings(&mut run, &FAILURE_CODES.map(str::to_owned));
             }
-            file_runs.push(run);
+            known.finish(run);
         }
         // `--only` may match in just one of the file's modules; omit the others.
-        let is_selected = |run: &Run| exit(run) != ExitStatus::NothingSelected;
-        if file_runs.iter().any(is_selected) {
-            file_runs.retain(is_selected);
-        }
-        runs.extend(file_runs);
+        known.prefer(n_earlier, |run| exit(run) != ExitStatus::NothingSelected);
         if let Some(cache) = session.cache() {
             cache.mark_seen(file);
         }
@@ -284,5 +288,5 @@ pub fn prove_files(
         cache.finish_run();
     }
     watcher.finish();
-    Ok(runs)
+    Ok(known.take())
 }

@@ -49,8 +49,8 @@ pub(super) fn starting_point(front: &Front, selection: &Selection, solving: &Sol
     front.stored.clone().or_else(cached).unwrap_or_default()
 }
 
-/// Replaces the proof in the cache, unless the run was canceled, has found none, or has judged conjuncts that the
-/// module may lack. If `infer` has only repeated that proof, it gets the invariants that were printed for it.
+/// Replaces the proof in the cache, unless the run has found none, has judged conjuncts that the module may lack, or
+/// was canceled before it had found as much as the last one. If `infer` has only repeated that proof, it gets the invariants that were printed for it.
 pub(super) fn store(
     front: &Front,
     selection: &Selection,
@@ -58,9 +58,13 @@ pub(super) fn store(
     proof: &StoredProof,
     findings: &mut Findings,
 ) {
-    let is_useful =
-        !solving.stop.is_set() && !proof.is_empty() && !matches!(front.purpose, Purpose::Judge(_));
+    let is_useful = !proof.is_empty() && !matches!(front.purpose, Purpose::Judge(_));
     let Some((cache, name)) = place(front, selection, solving).filter(|_| is_useful) else { return };
+
+    let is_longer = |old: CachedProof| old.proof.steps.len() >= proof.steps.len();
+    if solving.stop.is_set() && read(front, selection, solving).is_some_and(is_longer) {
+        return;
+    }
 
     let sources = hash_sources(&front.sources);
     if let (Purpose::Infer(_), None, Some(old)) =

@@ -12,29 +12,20 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use anyhow::Result;
-use budget::clock::Stopwatch;
 use lang::diag::Severity;
 
 use super::{Front, Purpose, Run, Until, check_model, exit, prove_checked};
+use crate::account::Account;
 use crate::attempt::Solving;
 use crate::conjuncts::Answer;
 use crate::exit::ExitStatus;
 use crate::load::LoadedModule;
 use crate::model::{CheckEnd, ConfiguredModel};
-use crate::options::DEFAULT_SEARCH;
 use crate::scope::Scopes;
 use crate::search::stored::StoredProof;
-use crate::search::{INFERENCE, Request};
+use crate::search::{self, ACCOUNT, FURTHER_FAMILY, INFERENCE, Request};
 use crate::select::Selection;
 use crate::verdict::VacuityVerdict;
-
-/// The processor time after which a proof gives up, as a multiple of `--search`.
-const TIME_LIMIT_FACTOR: u32 = 4;
-/// The share of that time, in percent, that a further family gets however long the earlier ones have taken.
-const FURTHER_PERCENT: u32 = 25;
-/// The share after which the kernel stops too, and the same if all theorems are proved, which is worth more time.
-const WITH_KERNEL_PERCENT: u32 = 115;
-const PROVED_PERCENT: u32 = 140;
 
 /// The run for a wider family than that of the reported one.
 #[derive(Debug)]
@@ -73,8 +64,17 @@ struct Families<'a> {
     selection: &'a Selection,
     solving: &'a Solving<'a>,
     withhold: &'a dyn Fn(&mut Run),
-    /// See [`Request::follows_wider`].
-    follows_wider: bool,
+    account: &'a Account,
+    /// The work that the search for one family leaves to the next.
+    for_further_family: Duration,
+}
+
+/// What the search for a wider family takes over from that for a narrower one.
+struct Narrower {
+    /// The theorems to attempt.
+    goals: BTreeSet<String>,
+    /// The invariants that their proofs have needed. They are only candidates.
+    conjectures: Vec<String>,
 }
 
 /// Checks the configured model briefly, and proves its families. `withhold` applies the side checks of the implicit
@@ -86,33 +86,26 @@ pub(super) fn prove(
     withhold: &dyn Fn(&mut Run),
     finish: &dyn Fn(&mut Run),
 ) -> Result<Run> {
-    let search = solving.search.unwrap_or_default().max(Duration::from_secs(DEFAULT_SEARCH.into()));
-    let allowed =
-        if let Purpose::Infer(options) = &front.purpose { options.time } else { search * TIME_LIMIT_FACTOR };
-    let (stopwatch, further) = (Stopwatch::start(), allowed * FURTHER_PERCENT / 100);
-    let left = |percent: u32| (allowed * percent / 100).saturating_sub(stopwatch.elapsed());
+    let unit = search::unit(solving);
+    let total =
+        if let Purpose::Infer(options) = &front.purpose { options.time } else { unit * ACCOUNT / 100 };
+    let account = Account::new(total);
 
     let configured = check_model(front, solving);
     let original = configured.front.without_obligations();
-    let mut families = Families { original, selection, solving, withhold, follows_wider: false };
+    let for_further_family = total * FURTHER_FAMILY / ACCOUNT;
+    let families = Families { original, selection, solving, withhold, account: &account, for_further_family };
     let mut runs = Vec::new();
     if let Some(unbounded) = families.without_bounds(&configured) {
-        runs.extend(families.prove(unbounded, left(100 - FURTHER_PERCENT), further)?);
-        families.follows_wider = true;
+        runs.extend(families.prove(unbounded, 2 * for_further_family)?);
     }
     if !runs.last().is_some_and(|run| is_final(run) || solving.stop.is_set()) {
-        runs.extend(families.prove(configured, left(100).max(further), further)?);
+        runs.extend(families.prove(configured, Duration::ZERO)?);
     }
-    let mut run = combine(runs, finish);
 
-    let time_left = if exit(&run) == ExitStatus::Proved {
-        // A proof that has taken yet longer had no time limit.
-        Some(left(PROVED_PERCENT)).filter(|it| !it.is_zero())
-    } else {
-        Some(left(WITH_KERNEL_PERCENT))
-    };
+    let mut run = combine(runs, finish);
     if let Some(proof) = run.proof.as_mut().filter(|_| run.model.is_some()) {
-        proof.time_left = time_left;
+        proof.work_left = Some(account.left());
     }
     Ok(run)
 }
@@ -170,18 +163,20 @@ impl Families<'_> {
         Some(check_model(front, self.solving))
     }
 
-    /// Proves a family, and then what that has proved with free names. The wider run comes first.
-    fn prove(&self, checked: Run, time_limit: Duration, for_names: Duration) -> Result<Vec<Run>> {
+    /// Proves a family, and then what that has proved with free names. The wider run comes first. They leave `kept` in
+    /// the account.
+    fn prove(&self, checked: Run, kept: Duration) -> Result<Vec<Run>> {
         let free = checked.front.model.as_ref().and_then(ConfiguredModel::with_free_names);
         let stored = self.stored().position(|it| free.as_ref().is_some_and(|model| is_about(it, model)));
         if let Some(wide) = free.clone().filter(|_| stored == Some(0)).and_then(|model| self.analyze(model)) {
-            let wide = self.search(wide, None, time_limit)?;
+            let wide = self.search(wide, None, kept)?;
             if exit(&wide) == ExitStatus::Proved || !self.may_widen() {
                 return Ok(vec![wide]);
             }
         }
 
-        let run = self.search(checked, None, time_limit)?;
+        let for_names = if free.is_some() { self.for_further_family } else { Duration::ZERO };
+        let run = self.search(checked, None, kept + for_names)?;
         let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
         let all = plans.map(|plan| plan.name.clone());
         // An invariant that was written for free names may need more with fixed ones. Without inference, trying costs little.
@@ -198,15 +193,14 @@ impl Families<'_> {
         };
 
         goals.extend(all.filter(|name| !self.selection.selects_theorem(name)));
-        Ok(vec![self.search(wide, Some(&goals), for_names)?, run])
+        let conjectures =
+            run.proof.as_ref().map(|proof| proof.stored.inferred_invariants()).unwrap_or_default();
+        // A proof for fixed names has been found already, so this one may not take all that is left.
+        let kept = kept.max(self.account.left().saturating_sub(2 * self.for_further_family));
+        Ok(vec![self.search(wide, Some(&Narrower { goals, conjectures }), kept)?, run])
     }
 
-    fn search(
-        &self,
-        mut checked: Run,
-        goals: Option<&BTreeSet<String>>,
-        time_limit: Duration,
-    ) -> Result<Run> {
+    fn search(&self, mut checked: Run, narrower: Option<&Narrower>, kept: Duration) -> Result<Run> {
         let model = checked.front.model.clone();
         let part = self.stored().find(|it| model.as_ref().is_none_or(|model| is_about(it, model)));
         let part = part.or(self.stored().next().filter(|_| !self.may_widen()));
@@ -218,9 +212,16 @@ impl Families<'_> {
 
         // The failures of a second search for proved theorems are not reported.
         let quiet = Solving { on_counterexample: &|_| {}, on_answer: &|_, _| {}, ..*self.solving };
-        let request =
-            Request { selection: self.selection, goals, follows_wider: self.follows_wider, time_limit };
-        tracing::info!(kept = ?model.as_ref().map(|it| &it.family().kept), "task: family");
+        let goals = narrower.map(|it| &it.goals);
+        let request = Request {
+            selection: self.selection,
+            goals,
+            conjectures: narrower.map_or(&[], |it| &it.conjectures),
+            account: self.account,
+            kept,
+            is_all_charged: false,
+        };
+        tracing::info!(kept = ?model.as_ref().map(|it| &it.family().kept), "family");
         let mut run = prove_checked(checked, request, if goals.is_some() { &quiet } else { self.solving })?;
 
         (self.withhold)(&mut run);

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
+use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::{Counterexample, FormulaRole, Replay, Subject, replay};
 use eval::specification;
 use lang::typed::{Expr, FactKind, Module};
@@ -22,7 +23,8 @@ use vcgen::obligation::{
 };
 
 use super::{
-    CounterexampleSearch, Evidence, Refutation, SearchFinding, UnevaluatedPart, ViolatingTrace, reachability,
+    CounterexampleSearch, Evidence, Reachability, Refutation, SearchFinding, UnevaluatedPart, ViolatingTrace,
+    reachability,
 };
 use crate::driver::Front;
 use crate::event::EarlyCounterexample;
@@ -276,6 +278,62 @@ impl Refuter<'_> {
             searches.conjectures.insert(address(claim), (effort, outcome));
         }
         found_by(&searches.conjectures[&address(claim)].1)
+    }
+
+    /// Searches again for each counterexample that starts in a state which may violate one of the `saved`
+    /// conjuncts, or violates a `proved` invariant, now with those as hypotheses. One that is reachable stays.
+    pub(crate) fn replace_excluded(&self, searches: &mut Searches, saved: &[Expr], proved: &[Expr]) {
+        if searches.by_goal.is_empty() && searches.conjectures.is_empty() {
+            return;
+        }
+        let module = self.decomposed_module();
+        let is_excluded = |found: &Counterexample| {
+            let evaluator = Evaluator::new(&module, &found.instance, Bounds::Bounded);
+            let before = Moment { now: found.before.as_ref(), next: None };
+            saved.iter().any(|conjunct| evaluator.formula(conjunct, before) != Ok(true))
+                || proved.iter().any(|invariant| evaluator.formula(invariant, before) == Ok(false))
+        };
+        let narrowed = |claim: &obligation::OriginalFormula| {
+            let mut query = self.query(&module, claim);
+            query.before.extend(saved.iter().chain(proved).cloned());
+            query
+        };
+
+        for target in self.targets(|_| true).iter().filter(|it| it.subject != Subject::Initiation) {
+            let is_misleading = |it: &Refutation| {
+                let is_reached =
+                    matches!(it.reach, Some(Reachability::Reached { .. } | Reachability::Violated(_)));
+                !it.refutes_theorem && !is_reached && is_excluded(&it.counterexample)
+            };
+            if searches.refutation(target.claim).is_some_and(is_misleading) {
+                let entry = search_one(
+                    self.module,
+                    &narrowed(target.claim),
+                    target,
+                    SearchEffort::Brief,
+                    self.limits,
+                );
+                searches.by_goal.insert(address(target.claim), entry);
+            }
+        }
+
+        let obligations =
+            self.plans.iter().flat_map(|plan| &plan.alternatives).flat_map(Alternative::all_obligations);
+        for obligation in obligations.map(|idx| &self.decomposition.tree.obligations[idx]) {
+            let Some(claim) =
+                obligation.conjecture.as_ref().filter(|_| obligation.kind != ObligationKind::Initiation)
+            else {
+                continue;
+            };
+            if let Some((_, outcome)) = searches.conjectures.get_mut(&address(claim))
+                && found_by(outcome).is_some_and(|found| is_excluded(&found))
+            {
+                let query = narrowed(claim);
+                *outcome = refute(&query, &SearchEffort::Brief.budget(self.limits), &mut |it| {
+                    refute::replay(&query, it)
+                });
+            }
+        }
     }
 
     /// A smallest step that falsifies `goal` from a state that satisfies the formulas `before`.

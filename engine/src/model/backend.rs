@@ -8,11 +8,12 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use std::time::Duration;
 
+use budget::Work;
 use budget::clock::Stopwatch;
 pub(super) use checker::Value;
 use checker::{
-    Confirmation, ErrorKind, Limit, Limits, Model, Options, Order, Outcome, Report, Stepper, Task, Violation,
-    ViolationKind, Walks,
+    Confirmation, ErrorKind, Limit, Limits, Model, Options, Order, Outcome, Report, Stepper, Storage, Task,
+    Violation, ViolationKind, Walks,
 };
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
@@ -74,26 +75,47 @@ fn first_message(errors: &[Diagnostic]) -> String {
     errors.first().map(|error| error.message.clone()).unwrap_or_default()
 }
 
-/// Checks the model within a small budget.
-pub(super) fn check(spec: &ParsedSpec, config: &Config, solving: &Solving<'_>) -> ModelCheck {
-    let (model, report) = match search(spec, config, solving) {
-        Ok(searched) => searched,
-        Err(errors) => return ModelCheck::not_checked(first_message(&errors)),
-    };
-    result_of(&model, &report)
+/// Checks the model within a small budget. The storage gets the state of the search if that reaches a limit.
+pub(super) fn check(
+    spec: &ParsedSpec,
+    config: &Config,
+    storage: &dyn Storage,
+    solving: &Solving<'_>,
+) -> ModelCheck {
+    match model_check::compile(&mut spec.sources.clone(), &spec.root, &spec.library, config) {
+        Ok(model) => result_of(&model, &explore_with(&model, 1, Some(storage), solving.stop)),
+        Err(errors) => ModelCheck::not_checked(first_message(&errors)),
+    }
 }
 
-/// Searches breadth-first, with the budget of a brief check for each second of work.
-pub(super) fn check_within(model: &Model, work: Duration, stop: &Stop) -> ModelCheck {
-    let factor = u16::try_from(work.as_secs()).unwrap_or(u16::MAX);
+/// The memory of a longer check, which leaves most of `--memory` to the provers.
+pub(super) fn memory_bytes(solving: &Solving<'_>) -> usize {
+    (solving.limits.memory_mb as usize) << 18
+}
+
+/// Searches breadth-first within some work, from the checkpoint of the storage if that has one.
+pub(super) fn check_within(
+    model: &Model,
+    work: Duration,
+    memory: usize,
+    storage: &dyn Storage,
+    stop: &Stop,
+) -> ModelCheck {
+    let n_states = usize::try_from(Work::State.units_in(work)).unwrap_or(usize::MAX);
     let limits = Limits {
-        states: BRIEF.states.saturating_mul(factor.into()),
-        steps: BRIEF.steps * u64::from(factor),
+        states: BRIEF.states.max(n_states),
+        steps: Work::CompiledStep.units_in(work),
+        memory,
         ..BRIEF
     };
 
-    let limit = time_limit(work, stop);
-    result_of(model, &checker::check(model, &Options { limits, stop: &limit, ..Options::default() }))
+    let limit = time_limit(Duration::MAX, stop);
+    let report = checker::check(
+        model,
+        &Options { limits, stop: &limit, storage: Some(storage), ..Options::default() },
+    );
+    Work::State.charge(report.n_states as u64);
+    result_of(model, &report)
 }
 
 /// The result of a search, as the prover sees it.
@@ -262,6 +284,10 @@ fn time_limit(allowed: Duration, stop: &Stop) -> impl Fn() -> Option<Limit> + Sy
 
 /// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
 pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
+    explore_with(model, divisor, None, stop)
+}
+
+fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop: &Stop) -> Report {
     let [limit, total_limit] =
         [TIME_LIMIT, TIME_LIMIT_WITH_WALKS].map(|it| time_limit(it / u32::from(divisor), stop));
     let divided = |limits: Limits| Limits {
@@ -271,9 +297,11 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
     };
 
     let options = Options { limits: divided(BRIEF), stop: &limit, ..Options::default() };
-    let mut report = checker::check(model, &options);
-    if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory | Limit::Time))
-    {
+    let mut report = checker::check(model, &Options { storage, ..options });
+    if !matches!(
+        report.outcome,
+        Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory | Limit::Disk | Limit::Time)
+    ) {
         return report;
     }
 

@@ -1,6 +1,6 @@
 //! Keeps the result of a model check that has passed in the cache, so that unchanged inputs are checked once.
 
-use std::path::Path;
+use std::path::PathBuf;
 
 use lang::diag::{Code, Diagnostic, Label, Severity};
 use lang::source::Span;
@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{ActionCoverage, CheckEnd, ModelCheck, ParsedSpec};
 use crate::attempt::Solving;
+use crate::cache::Cache;
 use crate::identity::STAGES;
 use crate::module_environment::hash_environment;
 use crate::module_files::{FileReads, ReadRecording};
@@ -33,30 +34,39 @@ struct Deadlock {
     help: Option<String>,
 }
 
-/// The cached result for these sources, which include the configuration, or else the result of `run`.
-pub(super) fn check_once(
-    spec: &ParsedSpec,
-    solving: &Solving<'_>,
-    run: impl FnOnce() -> ModelCheck,
-) -> ModelCheck {
-    let Some(cache) = solving.cache else { return run() };
-    let environment = hash_environment(spec.sources.files.iter().map(|file| &*file.text));
-    let name = format!("model check {}{environment} {STAGES}", hash_sources(&spec.sources));
-    let module = Path::new(&spec.sources.files[spec.root.span.file].name);
+/// The place of one check in the cache, if there is a cache.
+pub(super) struct CachedCheck<'a> {
+    cache: Option<&'a Cache>,
+    name: String,
+    module: PathBuf,
+}
 
-    let stored =
-        cache.report(&name).and_then(|text| serde_json::from_str::<(FileReads, PassedCheck)>(&text).ok());
-    if let Some((_, passed)) = stored.filter(|(reads, _)| reads.first_changed(module).is_none()) {
-        return passed.into_check();
+impl<'a> CachedCheck<'a> {
+    /// For these sources, which include the configuration, and the limits that `extent` names.
+    pub(super) fn new(spec: &ParsedSpec, extent: &str, solving: &Solving<'a>) -> Self {
+        let environment = hash_environment(spec.sources.files.iter().map(|file| &*file.text));
+        Self {
+            cache: solving.cache,
+            name: format!("model check {extent} {}{environment} {STAGES}", hash_sources(&spec.sources)),
+            module: PathBuf::from(&spec.sources.files[spec.root.span.file].name),
+        }
     }
 
-    let recording = ReadRecording::start();
-    let check = run();
-    let passed = PassedCheck::of(&check).filter(|_| !solving.stop.is_set());
-    if let Some(text) = passed.and_then(|it| serde_json::to_string(&(recording.reads(), it)).ok()) {
-        cache.store_report(&name, &text);
+    /// The stored result, unless a file that it depends on has changed.
+    pub(super) fn load(&self) -> Option<ModelCheck> {
+        let (reads, passed): (FileReads, PassedCheck) =
+            serde_json::from_str(&self.cache?.report(&self.name)?).ok()?;
+        reads.first_changed(&self.module).is_none().then(|| passed.into_check())
     }
-    check
+
+    /// Stores a check that has passed, with the files that were read meanwhile.
+    pub(super) fn store(&self, check: &ModelCheck, recording: &ReadRecording) {
+        let text = PassedCheck::of(check)
+            .and_then(|passed| serde_json::to_string(&(recording.reads(), passed)).ok());
+        if let Some((cache, text)) = self.cache.zip(text) {
+            cache.store_report(&self.name, &text);
+        }
+    }
 }
 
 impl PassedCheck {

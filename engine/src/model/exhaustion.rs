@@ -17,6 +17,7 @@ use lang::resolved::{Expr, ExprKind, Module};
 use lang::typed::{BuiltinSet, VariableId};
 
 use super::assertions::{builtin_name, find_expression};
+use super::continued_check::Checkpoint;
 use super::{CheckEnd, ConfiguredModel, ModelCheck, backend};
 use crate::attempt::Solving;
 use crate::model_check::{self, Prepared};
@@ -37,10 +38,11 @@ impl ConfiguredModel {
         check.as_ref().is_some_and(|it| it.end == CheckEnd::Complete)
     }
 
-    /// The result of that search, if it has decided what the brief check left open.
+    /// The result of that search or of the continued one, if it goes beyond the brief check.
     pub(crate) fn longer_check(&self) -> Option<&ModelCheck> {
         let is_open = self.is_original && self.shared.check.get()?.end == CheckEnd::Stopped;
-        self.shared.exhaustive.get()?.as_ref().filter(|_| is_open)
+        let exhaustive = self.shared.exhaustive.get().and_then(Option::as_ref);
+        exhaustive.or(self.shared.continued.get()).filter(|_| is_open)
     }
 
     /// Whether the search is about all behaviors of the only member of the family.
@@ -57,7 +59,10 @@ impl ConfiguredModel {
     /// Repeats a model check that has passed, such that an ambiguous `CHOOSE` or `CASE` is an error.
     fn search_exhaustively(&self, work: Duration, solving: &Solving<'_>) -> Option<ModelCheck> {
         let (spec, config) = (&self.shared.spec, &self.configuration().config);
-        if !self.check(solving).has_passed() || find_expression(spec, config, may_differ_from_tla).is_some() {
+        let may_be_complete = self.shared.continued.get().is_none_or(|check| check.end == CheckEnd::Complete);
+        if !(self.check(solving).has_passed() && may_be_complete)
+            || find_expression(spec, config, may_differ_from_tla).is_some()
+        {
             return None;
         }
 
@@ -76,7 +81,11 @@ impl ConfiguredModel {
         let settings = Settings { choice: Choice::Unique, guards_strings: true, ..settings };
         let task = Task::configured(&mut module, config, &settings).ok()?;
 
-        let check = backend::check_within(&Model::new(module, task, &settings), work, solving.stop);
+        // The continued check had that work besides that of the brief one.
+        let model = Model::new(module, task, &settings);
+        let memory = backend::memory_bytes(solving);
+        let check =
+            backend::check_within(&model, work + work / 4, memory, &Checkpoint::default(), solving.stop);
         let is_decided = matches!(check.end, CheckEnd::Complete | CheckEnd::Violated(_));
         (is_decided && check.n_states > 0).then_some(check)
     }

@@ -15,7 +15,6 @@ use vcgen::obligation::ObligationIdx;
 use super::Search;
 use super::auxiliary::{self, AuxiliaryInvariant};
 use super::explanation::reported;
-use super::plan::Task;
 use super::pool::{Assumptions, Inference, Status};
 use super::proposers::liveness::Liveness;
 use super::prover::Prover;
@@ -30,10 +29,11 @@ use crate::imported::{self, ImportedModules};
 use crate::model::assumptions::{Exclusion, Strength};
 use crate::resources::StageTimes;
 use crate::select::Selection;
+use crate::stop::Reason;
 use crate::verdict::{self, AlternativeChoices, Verdicts};
 use crate::wording::counted;
 
-/// The reason of an obligation that the time limit has cut off.
+/// The reason of an obligation that the end of the search has cut off.
 const OUT_OF_TIME: &str = "not tried with the full budget, because the run was out of time";
 
 /// Whether an obligation was not attempted, because the time was over.
@@ -121,16 +121,28 @@ impl Results {
 
 /// Reduces the pool to the reported derivations.
 pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
-    let is_spent = search.is_out_of_time || search.has_spent_budget();
-    let Search { mut prover, invariants, liveness, answers, is_out_of_time, .. } = search;
+    let Search {
+        request,
+        mut prover,
+        invariants,
+        liveness,
+        answers,
+        has_met_watchdog,
+        has_lacked_memory,
+        is_cut_off,
+        ..
+    } = search;
+    let is_out_of_time = has_met_watchdog || has_lacked_memory || request.account.left() <= request.kept;
     prover.adopt_untyped_proofs()?;
     prover.adopt_written_proofs()?;
 
-    let (mut theorems, mut unattempted) = (Vec::new(), Vec::new());
+    let mut theorems = Vec::new();
     for goal in prover.pool.goals.ids() {
         let sorted = reported(&prover, &liveness, goal);
+        if let Some(id) = sorted.filter(|_| prover.pool.is_open(goal) && prover.plan.explanation.is_some()) {
+            prover.replace_unreachable_states(goal, id);
+        }
         theorems.push(prover.derive_open_step(goal, sorted).or(sorted).unwrap_or_else(|| {
-            unattempted.push(prover.pool.name(goal).to_owned());
             let id = prover.pool.decomposition.derive_nothing(prover.pool.goals[goal].fact);
             prover.pool.progress.entry(id).or_default();
             id
@@ -154,7 +166,7 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
         let (fact, trace) =
             (known.fact, known.trace.clone().filter(|_| known.proof.is_none() && known.violated.is_some()));
         findings.violations.extend(trace.map(|trace| (fact, trace)));
-        if prover.plan.has(Task::JudgeAlone) {
+        if prover.plan.is_judged {
             findings.answers.extend(answers.of(&mut prover, goal).map(|answer| (fact, answer)));
         }
     }
@@ -167,12 +179,14 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
         findings.untyped.insert(prover.pool.name(goal).to_owned(), proof);
     }
 
-    let limit = prover.stop.reason().map(RunLimit::Stopped).or(is_spent.then_some(RunLimit::Search));
-    let limit = limit.filter(|_| prover.pool.goals.ids().any(|goal| prover.pool.is_open(goal)));
+    let is_spent = is_out_of_time || (is_cut_off && prover.plan.explanation.is_some());
+    let is_open = prover.pool.goals.ids().any(|goal| prover.pool.is_open(goal));
+    let reason = prover.stop.reason().or(has_lacked_memory.then_some(Reason::Memory));
+    let limit = reason.map(RunLimit::Stopped).or((is_spent && is_open).then_some(RunLimit::Search));
 
     let mut warnings = prover.pool.decomposition.take_warnings();
-    if is_out_of_time && unattempted.len() == theorems.len() {
-        warnings.push(out_of_time_warning(prover.front.ast.name.span));
+    if has_met_watchdog && is_open {
+        warnings.push(watchdog_warning(request.account.time_allowed(), prover.front.ast.name.span));
     }
     let mut conclusion = into_conclusion(prover, &liveness, &theorems, &reported, check, &assumptions);
     conclusion.decomposition.tree.notes.extend(notes);
@@ -297,13 +311,10 @@ fn inference_note(prover: &Prover<'_>) -> Option<String> {
     Some(format!("{INFERENCE}tried {} for `{name}`, and stopped: {why}", counted(n_candidates, "conjunct")))
 }
 
-fn out_of_time_warning(at: lang::source::Span) -> Diagnostic {
-    let error = Diagnostic::error(
-        Code("out-of-time"),
-        "the obligations were not generated in time",
-        at,
-        "not proved",
-    );
+fn watchdog_warning(allowed: std::time::Duration, at: lang::source::Span) -> Diagnostic {
+    let message =
+        format!("the watchdog has ended the search after {} seconds of processor time", allowed.as_secs());
+    let error = Diagnostic::error(Code("out-of-time"), message, at, "a faster machine may prove more");
     error.help("raise `--search`, or choose one property with `--invariant`").warning()
 }
 

@@ -19,7 +19,7 @@ use crate::evidence::search::SearchEffort;
 const EFFORTS: [SearchEffort; 3] = [SearchEffort::Brief, SearchEffort::Moderate, SearchEffort::Full];
 
 /// Explains the failures as the plan says.
-pub(super) fn explain_failures(prover: &mut Prover<'_>, liveness: &Liveness) -> Result<()> {
+pub(super) fn explain_failures(prover: &mut Prover<'_>, liveness: &Liveness, share: Duration) -> Result<()> {
     let Some(explanation) = prover.plan.explanation else { return Ok(()) };
     let mut failed = Vec::new();
     for goal in prover
@@ -48,13 +48,13 @@ pub(super) fn explain_failures(prover: &mut Prover<'_>, liveness: &Liveness) -> 
         Explanation::EachObligation => {
             correct(prover);
             for effort in EFFORTS {
-                if !prover.stop.is_set() {
+                if !prover.stop.is_set() && (effort == SearchEffort::Brief || !prover.is_over()) {
                     prover.refute_derivations(&ids, effort, Duration::MAX);
                 }
             }
         }
-        Explanation::EachTheorem(percent) => {
-            let budget = Budget::new(prover.share(percent));
+        Explanation::EachTheorem => {
+            let budget = Budget::new(share);
             for id in ids.iter().take_while(|_| !budget.is_exhausted()) {
                 attempt_each_conjunct(prover, *id)?;
             }

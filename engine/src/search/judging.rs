@@ -15,23 +15,24 @@ use eval::specification::SafetySpec;
 use eval::successors::formulas;
 use lang::typed::Expr;
 use solver::discharge::Round;
-use untyped::Effort::Thorough;
 use vcgen::alpha::{Key, key};
 use vcgen::decompose::{DerivationId, Leaf};
 use vcgen::obligation::{ObligationIdx, ObligationKind};
 
 use self::obstacles::obstacle;
 use self::support::support;
-use super::inductive_subset;
-use super::plan::{Task, UNTYPED_TRY};
+use super::goal_sets::Goals;
 use super::pool::{GoalId, Origin, Status};
 use super::proposers::invariants::Invariants;
 use super::prover::Prover;
 use super::prover::inductive::{Target, Trial};
 use super::prover::solve::Effort;
+use super::prover::untyped::Pass;
+use super::schedule::{DEFINEDNESS, KERNEL_FOR_CONJUNCTS};
 use super::tasks::candidates::prove_types;
 use super::tasks::definedness::correct_remedies;
 use super::tasks::inference::{open_session, sampled_types};
+use super::{Search, inductive_subset};
 use crate::conjuncts::{self, Answer, Judged, N_SHOWN_STEPS, Obstacle, PASS};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::SearchEffort;
@@ -44,9 +45,45 @@ fn specification(prover: &mut Prover<'_>, goal: GoalId) -> Option<Key> {
     prover.pool.subjects(goal).into_iter().next().map(|it| it.key)
 }
 
+impl Search<'_, '_> {
+    /// Judges the lemmas, then the conjuncts of each specification together, and then each open goal alone. `try` and
+    /// `prove` both do this, so they agree.
+    pub(super) fn judge_conjuncts(&mut self) -> Result<()> {
+        let Self { prover, invariants, answers, .. } = self;
+        let (lemmas, temporal): (Vec<GoalId>, Vec<GoalId>) =
+            prover.pool.goals.ids().partition(|goal| prover.pool.subjects(*goal).is_empty());
+        let is_due = |prover: &Prover<'_>, goal: GoalId| prover.pool.is_open(goal) && !prover.stop.is_set();
+
+        for goal in lemmas {
+            if is_due(prover, goal) {
+                answers.judge_alone(prover, goal)?;
+                prover.draw_consequences(goal)?;
+            }
+        }
+        let whole = prover.budget;
+        for goal in temporal.iter().copied() {
+            if is_due(prover, goal) {
+                prover.budget = whole;
+                answers.judge_together(prover, invariants, goal)?;
+                prover.draw_consequences(goal)?;
+            }
+        }
+        let of_definedness = prover.budget;
+        for goal in temporal {
+            if is_due(prover, goal) && !is_liveness(prover, goal) {
+                prover.budget =
+                    if prover.is_among(Goals::ProvedByKernel, goal) { of_definedness } else { whole };
+                answers.judge_alone(prover, goal)?;
+                prover.draw_consequences(goal)?;
+            }
+        }
+        Ok(())
+    }
+}
+
 impl Answers {
     /// Judges the conjuncts of all theorems about the specification of a goal, unless that has been done.
-    pub(super) fn judge_together(
+    fn judge_together(
         &mut self,
         prover: &mut Prover<'_>,
         invariants: &mut Invariants<'_>,
@@ -74,11 +111,10 @@ impl Answers {
 
     /// Derives a goal on its own, and records its answer. That covers its step properties and well-definedness, and a
     /// goal whose induction is undecided may simply follow from what is proved.
-    pub(super) fn judge_alone(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> Result<()> {
+    fn judge_alone(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> Result<()> {
         let panel = self.0.entry(specification(prover, goal)).or_default();
         let is_explained = panel.answers.contains_key(&goal) && panel.has_counterexample();
         if is_explained
-            || (prover.plan.is_costly && prover.untyped.proofs.contains_key(&goal))
             || panel.is_closed(prover)
             || is_refuted_goal(prover, goal)
             || is_liveness(prover, goal)
@@ -105,8 +141,13 @@ impl Answers {
         Ok(())
     }
 
-    pub(super) fn have_counterexample(&self) -> bool {
-        self.0.values().any(Panel::has_counterexample)
+    pub(super) fn has_counterexample_to(&self, goal: GoalId) -> bool {
+        self.0.values().any(|panel| panel.has_counterexample_to(goal))
+    }
+
+    /// Whether the user wants no proof to be attempted any more.
+    pub(super) fn are_closed(&self, prover: &Prover<'_>) -> bool {
+        self.0.values().any(|panel| panel.is_closed(prover))
     }
 
     /// The groups with an obligation that is an obstacle.
@@ -197,6 +238,10 @@ impl Panel {
         self.answers.values().any(Answer::is_counterexample)
     }
 
+    fn has_counterexample_to(&self, goal: GoalId) -> bool {
+        self.answers.get(&goal).is_some_and(Answer::is_counterexample)
+    }
+
     /// Whether the user wants no proof to be attempted any more.
     fn is_closed(&self, prover: &Prover<'_>) -> bool {
         prover.plan.judging.stops_at_counterexample && self.has_counterexample()
@@ -257,6 +302,11 @@ fn judge_conjuncts(
         .copied()
         .filter(|it| prover.pool.is_open(*it) && !is_refuted_goal(prover, *it))
         .collect();
+    let mut saved = prover.pool.decomposition.conjuncts_of_predicates(&prover.plan.saved_conjuncts);
+    prover.retain_new(&target, &mut saved);
+    let saved = prover.ask(|it| invariants.true_in_samples(it, &target, saved));
+    prover.pool.saved_conjuncts.insert(target.subject.key.clone(), saved.clone());
+    panel.conjuncts.extend(saved.into_iter().map(|leaf| (leaf, Vec::new())));
     for goal in open.iter().copied() {
         let mut own: Vec<Leaf> =
             prover.pool.subjects(goal).into_iter().take(1).flat_map(|it| it.conjuncts).collect();
@@ -284,8 +334,8 @@ fn judge_conjuncts(
     let mut n_shrunk = 0;
     for (leaf, step) in check.dropped {
         let (mut answer, owners) = (answer_for_step(prover, &panel, step), panel.owners(&leaf));
-        let is_first =
-            !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
+        let is_first = prover.plan.is_judged
+            && !owners.iter().any(|it| matches!(panel.answers.get(it), Some(Answer::NotInductive(_))));
         if matches!(answer, Answer::NotInductive(_)) && is_first && n_shrunk < N_SHOWN_STEPS {
             n_shrunk += 1;
             answer = smallest_step(prover, &target, &held, &leaf)
@@ -294,8 +344,8 @@ fn judge_conjuncts(
         panel.record(prover, &owners, &answer);
     }
 
-    let is_needed = panel.has_counterexample() || !is_settled_by_kernel(prover, &target, &open)?;
-    if is_needed && !panel.is_closed(prover) {
+    if !panel.is_closed(prover) {
+        prove_by_kernel(prover, &open, &panel)?;
         for goal in open {
             prove_types(prover, invariants, goal, Round::Cheap)?;
         }
@@ -305,19 +355,18 @@ fn judge_conjuncts(
     Ok(panel)
 }
 
-/// Gives the kernel its turn, before the sorted prover can use up the time. Returns whether that is to be skipped.
-fn is_settled_by_kernel(prover: &mut Prover<'_>, target: &Target, goals: &[GoalId]) -> Result<bool> {
-    if !prover.plan.has(Task::Untyped(Thorough)) {
-        return Ok(false);
-    }
-    let effort = if prover.plan.is_costly { Thorough } else { untyped::Effort::Strengthened };
-    prover.prove_untyped(target.goal, effort, prover.share(UNTYPED_TRY), &|_| Vec::new())?;
+/// Gives the kernel its turn on the goals without a counterexample. If it proves them all, the sorted prover has only
+/// the share for definedness.
+fn prove_by_kernel(prover: &mut Prover<'_>, goals: &[GoalId], panel: &Panel) -> Result<()> {
+    let mut goals = goals.to_vec();
+    goals.retain(|goal| !panel.has_counterexample_to(*goal) && !is_liveness(prover, *goal));
+    let allowance = prover.share(KERNEL_FOR_CONJUNCTS).min(prover.budget.left());
+    prover.prove_untyped(goals.clone(), Pass::OF_CONJUNCTS, allowance)?;
 
-    let is_proved = goals.iter().all(|it| prover.untyped.proofs.contains_key(it) || is_liveness(prover, *it));
-    if is_proved {
-        prover.budget = budget::Budget::new(prover.plan.optional_work);
+    if !goals.is_empty() && goals.iter().all(|goal| prover.untyped.proofs.contains_key(goal)) {
+        prover.budget = budget::Budget::new(prover.share(DEFINEDNESS).min(prover.budget.left()));
     }
-    Ok(is_proved && prover.plan.is_costly)
+    Ok(())
 }
 
 /// A step that falsifies a conjunct in the smallest instance. The sampled instances are larger, and harder to read.

@@ -4,7 +4,6 @@
 //! goals, so the proved goals are a least fixed point, and a cycle proves nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use infer::SearchEnd;
 use lang::ids::{IdVec, define_id};
@@ -58,10 +57,6 @@ pub(super) struct Goal {
     pub(super) inference: Option<Inference>,
     /// The last trace that violates it.
     pub(super) trace: Option<ViolatingTrace>,
-    /// The position of its next task on the agenda.
-    pub(super) next_task: usize,
-    /// The work of its tasks, which is in vain as long as it is not proved.
-    pub(super) work: Duration,
     /// Its specifications, once they are needed.
     pub(super) subjects: Option<Vec<Subject>>,
 }
@@ -111,6 +106,8 @@ pub(super) struct Progress {
     pub(super) uses: BTreeSet<usize>,
     /// Whether all its obligations have been attempted, also after a failure.
     pub(super) is_fully_attempted: bool,
+    /// Whether the work ran out before its last round had ended.
+    pub(super) is_cut_off: bool,
     pub(super) approach: Approach,
 }
 
@@ -156,6 +153,8 @@ pub(super) struct Pool {
     names: BTreeMap<Key, String>,
     /// For each inferred conjunct, the text of the formula that it is part of, as inference has written it.
     pub(super) readable: BTreeMap<Key, String>,
+    /// The conjuncts that the module has saved and that no sample falsifies, for each specification.
+    pub(super) saved_conjuncts: BTreeMap<Key, Vec<Leaf>>,
     /// The types by rule of each specification that has needed them.
     pub(super) types: BTreeMap<Key, BTreeMap<VariableId, infer::ProposedType>>,
 }
@@ -182,8 +181,6 @@ impl Pool {
             is_not_inductive: false,
             inference: None,
             trace: None,
-            next_task: 0,
-            work: Duration::ZERO,
             subjects: None,
         };
         let mut goals: IdVec<GoalId, Goal> = theorems.map(goal).collect();
@@ -213,6 +210,7 @@ impl Pool {
             imports: ImportedModules::new(),
             names: BTreeMap::new(),
             readable: BTreeMap::new(),
+            saved_conjuncts: BTreeMap::new(),
             types: BTreeMap::new(),
         }
     }
@@ -257,6 +255,16 @@ impl Pool {
             && !known.is_false
             && !known.is_skipped
             && !known.derivations.first().copied().is_some_and(has_no_rule)
+    }
+
+    /// The number of times that a violation has led to a further assumption.
+    pub(super) fn n_exclusions(&self) -> usize {
+        self.goals.iter().map(|goal| goal.excluding.len()).sum()
+    }
+
+    /// A number that grows whenever an open goal may have gained something to go on.
+    pub(super) fn n_findings(&self) -> usize {
+        self.proofs.len() + self.n_exclusions()
     }
 
     /// The cases of a violation that a derivation must exclude.

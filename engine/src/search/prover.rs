@@ -16,7 +16,7 @@ use vcgen::decompose::DerivationId;
 use vcgen::obligation::VacuitySubject;
 
 use super::earlier_proofs::EarlierProofs;
-use super::plan::{Plan, Task};
+use super::plan::Plan;
 use super::pool::{GoalId, Pool};
 use super::step_results::StepResults;
 use crate::attempt::Solving;
@@ -35,6 +35,8 @@ pub(super) struct Prover<'a> {
     pub(super) stop: Stop,
     /// The work that the current task may do.
     pub(super) budget: Budget,
+    /// The work after which even a derivation is given up. That is lost, so it may exceed the budget of its task.
+    pub(super) limit: Budget,
     pub(super) times: StageTimes,
     pub(super) pool: Pool,
     pub(super) assumptions: assumptions::Offer,
@@ -78,7 +80,7 @@ impl<'a> Prover<'a> {
         self.plan.unit * percent / 100
     }
 
-    /// Proves what has become provable, and lets the goals that have had their last derivation have another.
+    /// Proves what has become provable.
     pub(super) fn settle(&mut self) -> Result<()> {
         loop {
             let proved = self.pool.settle(self.assumptions.granted(), self.assumptions.conditions());
@@ -89,11 +91,6 @@ impl<'a> Prover<'a> {
             for goal in proved {
                 self.weaken_assumptions(goal)?;
                 self.announce_proof(goal)?;
-            }
-            let last_level = self.plan.start_of_last_level();
-            for goal in self.pool.goals.ids() {
-                let next_task = &mut self.pool.goals[goal].next_task;
-                *next_task = last_level.min(*next_task);
             }
         }
     }
@@ -121,8 +118,9 @@ impl<'a> Prover<'a> {
         // A theorem that the prover rejects may not mean what the checker has checked.
         let is_supported = |id: &DerivationId| !self.pool.derivation(*id).plan.alternatives.is_empty();
         let (name, stop) = (self.pool.name(goal), self.stop.clone());
-        let work = self.share(super::plan::MODEL_CHECK);
-        let is_settled = self.plan.has(Task::ModelCheck)
+        let work = self.plan.model_check_work;
+        let is_settled = self.plan.varies_derivations
+            && !self.plan.is_judged
             && self.selection.selects_theorem(name)
             && self.pool.goals[goal].derivations.first().is_some_and(is_supported)
             && self

@@ -8,7 +8,6 @@ mod rules;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::time::Duration;
 
 use anyhow::Result;
 use lang::typed::ExprKind;
@@ -21,7 +20,6 @@ use vcgen::expr::visit_reachable;
 use vcgen::print::source_formula;
 
 pub use self::rules::StoredRules;
-use super::plan::Task;
 use super::pool::{Assumptions, GoalId, Origin};
 use super::prover::Prover;
 use super::prover::inductive::Target;
@@ -133,6 +131,17 @@ impl StoredProof {
             .flat_map(|step| if let Method::Untyped { lemmas } = &step.method { &lemmas[..] } else { &[] })
     }
 
+    /// The texts of the invariants that the module does not state.
+    pub(crate) fn inferred_invariants(&self) -> Vec<String> {
+        let mut texts: Vec<&String> = self.lemmas().filter_map(Lemma::inferred).collect();
+        for step in &self.steps {
+            if let Method::Invariants { conjuncts, .. } = &step.method {
+                texts.extend(conjuncts.iter().map(|(_, text)| text));
+            }
+        }
+        texts.into_iter().map(|text| text.replace('\n', " ")).collect()
+    }
+
     /// The strongest assumptions that a replay may make.
     fn strongest(&self) -> Strength {
         if self.is_outdated { Strength::Relations } else { Strength::Values }
@@ -240,7 +249,7 @@ pub(super) fn replay(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bo
         let Some(goal) = goal.filter(|goal| !prover.pool.goals[*goal].is_skipped) else { continue };
 
         let Some(assumptions) = prover.offer_named(&step.assumptions, stored.strongest())? else { continue };
-        tracing::info!(theorem = step.theorem, "task: stored proof");
+        tracing::info!(theorem = step.theorem, "stored proof");
         replay_step(prover, goal, &step.method, assumptions, &formulas)?;
 
         // A plan without a search has nothing better than the rest of the stored proof.
@@ -279,14 +288,9 @@ fn replay_untyped(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bool>
     }
 
     let lemmas: Vec<Lemma> = stored.lemmas().cloned().collect();
-    let pass = Pass {
-        effort: untyped::Effort::Thorough,
-        allowance: Duration::MAX,
-        conjectures: &[],
-        lemmas: &lemmas,
-    };
+    let pass = Pass { lemmas: &lemmas, ..Pass::OF_CONJUNCTS };
     for (goals, offered) in pending.values() {
-        prover.search_untyped(goals, offered, pass)?;
+        prover.search_untyped(goals, offered, pass, prover.budget.left())?;
     }
     Ok(!prover.plan.varies_derivations
         || pending.values().flat_map(|it| &it.0).all(|it| !prover.lacks_any_proof(*it)))
@@ -295,10 +299,8 @@ fn replay_untyped(prover: &mut Prover<'_>, stored: &StoredProof) -> Result<bool>
 /// Gives the last derivation of a goal all that it may have had when it succeeded.
 fn solve_fully(prover: &mut Prover<'_>, goal: GoalId, derivation: Option<DerivationId>) -> Result<()> {
     prover.solve(derivation.as_slice(), Effort { round: Round::Full, ..prover.plan.first_effort })?;
-    for row in &prover.plan.rows {
-        if let Task::Retry(tactic) = row.task {
-            prover.retry(goal, tactic)?;
-        }
+    for tactic in &prover.plan.retries {
+        prover.retry(goal, *tactic)?;
     }
     Ok(())
 }

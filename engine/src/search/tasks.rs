@@ -3,5 +3,8 @@
 
 pub(super) mod candidates;
 pub(super) mod definedness;
+mod derivation;
 pub(super) mod inference;
+mod kernel;
 pub(super) mod liveness;
+mod violations;

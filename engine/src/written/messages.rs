@@ -8,7 +8,7 @@ use lang::resolved::Module;
 use lang::resolved::proofs::{ClaimId, LeafId};
 use steps::LeafResult;
 
-use super::{CheckedLeaf, LeafAnswer, TheoremProof};
+use super::{CheckedLeaf, LeafAnswer, NOT_TRIED, TheoremProof};
 use crate::driver::Front;
 use crate::wording::counted;
 
@@ -16,11 +16,7 @@ use crate::wording::counted;
 pub const FAILURE_CODES: [&str; 4] = ["false-step", "unproved-step", "omitted-step", "invalid-step"];
 
 /// A warning for each leaf that is not proved as written, and for each error in the proof of a checked theorem.
-pub(super) fn warnings(
-    module: &Module,
-    leaves: &BTreeMap<LeafId, CheckedLeaf>,
-    is_stopped: bool,
-) -> Vec<Diagnostic> {
+pub(super) fn warnings(module: &Module, leaves: &BTreeMap<LeafId, CheckedLeaf>) -> Vec<Diagnostic> {
     let checked: BTreeSet<ClaimId> = leaves.keys().map(|id| module.proofs.leaves[*id].theorem).collect();
     let errors: Vec<Diagnostic> = module
         .proofs
@@ -36,13 +32,20 @@ pub(super) fn warnings(
         })
     };
 
-    // After an interrupt, one warning stands for all the leaves that were not reached.
-    let (unreached, others): (Vec<_>, Vec<_>) = leaves
+    let (untried, others): (Vec<_>, Vec<_>) = leaves
         .values()
         .filter(|it| !has_error(it))
-        .partition(|it| matches!(it.answer, LeafAnswer::Undecided(_)) && it.rlimit == 0);
-    let shown = unreached.into_iter().take(if is_stopped { 1 } else { usize::MAX }).chain(others);
-    shown.filter_map(warning).chain(errors.clone()).collect()
+        .partition(|it| matches!(&it.answer, LeafAnswer::Undecided(Some(reason)) if reason == NOT_TRIED));
+    let warnings = untried_warning(&untried).into_iter().chain(others.into_iter().filter_map(warning));
+    warnings.chain(errors.clone()).collect()
+}
+
+/// One warning for all the leaves that the run has not reached, at the first.
+fn untried_warning(untried: &[&CheckedLeaf]) -> Option<Diagnostic> {
+    let message =
+        format!("a limit has ended the run before it tried {}", counted(untried.len(), "written step"));
+    let error = Diagnostic::error(Code("unproved-step"), message, untried.first()?.span, "not tried");
+    Some(error.help("run it again: it goes on from the results in the cache").warning())
 }
 
 pub(super) fn invalid(error: &Diagnostic) -> Diagnostic {

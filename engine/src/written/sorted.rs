@@ -4,7 +4,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use budget::clock::Stopwatch;
 use eval::instance::Constant as Meaning;
 use eval::replay::Counterexample;
 use eval::show::Names;
@@ -18,13 +17,12 @@ use lang::typed::{self, ConstantId, FactKind, Quantifier, Time};
 use crate::attempt::Solving;
 use crate::driver::{self, Front, Run};
 use crate::event::unwatched;
-use crate::select::Selection;
 use crate::verdict::ObligationVerdict;
 
-/// The processor times for a counterexample, for a leaf with citations, and for one without a proof.
-const REFUTATION_TIME: Duration = Duration::from_secs(2);
-const CITED_TIME: Duration = Duration::from_secs(3);
-const BARE_TIME: Duration = Duration::from_secs(20);
+/// The work for a counterexample, for a leaf with citations, and for one without a proof.
+const REFUTATION_WORK: Duration = Duration::from_secs(2);
+const CITED_WORK: Duration = Duration::from_secs(2);
+const BARE_WORK: Duration = Duration::from_secs(12);
 
 /// Values that satisfy all assumptions around a leaf, but not its goal.
 pub(super) fn refute(
@@ -42,11 +40,11 @@ pub(super) fn refute(
         rlimit: Some(1),
         may_redecompose: false,
         may_retry: false,
-        search: Some(REFUTATION_TIME),
+        search: Some(REFUTATION_WORK),
         cache: None,
         ..*solving
     };
-    let run = run(front, module, formula, REFUTATION_TIME, &brief)?;
+    let run = run(front, module, formula, REFUTATION_WORK, &brief)?;
     run.proof.as_ref()?.verdicts.obligations.values().find_map(|verdict| match verdict {
         ObligationVerdict::Refuted(it) if it.refutes_theorem => {
             Some(values(run.front.typed.as_ref()?, &it.counterexample))
@@ -71,8 +69,8 @@ pub(super) fn prove(
     let (formula, mut used) =
         statement(module, id, &leaf.citations.claims.iter().copied().filter(is_premise).collect());
 
-    let time = if leaf.kind == LeafKind::Bare { BARE_TIME } else { CITED_TIME };
-    let run = run(front, without_proofs(module), formula, time, solving).filter(driver::is_verified)?;
+    let work = if leaf.kind == LeafKind::Bare { BARE_WORK } else { CITED_WORK };
+    let run = run(front, without_proofs(module), formula, work, solving).filter(driver::is_verified)?;
     let decomposition = run.front.decomposition.as_ref()?;
 
     used.extend(
@@ -193,12 +191,12 @@ fn replaced(expr: &Expr, values: &BTreeMap<LocalId, Expr>) -> Expr {
     }
 }
 
-/// Proves a formula within a processor time, unless it has no sorts or may draw at random.
+/// Proves a formula within some work, unless it has no sorts or may draw at random.
 fn run(
     front: &Front,
     mut module: Module,
     statement: Expr,
-    time: Duration,
+    work: Duration,
     solving: &Solving<'_>,
 ) -> Option<Run> {
     let span = statement.span;
@@ -225,25 +223,18 @@ fn run(
     (own.ast.units, own.library, own.diagnostics, own.purpose) = Default::default();
     own.stored = Some(crate::search::stored::StoredProof::default());
 
-    let stopwatch = Stopwatch::start();
-    solving.stop.with_limit(
-        || stopwatch.has_reached(time),
-        |stop| {
-            let quiet = Solving {
-                stop,
-                is_strict: false,
-                allows_dead_actions: true,
-                dump_smt: None,
-                calls: None,
-                steps: super::StepOptions::default(),
-                on_event: &unwatched,
-                on_counterexample: &|_| {},
-                on_proof: &|_| {},
-                ..solving.sorted_only()
-            };
-            driver::prove_without_witnesses(own, Selection::everything(), &quiet).ok()
-        },
-    )
+    let quiet = Solving {
+        is_strict: false,
+        allows_dead_actions: true,
+        dump_smt: None,
+        calls: None,
+        steps: super::StepOptions::default(),
+        on_event: &unwatched,
+        on_counterexample: &|_| {},
+        on_proof: &|_| {},
+        ..solving.sorted_only()
+    };
+    driver::prove_within(own, work, &quiet).ok()
 }
 
 /// Removes the constants that other theorems declare. Each would have a sort, whose sizes a search enumerates.

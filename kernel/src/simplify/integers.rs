@@ -3,7 +3,7 @@
 //! TLA+ specifies arithmetic and order only on numbers, so every rule here first needs its operands to be
 //! integers.
 
-use super::Simplifier;
+use super::{Call, Simplifier};
 use crate::logic::{enumeration, int, truth, unary};
 use crate::term::{Op, SetOp, Term};
 
@@ -41,6 +41,20 @@ impl Simplifier {
     /// - Soundness: the integers are closed under these operations, `+` is monotone, and a length is a
     ///   natural number.
     pub(super) fn least(&mut self, value: &Term) -> Option<Least> {
+        // The operands may share their parts, and a walk would visit those exponentially often.
+        if matches!(value.op, Op::Arithmetic(_)) {
+            let call = Call::Least(value.clone());
+            return self.remembered(
+                |this| &mut this.lower_bounds,
+                call,
+                None,
+                |this| this.computed_least(value),
+            );
+        }
+        self.computed_least(value)
+    }
+
+    fn computed_least(&mut self, value: &Term) -> Option<Least> {
         match (&value.op, &value.args[..]) {
             (Op::Int(number), _) => Some(Least::Number(*number)),
             // Side condition 1 is checked in this arm and in the next.

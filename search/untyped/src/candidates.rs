@@ -40,6 +40,13 @@ pub(crate) struct Candidate {
     pub(crate) failure: Option<GoalId>,
 }
 
+impl Candidate {
+    /// Whether it is one of the author's [conjuncts](crate::Request::stated).
+    pub(crate) fn is_stated(&self) -> bool {
+        self.class == Class::Property && matches!(self.origin, Origin::Conjunction(_))
+    }
+}
+
 /// The candidates, at the positions that they have in the induction.
 #[derive(Default)]
 pub(crate) struct Candidates {
@@ -142,6 +149,21 @@ impl Candidates {
             if truth_of(number) == Some(false) {
                 tracing::debug!("false in a sample: {}", self.all[position].name);
                 self.all[position].is_false = true;
+            }
+        }
+    }
+
+    /// The goal because of which some conjuncts have failed. If they had proofs from a stated conjunct, it is the one
+    /// because of which that was dropped.
+    pub(crate) fn cause_of_failure(&self, conjuncts: &[usize]) -> Option<GoalId> {
+        let mut chain = vec![conjuncts.iter().copied().find(|it| self.is_dropped(*it))?];
+        loop {
+            let last = &self.all[*chain.last()?];
+            let is_cause =
+                |it: &&usize| self.all[**it].is_stated() && self.is_dropped(**it) && !chain.contains(it);
+            match last.used.iter().find(is_cause) {
+                Some(cause) => chain.push(*cause),
+                None => return last.failure,
             }
         }
     }

@@ -49,6 +49,8 @@ pub struct Request<'a> {
     pub facts: &'a BTreeSet<String>,
     /// Further assumptions about constants.
     pub assumptions: &'a [String],
+    /// The names of the conjuncts that the author has given. They are attempted like theorems, but get no result.
+    pub stated: &'a [String],
     /// State predicates that may be invariants.
     pub conjectures: &'a [String],
     /// The conjuncts of earlier proofs. The goals of each get the hypotheses that they have used.
@@ -67,6 +69,7 @@ pub struct Request<'a> {
 pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
     let (proposals, laws) = proposals::propose(request, pool)?;
     let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
+    formulas.extend_from_slice(request.stated);
     formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
     if !request.samples.is_empty() {
         formulas.extend(names::declared(request.source));

@@ -82,6 +82,8 @@ pub struct Failure {
     pub path: [String; 3],
     /// The positions of the variables that its formula reads.
     pub variables: BTreeSet<usize>,
+    /// The name of the [stated conjunct](crate::Request::stated) that it is about, if it is about one.
+    pub stated: Option<String>,
 }
 
 /// Records the result for a theorem with these conjuncts.
@@ -90,13 +92,18 @@ pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[us
         tracing::debug!(n_goals = proof.goals.len(), cost = search.pool.spent(), "proved {theorem}");
         outcome.failures.remove(theorem);
         outcome.proofs.insert(theorem.to_owned(), proof);
-    } else if let Some(goal) = conjuncts.iter().find_map(|it| search.candidates.all[*it].failure) {
+    } else if let Some(goal) = search.candidates.cause_of_failure(conjuncts) {
         outcome.failures.insert(theorem.to_owned(), failure(search, goal));
     }
 }
 
 pub(crate) fn failure(search: &Search<'_, '_>, goal: GoalId) -> Failure {
-    Failure { path: search.induction.path(goal), variables: variables(search.induction.formula(goal)) }
+    let candidate = &search.candidates.all[goal.conjunct];
+    Failure {
+        path: search.induction.path(goal),
+        variables: variables(search.induction.formula(goal)),
+        stated: candidate.origin.text().filter(|_| candidate.is_stated()).cloned(),
+    }
 }
 
 fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {

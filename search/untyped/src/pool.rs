@@ -1,7 +1,7 @@
 //! The kernel's solver: Z3 in worker processes, within an optional budget.
 //!
-//! Invariant: the answers depend neither on the number of workers nor on the results that were known before. Each
-//! distinct query is charged once, in order, and those beyond the budget are not unsat.
+//! Invariant: the answers depend neither on the number of workers nor, unless those are free, on the results that were
+//! known before. Each distinct query is charged once, in order, and those beyond the budget are not unsat.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -28,6 +28,7 @@ pub struct Pool {
     budget: u64,
     /// The results of an earlier run, by the hash of the query.
     cached: BTreeMap<String, QueryResult>,
+    are_cached_results_free: bool,
     /// The results that were charged to the budget.
     results: Mutex<BTreeMap<String, QueryResult>>,
     spent: AtomicU64,
@@ -56,6 +57,7 @@ impl Pool {
             stop: stop.clone(),
             budget: u64::MAX,
             cached: BTreeMap::new(),
+            are_cached_results_free: false,
             results: Mutex::default(),
             spent: AtomicU64::new(0),
             overhead: AtomicU64::new(0),
@@ -85,6 +87,13 @@ impl Pool {
         Self { cached: exported.lines().filter_map(parse).collect(), ..self }
     }
 
+    /// Charges nothing for the results that are reused, so that a later run gets further.
+    #[must_use]
+    pub fn with_free_results(mut self) -> Self {
+        self.are_cached_results_free = true;
+        self
+    }
+
     /// Continues another pool, whose queries are not charged again.
     #[must_use]
     pub fn after(self, earlier: Self) -> Self {
@@ -93,8 +102,18 @@ impl Pool {
 
     /// The results of this run, one on each line.
     pub fn export(&self) -> String {
+        Self::to_text(lock(&self.results).iter())
+    }
+
+    /// The same with the earlier results that it has not needed, for a run that has not come to its end.
+    pub fn export_with_unused(&self) -> String {
+        let results = lock(&self.results);
+        Self::to_text(results.iter().chain(self.cached.iter().filter(|(key, _)| !results.contains_key(*key))))
+    }
+
+    fn to_text<'r>(results: impl Iterator<Item = (&'r String, &'r QueryResult)>) -> String {
         let mut text = String::new();
-        for (key, QueryResult { answer: Answer { core, rlimit }, cost }) in lock(&self.results).iter() {
+        for (key, QueryResult { answer: Answer { core, rlimit }, cost }) in results {
             let _ = write!(text, "{key} {} {cost} {rlimit}", core.is_some());
             for number in core.iter().flatten() {
                 let _ = write!(text, " {number}");
@@ -130,6 +149,10 @@ impl Pool {
         lock(&self.error).take()
     }
 
+    fn cost_of(&self, key: &str, result: &QueryResult) -> u64 {
+        if self.are_cached_results_free && self.cached.contains_key(key) { 0 } else { result.cost }
+    }
+
     /// Solves queries in parallel, until the cost of those that have finished exceeds the budget.
     fn solve_all(&self, queries: &[(&String, &Query)]) -> BTreeMap<String, QueryResult> {
         let spent = AtomicU64::new(self.spent());
@@ -140,7 +163,7 @@ impl Pool {
 
             let cached = self.cached.get(*key).cloned();
             let result = cached.or_else(|| self.check(lock(self.workers.get(worker)?).as_mut(), query))?;
-            spent.fetch_add(result.cost, Ordering::Relaxed);
+            spent.fetch_add(self.cost_of(key, &result), Ordering::Relaxed);
             Some(((*key).clone(), result))
         });
         solved.into_iter().flatten().collect()
@@ -153,6 +176,13 @@ impl Pool {
         match worker.check_script(&script, self.limits) {
             Ok(_) if self.stop.is_set() => None,
             Ok(check) => {
+                // How far a query gets in its time depends on the machine, so it is charged for that time.
+                let is_timed_out = check.answer == backend::Answer::Unknown(backend::UnknownReason::Timeout);
+                let cost = if is_timed_out {
+                    budget::Work::KernelUnit.units_in(self.limits.timeout)
+                } else {
+                    check.rlimit
+                };
                 let core: Option<Vec<usize>> = match check.answer {
                     backend::Answer::Unsat { core } => {
                         core.iter().map(|number| number.parse().ok()).collect()
@@ -160,10 +190,7 @@ impl Pool {
                     backend::Answer::Sat(_) | backend::Answer::Unknown(_) => None,
                 };
                 tracing::debug!(is_unsat = core.is_some(), check.rlimit, overhead, ?check.time, "kernel query");
-                Some(QueryResult {
-                    answer: Answer { core, rlimit: check.rlimit },
-                    cost: check.rlimit + overhead,
-                })
+                Some(QueryResult { answer: Answer { core, rlimit: check.rlimit }, cost: cost + overhead })
             }
             Err(error) => {
                 lock(&self.error).get_or_insert(error);
@@ -194,7 +221,7 @@ impl Solver for Pool {
         let mut results = lock(&self.results);
         for (key, _) in new {
             if let Some(result) = solved.get(key).filter(|_| self.spent() < self.budget) {
-                self.spent.fetch_add(result.cost, Ordering::Relaxed);
+                self.spent.fetch_add(self.cost_of(key, result), Ordering::Relaxed);
                 results.insert(key.clone(), result.clone());
             }
         }

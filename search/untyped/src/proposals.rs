@@ -73,12 +73,13 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
 
     let declared = names::declared(request.source);
     let ((mut proposals, vocabulary), laws) =
-        with_checker(request.source, Vec::new(), declared.clone(), pool, &|checker| {
+        with_checker(request.source, Vec::new(), [&declared, request.stated].concat(), pool, &|checker| {
             let names = Names::new(request.source, &declared, checker);
             let induction = checker.induction(&request.theorems[0])?;
             let mut types = types::infer(induction.cases(), &names, checker);
-            for theorem in request.related {
-                let conjuncts = checker.conjuncts(&Origin::Theorem(theorem.clone())).unwrap_or_default();
+            let stated = request.stated.iter().cloned().map(Origin::Conjunction);
+            for origin in stated.chain(request.related.iter().cloned().map(Origin::Theorem)) {
+                let conjuncts = checker.conjuncts(&origin).unwrap_or_default();
                 types.add_recursions(conjuncts.iter().map(|it| it.formula().0));
             }
             Ok((from_text(&induction, &types, request, &names), recursion::propose(checker, &types, &names)))

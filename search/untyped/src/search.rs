@@ -66,6 +66,15 @@ pub(crate) fn run(
     let laws = recursion::establish(checker, laws, &withheld);
     let (mut induction, mut candidates) = (checker.induction(&request.theorems[0])?, Candidates::default());
 
+    // The author's conjuncts take their turns as theorems would, so the search is the same whether or not they are.
+    let mut stated = IndexMap::new();
+    for name in request.stated {
+        match candidates.add(checker, &mut induction, &Origin::Conjunction(name.clone()), Class::Property) {
+            Ok(conjuncts) => drop(stated.insert(name, conjuncts)),
+            Err(reason) => tracing::debug!("left out `{name}`: {reason}"),
+        }
+    }
+
     let mut theorems = IndexMap::new();
     for name in request.related {
         if checker.fits(&induction, name) {
@@ -117,11 +126,20 @@ pub(crate) fn run(
         search.revive();
 
         // The theorem that has cost least goes next, so that a hard one does not keep the budget from the others.
-        let open = theorems.iter().enumerate().filter(|(_, (name, _))| !result.proofs.contains_key(**name));
+        let all = stated.iter().chain(&theorems).enumerate();
+        let open = all.filter(|(_, (name, _))| !result.proofs.contains_key(**name));
         let mut waiting: BTreeSet<_> = open.map(|theorem| (0, theorem)).collect();
         while let Some((cost, theorem @ (_, (name, conjuncts)))) = waiting.pop_first() {
+            if result.proofs.len() == theorems.len() {
+                break;
+            }
             let (before, goals) = (pool.spent(), search.next_goals(conjuncts));
-            if goals.is_empty() || conjuncts.iter().any(|it| search.candidates.is_dropped(*it)) {
+            let is_finished =
+                goals.is_empty() || conjuncts.iter().any(|it| search.candidates.is_dropped(*it));
+            if !theorems.contains_key(name) && (is_finished || pool.is_exhausted()) {
+                continue;
+            }
+            if is_finished {
                 outcome::record(&mut search, name, conjuncts, &mut result);
                 if result.proofs.contains_key(*name) {
                     (request.on_proof)(name);
@@ -129,7 +147,10 @@ pub(crate) fn run(
             } else if !pool.is_exhausted() {
                 search.attempt(goals, effort);
                 waiting.insert((cost + pool.spent() - before, theorem));
-            } else if conjuncts.contains(&goals[0].conjunct) && search.n_failures(goals[0]) > 0 {
+            } else if (conjuncts.contains(&goals[0].conjunct)
+                || search.candidates.all[goals[0].conjunct].is_stated())
+                && search.n_failures(goals[0]) > 0
+            {
                 let open = search.reported_failure(goals[0]);
                 result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, open));
             }

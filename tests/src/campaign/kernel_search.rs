@@ -55,6 +55,7 @@ impl KernelSearch {
             facts: &facts.map(|it| it.name.clone()).collect(),
             assumptions: &self.assumptions,
             conjectures: &self.conjectures,
+            stated: &[],
             lemmas: &[],
             may_propose: true,
             samples: &[],

@@ -2,6 +2,9 @@
 //!
 //! It is counted in resource units, so that the same theorems are confirmed on every machine.
 
+use std::time::Duration;
+
+use budget::Work;
 use engine::driver::Run;
 
 use crate::pool::QUERY_COST;
@@ -16,7 +19,10 @@ const CONJUNCT_COST: u64 = 400_000;
 /// A resource unit of the prover takes as long as this many of the kernel, whose queries use fewer theories.
 const UNIT_COST: u64 = 2;
 
-/// The budget for confirming a run, in resource units.
+/// The watchdog allows this multiple of the work, since building terms is not counted.
+const WATCHDOG_FACTOR: u32 = 4;
+
+/// The budget for confirming a run, in resource units. Beyond the least one, it comes from the account of the proof.
 pub fn default_budget(run: &Run) -> u64 {
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else { return LEAST };
     let attempts = proof.attempts.values();
@@ -26,5 +32,12 @@ pub fn default_budget(run: &Run) -> u64 {
         proof.imports.values().map(|it| UNIT_COST * it.rlimit + QUERY_COST * it.n_obligations as u64).sum();
     let n_inferred: usize = decomposition.tree.generated_invariants.iter().map(|it| it.conjuncts.len()).sum();
 
-    LEAST.max(FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64))
+    let wanted = FACTOR * (of_queries + of_imports + CONJUNCT_COST * n_inferred as u64);
+    let left = proof.work_left.map_or(u64::MAX, |work| Work::KernelUnit.units_in(work));
+    LEAST.max(wanted.min(left))
+}
+
+/// The processor time after which a run with this budget is canceled, for the work that the budget does not count.
+pub fn watchdog_time(budget: u64) -> Duration {
+    Work::KernelUnit.times(budget).saturating_mul(WATCHDOG_FACTOR)
 }

@@ -3,7 +3,6 @@
 use engine::driver::{Purpose, Run, RunLimit};
 use engine::exit::ExitStatus;
 use engine::model::CheckEnd;
-use engine::stop::Reason;
 use engine::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use engine::wording::listed;
 use indexmap::IndexSet;
@@ -29,7 +28,7 @@ pub(crate) fn suffix(run: &Run, status: ExitStatus) -> String {
         out += &model_check_suffix(run);
         out.extend(never_taken(run, MAX_ACTIONS).map(|clause| format!("; {clause}")));
     }
-    out + &crate::steps::suffix(run) + &not_run_suffix(run) + &warnings_suffix(run) + limit_suffix(run)
+    out + &crate::steps::suffix(run) + &not_run_suffix(run) + &warnings_suffix(run) + &limit_suffix(run)
 }
 
 /// The details that the last line leaves out: why a side check was not run or has narrowed the scope, and all actions
@@ -138,14 +137,11 @@ pub fn warnings(run: &Run) -> Vec<Diagnostic> {
 }
 
 /// The limit that has ended a run, with its option.
-fn limit_suffix(run: &Run) -> &'static str {
+fn limit_suffix(run: &Run) -> String {
     match run.proof.as_ref().and_then(|proof| proof.limit) {
-        None => "",
-        Some(RunLimit::Search) => "; the search reached its limit (`--search`)",
-        Some(RunLimit::Stopped(Reason::Asked)) => "; interrupted",
-        Some(RunLimit::Stopped(Reason::Deadline)) => "; out of time (`--time-limit`)",
-        Some(RunLimit::Stopped(Reason::Time)) => "; out of time (`--timeout`)",
-        Some(RunLimit::Stopped(Reason::Memory)) => "; out of memory (`--memory`)",
+        None => String::new(),
+        Some(RunLimit::Search) => "; the search reached its limit (`--search`)".to_owned(),
+        Some(RunLimit::Stopped(reason)) => format!("; {}", engine::wording::stop_text(reason)),
     }
 }
 

@@ -76,6 +76,11 @@ impl Row {
         }
     }
 
+    /// The row of a model that a limit has kept from being run.
+    pub fn of_untried(name: String) -> Self {
+        Self { result: "not tried", status: ExitStatus::Undecided, ..Self::of_error(name, String::new()) }
+    }
+
     /// The row of a model that could not be run.
     pub fn of_error(name: String, detail: String) -> Self {
         let (states, proved) = (String::new(), String::new());

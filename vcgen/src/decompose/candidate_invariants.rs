@@ -125,7 +125,7 @@ fn eliminate_cardinality(program: &Program, formula: Expr) -> Option<Expr> {
 }
 
 /// Whether an operator is a user-written state predicate without parameters.
-fn is_state_predicate(program: &Program, id: OperatorId, operator: &Operator) -> bool {
+pub(super) fn is_state_predicate(program: &Program, id: OperatorId, operator: &Operator) -> bool {
     let is_user_written = !operator.name.contains(['.', '!', '[']) && program.twin_of(id).is_none();
     is_user_written
         && operator.params.is_empty()

@@ -10,6 +10,7 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+use budget::Budget;
 use lang::diag::{Checked, Diagnostic};
 use lang::ids::{Id, IdVec, define_id};
 use lang::typed::{Expr, ExprKind, Fact, FactKind, Form, ImplicitAssumption, Module};
@@ -184,7 +185,22 @@ impl Decomposition {
 
     /// Replaces the flag that cancels decomposition.
     pub fn set_stop_flag(&mut self, stop: Arc<AtomicBool>) {
-        self.program.set_step_limit(StepLimit::new(stop));
+        self.set_step_limit(StepLimit::new(stop));
+    }
+
+    /// Runs a function whose derivations are canceled once this work is done.
+    pub fn within<T>(&mut self, work: Budget, derive: impl FnOnce(&mut Self) -> T) -> T {
+        if !work.is_limited() {
+            return derive(self);
+        }
+        self.set_step_limit(self.program.budget().within(work));
+        let result = derive(self);
+        self.set_step_limit(self.program.budget().within(Budget::UNLIMITED));
+        result
+    }
+
+    fn set_step_limit(&mut self, limit: StepLimit) {
+        self.program.set_step_limit(limit);
         self.decomposer.builder.budget = Arc::clone(self.program.budget());
     }
 

@@ -81,6 +81,16 @@ impl Decomposition {
         })
     }
 
+    /// The conjuncts of the state predicates with these names.
+    pub fn conjuncts_of_predicates(&self, names: &[String]) -> Vec<Leaf> {
+        let operators = self.program.module.operators.iter_enumerated();
+        let predicates = operators.filter(|(id, operator)| {
+            names.contains(&operator.name)
+                && candidate_invariants::is_state_predicate(&self.program, *id, operator)
+        });
+        predicates.flat_map(|(id, _)| self.conjuncts(&self.program.applied(id, Time::Now))).collect()
+    }
+
     /// The conditions on values of the union sort under which a specification is well defined.
     pub fn variant_candidates(&self, about: SpecPosition) -> Option<Expr> {
         with_large_stack(|| {

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
+use budget::Work;
 use lang::sort::Sort;
 use lang::source::Span;
 use lang::typed::{Arithmetic, BuiltinSet, Comparison, Expr, ExprKind};
@@ -95,6 +96,7 @@ impl Linear {
 
     /// `self + factor * other`
     fn plus(&self, other: &Self, factor: i128) -> Option<Self> {
+        Work::Term.charge(1);
         let mut sum = self.clone();
         for (key, (coefficient, _, expr)) in &other.terms {
             sum.place_term(key, expr, coefficient.checked_mul(factor)?)?;
@@ -337,6 +339,7 @@ fn follows(sum: &Linear, known: &[Arc<Linear>], with_pairs: bool) -> bool {
     if let Some(constant) = sum.constant() {
         return constant >= 0;
     }
+    Work::SearchStep.charge(known.len() as u64);
     if known.iter().any(|bound| sum.is_at_least(bound)) {
         return true;
     }

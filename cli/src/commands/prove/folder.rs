@@ -1,7 +1,9 @@
 //! `paxprove DIR`: proves every model under a folder, and ends with a table.
 
+use std::collections::VecDeque;
 use std::io::{self, Write as _};
 use std::path::Path;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use anyhow::{Result, bail};
 use engine::configuration::module_path;
@@ -14,6 +16,7 @@ use report::folder::{Row, exit_status, render_table, summary};
 use report::text::{Style, module_diagnostics};
 
 use super::kernel::KernelRun;
+use super::known_runs::KnownRuns;
 use super::{ProveSettings, prove_files, report_request, report_runs};
 use crate::args::{Prove, ReportFormat};
 use crate::commands::mcp::Details;
@@ -26,6 +29,16 @@ pub(super) fn is_folder(argument: &Path) -> bool {
     module_path(argument).is_dir()
 }
 
+/// The results for the models so far.
+#[derive(Default)]
+struct Results {
+    rows: Vec<Row>,
+    /// The runs, without those that have found the violation that was expected.
+    runs: Vec<Run>,
+    /// The names of the models that have not been begun.
+    waiting: VecDeque<String>,
+}
+
 /// Proves the models of all folders. Each that fails gets its report at once, and each other its warnings.
 pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result<Output> {
     reject_options_of_files(args)?;
@@ -34,45 +47,90 @@ pub(super) fn run(args: &Prove, style: Style, supervisor: &Supervisor) -> Result
         entries.extend(folder::entries(folder, &args.input.include)?);
     }
     let session = session(supervisor, args.solving.options(), args.caching.open()?)?;
-    let is_human = args.output.reporting.format == ReportFormat::Human;
 
-    let (mut rows, mut reported) = (Vec::new(), Vec::new());
+    let name = |path: &Path| path.strip_prefix(".").unwrap_or(path).display().to_string();
+    let waiting = entries.iter().map(|entry| name(&entry.path)).collect();
+    let results = Arc::new(Mutex::new(Results { waiting, ..Results::default() }));
     for Entry { path, model } in entries {
-        let name = path.strip_prefix(".").unwrap_or(&path).display().to_string();
-        let proved = model.and_then(|model| Ok((prove_model(args, &model, &session, supervisor)?, model)));
-        let (runs, model) = match proved {
-            Ok(proved) => proved,
-            Err(error) => {
-                writeln!(io::stderr(), "error: `{name}`: {error:#}")?;
-                rows.push(Row::of_error(name, format!("{error:#}")));
-                continue;
-            }
-        };
+        let name = name(&path);
+        lock(&results).waiting.pop_front();
+        let proved = model.and_then(|model| {
+            let known = KnownRuns::default();
+            let last_report = {
+                let (known, results, args, name, model) =
+                    (known.clone(), Arc::clone(&results), args.clone(), name.clone(), model.clone());
+                move |reason| {
+                    let mut results = lock(&results);
+                    results.add(&args, &name, &model, known.take_stopped(reason), style)?;
+                    results.report(&args, style)
+                }
+            };
+            let runs = supervisor
+                .with_last_report(last_report, || prove_model(args, &model, known, &session, supervisor))?;
+            Ok((runs, model))
+        });
 
-        let request = report_request(&wanted(args, &model), &args.solving.options(), style.detail > 1);
+        match proved {
+            Ok((runs, model)) => lock(&results).add(args, &name, &model, runs, style)?,
+            Err(error) => {
+                let message = format!("{error:#}");
+                writeln!(io::stderr(), "error: `{name}`: {message}")?;
+                let mut results = lock(&results);
+                results.runs.push(folder::failed_run(&path, &message));
+                results.rows.push(Row::of_error(name, message));
+            }
+        }
+    }
+    lock(&results).report(args, style)
+}
+
+fn lock(results: &Mutex<Results>) -> MutexGuard<'_, Results> {
+    results.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn is_human(args: &Prove) -> bool {
+    args.output.reporting.format == ReportFormat::Human
+}
+
+impl Results {
+    /// Adds the runs for a model, and prints their reports.
+    fn add(&mut self, args: &Prove, name: &str, model: &Model, runs: Vec<Run>, style: Style) -> Result<()> {
+        let request = report_request(&wanted(args, model), &args.solving.options(), style.detail > 1);
+        if runs.is_empty() {
+            self.rows.push(Row::of_untried(name.to_owned()));
+        }
         for mut run in runs {
             let property = model.violates.as_ref().filter(|_| run.model.is_some());
             let is_expected = property.is_some_and(|it| folder::expect_violation(&mut run, it));
-            let row = Row::of(name.clone(), &run, is_expected);
-            if is_human && style.detail > u8::from(row.status == ExitStatus::Proved) {
+            let row = Row::of(name.to_owned(), &run, is_expected);
+            if is_human(args) && style.detail > u8::from(row.status == ExitStatus::Proved) {
                 write_stdout(&(report::text::render(&run, &request, style) + "\n"))?;
-            } else if is_human && style.detail > 0 {
+            } else if is_human(args) && style.detail > 0 {
                 write_stdout(&module_diagnostics(&run.front, &report::caveats::warnings(&run), style))?;
             }
-            rows.push(row);
-            reported.extend((!is_expected).then_some(run));
+            self.rows.push(row);
+            if !is_expected {
+                self.runs.push(run);
+            }
         }
+        Ok(())
     }
 
-    let request = report_request(&args.input.wanted(&[]), &args.solving.options(), style.detail > 1);
-    let Output { text, status } = report_runs(&reported, &request, &args.output, style)?;
-    Details::send(|| Details::of_runs(&reported, &request).with_verdict(&summary(&rows)));
-    let table = if style.detail > 0 && !rows.is_empty() { render_table(&rows) } else { String::new() };
+    /// The report for all models.
+    fn report(&mut self, args: &Prove, style: Style) -> Result<Output> {
+        let Self { rows, runs, waiting } = self;
+        rows.extend(waiting.drain(..).map(Row::of_untried));
 
-    // Only a report that could not be written adds to the status of the rows.
-    let of_files = if status == ExitStatus::Usage { status } else { ExitStatus::Proved };
-    let text = if is_human { table + &summary(&rows) } else { text };
-    Ok(Output { text, status: exit_status(&rows).and(of_files) })
+        let request = report_request(&args.input.wanted(&[]), &args.solving.options(), style.detail > 1);
+        let Output { text, status } = report_runs(runs, &request, &args.output, style)?;
+        Details::send(|| Details::of_runs(runs, &request).with_verdict(&summary(rows)));
+        let table = if style.detail > 0 && !rows.is_empty() { render_table(rows) } else { String::new() };
+
+        // Only a report that could not be written adds to the status of the rows.
+        let of_files = if status == ExitStatus::Usage { status } else { ExitStatus::Proved };
+        let text = if is_human(args) { table + &summary(rows) } else { text };
+        Ok(Output { text, status: exit_status(rows).and(of_files) })
+    }
 }
 
 fn reject_options_of_files(args: &Prove) -> Result<()> {
@@ -98,11 +156,18 @@ fn wanted(args: &Prove, model: &Model) -> ProofRequest {
 }
 
 /// The runs for the modules of a model's file, with the kernel's results.
-fn prove_model(args: &Prove, model: &Model, session: &Session, supervisor: &Supervisor) -> Result<Vec<Run>> {
+fn prove_model(
+    args: &Prove,
+    model: &Model,
+    known: KnownRuns,
+    session: &Session,
+    supervisor: &Supervisor,
+) -> Result<Vec<Run>> {
     let settings = ProveSettings {
         steps: args.step_options(),
         is_rechecked: args.recheck,
         is_unconfigured: model.is_unconfigured,
+        known,
         ..ProveSettings::default()
     };
     let mut runs = prove_files(session, &wanted(args, model), &settings, supervisor)?;

@@ -11,7 +11,7 @@ use ::kernel::Solver as _;
 use ::kernel::certificate::Certificate;
 use anyhow::{Context, Result, anyhow, bail};
 use budget::clock::Stopwatch;
-use confirm::budget::default_budget;
+use confirm::budget::{default_budget, watchdog_time};
 use confirm::outline::{Outline, outlines};
 use engine::confirmation::{Confirmation, TheoremConfirmation};
 use engine::driver::families::WiderProof;
@@ -27,11 +27,7 @@ use engine::verdict::TheoremStatus;
 use crate::args::Prove;
 use crate::commands::confirm::{confirmation, pool};
 
-/// The safeguard for work that the budget does not count: a fixed processor time, and more for each million
-/// resource units of the budget.
-const TIME_LIMIT: Duration = Duration::from_secs(3);
-const TIME_PER_MILLION: Duration = Duration::from_secs(1);
-/// The time for the steps that remain when that is over.
+/// The time for the steps that remain when the watchdog has canceled the search.
 const TIME_TO_FINISH: Duration = Duration::from_secs(1);
 /// How often the limit is compared with the clock.
 const TICK: Duration = Duration::from_millis(20);
@@ -163,7 +159,7 @@ impl<'a> KernelRun<'a> {
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
         budget::threads::builder().spawn(search).context("cannot start a thread")?;
-        let mut found = self.wait(&receiver, budget.map(|budget| time_limit(run, budget)));
+        let mut found = self.wait(&receiver, budget.map(watchdog_time));
         let is_exhausted = pool.is_exhausted() || matches!(found, Ok(None));
         stop.set(Reason::Time);
         if matches!(found, Ok(None)) {
@@ -225,13 +221,6 @@ fn confirmed_entry(run: &Run) -> String {
 
     let claims = format!("{:?}", (hash_sources(&run.front.sources), proved, assumed, family));
     format!("confirmed {} {STAGES} {claims}", cache_entry(run))
-}
-
-/// The processor time for a budget.
-fn time_limit(run: &Run, budget: u64) -> Duration {
-    let usual = TIME_LIMIT + TIME_PER_MILLION * u32::try_from(budget / 1_000_000).unwrap_or(u32::MAX);
-    let left = run.proof.as_ref().and_then(|proof| proof.time_left);
-    left.map_or(usual, |left| usual.min(left.max(TIME_LIMIT)))
 }
 
 /// Writes the certificate of the only module, and those of its wider families beside it: `proof.2.json` and so on.

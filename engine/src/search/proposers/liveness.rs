@@ -58,6 +58,11 @@ impl Liveness {
         self.0.contains_key(&goal)
     }
 
+    /// Whether the last search for a goal has run out of budget.
+    pub(in crate::search) fn is_cut_short(&self, goal: GoalId) -> bool {
+        self.0.get(&goal).is_some_and(|last| last.failure.is_cut_short)
+    }
+
     /// Whether a search would have more proofs or more budget to go on than the last.
     pub(in crate::search) fn may_gain(&self, pool: &Pool, goal: GoalId, allowance: Duration) -> bool {
         self.0.get(&goal).is_none_or(|last| {
@@ -109,7 +114,8 @@ impl Liveness {
             |goal: GoalId| &prover.pool.decomposition.program.module.facts[prover.pool.goals[goal].fact];
         let is_twin = |(other, last): &(&GoalId, &LastSearch)| {
             **other != goal
-                && (last.allowance, last.n_proofs) == (allowance, prover.pool.proofs.len())
+                && last.n_proofs == prover.pool.proofs.len()
+                && (!last.failure.is_cut_short || last.allowance >= allowance)
                 && !matches!(fact(goal).proof, lang::typed::Proof::By(_))
                 && is_alpha_equivalent(&fact(**other).statement, &fact(goal).statement)
         };

@@ -304,7 +304,7 @@ impl Prover<'_> {
             if self.assumptions.excludes(&offered, instance) {
                 let known = &mut self.pool.goals[goal];
                 known.assumptions.extend(offered);
-                (known.next_task, known.is_not_inductive) = (0, false);
+                known.is_not_inductive = false;
                 break;
             }
             satisfied = Some(offered);
@@ -316,7 +316,7 @@ impl Prover<'_> {
             let weak = self.offer(Strength::Bounds)?;
             let known = &mut self.pool.goals[goal];
             known.assumptions.extend(weak.into_iter().chain([condition]));
-            (known.next_task, known.is_not_inductive) = (0, false);
+            known.is_not_inductive = false;
         }
 
         let known = &mut self.pool.goals[goal];

@@ -230,6 +230,27 @@ impl Prover<'_> {
         }
     }
 
+    /// Replaces the counterexamples to a derivation of a goal whose first state violates a saved conjunct or a proved
+    /// theorem. The derivation may lack those as hypotheses, but such a state would mislead the user.
+    pub(in crate::search) fn replace_unreachable_states(&mut self, goal: GoalId, id: DerivationId) {
+        let [subject] = &self.pool.subjects(goal)[..] else { return };
+        let saved = self.pool.saved_conjuncts.get(&subject.key).into_iter().flatten();
+        let saved: Vec<_> = saved.map(|leaf| leaf.raw.clone()).collect();
+        let mut proved = Vec::new();
+        for other in self.pool.goals.ids() {
+            if self.pool.goals[other].proof.is_some() || self.has_kernel_proof(other) {
+                let subjects = self.pool.subjects(other).into_iter().filter(|it| it.key == subject.key);
+                proved.extend(subjects.flat_map(|it| it.conjuncts).map(|leaf| leaf.raw));
+            }
+        }
+
+        if !(saved.is_empty() && proved.is_empty()) {
+            self.with_refuter(&[id], self.settings.search, |refuter, searches| {
+                refuter.replace_excluded(searches, &saved, &proved);
+            });
+        }
+    }
+
     /// Records a trace that violates an open goal as the counterexample to its last derivation.
     pub(in crate::search) fn record_violation(
         &mut self,

@@ -73,8 +73,9 @@ impl Prover<'_> {
         let premises = self.group_premises(target);
         let group = InvariantGroup { about: target.subject.position, name: &name, conjuncts: &conjuncts };
         let decomposition = &mut self.pool.decomposition;
-        let derivation =
-            timed(&mut self.times.decompose, || decomposition.derive_invariants(&group, premises))?;
+        let derivation = timed(&mut self.times.decompose, || {
+            decomposition.within(self.limit, |it| it.derive_invariants(&group, premises))
+        })?;
         self.pool.progress.insert(derivation, Progress::default());
         Some(Trial { derivation, name, conjuncts })
     }

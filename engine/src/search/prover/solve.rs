@@ -32,6 +32,8 @@ use crate::verdict;
 const FIRST_BATCH: usize = 8;
 /// The most obligations that are then lowered and solved before the budget is consulted again.
 const MAX_BATCH: usize = 128;
+/// The same in each round, if all obligations are attempted.
+const BATCH_SIZES: [(Round, usize); 3] = [(Round::Cheap, MAX_BATCH), (Round::Moderate, 16), (Round::Full, 4)];
 
 /// How hard the solver tries.
 #[derive(Clone, Copy, Debug)]
@@ -90,7 +92,7 @@ impl Prover<'_> {
         decomposition.program.module.may_disable_actions =
             self.assumptions.may_disable_actions(&premises.assumptions);
         let id = timed(&mut self.times.decompose, || {
-            decomposition.derive_theorem(fact, premises.clone(), &approach)
+            decomposition.within(self.limit, |it| it.derive_theorem(fact, premises.clone(), &approach))
         })?;
         if !self.may_restate(&self.pool.derivation(id).plan.restated.clone()) {
             self.pool.goals[goal].approach.checks_inherited_steps = true;
@@ -188,6 +190,12 @@ impl Prover<'_> {
             }
             active = advanced;
         }
+
+        let is_over = self.is_over();
+        for id in ids {
+            let progress = self.pool.progress.entry(*id).or_default();
+            progress.is_cut_off = is_over && progress.status < Status::Complete;
+        }
         Ok(())
     }
 
@@ -208,10 +216,32 @@ impl Prover<'_> {
         }
         // These go first, so that a canceled run proves something.
         wanted.extend(self.pool.terminations(&wanted));
-        self.attempt_with_triage(ids, &wanted, effort.round)?;
+        if self.budget.is_limited() {
+            self.attempt_in_batches(ids, &wanted, effort.round)?;
+        } else {
+            self.attempt_with_triage(ids, &wanted, effort.round)?;
+        }
 
         let selection = self.selection_for(ids[0]).clone();
         self.attempt_dependencies(&wanted, effort.round, &selection)
+    }
+
+    /// Gives all obligations one round before any gets the next, and consults the budget after each batch.
+    fn attempt_in_batches(
+        &mut self,
+        ids: &[DerivationId],
+        wanted: &BTreeSet<ObligationIdx>,
+        last_round: Round,
+    ) -> Result<()> {
+        for (round, batch_size) in BATCH_SIZES.into_iter().filter(|(round, _)| *round <= last_round) {
+            for batch in Vec::from_iter(self.take_due(wanted, round)).chunks(batch_size) {
+                if self.is_over() {
+                    return Ok(());
+                }
+                self.attempt_with_triage(ids, &batch.iter().copied().collect(), round)?;
+            }
+        }
+        Ok(())
     }
 
     /// Attempts what the proofs of some obligations use, and repeats the proofs that use a failed helper lemma.
@@ -491,7 +521,10 @@ impl Prover<'_> {
 
     /// Retries the undecided obligations of a goal's last derivation, one alternative after another.
     pub(in crate::search) fn retry(&mut self, goal: GoalId, tactic: Tactic) -> Result<()> {
-        let Some(id) = self.pool.latest(goal).filter(|id| !self.is_violated(*id)) else { return Ok(()) };
+        let is_allowed = self.plan.retries.contains(&tactic);
+        let Some(id) = self.pool.latest(goal).filter(|id| is_allowed && !self.is_violated(*id)) else {
+            return Ok(());
+        };
 
         while self.pool.progress[&id].round == Some(Round::Full) && self.pool.status(id) < Status::Complete {
             let lemmas =

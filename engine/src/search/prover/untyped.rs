@@ -5,7 +5,6 @@
 //! search is over, and the sorted prover may still find its own. Only formulas pass between the two, as candidates.
 
 mod adoption;
-mod clock;
 mod failures;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,13 +12,12 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use anyhow::Result;
-use budget::Work;
+use budget::{Budget, Work};
 use lang::typed::{FactKind, ImplicitAssumptionKind};
 use solver::backend::Limits;
 use untyped::pool::Pool;
 use untyped::{Effort, Failure, Lemma, Proof, Request, Samples};
 
-use self::clock::SearchClock;
 use crate::assumptions::is_about_module;
 use crate::model::assumptions::Strength;
 use crate::model::sampled_states::SampledStates;
@@ -37,22 +35,21 @@ pub(in crate::search) struct Untyped {
     /// Each proof, with the implicit assumptions that it uses.
     pub(in crate::search) proofs: BTreeMap<GoalId, (Proof, Assumptions)>,
     failures: BTreeMap<GoalId, Failure>,
-    /// The greatest effort that a goal has had under some assumptions.
-    efforts: BTreeMap<(GoalId, Assumptions), Effort>,
+    /// The passes that each goal has had.
+    passes: BTreeSet<(GoalId, PassKey)>,
     source: Option<kernel::Source>,
     pub(super) replaced: OnceLock<Replaced>,
     /// The queries so far, which later searches need not pay for.
     queries: Option<Pool>,
     /// The other costs of the last search for a goal. The next one repeats that work before it gets any further.
     overheads: BTreeMap<GoalId, u64>,
-    pub(in crate::search) clock: SearchClock,
 }
 
 impl Untyped {
     /// Lets the searches start again with the lemmas that written proofs have added.
     pub(in crate::search) fn forget_failures(&mut self) {
         self.source = None;
-        self.efforts.clear();
+        self.passes.clear();
     }
 
     /// Forgets all that refers to the goals and assumptions of a pool.
@@ -61,14 +58,30 @@ impl Untyped {
     }
 }
 
-/// The candidates and limits of one search.
+/// The candidates and the effort of one search.
 #[derive(Clone, Copy)]
 pub(in crate::search) struct Pass<'a> {
     pub(in crate::search) effort: Effort,
-    pub(in crate::search) allowance: Duration,
     pub(in crate::search) conjectures: &'a [String],
     /// The conjuncts of a stored proof. If there are any, nothing else is proposed.
     pub(in crate::search) lemmas: &'a [Lemma],
+    /// Whether states are sampled, from which more than types can be proposed.
+    pub(in crate::search) proposes_clauses: bool,
+}
+
+impl Pass<'_> {
+    /// The induction of what the author has stated, for which only types are proposed.
+    pub(in crate::search) const OF_CONJUNCTS: Self =
+        Self { effort: Effort::Thorough, conjectures: &[], lemmas: &[], proposes_clauses: false };
+}
+
+/// All on which the result of a pass depends, besides its goals and its work.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct PassKey {
+    effort: Effort,
+    proposes_clauses: bool,
+    conjectures: Vec<String>,
+    excluding: Assumptions,
 }
 
 impl Prover<'_> {
@@ -84,41 +97,53 @@ impl Prover<'_> {
             && self.selection.selects_theorem(&theorem.name)
     }
 
-    /// Searches for proofs of a goal and of the others with its specification, unless it has had such a search.
+    /// Searches for proofs of some goals, those with one specification together, unless they have had this pass.
     pub(in crate::search) fn prove_untyped(
         &mut self,
-        goal: GoalId,
-        effort: Effort,
+        mut goals: Vec<GoalId>,
+        pass: Pass<'_>,
         allowance: Duration,
-        conjectures: &dyn Fn(&Self) -> Vec<String>,
     ) -> Result<()> {
-        let excluding = self.pool.goals[goal].excluding.clone();
-        let is_due = |this: &Self, other: GoalId| {
-            this.lacks_any_proof(other)
-                && this.pool.goals[other].excluding == excluding
-                && this.lacks_sorts(other) == this.lacks_sorts(goal)
-                && this.untyped.efforts.get(&(other, excluding.clone())) < Some(&effort)
+        let key = |this: &Self, goal: GoalId| PassKey {
+            effort: pass.effort,
+            proposes_clauses: pass.proposes_clauses,
+            conjectures: pass.conjectures.to_vec(),
+            excluding: this.pool.goals[goal].excluding.clone(),
         };
-        if !is_due(self, goal)
-            || !excluding.is_disjoint(self.assumptions.conditions())
-            || !self.states_safety(goal)
+        goals.retain(|goal| {
+            self.plan.searches_untyped
+                && self.lacks_any_proof(*goal)
+                && !self.untyped.passes.contains(&(*goal, key(self, *goal)))
+                && self.pool.goals[*goal].excluding.is_disjoint(self.assumptions.conditions())
+                && self.states_safety(*goal)
+        });
+
+        let budget = Budget::new(allowance);
+        while let Some(first) =
+            goals.first().copied().filter(|_| !budget.is_exhausted() && !self.stop.is_set())
         {
-            return Ok(());
+            let own = key(self, first);
+            let mut together = self.related_goals(first);
+            together.retain(|goal| {
+                goals.contains(goal)
+                    && key(self, *goal) == own
+                    && self.lacks_sorts(*goal) == self.lacks_sorts(first)
+            });
+            self.offer(Strength::Relations)?;
+
+            // They may take twice their even part.
+            let count = |goals: &[GoalId]| u32::try_from(goals.len()).unwrap_or(u32::MAX);
+            let part =
+                (budget.left() / count(&goals)).saturating_mul(2 * count(&together)).min(budget.left());
+            let offered = self.assumptions.granted() | &own.excluding;
+            let mut attempted = self.search_untyped(&together, &offered, pass, part)?;
+
+            // A goal that the kernel ignores beside another may have a specification of its own.
+            attempted.push(first);
+            goals.retain(|goal| !attempted.contains(goal));
+            self.untyped.passes.extend(attempted.into_iter().map(|goal| (goal, own.clone())));
         }
-
-        let goals: Vec<GoalId> =
-            self.related_goals(goal).into_iter().filter(|it| is_due(self, *it)).collect();
-        self.offer(Strength::Relations)?;
-
-        let formulas = if effort > Effort::Stated { conjectures(self) } else { Vec::new() };
-        let pass = Pass { effort, allowance, conjectures: &formulas, lemmas: &[] };
-        let (clock, offered) = (self.untyped.clock.clone(), self.assumptions.granted() | &excluding);
-        let attempted = clock.measure(|| self.search_untyped(&goals, &offered, pass))?;
-
-        // No effort helps a goal that the kernel ignores even as the first. Any other that it ignores is still due.
-        self.untyped.efforts.insert((goals[0], excluding.clone()), Effort::Thorough);
-        self.untyped.efforts.extend(attempted.into_iter().map(|it| ((it, excluding.clone()), effort)));
-        self.prove_untyped(goal, effort, allowance, conjectures)
+        Ok(())
     }
 
     fn lacks_sorts(&self, goal: GoalId) -> bool {
@@ -147,6 +172,7 @@ impl Prover<'_> {
         goals: &[GoalId],
         offered: &Assumptions,
         pass: Pass<'_>,
+        allowance: Duration,
     ) -> Result<Vec<GoalId>> {
         let mut related = self.related_goals(goals[0]);
         related.retain(|it| !self.pool.goals[*it].is_skipped && !self.pool.goals[*it].is_false);
@@ -162,14 +188,13 @@ impl Prover<'_> {
         };
 
         let may_propose = self.plan.adds_invariants && pass.lemmas.is_empty();
-        let wants_samples = may_propose && pass.effort > Effort::Stated && self.plan.proposes_clauses;
+        let wants_samples = may_propose && pass.effort > Effort::Stated && pass.proposes_clauses;
         let model = self.front.model.as_ref().filter(|it| wants_samples && it.is_original());
         let samples =
             timed(&mut self.times.search, || model.map(|it| SampledStates::of(it, &assumptions, &self.stop)));
         let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
 
-        let queries =
-            self.queries(pass.allowance, self.untyped.overheads.get(&goals[0]).copied().unwrap_or(0));
+        let queries = self.queries(allowance, self.untyped.overheads.get(&goals[0]).copied().unwrap_or(0));
         let request = Request {
             source: self.untyped.source.get_or_insert_with(|| crate::kernel_source::source(self.front)),
             theorems: &theorems,
@@ -177,6 +202,7 @@ impl Prover<'_> {
             facts: &facts,
             assumptions: &assumptions,
             conjectures: pass.conjectures,
+            stated: if pass.lemmas.is_empty() { &self.plan.saved_conjuncts } else { &[] },
             lemmas: pass.lemmas,
             may_propose,
             samples: &samples,
@@ -191,10 +217,11 @@ impl Prover<'_> {
             n_proved = outcome.proofs.len(),
             n_goals = goals.len(),
             cost = queries.spent(),
-            "task: untyped {:?}",
+            "the kernel's pass {:?}",
             pass.effort
         );
         self.untyped.overheads.extend(goals.iter().map(|it| (*it, queries.overhead())));
+        Work::KernelUnit.charge(queries.spent());
         self.keep_queries(queries);
 
         for (goal, name) in goals.iter().zip(&theorems) {
@@ -247,8 +274,7 @@ impl Prover<'_> {
         let workers =
             (0..self.settings.n_workers.max(1)).map(|it| self.settings.backends.backend(it, &self.stop));
         let limits = Limits { timeout: self.settings.limits.timeout.min(CALL_TIME), ..self.settings.limits };
-        let budget =
-            u64::try_from(allowance.as_nanos() / Work::ResourceUnit.times(1).as_nanos()).unwrap_or(u64::MAX);
+        let budget = Work::KernelUnit.units_in(allowance);
 
         let pool = Pool::new(workers, limits, &self.stop).with_budget(budget.saturating_add(repeated));
         match self.untyped.queries.take() {

@@ -13,10 +13,11 @@ use vcgen::alpha::Key;
 use vcgen::decompose::{Leaf, Premises, UntypedProof};
 use vcgen::obligation::Source;
 
+use crate::account::Charge;
 use crate::attempt::Solving;
 use crate::model;
 use crate::resources::timed;
-use crate::search::plan::{Limits, WrittenProofs};
+use crate::search::plan::WrittenProofs;
 use crate::search::pool::{GoalId, Progress};
 use crate::search::prover::Prover;
 use crate::written::{self, Replaced, TheoremProof};
@@ -106,10 +107,11 @@ impl<'a> Prover<'a> {
         if self.front.written.get().is_none() && !open.is_empty() {
             let wanted = self.with_lemmas(&open);
             let checked = timed(&mut self.times.solve, || {
-                written::check(
+                written::check_within(
                     self.front,
                     &wanted,
                     &self.selection,
+                    self.budget,
                     &Solving { stop: &self.stop, ..self.settings },
                 )
             })?;
@@ -139,7 +141,7 @@ impl<'a> Prover<'a> {
                 && !open.contains(goal)
                 && Some(*goal) > last_unsettled
         };
-        if self.plan.written_proofs == WrittenProofs::First && self.plan.limits != Limits::Nothing {
+        if self.plan.written_proofs == WrittenProofs::First && self.plan.charge == Charge::WorkAndTime {
             skipped.extend(self.pool.goals.ids().filter(is_unused));
         }
 

@@ -122,6 +122,9 @@ pub(super) fn prove_candidates(
     if dropped.iter().all(|leaf| !required.contains(&key(&leaf.formula))) {
         dropped.extend(prover.prove_inductive_subset(target, candidates, required, round)?);
     }
-    invariants.tried.add(target, &dropped, round);
+    // A candidate may have been dropped only for lack of work.
+    if !prover.is_over() {
+        invariants.tried.add(target, &dropped, round);
+    }
     Ok(dropped)
 }

@@ -16,7 +16,6 @@ use vcgen::decompose::liveness::LIVENESS;
 
 use self::rounds::search_rules;
 use super::inference::infer_for_premises;
-use crate::search::plan::Task;
 use crate::search::pool::{Assumptions, GoalId, Origin, Status};
 use crate::search::proposers::invariants::Invariants;
 use crate::search::proposers::liveness::{Failure, Liveness};
@@ -86,7 +85,7 @@ pub(in crate::search) fn wants_liveness_proof(prover: &Prover<'_>, goal: GoalId)
             || prover.selection.globs().iter().any(|it| it.starts_with(&prefix))
     };
     let mut later = prover.pool.goals.ids().filter(|other| *other >= goal);
-    prover.plan.has(Task::Liveness)
+    prover.plan.searches_liveness
         && has_cases(goal)
         && later.any(|other| has_cases(other) && is_selected(other))
 }

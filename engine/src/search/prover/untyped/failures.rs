@@ -25,7 +25,7 @@ impl Prover<'_> {
         sorted: Option<DerivationId>,
     ) -> Option<DerivationId> {
         let failure = self.untyped.failures.get(&goal)?.clone();
-        let is_due = matches!(self.plan.explanation, Some(Explanation::EachTheorem(_)))
+        let is_due = matches!(self.plan.explanation, Some(Explanation::EachTheorem))
             && self.pool.is_open(goal)
             && self.lacks_any_proof(goal)
             && self.pool.goals[goal].violated.is_none()
@@ -53,6 +53,9 @@ impl Prover<'_> {
             || self.has_counterexample(id)
         {
             true
+        } else if self.untyped.failures.get(&goal).is_some_and(|failure| failure.stated.is_some()) {
+            // Without that conjunct, the derivation is bound to fail.
+            false
         } else if self.has_undefined_term(id) {
             failed.iter().any(|idx| self.is_needed_term(goal, *idx))
         } else {
@@ -83,7 +86,9 @@ impl Prover<'_> {
         let conjunct =
             self.pool.subjects(goal).into_iter().flat_map(|it| it.conjuncts).find(|it| it.name == name);
         let theorem = &self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact];
-        let span = conjunct.map_or(theorem.span, |it| it.span);
+        let saved =
+            failure.stated.as_ref().and_then(|name| crate::conjuncts::definition_span(&self.front.ast, name));
+        let span = saved.or(conjunct.map(|it| it.span)).unwrap_or(theorem.span);
 
         let message = format!("`{}` is not proved: {}", theorem.name, self.open_step(goal)?);
         if failure.path[0] != "step" {

@@ -1,0 +1,142 @@
+//! The one account of work for the proof of a module, and the watchdog that guards it.
+//!
+//! Work does not depend on the machine, so neither does a result that the account has ended. The watchdog measures
+//! processor time, for work that is not counted. It only cancels, and the report then says so.
+
+use std::cell::Cell;
+use std::time::Duration;
+
+use budget::clock::Stopwatch;
+
+use crate::stop::Stop;
+
+/// The watchdog allows this multiple of the work as processor time.
+const WATCHDOG_FACTOR: u32 = 2;
+
+/// The work and the time that are left.
+#[derive(Clone, Debug)]
+pub(crate) struct Account {
+    total: Duration,
+    work_left: Cell<Duration>,
+    time_left: Cell<Duration>,
+}
+
+/// How a step is accounted for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Charge {
+    /// Its work is charged, and the watchdog may cancel it.
+    WorkAndTime,
+    /// Its work is charged, but it may take any time.
+    Work,
+    /// It may take any work and time.
+    Nothing,
+}
+
+/// Why a step was canceled although the run goes on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Cancellation {
+    Watchdog,
+    Memory,
+}
+
+impl Account {
+    pub(crate) fn new(total: Duration) -> Self {
+        Self { total, work_left: Cell::new(total), time_left: Cell::new(total * WATCHDOG_FACTOR) }
+    }
+
+    pub(crate) fn total(&self) -> Duration {
+        self.total
+    }
+
+    pub(crate) fn left(&self) -> Duration {
+        self.work_left.get()
+    }
+
+    /// The processor time after which the watchdog cancels.
+    pub(crate) fn time_allowed(&self) -> Duration {
+        self.total * WATCHDOG_FACTOR
+    }
+
+    /// Takes back all that was charged since a copy was made.
+    pub(crate) fn restore(&self, earlier: &Self) {
+        self.work_left.set(earlier.work_left.get());
+        self.time_left.set(earlier.time_left.get());
+    }
+
+    /// Runs a step with a flag that is set by the caller's, by the watchdog, or by a shortage of memory.
+    pub(crate) fn spend<T>(
+        &self,
+        charge: Charge,
+        caller: &Stop,
+        step: impl FnOnce(&Stop) -> T,
+    ) -> (T, Option<Cancellation>) {
+        let stopwatch = Stopwatch::start();
+        let time_left = self.time_left.get();
+        let n_shortages = caller.n_shortages();
+        let cancellation = || {
+            if caller.n_shortages() > n_shortages {
+                return Some(Cancellation::Memory);
+            }
+            (charge == Charge::WorkAndTime && stopwatch.has_reached(time_left))
+                .then_some(Cancellation::Watchdog)
+        };
+
+        let watched = |stop: &Stop| {
+            let result = step(stop);
+            (result, cancellation().filter(|_| stop.is_set() && !caller.is_set()))
+        };
+        let (result, work) = budget::measure(|| caller.with_limit(|| cancellation().is_some(), watched));
+
+        if charge != Charge::Nothing {
+            self.work_left.set(self.left().saturating_sub(work));
+            self.time_left.set(time_left.saturating_sub(stopwatch.elapsed()));
+        }
+        result
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use budget::Work;
+
+    use super::*;
+
+    fn wait_for(stop: &Stop) {
+        while !stop.is_set() {
+            std::hint::spin_loop();
+        }
+    }
+
+    #[test]
+    fn only_charged_work_is_taken_from_the_account() {
+        let account = Account::new(Work::Conflict.times(1_000_000));
+        let opening = account.clone();
+        for charge in [Charge::WorkAndTime, Charge::Work, Charge::Nothing] {
+            account.spend(charge, &Stop::default(), |_| Work::Conflict.charge(100_000));
+        }
+        assert_eq!(account.left(), Work::Conflict.times(800_000));
+
+        account.restore(&opening);
+        assert_eq!(account.left(), account.total());
+    }
+
+    #[test]
+    fn the_watchdog_cancels_work_that_is_not_counted() {
+        let account = Account::new(Duration::from_millis(1));
+        let caller = Stop::default();
+        assert_eq!(account.spend(Charge::WorkAndTime, &caller, wait_for), ((), Some(Cancellation::Watchdog)));
+        assert_eq!((account.left(), caller.reason()), (account.total(), None));
+    }
+
+    #[test]
+    fn a_shortage_of_memory_ends_one_step() {
+        let account = Account::new(Duration::from_secs(1));
+        let caller = Stop::default();
+        let first = account.spend(Charge::Nothing, &caller, |stop| {
+            caller.report_shortage();
+            wait_for(stop);
+        });
+        assert_eq!(first, ((), Some(Cancellation::Memory)));
+        assert_eq!(account.spend(Charge::Nothing, &caller, Stop::is_set), (false, None));
+    }
+}

@@ -1,0 +1,78 @@
+//! Searches for traces that violate open goals: in larger instances, by long walks, and in the configured model.
+
+use std::time::Duration;
+
+use anyhow::Result;
+
+use crate::evidence::ViolatingTrace;
+use crate::model::CheckEnd;
+use crate::search::Search;
+use crate::search::goal_sets::Goals;
+use crate::search::pool::GoalId;
+use crate::search::proposers::violations;
+
+impl Search<'_, '_> {
+    pub(in crate::search) fn search_larger_instances(&mut self, goal: GoalId, _: Duration) -> Result<()> {
+        if !self.needs_invariant(goal) {
+            return Ok(());
+        }
+        let trace = self.prover.ask(|it| violations::in_large_instance(it, goal));
+        self.record_violation(goal, trace)
+    }
+
+    pub(in crate::search) fn search_deep_violation(
+        &mut self,
+        goal: GoalId,
+        allowance: Duration,
+    ) -> Result<()> {
+        if !self.prover.plan.searches_deeply {
+            return Ok(());
+        }
+        let trace = self.prover.ask(|it| violations::deep(it, goal, allowance));
+        self.record_violation(goal, trace)
+    }
+
+    fn record_violation(&mut self, goal: GoalId, trace: Option<ViolatingTrace>) -> Result<()> {
+        trace.map_or(Ok(()), |trace| self.prover.record_violation(goal, &trace))
+    }
+
+    /// Searches for violations of all open properties of a model together.
+    pub(in crate::search) fn walk_near_model(&mut self) -> Result<()> {
+        let mut goals = self.prover.members(Goals::Properties);
+        goals.retain(|goal| self.needs_invariant(*goal));
+        if goals.is_empty() {
+            return Ok(());
+        }
+
+        // These walks take twice the time that their work stands for, so it is charged twice.
+        let allowance = self.step_budget.left() / 2;
+        let (traces, work) =
+            budget::measure(|| self.prover.ask(|it| violations::near_model(it, &goals, allowance)));
+        budget::charge(work);
+        for (goal, trace) in traces.unwrap_or_default() {
+            self.prover.record_violation(goal, &trace)?;
+        }
+        Ok(())
+    }
+
+    /// Lets the model check go on if a configured property has no proof. Returns whether the model is violated.
+    pub(in crate::search) fn continue_model_check(&mut self) -> Result<bool> {
+        let Some(model) = &self.prover.front.model else { return Ok(false) };
+        let is_open = |goal: GoalId| {
+            let known = &self.prover.pool.goals[goal];
+            model.is_configured(self.prover.pool.name(goal))
+                && (known.is_false || self.prover.lacks_any_proof(goal))
+        };
+        let is_needed = self.prover.pool.goals.ids().any(is_open);
+
+        if let Some(check) = self.model_check.take().filter(|_| is_needed) {
+            let charge = self.prover.plan.charge;
+            self.run_step("model check", check.allowed_work(), charge, |it| {
+                let stop = it.prover.stop.clone();
+                it.prover.ask(|_| check.finish(&stop));
+                Ok(())
+            })?;
+        }
+        Ok(model.longer_check().is_some_and(|check| matches!(check.end, CheckEnd::Violated(_))))
+    }
+}
