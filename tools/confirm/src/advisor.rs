@@ -10,12 +10,12 @@ use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
 use untyped::symbols::{is_law_of_order, is_typing, symbols};
 
-use crate::outline::Core;
+use crate::cores::{Citations, Cores, are_related, definition};
 
 /// Proposes queries from the unsat cores and refinement witnesses of the prover's run.
 #[derive(Clone, Copy)]
 pub(crate) struct Portfolio<'a> {
-    pub(crate) cores: &'a [Core],
+    pub(crate) cores: &'a Cores,
     pub(crate) witnesses: &'a [(String, Witness)],
     /// See [`crate::outline::Outline::labels`].
     pub(crate) labels: &'a BTreeMap<String, String>,
@@ -131,7 +131,8 @@ impl Advisor for Portfolio<'_> {
             }
         }
         witnesses.push(None);
-        let [core, near] = self.cited_labels(goal).map(|cited| Citations::new(&cited, self.labels));
+        let [core, near] =
+            self.cores.cited_labels(goal.path, self.labels).map(|cited| Citations::new(&cited, self.labels));
         let mut selected: BTreeMap<Selection, Vec<String>> = BTreeMap::new();
         let mut attempts = Vec::new();
         let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
@@ -190,49 +191,12 @@ impl Advisor for Portfolio<'_> {
     }
 }
 
-impl Portfolio<'_> {
-    /// The hypothesis labels in the prover's unsat cores: first for exactly this goal, then for all
-    /// obligations with its branch or its conjunct.
-    fn cited_labels(&self, goal: &GoalView<'_>) -> [BTreeSet<&str>; 2] {
-        let [kind, branch, conjunct] = goal.path;
-        let conjunct = self.labels.get(conjunct).unwrap_or(conjunct);
-        let is_init = |core: &Core| core.id.contains(".init.");
-        let of_kind: Vec<&Core> =
-            self.cores.iter().filter(|core| is_init(core) == (kind == "init")).collect();
-        let of_branch = narrowed(&of_kind, |core| are_related(&core.branch, branch));
-        let definition = definition(conjunct);
-        let of_conjunct: Vec<&Core> =
-            of_kind.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
-        let exact = if of_conjunct.is_empty() {
-            of_branch.clone()
-        } else {
-            let of_definition: Vec<&Core> =
-                of_branch.iter().copied().filter(|core| has_component(&core.id, definition)).collect();
-            narrowed(&of_definition, |core| has_component(&core.id, conjunct))
-        };
-        let near = [of_branch, of_conjunct].concat();
-        [exact, near]
-            .map(|cores| cores.into_iter().flat_map(|core| &core.labels).map(String::as_str).collect())
-    }
-}
-
 /// Whether the goal, a premise or a selected hypothesis other than an axiom has one of these [`symbols`].
 fn mentions(goal: &GoalView<'_>, using: &[String], names: &[&str]) -> bool {
     let is_used =
         |it: &&&Hypothesis| it.role == Role::Premise || (it.role != Role::Axiom && using.contains(&it.name));
     let mut formulas = goal.hypotheses.iter().filter(is_used).map(|it| &it.formula).chain([goal.formula]);
     formulas.any(|it| names.iter().any(|name| symbols(it).contains(*name)))
-}
-
-/// The definition that a conjunct belongs to.
-fn definition(conjunct: &str) -> &str {
-    conjunct.split('.').next().unwrap_or_default()
-}
-
-/// The cores that pass the test, or all if none does.
-fn narrowed<'a>(cores: &[&'a Core], test: impl Fn(&Core) -> bool) -> Vec<&'a Core> {
-    let passing: Vec<&Core> = cores.iter().copied().filter(|core| test(core)).collect();
-    if passing.is_empty() { cores.to_vec() } else { passing }
 }
 
 /// The names of the hypotheses and axioms for an attempt.
@@ -309,60 +273,4 @@ fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
     names.dedup();
     names.truncate(MAX_CHOICE_LEMMAS);
     names.into_iter().chain(["axiom Greatest", "axiom Least"]).map(|name| Some(name.to_owned())).collect()
-}
-
-/// The hypothesis labels of unsat cores, which are dotted paths, indexed by whether they are primed.
-struct Citations<'a> {
-    /// Each run of consecutive components of a label.
-    runs: BTreeSet<(bool, &'a str)>,
-    /// The runs that end a label.
-    suffixes: BTreeSet<(bool, &'a str)>,
-    /// Whether the proof may need the axioms of cardinality.
-    may_count: bool,
-    labels: &'a BTreeMap<String, String>,
-}
-
-impl<'a> Citations<'a> {
-    fn new(cited: &BTreeSet<&'a str>, labels: &'a BTreeMap<String, String>) -> Self {
-        let may_count = cited.is_empty() || cited.iter().any(|it| it.starts_with("background:cardinality"));
-        let (mut runs, mut suffixes) = (BTreeSet::new(), BTreeSet::new());
-        // The prover marks further versions of a hypothesis with a suffix in parentheses.
-        for label in cited.iter().filter_map(|label| label.split(['(', '#']).next()) {
-            let (is_primed, label) = (label.ends_with('\''), label.trim_end_matches('\''));
-            for suffix in label.match_indices('.').map(|(at, _)| &label[at + 1..]).chain([label]) {
-                suffixes.insert((is_primed, suffix));
-                runs.extend(prefixes(suffix).chain([suffix]).map(|run| (is_primed, run)));
-            }
-        }
-        Self { runs, suffixes, may_count, labels }
-    }
-
-    /// Whether a label names this hypothesis, a part of it, or a conjunction that includes it.
-    fn cites(&self, name: &str, is_primed: bool) -> bool {
-        let name = self.labels.get(name).map_or(name, String::as_str);
-        self.runs.contains(&(is_primed, name))
-            || prefixes(name).any(|prefix| self.suffixes.contains(&(is_primed, prefix)))
-    }
-}
-
-/// The proper prefixes of a dotted path.
-fn prefixes(path: &str) -> impl Iterator<Item = &str> {
-    path.match_indices('.').map(|(at, _)| &path[..at])
-}
-
-/// Whether a dotted path contains the components of `part` in a row.
-fn has_component(path: &str, part: &str) -> bool {
-    let mut suffixes = path.match_indices('.').map(|(at, _)| &path[at + 1..]).chain([path]);
-    suffixes.any(|it| it.strip_prefix(part).is_some_and(|rest| rest.is_empty() || rest.starts_with('.')))
-}
-
-/// Whether the prover's and the kernel's name for a branch are about the same action.
-fn are_related(prover: &str, kernel: &str) -> bool {
-    let last_name = |name: &'_ str| {
-        name.split('.')
-            .rfind(|it| it.parse::<u32>().is_err() && !matches!(*it, "then" | "else"))
-            .map(str::to_owned)
-    };
-    last_name(prover).is_some_and(|name| has_component(kernel, &name))
-        || last_name(kernel).is_some_and(|name| has_component(prover, &name))
 }

@@ -10,6 +10,7 @@
 
 mod advisor;
 pub mod budget;
+mod cores;
 pub mod outline;
 pub mod search;
 pub mod tactics;

@@ -21,6 +21,7 @@ use vcgen::decompose::{BY_MODEL_CHECK, Decomposition, Postcondition, UNTYPED};
 use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan, TypePremise};
 use vcgen::program::{Equation, Recursion};
 
+use crate::cores::{Core, Cores};
 use crate::tactics::tactics;
 use crate::type_invariants::type_invariants;
 
@@ -39,7 +40,7 @@ pub struct Outline {
     /// The proved theorems, in the order of their proofs.
     pub(crate) theorems: Vec<TheoremOutline>,
     /// The unsat cores of the obligations that an `INSTANCE` satisfies its module's assumptions.
-    pub(crate) instance_cores: Vec<Core>,
+    pub(crate) instance_cores: Cores,
     /// The prover's label for each inferred conjunct, by the kernel's name for it: its formula in parentheses.
     pub(crate) labels: BTreeMap<String, String>,
 }
@@ -70,7 +71,7 @@ pub(crate) struct TheoremOutline {
     pub(crate) inferred: Vec<Vec<String>>,
     /// Candidate measures for an induction.
     pub(crate) measures: Vec<String>,
-    pub(crate) cores: Vec<Core>,
+    pub(crate) cores: Cores,
     /// For each branch of a refinement, the abstract action that it simulates.
     pub(crate) witnesses: Vec<(String, Witness)>,
     /// The proof of its liveness properties.
@@ -79,15 +80,6 @@ pub(crate) struct TheoremOutline {
     pub(crate) untyped: Vec<kernel::certificate::Step>,
     /// Whether that proof assumes more than the reported one, and so does not confirm it unless it is repeated.
     pub(crate) needs_repetition: bool,
-}
-
-/// An unsat core: the labels of the hypotheses that the proof of one obligation used.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Core {
-    pub(crate) id: String,
-    /// The branch of the action; empty if the obligation is about one state.
-    pub(crate) branch: String,
-    pub(crate) labels: BTreeSet<String>,
 }
 
 /// The outlines of the modules whose theorems a run imports, followed by that of its own module. The imported

@@ -13,6 +13,7 @@ use kernel::{Advisor, Solver, Source};
 use vcgen::alpha::Key;
 
 use crate::advisor::{Portfolio, Repetition};
+use crate::cores::Cores;
 use crate::outline::{Outline, TheoremOutline};
 use crate::triggers::Selective;
 
@@ -111,7 +112,8 @@ impl Search<'_, '_> {
             return;
         }
 
-        let brief = Portfolio { cores: &[], witnesses: &[], labels: &outline.labels, is_brief: true };
+        let no_cores = Cores::default();
+        let brief = Portfolio { cores: &no_cores, witnesses: &[], labels: &outline.labels, is_brief: true };
         for (name, measures) in outline.recursions.iter().collect::<IndexSet<_>>() {
             // The defining equation of a sum over a set would only unfold it without end.
             let is_sum = self.step(name, Rule::Sum, &[], brief).is_ok();
