@@ -9,12 +9,13 @@ mod find_z3;
 
 /// The sources that turn a module into verification conditions, solver results, model checks and confirmations,
 /// relative to this crate.
-const STAGES: [&str; 9] = [
+const STAGES: [&str; 10] = [
     "../lang",
     "../checker",
     "../kernel",
-    "../search/untyped",
-    "../search/steps",
+    "../budget",
+    "../project",
+    "../search",
     "../vcgen",
     "../solver",
     "../Cargo.lock",

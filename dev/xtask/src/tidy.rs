@@ -9,7 +9,8 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 20] = [
+const GENERIC_CRATES: [&str; 21] = [
+    "project",
     "search/untyped",
     "search/steps",
     "budget",
@@ -48,7 +49,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on besides `platform`.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 29] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 30] = [
     ("platform", &[]),
     ("budget", &[]),
     ("lang", &[]),
@@ -64,11 +65,12 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 29] = [
     ("search/eval", &["budget", "lang", "checker"]),
     ("search/refute", &["budget", "lang", "eval", "harness"]),
     ("search/liveness", &["budget", "lang", "vcgen", "eval"]),
+    ("project", &["lang", "checker"]),
     (
         "engine",
         &[
             "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness", "kernel",
-            "untyped", "steps",
+            "untyped", "steps", "project",
         ],
     ),
     ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),
@@ -143,7 +145,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 29] = [
 
 /// The modules that may write files: that for the user's files, and those for the cache and for checkpoints.
 const FILE_WRITERS: [&str; 3] =
-    ["engine/src/files.rs", "engine/src/cache/folder.rs", "engine/src/state_folder.rs"];
+    ["project/src/files.rs", "engine/src/cache/folder.rs", "project/src/state_folder.rs"];
 /// The calls that change a file.
 const FILE_WRITES: [&str; 8] = [
     "fs::write",

@@ -16,7 +16,7 @@ use crate::module_environment::readable_variables;
 use crate::module_files::ModuleFiles;
 
 /// The evaluation steps for one expression of [`evaluate`].
-pub(crate) const EVALUATION_STEPS: u64 = 2_000_000;
+pub const EVALUATION_STEPS: u64 = 2_000_000;
 
 /// Compiles the configured model. It needs no sorts. The errors are those of names, in the module or the
 /// configuration.
@@ -51,7 +51,7 @@ pub fn prepare(
 }
 
 /// [`prepare`], for either purpose of a search.
-pub(crate) fn prepare_for(
+pub fn prepare_for(
     purpose: Purpose,
     sources: &mut SourceMap,
     root: &ast::Module,
@@ -121,11 +121,11 @@ pub fn evaluate(
 }
 
 /// An expression that was given as text, or its first error.
-pub(crate) type ResolvedText = Result<resolved::Expr, Diagnostic>;
+pub type ResolvedText = Result<resolved::Expr, Diagnostic>;
 
 /// [`prepare`], which also resolves expressions in the scope of the root module. An error in one of them does not
 /// affect the others.
-pub(crate) fn prepare_with(
+pub fn prepare_with(
     sources: &mut SourceMap,
     root: &ast::Module,
     library: &[ast::Module],

@@ -11,9 +11,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
 
 use serde::{Deserialize, Serialize};
-use solver::backend::DEFAULT_MEMORY_MB;
 
 use crate::files::{self, InputKind, WriteMode};
+
+/// The megabytes of memory that limit the size of a file, if the caller names no other number.
+const DEFAULT_MEMORY_MB: u32 = 2048;
 
 /// A file may have one byte for this many bytes of memory, because its value is far larger than its text.
 const MEMORY_PER_BYTE: u64 = 128;

@@ -19,9 +19,7 @@ pub fn hash_environment<'t>(texts: impl IntoIterator<Item = &'t str>) -> String 
 
 /// The variables that are set and that these source texts can read; `None` if they read none. The model checker gets
 /// no others, so no result depends on a variable that is not in its key.
-pub(crate) fn readable_variables<'t>(
-    texts: impl IntoIterator<Item = &'t str>,
-) -> Option<BTreeMap<String, String>> {
+pub fn readable_variables<'t>(texts: impl IntoIterator<Item = &'t str>) -> Option<BTreeMap<String, String>> {
     let texts = texts.into_iter().filter(|text| stdlib::module("IOUtils") != Some(*text));
     let names: Option<BTreeSet<&str>> = texts.flat_map(variables_read).collect();
     if names.as_ref().is_some_and(BTreeSet::is_empty) {

@@ -1,0 +1,11 @@
+//! The user's project: its files, the sources of its modules, and their compilation for the model checker.
+//!
+//! Nothing here depends on a prover. `engine` exports each module under the same name.
+
+pub mod files;
+pub mod model_check;
+pub mod module_environment;
+pub mod module_files;
+pub mod state_folder;
+pub mod stdlib;
+pub mod texts;
