@@ -216,29 +216,30 @@ impl Prover<'_> {
         }
         // These go first, so that a canceled run proves something.
         wanted.extend(self.pool.terminations(&wanted));
-        if self.budget.is_limited() {
-            self.attempt_in_batches(ids, &wanted, effort.round)?;
-        } else {
-            self.attempt_with_triage(ids, &wanted, effort.round)?;
-        }
+        self.attempt_in_batches(&wanted, effort.round, |it, batch, round| {
+            it.attempt_with_triage(ids, batch, round)
+        })?;
 
         let selection = self.selection_for(ids[0]).clone();
         self.attempt_dependencies(&wanted, effort.round, &selection)
     }
 
-    /// Gives all obligations one round before any gets the next, and consults the budget after each batch.
+    /// Within a budget, gives all obligations one round before any gets the next, and consults it after each batch.
     fn attempt_in_batches(
         &mut self,
-        ids: &[DerivationId],
         wanted: &BTreeSet<ObligationIdx>,
         last_round: Round,
+        attempt: impl Fn(&mut Self, &BTreeSet<ObligationIdx>, Round) -> Result<()>,
     ) -> Result<()> {
+        if !self.budget.is_limited() {
+            return attempt(self, wanted, last_round);
+        }
         for (round, batch_size) in BATCH_SIZES.into_iter().filter(|(round, _)| *round <= last_round) {
             for batch in Vec::from_iter(self.take_due(wanted, round)).chunks(batch_size) {
                 if self.is_over() {
                     return Ok(());
                 }
-                self.attempt_with_triage(ids, &batch.iter().copied().collect(), round)?;
+                attempt(self, &batch.iter().copied().collect(), round)?;
             }
         }
         Ok(())
@@ -256,7 +257,9 @@ impl Prover<'_> {
             let is_due = |idx: &ObligationIdx| self.is_due(*idx, round) && self.is_selected(*idx, selection);
             let due: BTreeSet<ObligationIdx> = used.iter().copied().filter(is_due).collect();
             if !due.is_empty() {
-                self.attempt(&due, round, AttemptOptions::default())?;
+                self.attempt_in_batches(&due, round, |it, batch, round| {
+                    it.attempt(batch, round, AttemptOptions::default())
+                })?;
             } else if !self.pool.withdraw_failed(&used) {
                 break;
             }
