@@ -29,7 +29,7 @@ use self::emit::Emit;
 use self::infer::{Infer, InstanceId};
 pub use self::isolate::{PartiallyChecked, RejectedFact, check_isolating_errors, check_with_placeholders};
 
-use self::sort_assumptions::{AssumedSorts, UnknownSorts};
+use self::sort_assumptions::{AssumedSorts, Symbols, UnknownSorts};
 use self::unify::SortVar;
 use crate::diag::{Checked, Diagnostic};
 use crate::ids::Id;
@@ -63,7 +63,8 @@ pub fn check_sorts(module: &resolved::Module) -> Checked<typed::Module> {
         span: fact.span,
     });
     let facts = facts.collect();
-    let inherited = typed_inherited(&module.inherited, &emit);
+    let mut inherited = typed_inherited(&module.inherited, &emit);
+    doubt_substitutes(module, &conditionally_typed, &mut inherited);
     Checked {
         value: typed::Module {
             inherited,
@@ -148,6 +149,23 @@ fn is_constant_without_booleans(infer: &Infer<'_>, name: &str) -> bool {
     let mut sorts = constants.filter(|(constant, _)| constant.name.text == name).peekable();
     sorts.peek().is_some()
         && sorts.all(|(_, (_, sort))| !sort_assumptions::mentions_boolean(&infer.store, *sort))
+}
+
+/// Marks no substitute of an instance as total if its facts mention a constant that may lie outside its sort.
+fn doubt_substitutes(
+    module: &resolved::Module,
+    conditionally_typed: &BTreeSet<typed::ConstantId>,
+    inherited: &mut [typed::Inherited],
+) {
+    let is_doubtful = |fact: &&resolved::Inherited| {
+        !conditionally_typed.is_empty()
+            && !Symbols::of(module, [&module.defs[fact.def].body]).constants.is_disjoint(conditionally_typed)
+    };
+    let prefixes: BTreeSet<&String> =
+        module.inherited.iter().filter(is_doubtful).map(|it| &it.prefix).collect();
+    for fact in inherited.iter_mut().filter(|it| prefixes.contains(&it.prefix)) {
+        fact.substitutes.values_mut().for_each(|substitute| substitute.is_total = false);
+    }
 }
 
 /// The typed forms of the well-sorted facts of instantiated modules.

@@ -66,6 +66,8 @@ pub struct Program {
     rewritten: RefCell<BTreeMap<OperatorId, Expr>>,
     /// The cache of lowered hypotheses.
     pub(crate) templates: Templates,
+    /// The indices of the assumptions that have served as evidence that a term lies in its sort.
+    pub(crate) typing_assumptions: RefCell<BTreeSet<usize>>,
     /// Whether derivations (*trails*) are recorded.
     has_trails: bool,
     /// The log of rewriting, while it is being recorded.
@@ -150,6 +152,7 @@ impl Program {
             rewritten: RefCell::default(),
             templates: Templates::default(),
             has_trails: false,
+            typing_assumptions: RefCell::default(),
             rewrite_log: RefCell::default(),
             budget: Arc::new(budget),
         };

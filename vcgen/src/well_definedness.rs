@@ -150,8 +150,8 @@ impl<'p> Analysis<'p> {
         let implicit: BTreeSet<&str> = implicit.map(|assumed| assumed.name.as_str()).collect();
         let is_implicit = |id: &ConstantId| implicit.contains(module.constants[*id].name.as_str());
         let mut facts = Vec::new();
-        for fact in module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem) {
-            facts.extend(TypeFact::all_of(program, &fact.statement));
+        for (index, _) in module.facts.iter().enumerate().filter(|(_, fact)| fact.kind != FactKind::Theorem) {
+            facts.extend(TypeFact::of_assumption(program, index));
         }
         let mut analysis = Self {
             program,

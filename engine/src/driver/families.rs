@@ -254,11 +254,13 @@ fn proved(run: &Run) -> BTreeSet<String> {
     };
     let is_checked = is_usable(run)
         && !proof.verdicts.vacuity.iter().any(|it| matches!(it, VacuityVerdict::NotChecked(_)));
-    let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
-    theorems
-        .filter(|(_, verdict)| is_checked && verdict.status.has_proof())
-        .map(|(plan, _)| plan.name.clone())
-        .collect()
+    let names = |is_proved: bool| -> BTreeSet<String> {
+        let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
+        let wanted = theorems.filter(|(_, verdict)| (is_checked && verdict.status.has_proof()) == is_proved);
+        wanted.map(|(plan, _)| plan.name.clone()).collect()
+    };
+    // A definition that is both an invariant and a property gives its name to two theorems.
+    &names(true) - &names(false)
 }
 
 /// Whether the proof of a theorem with free names limits no parameter that the one with fixed names leaves general.

@@ -342,7 +342,7 @@ impl Sampler {
             }
         }
 
-        let is_evaluated = |owner: usize| !seen.is_empty() && self.owners.contains(&owner);
+        let is_evaluated = |owner: usize| !seen.is_empty() && !stop.is_set() && self.owners.contains(&owner);
         let unevaluated = invariants.iter().enumerate().filter(|(owner, _)| !is_evaluated(*owner));
         tests.untested.extend(unevaluated.map(|(_, invariant)| invariant.name.clone()));
     }

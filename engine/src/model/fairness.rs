@@ -25,6 +25,7 @@ use crate::statement_form::{StatementForm, required_checks};
 use crate::stop::Stop;
 use crate::verdict::checks::{CheckKind, CheckResult, Failure, SideCheck};
 use crate::verdict::{TheoremStatus, Verdicts};
+use crate::wording::stop_text;
 
 /// The number of small instances that are tried for a module without a configuration.
 const MAX_INSTANCES: usize = 2;
@@ -247,6 +248,12 @@ impl<'s> FairModel<'s> {
     }
 
     fn find_fault(&self) -> Finding {
+        let finding = self.search_for_fault();
+        // A canceled search looks like one that has found nothing.
+        self.stop.reason().map_or(finding, |reason| Err(stop_text(reason).to_owned()))
+    }
+
+    fn search_for_fault(&self) -> Finding {
         let missing = self.find_missing_action();
         let conjuncts: Vec<Span> = self.base.fairness.iter().map(|it| it.span).collect();
         let (Ok(None) | Err(_), Some(first)) = (&missing, conjuncts.first()) else { return missing };
@@ -279,9 +286,7 @@ impl<'s> FairModel<'s> {
                 let liveness = vec![unnamed(&action.is_avoided)];
                 matches!(self.check(Task { liveness, ..self.base.clone() }).1, Outcome::Complete)
             };
-            if !self.stop.is_set()
-                && (matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided())
-            {
+            if matches!(never, Outcome::Complete | Outcome::Stopped(_)) || is_avoided() {
                 return Ok(Some(Fault::MissingAction {
                     has_behaviors: matches!(self.search_for_behavior(action.span), Outcome::Violation(_)),
                     span: action.span,

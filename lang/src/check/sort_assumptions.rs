@@ -7,7 +7,8 @@
 //!
 //! A theorem's implicit assumptions come from its own uses only, and not from other theorems or unused
 //! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
-//! of all elements if it holds of numbers. Borrowing a finite sort, such as the Booleans, is unsound and is
+//! of all elements if it holds of numbers. That fails if its proof uses another theorem with a premise such as
+//! `S \subseteq Int`, which limits the size of `S`, so such a sort is assumed. Borrowing a finite sort, such as the Booleans, is unsound and is
 //! an error.
 //!
 //! A *fact* is an assumption or a theorem. A *shape* is one of the sets of fields that the records of a sort
@@ -22,8 +23,8 @@ use std::collections::BTreeSet;
 use indexmap::IndexSet;
 
 use self::formulas::{constant_sort_formula, is_stated_in_part, sort_formula};
-pub(super) use self::typed_symbols::conditionally_typed;
-use self::typed_symbols::{Sources, Symbols, add_typed_by_premises, remove_implied, typed_symbols};
+use self::typed_symbols::{Sources, add_typed_by_premises, remove_implied, typed_symbols};
+pub(super) use self::typed_symbols::{Symbols, conditionally_typed};
 use super::infer::Infer;
 use super::unify::{ClassId, Node, SortVar, Store};
 use super::{define_all, mark_dependencies, mark_mentioned};
@@ -162,11 +163,42 @@ fn any_position<'s>(
         }
 }
 
+/// The types that the module states for its constants.
+struct StatedTypes {
+    /// The symbols that the assumptions type by total expressions.
+    typed: Symbols,
+    /// The constants that are conditionally typed.
+    conditional: BTreeSet<ConstantId>,
+    /// The constants that the premises of some theorem type.
+    by_premises: BTreeSet<ConstantId>,
+}
+
+impl StatedTypes {
+    fn new(infer: &Infer<'_>, kept: &[usize]) -> Self {
+        let typed = typed_symbols(infer, kept, Sources::Total);
+        let mut by_premises = BTreeSet::new();
+        for fact in kept.iter().map(|position| &infer.module.facts[*position]).filter(|fact| is_theorem(fact))
+        {
+            let mut known = typed.clone();
+            add_typed_by_premises(infer.module, &fact.statement, &mut known);
+            by_premises.extend(known.constants.difference(&typed.constants));
+        }
+        Self { typed, conditional: conditionally_typed(infer, kept), by_premises }
+    }
+}
+
 /// What the proof of a fact assumes of a constant: the sort that the fact gives it in isolation, unless the proof may
-/// use the length of a tuple that another fact determines.
-fn assumed_sort_formula(infer: &Infer<'_>, isolated: &Infer<'_>, id: ConstantId) -> Option<String> {
+/// use the length of a tuple that another fact determines, or a theorem whose premise types the parts of the constant.
+fn assumed_sort_formula(
+    infer: &Infer<'_>,
+    isolated: &Infer<'_>,
+    stated: &StatedTypes,
+    id: ConstantId,
+) -> Option<String> {
     let (all, alone) = (infer.constants[id.index()].1, isolated.constants[id.index()].1);
-    let source = if fixes_length([(&infer.store, all), (&isolated.store, alone)]) { infer } else { isolated };
+    let has_typed_parts = stated.by_premises.contains(&id) && scalar_parts(&infer.store, all) != [all];
+    let is_borrowed = has_typed_parts || fixes_length([(&infer.store, all), (&isolated.store, alone)]);
+    let source = if is_borrowed { infer } else { isolated };
     let (args, result) = &source.constants[id.index()];
     constant_sort_formula(source, &infer.module.constants[id].name.text, args.len(), *result)
 }
@@ -218,8 +250,8 @@ pub(super) struct AssumedSorts {
 /// Computes the implicit assumptions about sorts.
 pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> AssumedSorts {
     let module = infer.module;
-    let typed = typed_symbols(infer, kept, Sources::Total);
-    let conditional = conditionally_typed(infer, kept);
+    let stated = StatedTypes::new(infer, kept);
+    let StatedTypes { typed, conditional, .. } = &stated;
     // The well-definedness conditions trust no variable that lacks an implicit assumption, so any source will do.
     let typed_state = typed_symbols(infer, kept, Sources::Partial);
     let mut found: Vec<ImplicitAssumption> = Vec::new();
@@ -288,7 +320,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
             }
         }
         let of_constants = untyped.iter().map(|id| {
-            let formula = assumed_sort_formula(infer, isolated, *id);
+            let formula = assumed_sort_formula(infer, isolated, &stated, *id);
             (&module.constants[*id].name.text, ImplicitAssumptionKind::Constant, formula)
         });
         let of_state = of_state.iter().map(|id| {
@@ -306,7 +338,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
             }
         }
     }
-    indirect::add_sort_assumptions(infer, kept, &typed, &conditional, &mut found);
+    indirect::add_sort_assumptions(infer, kept, &stated, &mut found);
     errors.extend(found.iter().filter_map(|assumption| recursive_sort_error(infer, assumption)));
     AssumedSorts { assumptions: found, errors, borrowed }
 }

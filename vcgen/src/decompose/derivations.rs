@@ -452,6 +452,8 @@ impl Decomposition {
             (plan, Conclusions { facts: library.split_off(size), guards, cones })
         });
 
+        self.depend_on_typing_assumptions(fact);
+
         let (plan, conclusions) = planned;
         let is_complete = plan.is_some() && !self.program.budget().is_stopped();
         // An incomplete derivation is recorded too, so that its obligations are known to belong to one.
@@ -459,6 +461,19 @@ impl Decomposition {
         let derivation = Derivation { plan, is_theorem, premises, extent, conclusions };
         let id = self.decomposer.derivations.push(derivation);
         is_complete.then_some(id)
+    }
+
+    /// Makes a theorem depend on the sorts that are assumed for each assumption that has typed a term. Such a use is in
+    /// no unsat core. Derivations share well-definedness proofs, so the uses of earlier ones count too.
+    fn depend_on_typing_assumptions(&mut self, theorem: usize) {
+        let used = self.program.typing_assumptions.borrow();
+        for implicit in &mut self.program.module.implicit_assumptions {
+            if implicit.theorems.iter().any(|fact| used.contains(fact))
+                && !implicit.theorems.contains(&theorem)
+            {
+                implicit.theorems.push(theorem);
+            }
+        }
     }
 
     /// Lets a function add to the tree, and completes what it has added.

@@ -33,6 +33,8 @@ pub(super) struct TypeFact {
     subject: Expr,
     sources: Vec<Expr>,
     relation: Relation,
+    /// The index of the module's assumption that states it, if one does.
+    assumption: Option<usize>,
 }
 
 /// How the subject of a fact is related to its sources.
@@ -69,6 +71,7 @@ impl Evidence {
 /// Collects the facts of a formula.
 struct Collector<'p> {
     program: &'p Program,
+    assumption: Option<usize>,
     binders: Vec<Binder>,
     guards: Vec<Expr>,
     facts: Vec<TypeFact>,
@@ -77,7 +80,17 @@ struct Collector<'p> {
 impl TypeFact {
     /// The facts of a true formula.
     pub(super) fn all_of(program: &Program, formula: &Expr) -> Vec<Rc<Self>> {
-        let mut collector = Collector { program, binders: Vec::new(), guards: Vec::new(), facts: Vec::new() };
+        Self::collect(program, formula, None)
+    }
+
+    /// The facts of the module's assumption with this index.
+    pub(super) fn of_assumption(program: &Program, index: usize) -> Vec<Rc<Self>> {
+        Self::collect(program, &program.module.facts[index].statement, Some(index))
+    }
+
+    fn collect(program: &Program, formula: &Expr, assumption: Option<usize>) -> Vec<Rc<Self>> {
+        let mut collector =
+            Collector { program, assumption, binders: Vec::new(), guards: Vec::new(), facts: Vec::new() };
         collector.collect(formula, true);
         collector.facts.into_iter().map(Rc::new).collect()
     }
@@ -199,7 +212,14 @@ impl Collector<'_> {
             {
                 let (binders, guards, subject) =
                     (self.binders.clone(), self.guards.clone(), fact.subject.clone());
-                self.facts.push(TypeFact { binders, guards, subject, sources, relation: fact.relation });
+                self.facts.push(TypeFact {
+                    binders,
+                    guards,
+                    subject,
+                    sources,
+                    relation: fact.relation,
+                    assumption: self.assumption,
+                });
             }
         }
     }
@@ -227,7 +247,14 @@ impl Collector<'_> {
                 continue;
             }
             let (binders, guards) = (self.binders.clone(), self.guards.clone());
-            self.facts.push(TypeFact { binders, guards, subject, sources, relation: Relation::Equation });
+            self.facts.push(TypeFact {
+                binders,
+                guards,
+                subject,
+                sources,
+                relation: Relation::Equation,
+                assumption: self.assumption,
+            });
         }
     }
 
@@ -267,7 +294,14 @@ impl Collector<'_> {
             | K::Choose(..) => subject.clone(),
             _ => return,
         };
-        self.facts.push(TypeFact { binders, guards, subject, sources: vec![source.clone()], relation });
+        self.facts.push(TypeFact {
+            binders,
+            guards,
+            subject,
+            sources: vec![source.clone()],
+            relation,
+            assumption: self.assumption,
+        });
     }
 }
 
@@ -332,6 +366,7 @@ impl Walk<'_> {
         let (n_bound, recursive) = (self.bound.len(), std::mem::take(&mut self.recursive));
         let visited = self.visited.take();
         self.facts_in_use.push(Rc::clone(fact));
+        program.typing_assumptions.borrow_mut().extend(fact.assumption);
         let bound = |binder: &Binder| Bound {
             local: binder.local,
             is_typed: true,

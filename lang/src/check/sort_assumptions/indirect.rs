@@ -4,25 +4,22 @@
 //! With `ASSUME N \in Int => P`, the prover takes `N` for an integer and so proves `P` outright. That needs
 //! `N \in Int`, although `P` does not mention `N`.
 
-use std::collections::BTreeSet;
-
 use super::{
-    Infer, Symbols, add_typed_by_premises, assumed_sort_formula, constant_sort_formula, infer_in_isolation,
-    is_theorem, remove_implied,
+    Infer, StatedTypes, Symbols, add_typed_by_premises, assumed_sort_formula, constant_sort_formula,
+    infer_in_isolation, is_theorem, remove_implied,
 };
 use crate::ids::Id;
 use crate::typed::{ConstantId, ImplicitAssumption, ImplicitAssumptionKind};
 
-/// Adds these facts to the sort assumptions in `found`, or adds new ones. `typed` are the constants of known
-/// type, and `conditional` those that are conditionally typed.
+/// Adds these facts to the sort assumptions in `found`, or adds new ones.
 pub(super) fn add_sort_assumptions(
     infer: &Infer<'_>,
     kept: &[usize],
-    typed: &Symbols,
-    conditional: &BTreeSet<ConstantId>,
+    stated: &StatedTypes,
     found: &mut Vec<ImplicitAssumption>,
 ) {
     let module = infer.module;
+    let StatedTypes { typed, conditional, .. } = stated;
     let sort_assumption = |id: ConstantId| {
         let (args, result) = &infer.constants[id.index()];
         constant_sort_formula(infer, &module.constants[id].name.text, args.len(), *result)
@@ -51,7 +48,9 @@ pub(super) fn add_sort_assumptions(
         }
         let by_itself = infer_in_isolation(infer, kept, *position);
         for id in untyped {
-            let Some(statement) = assumed_sort_formula(infer, by_itself.as_ref().unwrap_or(infer), id) else {
+            let Some(statement) =
+                assumed_sort_formula(infer, by_itself.as_ref().unwrap_or(infer), stated, id)
+            else {
                 continue;
             };
             let name = module.constants[id].name.text.clone();

@@ -276,8 +276,8 @@ fn typed_bound_variables(module: &Module, formula: &Expr, typed: &Symbols, into:
 
 /// A set of constants and variables.
 #[derive(Clone, Default)]
-pub(super) struct Symbols {
-    pub(super) constants: BTreeSet<ConstantId>,
+pub(in crate::check) struct Symbols {
+    pub(in crate::check) constants: BTreeSet<ConstantId>,
     pub(super) variables: BTreeSet<VariableId>,
     sources: Sources,
     /// The bound variables without a domain.
@@ -293,7 +293,7 @@ pub(super) struct Symbols {
 
 impl Symbols {
     /// The symbols that the formulas mention, directly or through definitions.
-    pub(super) fn of<'f>(module: &Module, formulas: impl IntoIterator<Item = &'f Expr>) -> Self {
+    pub(in crate::check) fn of<'f>(module: &Module, formulas: impl IntoIterator<Item = &'f Expr>) -> Self {
         let formulas: Vec<&Expr> = formulas.into_iter().collect();
         let mut symbols = Self::default();
         reached_bodies(module, &formulas).for_each(|body| symbols.add_mentioned(body));
