@@ -194,9 +194,10 @@ impl Extension {
         let parsed = parse(file, &wrapped);
         self.diagnostics.extend(parsed.diagnostics);
 
-        // A line break could end the module early, so that the report would show text that was not parsed.
+        // These could end the module early, so that the report would show text that was not parsed.
+        let may_end_module = text.contains(['\n', '\r']) || text.contains("====");
         match &parsed.value.units[..] {
-            [unit] if is_expected(&unit.kind) && !text.contains(['\n', '\r']) => {
+            [unit] if is_expected(&unit.kind) && !may_end_module => {
                 self.modules[module].units.push(unit.clone());
                 Ok(file)
             }

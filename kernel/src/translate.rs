@@ -328,7 +328,9 @@ impl<'a> Translator<'a> {
     /// Whether an expression is `[A]_v`, perhaps through definitions.
     fn is_box(&self, expr: &Expr) -> bool {
         match &expr.kind {
-            ExprKind::Apply(id, ..) => self.is_box(&self.module.defs[*id].body),
+            ExprKind::Apply(id, ..) => {
+                !self.module.defs[*id].recursive && self.is_box(&self.module.defs[*id].body)
+            }
             kind => matches!(kind, ExprKind::ActionBox(..)),
         }
     }

@@ -10,7 +10,7 @@ use lang::config::{self, Config, Replacement};
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::resolve::{self, Purpose, UnparsedNames};
 use lang::resolved::{self, ExprKind, Level};
-use lang::source::SourceMap;
+use lang::source::{FileId, SourceMap};
 
 use crate::module_environment::readable_variables;
 use crate::module_files::ModuleFiles;
@@ -58,9 +58,21 @@ pub fn prepare_for(
     library: &[ast::Module],
     config: &Config,
 ) -> Result<Prepared, Vec<Diagnostic>> {
+    prepare_with_generated(purpose, sources, root, library, config, &[])
+}
+
+/// In the generated files, names such as `Nat` have their standard meanings.
+fn prepare_with_generated(
+    purpose: Purpose,
+    sources: &mut SourceMap,
+    root: &ast::Module,
+    library: &[ast::Module],
+    config: &Config,
+    generated_files: &[FileId],
+) -> Result<Prepared, Vec<Diagnostic>> {
     let mut library = library.to_vec();
     let standard_files = checker::override_standard_modules(&mut library, sources).into_iter().collect();
-    let options = resolve::Options { purpose, bindings: &config.bindings, ..resolve::Options::default() };
+    let options = resolve::Options { purpose, bindings: &config.bindings, generated_files };
     let resolved = resolve::resolve_with(root, &library, UnparsedNames::default(), &options);
     if resolved.has_errors() {
         return Err(resolved
@@ -100,11 +112,36 @@ pub fn evaluate(
     config: &Config,
     expressions: &[String],
 ) -> Vec<Result<Value, Diagnostic>> {
-    let (Prepared { module, settings }, resolved) =
-        match prepare_with(sources, root, library, config, expressions) {
-            Ok(prepared) => prepared,
-            Err(error) => return vec![Err(*error); expressions.len()],
-        };
+    values_of(prepare_with(sources, root, library, config, expressions), expressions.len())
+}
+
+/// [`evaluate`] for added assumptions, which are read as the kernel reads them: `Nat` is the set of all natural
+/// numbers, even if the module or the configuration defines that name.
+pub fn evaluate_added_assumptions(
+    sources: &mut SourceMap,
+    root: &ast::Module,
+    library: &[ast::Module],
+    config: &Config,
+    assumptions: &[String],
+) -> Vec<Result<Value, Diagnostic>> {
+    values_of(prepare_texts(sources, root, library, config, assumptions, Author::Prover), assumptions.len())
+}
+
+/// Who has written a text.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Author {
+    User,
+    Prover,
+}
+
+fn values_of(
+    prepared: Result<(Prepared, Vec<ResolvedText>), Box<Diagnostic>>,
+    n_expressions: usize,
+) -> Vec<Result<Value, Diagnostic>> {
+    let (Prepared { module, settings }, resolved) = match prepared {
+        Ok(prepared) => prepared,
+        Err(error) => return vec![Err(*error); n_expressions],
+    };
 
     let named = |formula: &resolved::Expr| Named { name: String::new(), formula: formula.clone() };
     let task = Task { constants: resolved.iter().flatten().map(named).collect(), ..Task::default() };
@@ -132,6 +169,17 @@ pub fn prepare_with(
     config: &Config,
     expressions: &[String],
 ) -> Result<(Prepared, Vec<ResolvedText>), Box<Diagnostic>> {
+    prepare_texts(sources, root, library, config, expressions, Author::User)
+}
+
+fn prepare_texts(
+    sources: &mut SourceMap,
+    root: &ast::Module,
+    library: &[ast::Module],
+    config: &Config,
+    expressions: &[String],
+    author: Author,
+) -> Result<(Prepared, Vec<ResolvedText>), Box<Diagnostic>> {
     // No identifier has a space, so these names are fresh.
     let name = |position: usize| format!("expression {position}");
     let mut units: Vec<Result<ast::Unit, Diagnostic>> = Vec::new();
@@ -139,10 +187,15 @@ pub fn prepare_with(
         units.push(parse_definition(sources, name(position), expression).map_err(|error| *error));
     }
 
+    let files = units.iter().flatten().map(|unit| unit.span.file);
+    let generated: Vec<FileId> = files.filter(|_| author == Author::Prover).collect();
+
     let prepared = loop {
         let mut root = root.clone();
         root.units.extend(units.iter().flatten().cloned());
-        let mut errors = match prepare(sources, &root, library, config) {
+        let prepared =
+            prepare_with_generated(Purpose::ModelChecking, sources, &root, library, config, &generated);
+        let mut errors = match prepared {
             Ok(prepared) => break prepared,
             Err(errors) => errors,
         };

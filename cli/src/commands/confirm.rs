@@ -1,6 +1,7 @@
 //! `paxprove confirm`: checks a saved certificate (a proof script) with the kernel, a small independent proof
 //! checker.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::Path;
 
@@ -23,7 +24,7 @@ use engine::{driver, load, written};
 use kernel::certificate::{Certificate, Rule};
 use kernel::check::{Report, check};
 use lang::ast;
-use lang::diag::Severity;
+use lang::diag::{Checked, Severity};
 use lang::resolved::{Fact, Module, Proof};
 use lang::source::Span;
 use lang::typed::FactKind;
@@ -61,7 +62,9 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         }
     }
     super::note_ignored_modules(file, &loaded.sources, &loaded.root)?;
-    super::warn_of_ignored_code(&loaded.diagnostics)?;
+    let Checked { value: module, diagnostics } =
+        lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost.clone());
+    super::warn_of_ignored_code(&[loaded.diagnostics.as_slice(), &diagnostics].concat())?;
     supervisor.handle_interrupts()?;
     let pool = pool(&Options { jobs: args.jobs, ..Options::default() }, &supervisor.stop)?;
     let proved = confirmed_by_steps(file, &loaded, args.jobs, supervisor)?;
@@ -97,7 +100,9 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
         }
     }
     let (mut confirmation, untested) = result?;
-    let module = lang::resolve::resolve(&loaded.root, &loaded.library, loaded.lost.clone()).value;
+    if let Some(word) = ambiguous_name(&certificate, &confirmation, &module) {
+        bail!("`{name}` adds an assumption about `{word}`, which has several definitions");
+    }
     add_uncovered_theorems(&mut confirmation, &module, &loaded);
     confirmation.theorems.append(&mut others);
     let is_added = |assumption: &&String| args.strict && assumption.starts_with("ASSUME ");
@@ -145,6 +150,30 @@ fn ensure_no_error(file: &Path, loaded: &LoadedModule) -> Result<()> {
         }
         None => Ok(()),
     }
+}
+
+/// A name that several modules declare, as with `LOCAL`, in an assumption that a certificate adds to an extended module.
+/// The report shows that assumption, and the model tests it, in the scope of the root module.
+fn ambiguous_name<'c>(
+    certificate: &'c Certificate,
+    confirmation: &Confirmation,
+    module: &Module,
+) -> Option<&'c str> {
+    let is_ambiguous = |word: &&str| {
+        let n_definitions = module
+            .defs
+            .iter()
+            .filter(|it| it.name.split('!').next() == Some(word))
+            .map(|it| it.span.file)
+            .collect::<BTreeSet<_>>()
+            .len();
+        let n_constants = module.constants.iter().filter(|it| it.name.text == *word).count();
+        n_definitions + n_constants > 1
+    };
+    let (_, others) = certificate.modules.split_last()?;
+    let assumptions = others.iter().flat_map(|it| &it.assumptions);
+    let premises = assumptions.filter(|it| confirmation.assumptions.contains(&format!("ASSUME {it}")));
+    premises.flat_map(|it| it.split(|c: char| !c.is_alphanumeric() && c != '_')).find(is_ambiguous)
 }
 
 fn unconfirmed(name: String, reason: String) -> TheoremConfirmation {

@@ -77,11 +77,17 @@ impl ConfiguredModel {
         tests
     }
 
-    /// Evaluates formulas about the constants, in the scope of the module as the family binds it.
+    /// Evaluates added assumptions, in the scope of the module as the family binds it.
     pub fn evaluate_in_module(&self, formulas: &[String]) -> Vec<Option<bool>> {
         let ParsedSpec { mut sources, mut root, mut library } = self.shared.spec.clone();
         import_core_modules(&mut sources, &mut root, &mut library);
-        let values = model_check::evaluate(&mut sources, &root, &library, &self.family_config(), formulas);
+        let values = model_check::evaluate_added_assumptions(
+            &mut sources,
+            &root,
+            &library,
+            &self.family_config(),
+            formulas,
+        );
         values
             .into_iter()
             .map(|value| if let Ok(Value::Bool(truth)) = value { Some(truth) } else { None })

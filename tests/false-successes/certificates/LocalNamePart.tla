@@ -1,0 +1,5 @@
+---- MODULE LocalNamePart ----
+EXTENDS Integers
+CONSTANT N
+LOCAL Ok == N = 1
+====
