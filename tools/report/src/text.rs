@@ -21,7 +21,7 @@ use engine::verdict::checks::{CheckKind, Failure};
 use engine::verdict::{ObligationVerdict, TheoremStatus, TheoremVerdict, VacuityVerdict};
 use engine::wording::{counted, listed, reason_text};
 use indexmap::{IndexMap, IndexSet};
-use lang::diag::{Diagnostic, Severity};
+use lang::diag::{Code, Diagnostic, Severity};
 use lang::ids::Id;
 use lang::pluscal::Origins;
 use lang::source::SourceMap;
@@ -185,7 +185,7 @@ fn verdict_without_assumptions(run: &Run, status: ExitStatus) -> String {
         }
         ExitStatus::Undecided if run.proof.is_none() => {
             let mut errors = run.front.diagnostics.iter().chain(&outcome.diagnostics);
-            let first = errors.find(|it| it.severity == Severity::Error);
+            let first = errors.find(|it| it.severity == Severity::Error || it.code == Code("stopped"));
             format!(
                 "NOT PROVED: {summary}; no proof: {}",
                 first.map_or("stopped before any proof was attempted", |it| &it.message)

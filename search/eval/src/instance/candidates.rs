@@ -17,6 +17,8 @@ use crate::value::{InfiniteSet, Value};
 const MAX_CANDIDATES: usize = 4096;
 /// The maximum number of entries in a list of functions.
 const MAX_ENTRIES: usize = 32 * MAX_CANDIDATES;
+/// The maximum number of values in those entries, at any depth.
+const MAX_PARTS: usize = 16 * MAX_ENTRIES;
 /// The maximum length of a sequence.
 const MAX_LENGTH: usize = 4;
 /// The maximum nesting depth of a recursive record sort.
@@ -192,14 +194,12 @@ impl ValueEnumerator<'_> {
     }
 }
 
-/// Enumerates subsets, largest first, up to `max`.
+/// Enumerates the subsets of a sorted list without duplicates, largest first, up to `max`.
 fn subsets(set: &[Value], max: usize) -> Vec<Value> {
     if set.len() > 12 {
         // There are too many, so take only the full set, those that lack one element, and the empty set.
-        let without = |left: usize| {
-            Value::set(set.iter().enumerate().filter(|(at, _)| *at != left).map(|(_, item)| item.clone()))
-        };
-        let whole = Value::set(set.iter().cloned());
+        let without = |left: usize| Value::Set([&set[..left], &set[left + 1..]].concat().into());
+        let whole = Value::Set(set.into());
         // Each of those is as large as the set, so their number is bounded too.
         let nearly_whole = (0..set.len().min(64)).map(without);
         return std::iter::once(whole).chain(nearly_whole).chain([Value::set([])]).collect();
@@ -221,11 +221,29 @@ fn functions(domain: &[Value], values: &[Value]) -> Vec<Value> {
     let constant = values
         .iter()
         .map(|value| Value::function(domain.iter().map(|argument| (argument.clone(), value.clone()))));
-    let n_wanted = MAX_CANDIDATES.min(MAX_ENTRIES / domain.len().max(1));
+    let n_parts = domain.iter().map(size).sum::<usize>() + domain.len() * values.first().map_or(0, size);
+    let n_wanted = MAX_CANDIDATES.min(MAX_ENTRIES / domain.len().max(1)).min(MAX_PARTS / n_parts.max(1));
     let others = rows(vec![values; domain.len()]).map(|row| Value::function(domain.iter().cloned().zip(row)));
 
     let unique: indexmap::IndexSet<Value> = constant.take(n_wanted).chain(others.take(n_wanted)).collect();
     unique.into_iter().take(n_wanted).collect()
+}
+
+/// The number of values in a value, at any depth. Candidates share their parts, but a hash reads them all.
+fn size(value: &Value) -> usize {
+    1 + match value {
+        Value::Set(parts) | Value::Tuple(parts) | Value::Record(_, _, parts) => parts.iter().map(size).sum(),
+        Value::Function(entries) => {
+            entries.iter().map(|(argument, value)| size(argument) + size(value)).sum()
+        }
+        Value::Bool(_)
+        | Value::Int(_)
+        | Value::Str(_)
+        | Value::Element(..)
+        | Value::Infinite(_)
+        | Value::Families(_)
+        | Value::Sparse(_) => 0,
+    }
 }
 
 /// Enumerates sequences of the given values, longest first.
@@ -264,5 +282,6 @@ mod tests {
 
         assert_eq!(functions(&numbers(3), &numbers(2)).len(), 8);
         assert_eq!(functions(&numbers(4096), &numbers(4096)).len(), 32);
+        assert_eq!(functions(&numbers(4096), &[Value::set(numbers(4096))]), []);
     }
 }
