@@ -31,13 +31,13 @@ pub(super) const KERNEL_FOR_CONJUNCTS: u32 = 90;
 /// The kernel's stated pass, its search, and its last search.
 const KERNEL_STATED: u32 = 30;
 const KERNEL_SEARCH: u32 = 90;
-const KERNEL_LAST: u32 = 60;
+const KERNEL_LAST: u32 = 40;
 const LARGER_INSTANCES: u32 = 20;
-/// The inference of the first sorted round. Types get twice as much and liveness half, and each round doubles all three.
+const WALKS: u32 = 30;
+/// The inference of the first sorted round. Types and liveness get twice as much, and each round doubles all three.
 const FIRST_ROUND: u32 = 20;
 /// The last resorts.
 const FULL_ROUND: u32 = 60;
-const WALKS: u32 = 30;
 const DEEP_SEARCH: u32 = 10;
 const NARROWEST_FAMILY: u32 = 25;
 /// Sorted proofs of what the kernel has proved, which show that no term is undefined.
@@ -94,30 +94,37 @@ impl Search<'_, '_> {
             return Ok(Replay::Fits);
         }
 
-        // 3. What is open may be false.
+        // 3. What is open may be false. The first round of the sorted prover comes before the costly searches for a
+        // violation, since it proves most of what that prover can. A quarter of the work is kept for the end.
+        let reserve = self.allowance / 4;
         self.step_for_each(
             Goals::Safety,
             "larger instances",
             self.share(LARGER_INSTANCES),
             Self::search_larger_instances,
         )?;
+        self.keeping(reserve, |it| it.sorted_round(Goals::Open, it.share(FIRST_ROUND), Round::Cheap))?;
+        if plan.searches_deeply && plan.inference_time.is_none() {
+            self.step("walks", self.share(WALKS), Self::walk_near_model)?;
+        }
         if self.continue_model_check()? {
             return Ok(Replay::Fits);
         }
 
-        // 4. The sorted prover. A quarter of the work is kept for the end.
-        let reserve = self.allowance / 4;
+        // 4. The later rounds of the sorted prover.
         if let Some(seconds) = plan.inference_time {
-            self.sorted_rounds(reserve.max(seconds / 2))?;
+            self.later_rounds(reserve.max(seconds / 2))?;
             self.infer_thoroughly(reserve)?;
         } else {
-            self.sorted_rounds(reserve)?;
+            self.later_rounds(reserve)?;
         }
 
         // 5. The end.
-        self.kernel(Goals::Unproved, Effort::Thorough, self.share(KERNEL_LAST))?;
-        self.take_last_resorts()?;
-        self.take_up_violated_goals()?;
+        self.keeping(self.explanation_share() + self.share(NARROWEST_FAMILY), |it| {
+            it.kernel(Goals::Unproved, Effort::Thorough, it.share(KERNEL_LAST))?;
+            it.take_last_resorts()?;
+            it.take_up_violated_goals()
+        })?;
         self.narrow_families()?;
         if plan.inference_time.is_some() {
             self.keep_partial_inference()?;
@@ -153,13 +160,10 @@ impl Search<'_, '_> {
         Ok(replay)
     }
 
-    /// Doubles the share of the rounds until only the reserve is left, or more work would be in vain.
-    fn sorted_rounds(&mut self, reserve: Duration) -> Result<()> {
+    /// Doubles the share of a round twice, unless only the reserve is left or more work would be in vain.
+    fn later_rounds(&mut self, reserve: Duration) -> Result<()> {
         self.keeping(reserve, |it| {
-            it.sorted_round(Goals::Open, it.share(FIRST_ROUND), Round::Cheap)?;
-
-            let shares = std::iter::successors(Some(2 * FIRST_ROUND), |share| Some(2 * share));
-            for share in shares.take_while(|share| *share <= ACCOUNT) {
+            for share in [2 * FIRST_ROUND, 4 * FIRST_ROUND] {
                 let before = it.prover.pool.n_findings();
                 it.is_cut_off = false;
                 it.sorted_round(Goals::Open, it.share(share), Round::Moderate)?;
@@ -177,14 +181,11 @@ impl Search<'_, '_> {
             it.for_each(needed, Division::Greedy, |it, goal, _| it.derive_with_types(goal, round))
         })?;
         self.step("inference", share, |it| {
-            // A liveness proof has only the sorted prover, so it needs sorted proofs of the kernel's theorems.
-            let is_liveness_open = it.prover.members(goals).iter().any(|goal| it.needs_liveness_proof(*goal));
-            let goals = if is_liveness_open { needed } else { goals };
-            it.for_each_where(goals, Self::needs_invariant, Division::Even, |it, goal, allowance| {
+            it.for_each_where(needed, Self::needs_invariant, Division::Even, |it, goal, allowance| {
                 it.strengthen(goal, round, allowance)
             })
         })?;
-        self.step("liveness", share / 2, |it| {
+        self.step("liveness", 2 * share, |it| {
             it.for_each_where(goals, Self::needs_liveness_proof, Division::Even, Self::prove_liveness)
         })
     }
@@ -214,7 +215,6 @@ impl Search<'_, '_> {
             Self::solve_with_full_budget,
         )?;
         if searches_deeply && inference_time.is_none() {
-            self.step("walks", self.share(WALKS), Self::walk_near_model)?;
             self.step_for_each(
                 Goals::Safety,
                 "deep search",
