@@ -126,7 +126,8 @@ impl<'a> Resolver<'a> {
                     span,
                     substitutes,
                 });
-            } else if kind != FactKind::Theorem {
+            } else if kind != FactKind::Theorem || is_omitted(unit) {
+                // The other theorems may rest on it, and a copy from another instance with this prefix must not stand in.
                 self.parametrised.insert(prefix);
             }
         }
@@ -255,4 +256,9 @@ impl<'a> Resolver<'a> {
         }
         all
     }
+}
+
+/// Whether a unit is a theorem whose proof is `OMITTED`, so that it counts as an assumption.
+fn is_omitted(unit: &ast::Unit) -> bool {
+    matches!(&unit.kind, ast::UnitKind::Theorem(theorem) if matches!(theorem.proof.kind, ast::ProofKind::Omitted))
 }
