@@ -186,7 +186,14 @@ impl Search<'_, '_> {
             })
         })?;
         self.step("liveness", 2 * share, |it| {
-            it.for_each_where(goals, Self::needs_liveness_proof, Division::Even, Self::prove_liveness)
+            // A hard goal may use up each share, so those that have had no turn go first.
+            let is_new = |it: &Self, goal| it.needs_liveness_proof(goal) && !it.liveness.has_searched(goal);
+            let earlier = it.prover.members(goals).into_iter().filter(|goal| it.liveness.has_searched(*goal));
+            let earlier: Vec<_> = earlier.collect();
+            it.for_each_where(goals, is_new, Division::Even, Self::prove_liveness)?;
+
+            let is_old = |it: &Self, goal| it.needs_liveness_proof(goal) && earlier.contains(&goal);
+            it.for_each_where(goals, is_old, Division::Even, Self::prove_liveness)
         })
     }
 

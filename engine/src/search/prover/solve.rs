@@ -6,6 +6,7 @@
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use anyhow::Result;
 use lang::ids::Id;
@@ -34,6 +35,9 @@ const FIRST_BATCH: usize = 8;
 const MAX_BATCH: usize = 128;
 /// The same in each round, if all obligations are attempted.
 const BATCH_SIZES: [(Round, usize); 3] = [(Round::Cheap, MAX_BATCH), (Round::Moderate, 16), (Round::Full, 4)];
+
+/// About the work of an obligation that the cheap round does not prove. A batch of these should fit the budget.
+const CHEAP_FAILURE: Duration = Duration::from_millis(150);
 
 /// How hard the solver tries.
 #[derive(Clone, Copy, Debug)]
@@ -235,11 +239,11 @@ impl Prover<'_> {
             return attempt(self, wanted, last_round);
         }
         for (round, batch_size) in BATCH_SIZES.into_iter().filter(|(round, _)| *round <= last_round) {
-            for batch in Vec::from_iter(self.take_due(wanted, round)).chunks(batch_size) {
-                if self.is_over() {
-                    return Ok(());
-                }
-                attempt(self, &batch.iter().copied().collect(), round)?;
+            let mut due = self.take_due(wanted, round).into_iter().peekable();
+            while due.peek().is_some() && !self.is_over() {
+                let n_affordable = self.budget.left().as_millis() / CHEAP_FAILURE.as_millis();
+                let n_affordable = usize::try_from(n_affordable).unwrap_or(usize::MAX).max(FIRST_BATCH);
+                attempt(self, &due.by_ref().take(batch_size.min(n_affordable)).collect(), round)?;
             }
         }
         Ok(())
