@@ -7,6 +7,7 @@
 //! The *family* is the set of models that the proof covers: the configured one, with its *generalized*
 //! constants left free. An *implicit assumption* is one that the prover adds to the module.
 
+use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
@@ -61,6 +62,26 @@ pub struct ModelOutcome {
     pub diagnostics: Vec<Diagnostic>,
     /// The contribution to the exit code.
     pub status: ExitStatus,
+}
+
+impl ConfiguredModel {
+    /// Whether the model has a check that no proof covers, so that only a complete model check decides it.
+    pub(crate) fn needs_complete_check(&self) -> bool {
+        let config = &self.configuration().config;
+        !lines_without_theorem(config).is_empty() || find_assertion(&self.shared.spec, config).is_some()
+    }
+}
+
+/// The lines of a configuration that ask for a check, but state no theorem.
+fn lines_without_theorem(config: &Config) -> Vec<(String, Span)> {
+    let mut lines = Vec::new();
+    if let Some((true, span)) = config.check_deadlock {
+        lines.push(("CHECK_DEADLOCK TRUE".to_owned(), span));
+    }
+    lines
+        .extend(config.postconditions.iter().map(|name| (format!("POSTCONDITION {}", name.text), name.span)));
+    lines.extend(config.possible.iter().map(|name| (format!("_POSSIBLE {}", name.text), name.span)));
+    lines
 }
 
 impl ModelOutcome {
@@ -158,14 +179,7 @@ impl ModelOutcome {
     /// Reports configuration lines that have no corresponding theorem, unless the model check was complete.
     fn require_complete_check(&mut self, model: &ConfiguredModel) {
         let config = &model.configuration().config;
-        let deadlock = config.check_deadlock.filter(|(is_checked, _)| *is_checked);
-        let mut lines: Vec<(String, Span)> = Vec::new();
-        lines.extend(deadlock.map(|(_, span)| ("CHECK_DEADLOCK TRUE".to_owned(), span)));
-        lines.extend(
-            config.postconditions.iter().map(|name| (format!("POSTCONDITION {}", name.text), name.span)),
-        );
-        lines.extend(config.possible.iter().map(|name| (format!("_POSSIBLE {}", name.text), name.span)));
-        for (line, span) in lines {
+        for (line, span) in lines_without_theorem(config) {
             if self.check.end != CheckEnd::Complete {
                 let message = format!("`{line}` was not checked: {}", self.check.summary());
                 let error =

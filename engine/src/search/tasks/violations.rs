@@ -55,7 +55,8 @@ impl Search<'_, '_> {
         Ok(())
     }
 
-    /// Lets the model check go on if a configured property has no proof. Returns whether the model is violated.
+    /// Lets the model check go on if a configured property has no proof, or a check can have none. Returns whether the
+    /// model is violated.
     pub(in crate::search) fn continue_model_check(&mut self) -> Result<bool> {
         let Some(model) = &self.prover.front.model else { return Ok(false) };
         let is_open = |goal: GoalId| {
@@ -63,9 +64,9 @@ impl Search<'_, '_> {
             model.is_configured(self.prover.pool.name(goal))
                 && (known.is_false || self.prover.lacks_any_proof(goal))
         };
-        let is_needed = self.prover.pool.goals.ids().any(is_open);
+        let is_needed = || self.prover.pool.goals.ids().any(is_open) || model.needs_complete_check();
 
-        if let Some(check) = self.model_check.take().filter(|_| is_needed) {
+        if let Some(check) = self.model_check.take().filter(|_| is_needed()) {
             let charge = self.prover.plan.charge;
             self.run_step("model check", check.allowed_work(), charge, |it| {
                 let stop = it.prover.stop.clone();
