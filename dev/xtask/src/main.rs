@@ -2,6 +2,7 @@
 
 mod bench;
 mod checks;
+mod conjuncts;
 mod extracted;
 mod falsehoods;
 mod mutants;
@@ -33,6 +34,7 @@ cargo xtask tidy   check the repository's conventions; fast
 cargo xtask bless  accept the current snapshots, and rewrite the baselines and the generated files
 cargo xtask systems [COMMAND...] test all extracted systems, or run one command of them; takes minutes
 cargo xtask bench  measure the proof cost of the specs, as a Markdown table
+cargo xtask conjuncts CHECKOUTS [NAME...] measure `try` on the invariants of `dev/conjuncts/`, as a Markdown table
 cargo xtask tlc TLA2TOOLS [CFG[=TLA]...] compare `model-check` with warm TLC (a jar or class path), as a table and a plot
 cargo xtask resolver [TLA2TOOLS N [FIRST_SEED]] compare name resolution with TLC, or with its recorded answers
 cargo xtask resolver record TLA2TOOLS record those answers again, after a change of the generator
@@ -67,6 +69,7 @@ fn main() -> ExitCode {
         ["bless"] => checks::bless(),
         ["systems", command @ ..] => systems::systems(command),
         ["bench"] => bench::bench(&root()),
+        ["conjuncts", checkouts, names @ ..] => conjuncts::conjuncts(checkouts, names),
         ["tlc", class_path, configs @ ..] => tlc::compare(&root(), class_path, configs),
         ["resolver", args @ ..] => resolver::resolver(args),
         ["falsehoods", args @ ..] => falsehoods::falsehoods(args),

@@ -23,7 +23,7 @@ pub(crate) fn stage(name: &str, work: impl FnOnce() -> Result<(), Problem>) -> R
 
 /// The processor time of all programs that this one has run to their end.
 #[cfg(unix)]
-fn processor_time() -> Option<Duration> {
+pub(crate) fn processor_time() -> Option<Duration> {
     use nix::sys::resource::{UsageWho, getrusage};
     use nix::sys::time::TimeValLike as _;
 
@@ -33,6 +33,6 @@ fn processor_time() -> Option<Duration> {
 }
 
 #[cfg(not(unix))]
-fn processor_time() -> Option<Duration> {
+pub(crate) fn processor_time() -> Option<Duration> {
     None
 }

@@ -1,0 +1,138 @@
+//! `cargo xtask conjuncts`: gives the invariants of `dev/conjuncts/` to `paxprove try`, and prints a Markdown table.
+
+use std::path::Path;
+use std::time::Duration;
+
+use serde_json::Value;
+
+use crate::stage::processor_time;
+use crate::{Problem, program_under_test, root, run_for_json};
+
+const FOLDER: &str = "dev/conjuncts";
+
+/// A line of `models.tsv`.
+#[derive(Debug, PartialEq, Eq)]
+struct Model<'a> {
+    name: &'a str,
+    /// The folder of its repository among the checkouts.
+    checkout: String,
+    module: &'a str,
+    config: &'a str,
+}
+
+/// Judges the conjuncts of the named models, or of all.
+pub(crate) fn conjuncts(checkouts: &str, names: &[&str]) -> Result<(), Problem> {
+    let folder = root().join(FOLDER);
+    let list = std::fs::read_to_string(folder.join("models.tsv"))
+        .map_err(|error| format!("cannot read `{FOLDER}/models.tsv`: {error}"))?;
+    let mut models = parse_list(&list)?;
+    if let Some(name) = names.iter().find(|name| models.iter().all(|model| model.name != **name)) {
+        return Err(format!("`{FOLDER}/models.tsv` has no model `{name}`"));
+    }
+    models.retain(|model| names.is_empty() || names.contains(&model.name));
+
+    let program = program_under_test()?;
+    print("| model | result | formulas proved | processor seconds |\n| --- | --- | ---: | ---: |");
+    let mut times_of_proofs = Vec::new();
+    for model in &models {
+        let (report, time) = judge(&program, &folder, Path::new(checkouts), model)?;
+        let answers = report["answers"].as_array().map_or(&[][..], Vec::as_slice);
+        let n_proved = answers.iter().filter(|answer| answer["answer"] == "proved").count();
+        let result = result_of(&report);
+        print(&format!(
+            "| {} | {result} | {n_proved} of {} | {:.1} |",
+            model.name,
+            answers.len(),
+            time.as_secs_f64()
+        ));
+        if result == "proved" {
+            times_of_proofs.push(time);
+        }
+    }
+
+    times_of_proofs.sort();
+    print(&format!("\n{} of {} are proved.", times_of_proofs.len(), models.len()));
+    if let Some(median) = times_of_proofs.get(times_of_proofs.len() / 2) {
+        print(&format!("The median proof takes {:.1} processor seconds.", median.as_secs_f64()));
+    }
+    Ok(())
+}
+
+fn parse_list(list: &str) -> Result<Vec<Model<'_>>, Problem> {
+    let mut models = Vec::new();
+    for line in list.lines().skip(1) {
+        let [name, repository, _commit, module, config] = line.split('\t').collect::<Vec<_>>()[..] else {
+            return Err(format!("`{FOLDER}/models.tsv` has a line without five fields: {line}"));
+        };
+        models.push(Model { name, checkout: repository.replace('/', "+"), module, config });
+    }
+    Ok(models)
+}
+
+/// The report of `try` for a model, and its processor time.
+fn judge(
+    program: &Path,
+    folder: &Path,
+    checkouts: &Path,
+    model: &Model<'_>,
+) -> Result<(Value, Duration), Problem> {
+    let checkout = checkouts.join(&model.checkout);
+    if !checkout.join(model.module).is_file() {
+        return Err(format!("`{}` has no file `{}`", checkout.display(), model.module));
+    }
+    let conjuncts = folder.join(format!("{}.conjuncts", model.name));
+    let conjuncts = conjuncts.to_string_lossy();
+    let input = ["try", model.module, "--config", model.config, "--from", &conjuncts];
+    let options = ["-j", "1", "--cache", "off", "--format", "json"];
+
+    let before = processor_time().unwrap_or_default();
+    let report = run_for_json(program, &checkout, &[input, options].concat())?;
+    Ok((report, processor_time().unwrap_or_default().saturating_sub(before)))
+}
+
+/// The worst answer of a report.
+fn result_of(report: &Value) -> &'static str {
+    let has =
+        |answer: &str| report["answers"].as_array().into_iter().flatten().any(|it| it["answer"] == answer);
+    match report["exit_code"].as_u64() {
+        Some(0) => "proved",
+        Some(1) => "false",
+        Some(3) if has("not inductive") => "not inductive",
+        Some(3) => "no answer",
+        _ => "error",
+    }
+}
+
+#[expect(clippy::print_stdout, reason = "the table is the result of this command")]
+fn print(text: &str) {
+    println!("{text}");
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_list_names_each_file_of_conjuncts() {
+        let folder = root().join(FOLDER);
+        let list = std::fs::read_to_string(folder.join("models.tsv")).unwrap();
+        let mut listed: Vec<_> =
+            parse_list(&list).unwrap().iter().map(|it| format!("{}.conjuncts", it.name)).collect();
+        let names =
+            std::fs::read_dir(folder).unwrap().map(|it| it.unwrap().file_name().into_string().unwrap());
+        let mut files: Vec<_> = names.filter(|name| name.ends_with(".conjuncts")).collect();
+        listed.sort();
+        files.sort();
+        assert_eq!(listed, files);
+    }
+
+    #[test]
+    fn a_counterexample_is_told_from_no_answer() {
+        let report =
+            |answer: &str| json!({"exit_code": 3, "answers": [{"answer": "proved"}, {"answer": answer}]});
+        assert_eq!(result_of(&report("not inductive")), "not inductive");
+        assert_eq!(result_of(&report("not proved")), "no answer");
+    }
+}
