@@ -173,6 +173,12 @@ fn prove_imported_module(
     if !proof.verdicts.internal.is_empty() {
         return Ok(ImportedModule { internal: proof.verdicts.internal.clone(), ..ImportedModule::default() });
     }
+    // A written proof may use an assumption that sort inference ignores. No instance would have to prove that.
+    let uses_ignored = |fact: usize| run.front.written_proof(fact).is_some_and(|it| !it.ignored.is_empty());
+    if decomposition.tree.theorems.iter().any(|plan| uses_ignored(plan.fact)) {
+        return Ok(ImportedModule::default());
+    }
+
     let theorems = decomposition.tree.theorems.iter().zip(&proof.verdicts.theorems);
     let proved = theorems.clone().filter(|(_, verdict)| verdict.status == TheoremStatus::Proved);
     let needed: BTreeSet<ObligationIdx> =

@@ -25,6 +25,7 @@ use super::facts::FactLibrary;
 use super::implication::{Implication, implication_obligations};
 use super::step_context::tier;
 use super::tree_builder::{DraftObligation, TreeBuilder};
+use super::well_definedness::of_instance_assumption;
 use super::{Decomposition, Property, Specification, classify_theorem};
 use crate::alpha::Key;
 use crate::expr;
@@ -256,6 +257,7 @@ fn instance_assumption_obligations(
             below,
             Implication { formula: &formula, premises: &[], kind: &kind, before: &nothing },
         ));
+        obligations.extend(of_instance_assumption(program, out, library, index, below, &formula));
     }
     obligations.into_iter().map(Source::Obligation).collect()
 }

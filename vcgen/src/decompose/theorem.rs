@@ -234,7 +234,7 @@ pub(super) fn plan_theorem(
     {
         let restated = well_definedness::restated_sources(program, library, property);
         if let Some(sources) = restated.filter(|_| !approach.checks_inherited_steps) {
-            well_definedness::add_to_restated(program, out, library, index, sources, implied);
+            well_definedness::add_to_restated(out, &sources, implied);
             is_restated = true;
         } else {
             well_definedness::add_to_implied(program, out, property, implied, induction);
@@ -305,16 +305,9 @@ fn final_alternative(
             let span = program.module.facts[index].span;
             let is_restated = known.is_some_and(well_definedness::is_of_instance);
             if let Some(known) = known.filter(|_| !(is_restated && approach.checks_inherited_steps)) {
-                let mut proof = inheritance::by_composition(out, node, span, known);
+                let proof = inheritance::by_composition(out, node, span, known);
                 if is_restated {
-                    well_definedness::add_to_restated(
-                        program,
-                        out,
-                        library,
-                        index,
-                        known.to_vec(),
-                        &mut proof,
-                    );
+                    well_definedness::add_to_restated(out, known, &proof);
                 }
                 // No earlier theorem has checked the specification, which a substitution may have made vacuous.
                 if !known.iter().any(|source| matches!(source, Source::Fact(_))) {

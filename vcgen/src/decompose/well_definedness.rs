@@ -3,7 +3,7 @@
 //!
 //! | formula | submodule |
 //! | --- | --- |
-//! | assumptions | `assumptions` |
+//! | assumptions | `assumptions`; those of an instance in this file |
 //! | initial predicate, actions, `[]P` and parameters of a specification | `typed_variables`, `actions` |
 //! | abstract actions and action properties | `actions`, for each candidate proof |
 //! | premises of liveness proofs about steps | `hoisting`, and `actions` for the rest |
@@ -26,6 +26,8 @@ mod restated;
 mod type_premises;
 mod typed_variables;
 mod variants;
+
+use std::collections::BTreeSet;
 
 use lang::typed::Expr;
 
@@ -162,6 +164,23 @@ pub(super) fn add_to_property(
         alternative.obligations.extend(&obligations);
     }
     AssumedTypes { premises: type_premises::describe(program, &assumed_typed, &assumed), proof }
+}
+
+/// The obligations that an assumption of an instance is true in TLA+ if its sorted reading is. The instantiated module may
+/// have read it at other sorts, or without any.
+pub(super) fn of_instance_assumption(
+    program: &Program,
+    out: &mut TreeBuilder,
+    library: &FactLibrary,
+    index: usize,
+    node: NodeId,
+    assumption: &Expr,
+) -> Vec<ObligationIdx> {
+    let conditions = Analysis::new(program, BTreeSet::new(), &[]).conditions(assumption, Demand::Goal);
+    let mut obligations = Vec::from_iter(terminations(program, &conditions));
+    let open = OpenConditions::new(program, &Shapes::of(program), &Known::default(), conditions);
+    obligations.extend(prove_open(program, out, library, index, node, &open, &[]));
+    obligations
 }
 
 /// Makes an invariant that follows from earlier ones depend on a proof that the steps are well defined within

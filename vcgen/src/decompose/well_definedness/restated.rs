@@ -1,16 +1,11 @@
 //! Exempts a property that restates theorems of an instantiated module from the well-definedness of steps.
 //!
 //! Sound: those theorems are true in TLA+ for any substitution under which the assumptions of their module
-//! are true in TLA+. The written ones are proved in many-sorted logic where the theorems are inherited, and
-//! their well-definedness conditions are proved here. An undefined substitute need not satisfy the implicit ones,
-//! so the plan lists the theorems, and the engine checks those that their proofs use.
+//! are true in TLA+. The written ones are proved, with their well-definedness, where the theorems are inherited. An
+//! undefined substitute need not satisfy the implicit ones, so the plan lists the theorems, and the engine checks those
+//! that their proofs use.
 
-use std::collections::BTreeSet;
-
-use lang::typed::{FactKind, Time};
-
-use super::open_conditions::OpenConditions;
-use super::{add_sources, prove_open};
+use super::add_sources;
 use crate::alpha::is_alpha_equivalent;
 use crate::decompose::facts::FactLibrary;
 use crate::decompose::goal::split_into_leaves;
@@ -18,8 +13,6 @@ use crate::decompose::property::Property;
 use crate::decompose::tree_builder::TreeBuilder;
 use crate::obligation::{Alternative, Source};
 use crate::program::Program;
-use crate::rewrite::Known;
-use crate::well_definedness::{Analysis, Demand, Shapes, terminations};
 
 /// Whether a fact with these sources comes from an instance alone. One that is inherited through a refinement already
 /// has a proof that the steps are well defined.
@@ -53,29 +46,13 @@ pub(in crate::decompose) fn restated_sources(
 }
 
 /// Completes the proof of a property that restates the inherited theorems among these sources.
-pub(in crate::decompose) fn add_to_restated(
-    program: &Program,
-    out: &mut TreeBuilder,
-    library: &FactLibrary,
-    index: usize,
-    mut sources: Vec<Source>,
-    proof: &mut Alternative,
-) {
-    for source in &sources {
+pub(in crate::decompose) fn add_to_restated(out: &mut TreeBuilder, sources: &[Source], proof: &Alternative) {
+    for source in sources {
         if let Source::Inherited(position) = source {
             out.restated.insert(*position);
         }
     }
-
-    let analysis = Analysis::new(program, BTreeSet::new(), &[]);
-    let assumptions = program.module.inherited.iter().filter(|it| it.kind != FactKind::Theorem);
-    let assumptions = assumptions.map(|it| program.unfold(it.operator, &[], Time::Now));
-    let conditions: Vec<_> = assumptions.flat_map(|it| analysis.conditions(&it, Demand::Goal)).collect();
-    sources.extend(terminations(program, &conditions).into_iter().map(Source::Obligation));
     for idx in &proof.obligations {
-        add_sources(out, *idx, &sources);
+        add_sources(out, *idx, sources);
     }
-
-    let open = OpenConditions::new(program, &Shapes::of(program), &Known::default(), conditions);
-    proof.obligations.extend(prove_open(program, out, library, index, proof.node, &open, &[]));
 }
