@@ -65,5 +65,5 @@ pub use report::{
 };
 pub use search::check;
 pub use stepper::{Handle, Order, Stepper, Successor};
-pub use trace::{Cycle, Label, Step, Trace};
+pub use trace::{Cycle, Label, Start, Step, Trace};
 pub use value::Value;

@@ -15,7 +15,7 @@ use self::interpret::Interpreter;
 use self::temporal::LassoInterpreter;
 use crate::model::{Behavior, Model};
 use crate::report::{Confirmation, ViolationKind};
-use crate::trace::Trace;
+use crate::trace::{Start, Trace};
 use crate::value::Value;
 
 /// The value of a closed expression of the model's module in a state or a step, by the reference interpreter.
@@ -40,6 +40,16 @@ pub(crate) fn confirm(
     trace: &Trace,
     violated: Option<(&Expr, ViolationKind)>,
 ) -> (Confirmation, Option<Culprit>) {
+    confirm_from(model, Start::Initial, trace, violated)
+}
+
+/// [`confirm`] for a trace that may begin anywhere.
+pub(crate) fn confirm_from(
+    model: &Model,
+    start: Start,
+    trace: &Trace,
+    violated: Option<(&Expr, ViolationKind)>,
+) -> (Confirmation, Option<Culprit>) {
     let states: Vec<&[Value]> = trace.steps.iter().map(|step| step.state.as_slice()).collect();
     let mut steps: Vec<[&[Value]; 2]> = states.windows(2).map(|pair| [pair[0], pair[1]]).collect();
     let closing = trace.cycle.as_ref().and_then(|cycle| cycle.closing.as_deref());
@@ -50,7 +60,9 @@ pub(crate) fn confirm(
     // Each formula with its truth value and the expected one.
     let mut answers: Vec<(Span, Result<bool, Span>, bool)> = Vec::new();
     if let Some(Behavior { init, next }) = &model.task.behavior {
-        answers.extend(states.first().map(|first| (init.span, truth(init, [first, &[]]), true)));
+        if let (Start::Initial, Some(first)) = (start, states.first()) {
+            answers.push((init.span, truth(init, [first, &[]]), true));
+        }
         answers.extend(steps.iter().map(|step| (next.span, truth(next, *step), true)));
     }
     let mut culprit = None;

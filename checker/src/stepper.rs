@@ -7,8 +7,11 @@ use lang::source::Span;
 use crate::heap::{Heap, Id, Symmetry};
 use crate::machine::{Budget, Eval, Machine, Sampling};
 use crate::memo::Memo;
-use crate::model::Model;
+use crate::model::{Model, Named};
+use crate::reference::{Culprit, confirm_from};
+use crate::report::{Violation, ViolationKind};
 use crate::stack::with_large_stack;
+use crate::trace::{Label, Start, Step, Trace};
 use crate::value::Value;
 
 /// The budget of one call. It is short, because a call cannot be interrupted.
@@ -127,6 +130,55 @@ impl Stepper {
     /// The truth value, in a step, of the action property at this position of the task.
     pub fn allows(&mut self, property: usize, before: &[Handle], after: &[Handle]) -> Option<bool> {
         self.run(&[before, after].concat(), |m, model| model.code.action_properties[property].test(m))
+    }
+
+    /// The violation of the invariant or action property at a position of the task, at the end of these states.
+    /// There is none if they are no behavior, or if the reference interpreter denies it.
+    pub fn violation(
+        &mut self,
+        start: Start,
+        states: &[Vec<Handle>],
+        kind: ViolationKind,
+        position: usize,
+    ) -> Option<Violation> {
+        let mut trace = Trace::default();
+        for (number, state) in states.iter().enumerate() {
+            let label = match number.checked_sub(1) {
+                Some(before) => self.label(&states[before], state)?,
+                None => Label { action: "Init".to_owned(), ..Label::default() },
+            };
+            let state = state.iter().map(|value| self.export(*value)).collect();
+            trace.steps.push(Step { label, state, alias: None });
+        }
+
+        let task = self.model.task();
+        let formulas =
+            if kind == ViolationKind::ActionProperty { &task.action_properties } else { &task.invariants };
+        let Named { name, formula } = &formulas[position];
+        let (confirmation, culprit) =
+            with_large_stack(|| confirm_from(&self.model, start, &trace, Some((formula, kind))));
+        let Culprit { span, bindings } = culprit?;
+        Some(Violation {
+            position,
+            confirmation,
+            bindings,
+            ..Violation::new(kind, name.clone(), span, trace)
+        })
+    }
+
+    /// The action of the step between two states.
+    fn label(&mut self, before: &[Handle], after: &[Handle]) -> Option<Label> {
+        self.run(before, |m, model| {
+            m.witnesses = Some(Default::default());
+            // A failure after the wanted successor does not matter.
+            if let Some(Err(_)) = model.generators.as_ref().map(|generators| generators[1](m)) {
+                m.recover();
+            }
+            let (_, witnesses) = m.witnesses.take().unwrap_or_default();
+            let mut steps = m.produced.chunks_exact(after.len() + 1).zip(&witnesses);
+            let step = steps.find(|(row, _)| after.iter().zip(*row).all(|(wanted, id)| wanted.0 == *id));
+            Ok(step.map(|(row, witnesses)| Label::of_step(model, &m.heap, row[after.len()].0, witnesses)))
+        })?
     }
 
     /// A 64-bit hash of a state. With `is_orbit`, the states that the model's symmetry identifies have the

@@ -4,6 +4,8 @@ use std::fmt::{self, Write as _};
 
 use serde_json::{Value as Json, json};
 
+use crate::heap::{Heap, Id};
+use crate::machine::Witness;
 use crate::model::Model;
 use crate::output::{OutputTrace, action_text};
 use crate::value::Value;
@@ -16,6 +18,15 @@ pub struct Trace {
     pub steps: Vec<Step>,
     /// For a lasso, how it goes on after the last step.
     pub cycle: Option<Cycle>,
+}
+
+/// What is claimed of the first state of a trace.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Start {
+    /// It is an initial state.
+    Initial,
+    /// It need not be reachable, as in a counterexample to induction.
+    Anywhere,
 }
 
 /// The loop of a lasso. It runs from one state of the trace to the last and back, forever.
@@ -57,6 +68,23 @@ pub struct Label {
     pub args: Vec<(String, Value)>,
     /// The other variables bound by `\E`, with their values.
     pub witnesses: Vec<(String, Value)>,
+}
+
+impl Label {
+    /// The label of a step that the action at this position has produced.
+    pub(crate) fn of_step(model: &Model, heap: &Heap, action: u32, witnesses: &[Witness]) -> Self {
+        let Some(((name, _), info)) = model.actions.get_index(action as usize) else {
+            return Self::default();
+        };
+        let pair = |name: &str, value: Id| (name.to_owned(), heap.export(value));
+        let of_action = witnesses.iter().filter(|witness| witness.action == Some(action));
+        let known = info.params.iter().zip(of_action).filter(|(_, witness)| witness.value != Id::UNSET);
+        let args: Vec<(String, Value)> = known.map(|(param, witness)| pair(param, witness.value)).collect();
+        let bound = witnesses.iter().filter(|witness| witness.action.is_none() && &*witness.name != "_");
+        let bound =
+            bound.map(|witness| pair(&witness.name, witness.value)).filter(|pair| !args.contains(pair));
+        Self { action: name.clone(), witnesses: bound.collect(), args }
+    }
 }
 
 impl fmt::Display for Label {

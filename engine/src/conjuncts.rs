@@ -23,6 +23,7 @@ use crate::evidence::ViolatingTrace;
 use crate::exit::ExitStatus;
 use crate::load::{LoadedModule, add_standard};
 use crate::model;
+use crate::model::sampled_counterexamples::SampledCounterexample;
 use crate::resources::StageTimes;
 use crate::scope::witnesses;
 use crate::select::Selection;
@@ -113,6 +114,8 @@ pub enum Answer {
     False(Box<ViolatingTrace>),
     /// A step falsifies it from a state that satisfies all formulas that are not false.
     NotInductive(Box<Counterexample>),
+    /// The search without sorts has found one of these.
+    Sampled(Box<SampledCounterexample>),
     /// No such step was found, but neither was a proof.
     NotProved(Obstacle),
     /// It is proved.
@@ -165,7 +168,8 @@ impl Answer {
     pub fn label(&self) -> &'static str {
         match self {
             Self::Violated(_) | Self::False(_) => "false",
-            Self::NotInductive(_) => "not inductive",
+            Self::Sampled(found) if found.is_violation() => "false",
+            Self::NotInductive(_) | Self::Sampled(_) => "not inductive",
             Self::NotProved(
                 Obstacle::Needs { holds_if_small: true, .. }
                 | Obstacle::Postponed { holds_if_small: true }
@@ -178,12 +182,18 @@ impl Answer {
 
     /// Whether it has a trace or a step.
     pub fn is_counterexample(&self) -> bool {
-        self.is_false() || matches!(self, Self::NotInductive(_))
+        !matches!(self, Self::NotProved(_) | Self::Proved(_))
+    }
+
+    /// Whether it has a counterexample to induction.
+    pub fn is_not_inductive(&self) -> bool {
+        self.is_counterexample() && !self.is_false()
     }
 
     /// Whether the formula is no invariant.
     pub fn is_false(&self) -> bool {
         matches!(self, Self::Violated(_) | Self::False(_))
+            || matches!(self, Self::Sampled(it) if it.is_violation())
     }
 }
 
@@ -195,10 +205,14 @@ impl Judgment {
             return of_run.and(ExitStatus::NothingSelected);
         }
 
-        let status = |judged: &Judged| match judged.answer {
-            Answer::Violated(_) | Answer::False(_) => ExitStatus::Refuted,
-            Answer::NotInductive(_) | Answer::NotProved(_) => ExitStatus::Undecided,
-            Answer::Proved(_) => ExitStatus::Proved,
+        let status = |judged: &Judged| {
+            if judged.answer.is_false() {
+                ExitStatus::Refuted
+            } else if matches!(judged.answer, Answer::Proved(_)) {
+                ExitStatus::Proved
+            } else {
+                ExitStatus::Undecided
+            }
         };
         let of_verdicts =
             self.run.proof.as_ref().map_or(ExitStatus::Undecided, |proof| proof.verdicts.exit());
@@ -257,7 +271,7 @@ pub fn judge_with(
     judging: Judging,
     solving: &Solving<'_>,
 ) -> Result<Judgment> {
-    let candidates = candidates(&loaded.root, conjuncts);
+    let candidates = candidates(loaded, conjuncts);
     let (mut front, prelude) = well_formed(file, loaded, &candidates);
     if front.has_errors() {
         return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), prelude });
@@ -321,13 +335,19 @@ pub fn judge_with(
 }
 
 /// The saved conjuncts and the given ones, by name.
-fn candidates(root: &ast::Module, conjuncts: &[String]) -> Vec<(String, Origin)> {
+fn candidates(loaded: &LoadedModule, conjuncts: &[String]) -> Vec<(String, Origin)> {
+    let root = &loaded.root;
     let defined: BTreeSet<&str> = definitions(root).map(|name| name.text.as_str()).collect();
     let saved = definitions(root).filter(|name| is_conjunct_name(&name.text));
     let mut all: Vec<(String, Origin)> = saved.map(|name| (name.text.clone(), Origin::Definition)).collect();
 
-    let mut fresh =
-        (1..=u32::MAX).map(|number| format!("{PREFIX}{number}")).filter(|it| !defined.contains(&**it));
+    // The configuration would replace a new conjunct with a name that it binds.
+    let is_bound = |name: &str| {
+        loaded.configuration.iter().flat_map(|it| &it.config.bindings).any(|it| it.name.text == name)
+    };
+    let mut fresh = (1..=u32::MAX)
+        .map(|number| format!("{PREFIX}{number}"))
+        .filter(|it| !defined.contains(&**it) && !is_bound(it));
     for text in conjuncts.iter().map(|text| text.trim()) {
         if !defined.contains(text) {
             all.extend(fresh.next().map(|name| (name, Origin::New(text.to_owned()))));
@@ -369,7 +389,9 @@ fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin
         (analyze(with_candidates(loaded.clone(), candidates, &prelude)), prelude)
     };
     let plain = with(Vec::new());
-    if !plain.0.has_errors() || candidates.iter().all(|(_, origin)| *origin == Origin::Definition) {
+    let has_unknown_name =
+        plain.0.diagnostics.iter().any(|it| matches!(it.code.0, "unknown-name" | "unknown-operator"));
+    if !has_unknown_name || candidates.iter().all(|(_, origin)| *origin == Origin::Definition) {
         return plain;
     }
 

@@ -27,6 +27,7 @@ pub(crate) mod larger_models;
 pub(crate) mod lassos;
 mod neighbors;
 pub mod outcome;
+pub mod sampled_counterexamples;
 pub(crate) mod sampled_states;
 mod theorems;
 

@@ -64,7 +64,7 @@ use crate::verdict::{TheoremStatus, Verdicts};
 pub(crate) use conclusion::{Conclusion, Results};
 pub use conclusion::{Findings, INFERENCE, OPEN_STEPS, is_cut_off};
 pub(crate) use plan::unit;
-pub(crate) use schedule::{ACCOUNT, FURTHER_FAMILY};
+pub(crate) use schedule::{ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY};
 
 /// What a search is asked to prove.
 #[derive(Clone, Copy)]
@@ -137,6 +137,7 @@ pub(crate) fn prove(
         pool: Pool::new(decomposition, request.goals),
         earlier_proofs: EarlierProofs::default(),
         untyped: Untyped::default(),
+        n_sampled_instances: 0,
         steps: plan.is_judged.then(|| StepResults::load(front, solving)),
     };
     // A selection asks about particular obligations, whatever the model does.

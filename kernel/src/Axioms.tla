@@ -67,6 +67,17 @@ RangeSize(a, b) ==
 
 PowersetFinite(S) == [on |-> <<IsFiniteSet(SUBSET S)>>, fact |-> IsFiniteSet(SUBSET S) <=> IsFiniteSet(S)]
 
+Listing(S) ==
+  [on |-> <<1..Cardinality(S)>>,
+   fact |-> IsFiniteSet(S) =>
+              \E f \in [1..Cardinality(S) -> S] : \A i, j \in 1..Cardinality(S) : f[i] = f[j] => i = j]
+
+CompleteListing(S, s) ==
+  [on |-> <<1..Cardinality(S), DOMAIN s>>,
+   fact |-> /\ IsFiniteSet(S) /\ s \in [1..Cardinality(S) -> S]
+            /\ \A i, j \in 1..Cardinality(S) : s[i] = s[j] => i = j
+            => \A x \in S : \E i \in 1..Cardinality(S) : s[i] = x]
+
 Length(s, n) == [on |-> <<Len(s), 1..n>>, fact |-> n \in Int /\ DOMAIN s = 1..n => Len(s) = IF n > 0 THEN n ELSE 0]
 
 EmptySequence(s) == [on |-> <<Len(s)>>, fact |-> s \in [1..0 -> {}] => s = <<>>]
@@ -97,6 +108,12 @@ NearRemainders(i, j, d) ==
   [on |-> <<i % d, j % d>>,
    fact |-> i \in Int /\ j \in Int /\ d \in Nat /\ d > 0 /\ i =< j /\ j =< i + d =>
               (j % d) - (i % d) \in {j - i, j - i - d}]
+
+FarRemainder(i, d) ==
+  [on |-> <<i % d>>,
+   fact |-> i \in Int /\ d \in Nat /\ d > 0 =>
+              /\ d + d =< i => i % d = (i - d) % d
+              /\ i < -d => i % d = (i + d) % d]
 
 Power(a, n) ==
   [on |-> <<a ^ n>>,

@@ -6,6 +6,7 @@
 mod given;
 mod instantiation;
 mod joint;
+mod law;
 mod recursion;
 mod report;
 
@@ -171,7 +172,10 @@ impl<'a> Checker<'a> {
     /// Applies a step. It has succeeded if [`Discharged::open`] is empty.
     pub fn step(&mut self, step: &Step, advisor: &dyn Advisor) -> Result<Discharged, String> {
         let subject = self.subject(&step.subject).filter(|_| {
-            !matches!(step.rule, Rule::Recursion | Rule::Postcondition | Rule::Sum | Rule::Signature)
+            !matches!(
+                step.rule,
+                Rule::Recursion | Rule::Postcondition | Rule::Sum | Rule::Signature | Rule::Law
+            )
         });
         let result = self.reduce(step, subject).map(|(goals, statements)| {
             let Self { loaded, translator, discharger, .. } = self;
@@ -215,6 +219,7 @@ impl<'a> Checker<'a> {
             Rule::Postcondition => return self.postcondition(name, &step.formulas),
             Rule::JointInduction => return self.joint_induction(step).map(|(goals, it)| (goals, vec![it])),
             Rule::Signature => return self.signature(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
+            Rule::Law => return self.law(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
             Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
             _ => {}
         }

@@ -13,6 +13,7 @@ mod quantifiers;
 mod script;
 mod tree;
 
+pub use definitions::is_threshold;
 pub(crate) use definitions::{called_body, instances, tuple_length};
 pub(crate) use encode::{Encoder, Encoding};
 pub(crate) use script::{Assertion, script};

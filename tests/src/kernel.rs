@@ -153,6 +153,8 @@ pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<
             may_propose: true,
             samples,
             effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
+            is_complete: false,
+            supports: None,
             on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
         };
         let proof = untyped::prove(&request, pool).ok()?.proofs.swap_remove_entry(name);

@@ -140,17 +140,7 @@ impl Worker<'_> {
     }
 
     pub(super) fn label(&self, action: u32, witnesses: &[Witness]) -> Label {
-        let Some(((name, _), info)) = self.model.actions.get_index(action as usize) else {
-            return Label::default();
-        };
-        let pair = |name: &str, value: Id| (name.to_owned(), self.m.heap.export(value));
-        let of_action = witnesses.iter().filter(|witness| witness.action == Some(action));
-        let known = info.params.iter().zip(of_action).filter(|(_, witness)| witness.value != Id::UNSET);
-        let args: Vec<(String, Value)> = known.map(|(param, witness)| pair(param, witness.value)).collect();
-        let bound = witnesses.iter().filter(|witness| witness.action.is_none() && &*witness.name != "_");
-        let bound =
-            bound.map(|witness| pair(&witness.name, witness.value)).filter(|pair| !args.contains(pair));
-        Label { action: name.clone(), witnesses: bound.collect(), args }
+        Label::of_step(self.model, &self.m.heap, action, witnesses)
     }
 
     /// The fields of the `ALIAS`. As in TLC, the last state is followed by itself, and an error is shown as a

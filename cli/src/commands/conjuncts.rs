@@ -1,7 +1,7 @@
 //! `paxprove try`: judges conjuncts together with the properties of a module, and with `--write` saves them.
 
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
 use engine::attempt::Solving;
@@ -14,7 +14,7 @@ use engine::load::load_configured;
 use engine::options::{Options, ProofRequest};
 use engine::select::Selection;
 use report::Request;
-use report::conjuncts::{Shown, render_json, render_rest};
+use report::conjuncts::{AnswersSoFar, Shown, render_json, render_rest};
 use report::text::Style;
 
 use super::Output;
@@ -58,7 +58,9 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
 
     let (is_human, shown) =
         (args.format == AnswerFormat::Human, Mutex::new((Shown::default(), String::new())));
+    let so_far = Arc::new(Mutex::new(AnswersSoFar::default()));
     let on_answer = |front: &Front, judged: &Judged| {
+        so_far.lock().unwrap_or_else(PoisonError::into_inner).add(front, judged);
         if is_human && style.detail > 0 {
             let (shown, printed) = &mut *shown.lock().unwrap_or_else(PoisonError::into_inner);
             let text = shown.render(front, judged, style);
@@ -72,7 +74,14 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     let only = Some(Selection::new(&args.only).context("invalid glob in `--only`")?)
         .filter(|it| !it.is_everything());
     let judging = Judging { stops_at_counterexample: is_human && !args.all && only.is_none(), only };
-    let judgment = judge_with(&file, &loaded, &conjuncts, judging, &solving)?;
+    let known = Arc::clone(&so_far);
+    let last_report = move |reason| {
+        let known = known.lock().unwrap_or_else(PoisonError::into_inner);
+        let text = if is_human { known.summary(reason) + "\n" } else { known.render_json(reason)? };
+        Ok(Output { text, status: known.exit() })
+    };
+    let judgment = supervisor
+        .with_last_report(last_report, || judge_with(&file, &loaded, &conjuncts, judging, &solving))?;
     watcher.finish();
     if let Some(cache) = session.cache() {
         cache.finish_run();

@@ -36,9 +36,9 @@ pub(crate) fn conjuncts(checkouts: &str, names: &[&str]) -> Result<(), Problem> 
     let mut times_of_proofs = Vec::new();
     for model in &models {
         let (report, time) = judge(&program, &folder, Path::new(checkouts), model)?;
-        let answers = report["answers"].as_array().map_or(&[][..], Vec::as_slice);
-        let n_proved = answers.iter().filter(|answer| answer["answer"] == "proved").count();
-        let result = result_of(&report);
+        let answers = answers_of(&report);
+        let n_proved = answers.iter().filter(|answer| **answer == "proved").count();
+        let result = result_of(&answers);
         print(&format!(
             "| {} | {result} | {n_proved} of {} | {:.1} |",
             model.name,
@@ -90,17 +90,20 @@ fn judge(
     Ok((report, processor_time().unwrap_or_default().saturating_sub(before)))
 }
 
-/// The worst answer of a report.
-fn result_of(report: &Value) -> &'static str {
-    let has =
-        |answer: &str| report["answers"].as_array().into_iter().flatten().any(|it| it["answer"] == answer);
-    match report["exit_code"].as_u64() {
-        Some(0) => "proved",
-        Some(1) => "false",
-        Some(3) if has("not inductive") => "not inductive",
-        Some(3) => "no answer",
-        _ => "error",
+/// The answers of a report, without those for the liveness properties, which `try` leaves to `prove`.
+fn answers_of(report: &Value) -> Vec<&str> {
+    let is_liveness = |it: &Value| it["reason"].as_str().is_some_and(|reason| reason.contains("liveness"));
+    let all = report["answers"].as_array().into_iter().flatten();
+    all.filter(|it| !is_liveness(it)).filter_map(|it| it["answer"].as_str()).collect()
+}
+
+/// The worst of some answers.
+fn result_of(answers: &[&str]) -> &'static str {
+    if answers.is_empty() {
+        return "error";
     }
+    let counterexample = ["false", "not inductive"].into_iter().find(|it| answers.contains(it));
+    counterexample.unwrap_or(if answers.iter().all(|it| *it == "proved") { "proved" } else { "no answer" })
 }
 
 #[expect(clippy::print_stdout, reason = "the table is the result of this command")]
@@ -129,10 +132,14 @@ mod tests {
     }
 
     #[test]
-    fn a_counterexample_is_told_from_no_answer() {
-        let report =
-            |answer: &str| json!({"exit_code": 3, "answers": [{"answer": "proved"}, {"answer": answer}]});
-        assert_eq!(result_of(&report("not inductive")), "not inductive");
-        assert_eq!(result_of(&report("not proved")), "no answer");
+    fn the_result_is_the_worst_answer_about_safety() {
+        let result =
+            |answer: Value| result_of(&answers_of(&json!({"answers": [{"answer": "proved"}, answer]})));
+        assert_eq!(result(json!({"answer": "not inductive"})), "not inductive");
+        assert_eq!(result(json!({"answer": "not proved"})), "no answer");
+        assert_eq!(
+            result(json!({"answer": "not proved", "reason": "no search for a liveness proof"})),
+            "proved"
+        );
     }
 }

@@ -17,13 +17,13 @@ use lang::diag::Severity;
 use super::{Front, Purpose, Run, Until, check_model, exit, prove_checked};
 use crate::account::Account;
 use crate::attempt::Solving;
-use crate::conjuncts::Answer;
+use crate::conjuncts::{Answer, has_saved_conjuncts};
 use crate::exit::ExitStatus;
 use crate::load::LoadedModule;
 use crate::model::{CheckEnd, ConfiguredModel};
 use crate::scope::Scopes;
 use crate::search::stored::StoredProof;
-use crate::search::{self, ACCOUNT, FURTHER_FAMILY, INFERENCE, Request};
+use crate::search::{self, ACCOUNT, FOR_CONJUNCTS, FURTHER_FAMILY, INFERENCE, Request};
 use crate::select::Selection;
 use crate::verdict::VacuityVerdict;
 
@@ -87,13 +87,18 @@ pub(super) fn prove(
     finish: &dyn Fn(&mut Run),
 ) -> Result<Run> {
     let unit = search::unit(solving);
-    let total =
+    let usual =
         if let Purpose::Infer(options) = &front.purpose { options.time } else { unit * ACCOUNT / 100 };
-    let account = Account::new(total);
+    let has_conjuncts = match front.purpose {
+        Purpose::Prove => has_saved_conjuncts(&front.ast),
+        Purpose::Judge(_) => true,
+        Purpose::Infer(_) => false,
+    };
+    let account = Account::new(if has_conjuncts { usual + unit * FOR_CONJUNCTS / 100 } else { usual });
 
     let configured = check_model(front, solving);
     let original = configured.front.without_obligations();
-    let for_further_family = total * FURTHER_FAMILY / ACCOUNT;
+    let for_further_family = usual * FURTHER_FAMILY / ACCOUNT;
     let families = Families { original, selection, solving, withhold, account: &account, for_further_family };
     let mut runs = Vec::new();
     if let Some(unbounded) = families.without_bounds(&configured) {

@@ -12,8 +12,8 @@ use budget::Work;
 use budget::clock::Stopwatch;
 pub(super) use checker::Value;
 use checker::{
-    Confirmation, ErrorKind, Limit, Limits, Model, Options, Order, Outcome, Report, Stepper, Storage, Task,
-    Violation, ViolationKind, Walks,
+    Confirmation, ErrorKind, Limit, Limits, Model, Named, Options, Order, Outcome, Report, Stepper, Storage,
+    Task, Violation, ViolationKind, Walks,
 };
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
@@ -268,6 +268,27 @@ pub(super) fn configured_task(spec: &ParsedSpec, config: &Config) -> Result<(Pre
     let task = Task::configured(&mut prepared.module, config, &prepared.settings)
         .map_err(|errors| first_message(&errors))?;
     Ok((prepared, task))
+}
+
+/// A stepper for a part of the configured task, with those predicates that can be compiled as further invariants.
+/// Also returns the position of each predicate among the invariants.
+pub(super) fn stepper(
+    spec: &ParsedSpec,
+    config: &Config,
+    part: impl FnOnce(Task) -> Task,
+    predicates: &[String],
+) -> Option<(Stepper, Vec<Option<usize>>)> {
+    let ParsedSpec { sources, root, library } = spec;
+    let (Prepared { mut module, settings }, formulas) =
+        model_check::prepare_with(&mut sources.clone(), root, library, config, predicates).ok()?;
+    let mut task = part(Task::configured(&mut module, config, &settings).ok()?);
+
+    let mut positions = Vec::new();
+    for formula in formulas {
+        positions.push(formula.is_ok().then_some(task.invariants.len()));
+        task.invariants.extend(formula.map(|formula| Named { name: String::new(), formula }));
+    }
+    Some((Stepper::new(Arc::new(Model::new(module, task, &settings))), positions))
 }
 
 /// Tells a search to end once the run is canceled, or after this much processor time.

@@ -16,6 +16,7 @@ use vcgen::obligation::{TheoremPlan, VacuitySubject};
 use vcgen::step_limit::StepLimit;
 
 use super::assertions::find_assertion;
+use super::sampled_counterexamples::{Kind, SampledCounterexample};
 use super::{
     CheckEnd, ConfiguredModel, ModelCheck, ParsedSpec, constant_goals, facts, initial_state, theorems,
 };
@@ -431,8 +432,18 @@ impl ModelOutcome {
                     continue;
                 }
             }
-            if is_refuted {
-                let mut warning = self.outside_model(plan, is_configured, &constraints);
+            let sampled = proof.findings.sampled.get(&plan.fact).filter(|_| !is_refuted);
+            if let Some(found) = sampled.filter(|it| it.kind == Kind::InModel) {
+                self.status = self.status.and(ExitStatus::Refuted);
+                checks.push(failed(Failure::Violated(Box::new(found.diagnostic()))));
+                continue;
+            }
+            self.diagnostics
+                .extend(sampled.filter(|it| !it.is_violation()).map(SampledCounterexample::diagnostic));
+
+            let trace = sampled.filter(|it| it.is_violation()).map(SampledCounterexample::trace_note);
+            if is_refuted || trace.is_some() {
+                let mut warning = self.outside_model(plan, is_configured, &constraints, trace);
                 if let Some(exclusion) = proof.exclusions.get(&plan.fact) {
                     warning = warning.help(exclusion.advice());
                 }
@@ -455,8 +466,14 @@ impl ModelOutcome {
         self.fail(error.help("`no-liveness-proof` shows where the proof for all sizes gets stuck"));
     }
 
-    /// The warning that a theorem is false of another member of the family.
-    fn outside_model(&self, plan: &TheoremPlan, is_configured: bool, constraints: &[String]) -> Diagnostic {
+    /// The warning that a theorem is false of another member of the family. It has the `trace` if no obligation has.
+    fn outside_model(
+        &self,
+        plan: &TheoremPlan,
+        is_configured: bool,
+        constraints: &[String],
+        trace: Option<String>,
+    ) -> Diagnostic {
         // Without a model check, the counterexample may also have the configured values.
         let which = if self.check.is_unchecked() {
             "with some values of the constants"
@@ -485,7 +502,9 @@ impl ModelOutcome {
             .into_iter()
             .chain([
                 self.check.summary(),
-                "the counterexample to its proof shows the other values and the trace".to_owned(),
+                trace.unwrap_or_else(|| {
+                    "the counterexample to its proof shows the other values and the trace".to_owned()
+                }),
             ])
             .fold(warning.warning(), Diagnostic::note)
             .help("add an `ASSUME` that constrains the constants, or weaken the property")

@@ -1,25 +1,21 @@
 //! Reachable states of the configured model and of some neighbors, from random walks that ignore its constraints.
 
-mod instances;
+pub(super) mod instances;
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::time::Duration;
 
 use budget::Budget;
-use checker::{Handle, Model, Named, Order, Stepper, Task, Value};
+use checker::{Handle, Stepper, Task, Value};
 use lang::config::Config;
+use sampling::{Formulas, WalkLimits};
 use untyped::Samples;
 
 use super::neighbors::{Values, with_values};
-use super::{ConfiguredModel, ParsedSpec};
+use super::{ConfiguredModel, ParsedSpec, backend};
 use crate::load::import_core_modules;
-use crate::model_check::{self, Prepared};
 use crate::stop::Stop;
 
-/// The most walks, the length of each, and the most states and work of all.
-const MAX_WALKS: usize = 2_000;
-const WALK_LENGTH: usize = 12;
+/// The most states and work of all walks.
 const MAX_STATES: usize = 4_000;
 const WALKING: Duration = Duration::from_millis(500);
 /// Divides these limits for the instances after the first.
@@ -62,48 +58,23 @@ impl SampledStates {
         Some(this).filter(|it| !it.states.is_empty())
     }
 
-    /// Each walk continues from a state that some action has reached. The actions take turns, so rare ones get their share.
     fn walk(&mut self, divisor: u8) {
-        let Some((mut stepper, _)) = self.stepper(&[]) else { return };
-        let (budget, mut visited, mut seed) = (Budget::new(WALKING / u32::from(divisor)), BTreeSet::new(), 0);
-        let mut reached: BTreeMap<usize, Vec<Vec<Handle>>> = BTreeMap::new();
-
-        for number in 0..MAX_WALKS / usize::from(divisor) {
-            if self.stop.is_set()
-                || budget.is_exhausted()
-                || self.states.len() >= MAX_STATES / usize::from(divisor)
-            {
-                break;
-            }
-
-            let starts = reached.values().nth(number % (reached.len() + 1));
-            let mut state = starts.map(|all| all[number * number % all.len()].clone());
-            for _ in 0..WALK_LENGTH {
-                seed += 1;
-                let successors = stepper.successors(state.as_deref(), Order::Random { seed, limit: 1 });
-                let Some(next) = successors.into_iter().flatten().next() else { break };
-                if visited.insert(stepper.fingerprint(&next.state, false)) {
-                    self.states.push(next.state.iter().map(|it| stepper.export(*it)).collect());
-                    reached.entry(next.action).or_default().push(next.state.clone());
-                }
-                state = Some(next.state);
-            }
-        }
+        let Some((stepper, _)) = self.stepper(&[]) else { return };
+        let limits = WalkLimits {
+            n_states: MAX_STATES / usize::from(divisor),
+            work: WALKING / u32::from(divisor),
+            constraints: &[],
+            stop: &self.stop,
+        };
+        let mut formulas = Formulas::new(stepper);
+        let samples = sampling::Samples::walk(&mut formulas, limits);
+        let export = |state: &Vec<Handle>| state.iter().map(|it| formulas.stepper.export(*it)).collect();
+        self.states = samples.states().map(export).collect();
     }
 
-    /// A stepper with the predicates that can be compiled, and the position of each among its invariants.
     fn stepper(&self, predicates: &[String]) -> Option<(Stepper, Vec<Option<usize>>)> {
-        let ParsedSpec { sources, root, library } = &self.spec;
-        let (Prepared { mut module, settings }, formulas) =
-            model_check::prepare_with(&mut sources.clone(), root, library, &self.config, predicates).ok()?;
-        let behavior = Task::configured(&mut module, &self.config, &settings).ok()?.behavior;
-
-        let (mut task, mut positions) = (Task { behavior, ..Task::default() }, Vec::new());
-        for formula in formulas {
-            positions.push(formula.is_ok().then_some(task.invariants.len()));
-            task.invariants.extend(formula.map(|formula| Named { name: String::new(), formula }));
-        }
-        Some((Stepper::new(Arc::new(Model::new(module, task, &settings))), positions))
+        let behavior = |task: Task| Task { behavior: task.behavior, ..Task::default() };
+        backend::stepper(&self.spec, &self.config, behavior, predicates)
     }
 }
 
@@ -138,6 +109,6 @@ impl Samples for SampledStates {
     }
 
     fn values(&self, constants: &[String]) -> Vec<Option<Value>> {
-        super::backend::evaluate(&self.spec, &self.config, constants)
+        backend::evaluate(&self.spec, &self.config, constants)
     }
 }

@@ -27,6 +27,7 @@ use crate::evidence::search::Searches;
 use crate::evidence::{Evidence, ViolatingTrace};
 use crate::imported::{self, ImportedModules};
 use crate::model::assumptions::{Exclusion, Strength};
+use crate::model::sampled_counterexamples::SampledCounterexample;
 use crate::resources::StageTimes;
 use crate::select::Selection;
 use crate::stop::Reason;
@@ -72,6 +73,8 @@ pub struct Findings {
     pub invariants: Vec<AuxiliaryInvariant>,
     /// A trace that violates each of some unproved theorems, by its fact.
     pub violations: BTreeMap<usize, ViolatingTrace>,
+    /// What the search without sorts has found against each unproved theorem for which no other has, by its fact.
+    pub(crate) sampled: BTreeMap<usize, SampledCounterexample>,
     /// The kernel's proofs, by the name of the theorem, whether or not they are the reported ones.
     pub untyped: BTreeMap<String, untyped::Proof>,
     /// How far inference has come, if the run is for that and has failed.
@@ -166,6 +169,14 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
         let (fact, trace) =
             (known.fact, known.trace.clone().filter(|_| known.proof.is_none() && known.violated.is_some()));
         findings.violations.extend(trace.map(|trace| (fact, trace)));
+        let has_no_obligation = prover.pool.has_no_rule(goal);
+        let step = known.sampled.as_ref().filter(|_| has_no_obligation);
+        if let Some(sampled) = known.sampled_violation.as_ref().or(step)
+            && known.proof.is_none()
+            && (known.trace.is_none() || has_no_obligation)
+        {
+            findings.sampled.insert(fact, sampled.clone());
+        }
         if prover.plan.is_judged {
             findings.answers.extend(answers.of(&mut prover, goal).map(|answer| (fact, answer)));
         }

@@ -7,8 +7,10 @@ mod obstacles;
 mod support;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use anyhow::Result;
+use budget::Budget;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::replay::Counterexample;
 use eval::specification::SafetySpec;
@@ -28,7 +30,7 @@ use super::prover::Prover;
 use super::prover::inductive::{Target, Trial};
 use super::prover::solve::Effort;
 use super::prover::untyped::Pass;
-use super::schedule::{DEFINEDNESS, KERNEL_FOR_CONJUNCTS};
+use super::schedule::{DEFINEDNESS, KERNEL_FOR_CONJUNCTS, SAMPLES};
 use super::tasks::candidates::prove_types;
 use super::tasks::definedness::correct_remedies;
 use super::tasks::inference::{open_session, sampled_types};
@@ -49,7 +51,11 @@ impl Search<'_, '_> {
     /// Judges the lemmas, then the conjuncts of each specification together, and then each open goal alone. `try` and
     /// `prove` both do this, so they agree.
     pub(super) fn judge_conjuncts(&mut self) -> Result<()> {
+        self.judge_by_samples(self.share(SAMPLES))?;
         let Self { prover, invariants, answers, .. } = self;
+        if answers.are_closed(prover) {
+            return Ok(());
+        }
         let (lemmas, temporal): (Vec<GoalId>, Vec<GoalId>) =
             prover.pool.goals.ids().partition(|goal| prover.pool.subjects(*goal).is_empty());
         let is_due = |prover: &Prover<'_>, goal: GoalId| prover.pool.is_open(goal) && !prover.stop.is_set();
@@ -68,17 +74,52 @@ impl Search<'_, '_> {
                 prover.draw_consequences(goal)?;
             }
         }
-        let of_definedness = prover.budget;
         for goal in temporal {
             if is_due(prover, goal) && !is_liveness(prover, goal) {
-                prover.budget =
-                    if prover.is_among(Goals::ProvedByKernel, goal) { of_definedness } else { whole };
+                prover.budget = whole;
+                if prover.is_among(Goals::ProvedByKernel, goal) {
+                    let panel = answers.0.entry(specification(prover, goal)).or_default();
+                    prover.budget = panel.budget_for_definedness(prover);
+                }
                 answers.judge_alone(prover, goal)?;
                 prover.draw_consequences(goal)?;
             }
         }
         Ok(())
     }
+
+    /// Searches without sorts for counterexamples to the unproved goals, and passes each on.
+    pub(super) fn judge_by_samples(&mut self, allowance: Duration) -> Result<()> {
+        let mut goals = self.prover.members(Goals::Unproved);
+        goals.retain(|goal| !self.answers.has_counterexample_to(&self.prover, *goal));
+        let known = self.invariants.conjectures(&self.prover, false);
+        self.prover.search_samples(&goals, &known, allowance)?;
+
+        for goal in goals {
+            if let Some(answer) = sampled_answer(&self.prover, goal) {
+                pass_on(&self.prover, goal, &answer);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn sampled_answer(prover: &Prover<'_>, goal: GoalId) -> Option<Answer> {
+    Some(Answer::Sampled(Box::new(prover.pool.goals[goal].sampled.clone()?)))
+}
+
+/// Tells the caller of a counterexample as soon as it is found.
+fn pass_on(prover: &Prover<'_>, goal: GoalId, answer: &Answer) {
+    let fact = prover.pool.goals[goal].fact;
+    let theorem = &prover.pool.decomposition.program.module.facts[fact];
+    let judged = Judged {
+        name: theorem.name.clone(),
+        span: theorem.span,
+        fact: Some(fact),
+        origin: conjuncts::Origin::Property,
+        answer: answer.clone(),
+    };
+    (prover.settings.on_answer)(prover.front, &judged);
 }
 
 impl Answers {
@@ -113,10 +154,11 @@ impl Answers {
     /// goal whose induction is undecided may simply follow from what is proved.
     fn judge_alone(&mut self, prover: &mut Prover<'_>, goal: GoalId) -> Result<()> {
         let panel = self.0.entry(specification(prover, goal)).or_default();
-        let is_explained = panel.answers.contains_key(&goal) && panel.has_counterexample();
+        let is_explained = prover.pool.goals[goal].sampled.is_some()
+            || (panel.answers.contains_key(&goal) && panel.has_counterexample());
         if is_explained
             || panel.is_closed(prover)
-            || is_refuted_goal(prover, goal)
+            || prover.is_refuted_goal(goal)
             || is_liveness(prover, goal)
         {
             return Ok(());
@@ -141,13 +183,15 @@ impl Answers {
         Ok(())
     }
 
-    pub(super) fn has_counterexample_to(&self, goal: GoalId) -> bool {
-        self.0.values().any(|panel| panel.has_counterexample_to(goal))
+    pub(super) fn has_counterexample_to(&self, prover: &Prover<'_>, goal: GoalId) -> bool {
+        prover.pool.goals[goal].sampled.is_some()
+            || self.0.values().any(|panel| panel.has_counterexample_to(goal))
     }
 
     /// Whether the user wants no proof to be attempted any more.
     pub(super) fn are_closed(&self, prover: &Prover<'_>) -> bool {
-        self.0.values().any(|panel| panel.is_closed(prover))
+        let has_counterexample = |goal| self.has_counterexample_to(prover, goal);
+        prover.plan.judging.stops_at_counterexample && prover.pool.goals.ids().any(has_counterexample)
     }
 
     /// The groups with an obligation that is an obstacle.
@@ -165,12 +209,14 @@ impl Answers {
             return Some(Answer::NotProved(Obstacle::Other(why.to_owned())));
         }
 
-        let panel = self.0.get(&specification(prover, goal))?;
-        let postponed = panel
-            .is_closed(prover)
+        let without_answers = Panel::default();
+        let panel = self.0.get(&specification(prover, goal)).unwrap_or(&without_answers);
+        let postponed = self
+            .are_closed(prover)
             .then_some(Answer::NotProved(Obstacle::Postponed { holds_if_small: true }));
         let of_kernel = prover.open_step(goal).map(|step| Answer::NotProved(Obstacle::Other(step)));
         let mut answer = violation(prover, goal)
+            .or_else(|| sampled_answer(prover, goal))
             .or_else(|| panel.answers.get(&goal).cloned())
             .or(postponed)
             .or(of_kernel)?;
@@ -199,9 +245,17 @@ struct Panel {
     is_checked: bool,
     /// The derivations that have an obstacle.
     failed: BTreeSet<DerivationId>,
+    /// The work for sorted proofs of what the kernel has proved, once they have begun.
+    definedness: Option<Budget>,
 }
 
 impl Panel {
+    fn budget_for_definedness(&mut self, prover: &Prover<'_>) -> Budget {
+        *self
+            .definedness
+            .get_or_insert_with(|| Budget::new(prover.share(DEFINEDNESS).min(prover.budget.left())))
+    }
+
     fn owners(&self, conjunct: &Leaf) -> Vec<GoalId> {
         let found = self.conjuncts.iter().find(|(it, _)| key(&it.formula) == key(&conjunct.formula));
         found.map(|(_, owners)| owners.clone()).unwrap_or_default()
@@ -211,24 +265,15 @@ impl Panel {
     fn record(&mut self, prover: &Prover<'_>, goals: &[GoalId], answer: &Answer) {
         let rank = |answer: &Answer| match answer {
             Answer::Violated(_) | Answer::False(_) => 0,
-            Answer::NotInductive(_) => 1,
+            Answer::NotInductive(_) | Answer::Sampled(_) => 1,
             Answer::NotProved(Obstacle::Open { .. }) => 2,
             Answer::NotProved(_) | Answer::Proved(_) => 3,
         };
-        for goal in goals {
+        for goal in goals.iter().filter(|goal| prover.pool.goals[**goal].sampled.is_none()) {
             if self.answers.get(goal).is_none_or(|known| rank(answer) < rank(known)) {
                 self.answers.insert(*goal, answer.clone());
                 if answer.is_counterexample() {
-                    let fact = prover.pool.goals[*goal].fact;
-                    let theorem = &prover.pool.decomposition.program.module.facts[fact];
-                    let judged = Judged {
-                        name: theorem.name.clone(),
-                        span: theorem.span,
-                        fact: Some(fact),
-                        origin: conjuncts::Origin::Property,
-                        answer: answer.clone(),
-                    };
-                    (prover.settings.on_answer)(prover.front, &judged);
+                    pass_on(prover, *goal, answer);
                 }
             }
         }
@@ -258,15 +303,9 @@ impl Panel {
     }
 }
 
-/// Whether a trace violates a goal, and no assumption that a proof may make excludes it.
-fn is_refuted_goal(prover: &Prover<'_>, goal: GoalId) -> bool {
-    let known = &prover.pool.goals[goal];
-    known.is_false || !known.assumptions.is_disjoint(prover.assumptions.conditions())
-}
-
 /// A target with the assumptions of all goals that are open, which each of them then gets.
 fn common_target(prover: &mut Prover<'_>, goals: &[GoalId]) -> Option<Target> {
-    let is_open = |goal: &GoalId| prover.pool.is_open(*goal) && !is_refuted_goal(prover, *goal);
+    let is_open = |goal: &GoalId| prover.pool.is_open(*goal) && !prover.is_refuted_goal(*goal);
     let open: Vec<GoalId> = goals.iter().copied().filter(is_open).collect();
 
     let assumptions: BTreeSet<usize> =
@@ -287,6 +326,15 @@ fn judge_conjuncts(
     goals: &[GoalId],
 ) -> Result<Panel> {
     let mut panel = Panel::default();
+    if prover.front.model.is_some() {
+        // The samples have had their turn. The sorted search for counterexamples is slow on a large model.
+        let open: Vec<GoalId> = goals
+            .iter()
+            .copied()
+            .filter(|it| prover.pool.is_open(*it) && !prover.is_refuted_goal(*it))
+            .collect();
+        prove_by_kernel(prover, &open, &mut panel)?;
+    }
     open_session(prover, invariants, target)?;
     for goal in goals {
         if let Some(answer) = violation(prover, *goal) {
@@ -297,11 +345,8 @@ fn judge_conjuncts(
         return Ok(panel);
     };
 
-    let open: Vec<GoalId> = goals
-        .iter()
-        .copied()
-        .filter(|it| prover.pool.is_open(*it) && !is_refuted_goal(prover, *it))
-        .collect();
+    let open: Vec<GoalId> =
+        goals.iter().copied().filter(|it| prover.pool.is_open(*it) && !prover.is_refuted_goal(*it)).collect();
     let mut saved = prover.pool.decomposition.conjuncts_of_predicates(&prover.plan.saved_conjuncts);
     prover.retain_new(&target, &mut saved);
     let saved = prover.ask(|it| invariants.true_in_samples(it, &target, saved));
@@ -345,7 +390,7 @@ fn judge_conjuncts(
     }
 
     if !panel.is_closed(prover) {
-        prove_by_kernel(prover, &open, &panel)?;
+        prove_by_kernel(prover, &open, &mut panel)?;
         for goal in open {
             prove_types(prover, invariants, goal, Round::Cheap)?;
         }
@@ -357,14 +402,18 @@ fn judge_conjuncts(
 
 /// Gives the kernel its turn on the goals without a counterexample. If it proves them all, the sorted prover has only
 /// the share for definedness.
-fn prove_by_kernel(prover: &mut Prover<'_>, goals: &[GoalId], panel: &Panel) -> Result<()> {
+fn prove_by_kernel(prover: &mut Prover<'_>, goals: &[GoalId], panel: &mut Panel) -> Result<()> {
     let mut goals = goals.to_vec();
-    goals.retain(|goal| !panel.has_counterexample_to(*goal) && !is_liveness(prover, *goal));
+    goals.retain(|goal| {
+        !panel.has_counterexample_to(*goal)
+            && prover.pool.goals[*goal].sampled.is_none()
+            && !is_liveness(prover, *goal)
+    });
     let allowance = prover.share(KERNEL_FOR_CONJUNCTS).min(prover.budget.left());
     prover.prove_untyped(goals.clone(), Pass::OF_CONJUNCTS, allowance)?;
 
     if !goals.is_empty() && goals.iter().all(|goal| prover.untyped.proofs.contains_key(goal)) {
-        prover.budget = budget::Budget::new(prover.share(DEFINEDNESS).min(prover.budget.left()));
+        prover.budget = panel.budget_for_definedness(prover);
     }
     Ok(())
 }
@@ -384,7 +433,7 @@ fn smallest_step(
 
 /// The trace that shows a goal to be false.
 fn violation(prover: &Prover<'_>, goal: GoalId) -> Option<Answer> {
-    let trace = prover.pool.goals[goal].trace.clone().filter(|_| is_refuted_goal(prover, goal))?;
+    let trace = prover.pool.goals[goal].trace.clone().filter(|_| prover.is_refuted_goal(goal))?;
     Some(Answer::False(Box::new(trace)))
 }
 

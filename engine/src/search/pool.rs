@@ -19,6 +19,7 @@ use crate::attempt::{Attempt, Withdrawn};
 use crate::evidence::ViolatingTrace;
 use crate::evidence::search::Searches;
 use crate::imported::ImportedModules;
+use crate::model::sampled_counterexamples::SampledCounterexample;
 use crate::verdict::ChosenAlternative;
 
 define_id! {
@@ -57,6 +58,10 @@ pub(super) struct Goal {
     pub(super) inference: Option<Inference>,
     /// The last trace that violates it.
     pub(super) trace: Option<ViolatingTrace>,
+    /// The same from the search without sorts.
+    pub(super) sampled_violation: Option<SampledCounterexample>,
+    /// What that search has against it under its assumptions: a violation, or a counterexample to induction.
+    pub(super) sampled: Option<SampledCounterexample>,
     /// Its specifications, once they are needed.
     pub(super) subjects: Option<Vec<Subject>>,
 }
@@ -181,6 +186,8 @@ impl Pool {
             is_not_inductive: false,
             inference: None,
             trace: None,
+            sampled_violation: None,
+            sampled: None,
             subjects: None,
         };
         let mut goals: IdVec<GoalId, Goal> = theorems.map(goal).collect();
@@ -250,11 +257,15 @@ impl Pool {
     /// Whether a goal needs a proof, and may have one.
     pub(super) fn is_open(&self, goal: GoalId) -> bool {
         let known = &self.goals[goal];
-        let has_no_rule = |id| self.derivation(id).plan.alternatives.is_empty();
-        known.proof.is_none()
-            && !known.is_false
-            && !known.is_skipped
-            && !known.derivations.first().copied().is_some_and(has_no_rule)
+        known.proof.is_none() && !known.is_false && !known.is_skipped && !self.has_no_rule(goal)
+    }
+
+    /// Whether the sorted prover is known to have no rule for a goal.
+    pub(super) fn has_no_rule(&self, goal: GoalId) -> bool {
+        self.goals[goal]
+            .derivations
+            .first()
+            .is_some_and(|id| self.derivation(*id).plan.alternatives.is_empty())
     }
 
     /// The number of times that a violation has led to a further assumption.

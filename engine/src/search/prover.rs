@@ -3,6 +3,7 @@
 pub(super) mod assumptions;
 mod counterexamples;
 pub(super) mod inductive;
+mod sampling;
 pub(super) mod solve;
 pub(super) mod untyped;
 mod written;
@@ -42,6 +43,8 @@ pub(super) struct Prover<'a> {
     pub(super) assumptions: assumptions::Offer,
     pub(super) earlier_proofs: EarlierProofs,
     pub(super) untyped: untyped::Untyped,
+    /// The number of instances that were searched without sorts. Each search has another seed.
+    pub(super) n_sampled_instances: u64,
     /// The results of earlier runs, if the plan keeps them.
     pub(super) steps: Option<StepResults>,
 }

@@ -18,16 +18,21 @@ use super::stored::{self, StoredProof};
 use super::tasks::inference::{prove_for_narrowest_family, prove_lemmas};
 use crate::account::Charge;
 
-/// The whole account.
-pub(crate) const ACCOUNT: u32 = 400;
+/// The whole account, and what it has more if the author has given conjuncts.
+pub(crate) const ACCOUNT: u32 = 340;
+pub(crate) const FOR_CONJUNCTS: u32 = 120;
 /// The part of it that the proof for one family leaves to each that may follow.
 pub(crate) const FURTHER_FAMILY: u32 = 50;
 
 /// The written steps of a TLC model, unless they are required.
 const WRITTEN_STEPS: u32 = 120;
-/// The author's conjuncts, and the kernel's part of that.
+/// The author's conjuncts, the kernel's part of that, and its second turn with what the sorted prover has added.
 const CONJUNCTS: u32 = 250;
-pub(super) const KERNEL_FOR_CONJUNCTS: u32 = 90;
+pub(super) const KERNEL_FOR_CONJUNCTS: u32 = 180;
+const KERNEL_AGAIN: u32 = 100;
+/// The search for counterexamples without sorts, and the longer one of `try` for what the solver has left open.
+pub(super) const SAMPLES: u32 = 10;
+const MORE_SAMPLES: u32 = 30;
 /// The kernel's stated pass, its search, and its last search.
 const KERNEL_STATED: u32 = 30;
 const KERNEL_SEARCH: u32 = 90;
@@ -70,9 +75,16 @@ impl Search<'_, '_> {
         }
         if plan.judges_conjuncts() {
             self.step("conjuncts", self.share(CONJUNCTS), Self::judge_conjuncts)?;
+            for goals in [Goals::Unproved, Goals::Violated] {
+                self.kernel_without_clauses(goals, self.share(KERNEL_AGAIN))?;
+            }
         }
         if plan.is_judged {
-            self.kernel_without_clauses(Goals::Unproved, self.work_left())?;
+            if !self.answers.are_closed(&self.prover) {
+                self.step("samples", self.share(MORE_SAMPLES), |it| {
+                    it.judge_by_samples(it.step_budget.left())
+                })?;
+            }
             return Ok(Replay::Fits);
         }
         self.written_step("retries", |it| {
@@ -110,6 +122,8 @@ impl Search<'_, '_> {
         if self.continue_model_check()? {
             return Ok(Replay::Fits);
         }
+        let share = self.share(SAMPLES).min(self.work_left());
+        self.run_step("samples", share, plan.charge, Self::search_without_sorts)?;
 
         // 4. The later rounds of the sorted prover.
         if let Some(seconds) = plan.inference_time {

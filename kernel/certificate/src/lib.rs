@@ -42,8 +42,8 @@ pub struct ModuleProof {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Step {
-    /// The name of a theorem, of an instance's theorem or assumption (`V!Safety`), or of a recursive
-    /// definition.
+    /// The name of a theorem, of an instance's theorem or assumption (`V!Safety`), of a recursive
+    /// definition, or of a law.
     pub subject: String,
     /// The rule to apply to the subject.
     pub rule: Rule,
@@ -117,6 +117,8 @@ pub enum Rule {
     Signature,
     /// The recursive definitions with this name are sums or selections, and have the laws of those.
     Sum,
+    /// The formula is about constants, and follows from earlier results. Later hints call it `law` and the subject.
+    Law,
     /// The theorem is confirmed in the instantiated module, whose assumptions are confirmed here.
     Instantiation,
 }
@@ -208,6 +210,15 @@ pub struct Attempt {
     /// Whether a membership in a constructed set stays beside its expansion, for triggers.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub sets: bool,
+    /// Whether each lower bound on the size of a set is a predicate of which only the hypotheses say anything.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub thresholds: bool,
+    /// Whether a product of unknowns, or a quotient by one, is only known to be an integer.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub linear: bool,
+    /// Whether each universal quantifier over a range or a domain also has its instance for the last index.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub ends: bool,
     /// Which terms trigger the instantiation of quantifiers.
     pub triggers: Triggers,
     /// Whether zero and the successor of each integer in the query also instantiate quantifiers.

@@ -155,6 +155,15 @@ pub(super) fn open_all(predicate: &Term, value: impl Fn(&Term, usize) -> Term) -
     (values, body)
 }
 
+/// Whether a formula bounds the size of a set from below, as `Cardinality(S) < 2 * Cardinality(Q)` does that of `Q`.
+pub fn is_threshold(formula: &Term) -> bool {
+    fn has_size(number: &Term) -> bool {
+        number.op == Op::Cardinality
+            || (matches!(number.op, Op::Arithmetic(_)) && number.args.iter().any(has_size))
+    }
+    matches!(formula.op, Op::Less | Op::LessEqual) && has_size(&formula.args[1])
+}
+
 /// Whether an operator is `\div` or `%`, which TLA+ defines only for positive divisors.
 pub(super) fn is_division(op: &Op) -> bool {
     matches!(op, Op::Arithmetic("div" | "mod"))

@@ -48,6 +48,12 @@ pub(crate) struct Encoding {
     names_quantifiers: bool,
     /// See [`Attempt::sets`].
     keeps_sets: bool,
+    /// See [`Attempt::thresholds`].
+    hides_thresholds: bool,
+    /// See [`Attempt::linear`].
+    is_linear: bool,
+    /// See [`Attempt::ends`].
+    has_ends: bool,
 }
 
 impl Encoding {
@@ -60,6 +66,9 @@ impl Encoding {
             shares: attempt.simplify,
             names_quantifiers: attempt.names,
             keeps_sets: attempt.sets,
+            hides_thresholds: attempt.thresholds,
+            is_linear: attempt.linear,
+            has_ends: attempt.ends,
         }
     }
 }

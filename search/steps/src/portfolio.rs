@@ -6,7 +6,7 @@ use kernel::Hypothesis;
 use kernel::certificate::{Attempt, Extensionality, Triggers};
 use kernel::proofs::{Antecedent, Subgoal};
 use kernel::term::{Level, Op, Term};
-use untyped::symbols::symbols;
+use untyped::symbols::{LISTING, symbols};
 
 use self::Tactic::{
     Axioms, Basic, Bounds, Extensional, Local, Loops, Members, Models, Names, Pairs, Predecessors, Selective,
@@ -151,6 +151,8 @@ pub(crate) fn attempt(
         "axiom Size" | "axiom EmptySize" => {
             mentions(&["Cardinality"]) || (tactic == Axioms && mentions(&["IsFinite"]))
         }
+        "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
+        "axiom FarRemainder" => tactic == Axioms && mentions(&["%"]),
         "axiom PigeonholeOutside" => tactic == Extensional && mentions(&["Cardinality"]),
         _ => symbols(&axiom.formula).iter().any(|it| {
             mentioned.contains(it)

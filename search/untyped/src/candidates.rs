@@ -16,7 +16,7 @@ use crate::symbols::{is_typing, variables};
 use crate::text::Writer;
 
 /// The most nodes of a conjunct that is written out to be tested.
-const MAX_TESTED: u32 = 5_000;
+pub(crate) const MAX_TESTED: u32 = 5_000;
 
 /// A conjunct of a theorem or of a proposal.
 pub(crate) struct Candidate {

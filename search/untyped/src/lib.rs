@@ -11,6 +11,7 @@
 
 mod candidates;
 mod clauses;
+mod laws;
 mod names;
 mod outcome;
 pub mod pool;
@@ -20,8 +21,10 @@ mod recursion;
 mod samples;
 mod search;
 mod selection;
+mod supports;
 pub mod symbols;
 mod text;
+mod thresholds;
 pub mod triggers;
 mod types;
 
@@ -32,9 +35,10 @@ use kernel::check::{Checker, Kernel};
 
 pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
 use self::pool::Pool;
-pub use self::proposals::{TypeFormulas, well_defined_types};
+pub use self::proposals::{TypeFormulas, proposed_types, well_defined_types};
 pub use self::samples::Samples;
 pub use self::selection::Effort;
+pub use self::supports::{Support, SupportQuestion, Supports};
 use self::triggers::Selective;
 
 /// What a search is to prove, and from what.
@@ -61,6 +65,10 @@ pub struct Request<'a> {
     pub samples: &'a [&'a dyn Samples],
     /// The last pass.
     pub effort: Effort,
+    /// Whether the stated conjuncts are meant to be inductive, so that a goal that fails is hard rather than false.
+    pub is_complete: bool,
+    /// Says which of them a hard goal needs.
+    pub supports: Option<&'a dyn Supports>,
     /// Is called with the name of each theorem as soon as it is proved.
     pub on_proof: &'a (dyn Fn(&str) + Sync),
 }
@@ -71,7 +79,7 @@ pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
     let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
     formulas.extend_from_slice(request.stated);
     formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
-    if !request.samples.is_empty() {
+    if !request.samples.is_empty() || request.supports.is_some() {
         formulas.extend(names::declared(request.source));
     }
 

@@ -147,11 +147,11 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
         });
     }
 
-    // A signature that no goal uses would only add assumptions.
+    // A law that no goal uses would only add assumptions.
     let mut cited: BTreeSet<&String> = step.hints.values().flat_map(|it| &it.using).collect();
     let mut used_laws = Vec::new();
     for law in laws.iter().rev() {
-        if law.rule == Rule::Sum || cited.contains(&format!("signature of {}", law.subject)) {
+        if law.rule == Rule::Sum || cited.contains(&crate::laws::name(law)) {
             cited.extend(law.hints.values().flat_map(|it| &it.using));
             used_laws.insert(0, law.clone());
         }

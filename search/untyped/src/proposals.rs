@@ -15,8 +15,9 @@ use crate::names::{self, Names};
 use crate::pool::Pool;
 use crate::types::formulas::{has_type, membership, split_membership};
 use crate::types::places::{self, Place};
+use crate::types::shape::Type;
 use crate::types::{self, Types};
-use crate::{Effort, Request, recursion, samples, with_checker};
+use crate::{Effort, Request, recursion, samples, thresholds, with_checker};
 
 /// A state predicate that may be an invariant.
 #[derive(Clone)]
@@ -62,7 +63,7 @@ pub(crate) enum Class {
     Bound,
 }
 
-/// The invariants, and the steps that may give recursive definitions their laws.
+/// The invariants, and the steps that may give thresholds and recursive definitions their laws.
 pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposal>, Vec<Step>), String> {
     let earlier = request.lemmas.iter().filter_map(|it| {
         let class = if it.inferred().is_some() { Class::Conjecture } else { Class::Predicate };
@@ -78,11 +79,15 @@ pub(crate) fn propose(request: &Request<'_>, pool: &Pool) -> Result<(Vec<Proposa
             let induction = checker.induction(&request.theorems[0])?;
             let mut types = types::infer(induction.cases(), &names, checker);
             let stated = request.stated.iter().cloned().map(Origin::Conjunction);
+            let mut formulas = Vec::new();
             for origin in stated.chain(request.related.iter().cloned().map(Origin::Theorem)) {
                 let conjuncts = checker.conjuncts(&origin).unwrap_or_default();
                 types.add_recursions(conjuncts.iter().map(|it| it.formula().0));
+                formulas.extend(conjuncts.iter().map(|it| it.formula().0.clone()));
             }
-            Ok((from_text(&induction, &types, request, &names), recursion::propose(checker, &types, &names)))
+            let mut laws = thresholds::propose(&induction, &formulas, &names);
+            laws.extend(recursion::propose(checker, &types, &names));
+            Ok((from_text(&induction, &types, request, &names), laws))
         })?;
     if !request.may_propose {
         return Ok((conjectures.collect(), laws));
@@ -116,17 +121,13 @@ pub struct TypeFormulas {
 /// Formulas for the type of each variable under the premises of a theorem, for a prover whose hypotheses must be well
 /// defined. There are none if the kernel cannot read the theorem.
 pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, TypeFormulas> {
-    let (declared, no_solver) = (names::declared(source), Pool::new([], Limits::default(), &Stop::default()));
-    let formulas = with_checker(source, Vec::new(), declared.clone(), &no_solver, &|checker| {
-        let names = Names::new(source, &declared, checker);
-        let types = types::infer(checker.induction(theorem)?.cases(), &names, checker);
-
+    with_types(source, theorem, &|types, names| {
         let mut formulas = IndexMap::new();
         for (term, name) in &names.of_terms {
             if let Op::Variable(index, Time::Now) = term.op
                 && let Some(of) = types.variables.get(&index)
             {
-                let parts = places::of(name, of, &names).iter().filter_map(Place::well_defined).collect();
+                let parts = places::of(name, of, names).iter().filter_map(Place::well_defined).collect();
                 let forms =
                     [&of.with_naturals(), of].map(|it| [membership(name, it), split_membership(name, it)]);
                 let memberships: IndexSet<String> = forms.into_iter().flatten().flatten().collect();
@@ -134,9 +135,50 @@ pub fn well_defined_types(source: &Source, theorem: &str) -> IndexMap<String, Ty
                     .insert(name.clone(), TypeFormulas { memberships: Vec::from_iter(memberships), parts });
             }
         }
-        Ok(formulas)
+        formulas
+    })
+}
+
+/// The types that a search for a theorem would propose, of the variables and of their components.
+pub fn proposed_types(source: &Source, theorem: &str) -> Vec<String> {
+    with_types(source, theorem, &|types, names| {
+        let mut proposals = Vec::new();
+        for (term, name) in &names.of_terms {
+            if let Op::Variable(index, Time::Now) = term.op
+                && let Some(of) = types.variables.get(&index)
+            {
+                proposals.extend(type_proposals(index, name, of, names));
+            }
+        }
+        proposals.into_iter().filter(|it| it.class != Class::Finiteness).map(|it| it.text).collect()
+    })
+}
+
+/// Runs a function on the types under the premises of a theorem. The result is empty if the kernel cannot read that.
+fn with_types<T: Default + Send>(
+    source: &Source,
+    theorem: &str,
+    run: &(dyn Fn(&Types, &Names) -> T + Sync),
+) -> T {
+    let declared = names::declared(source);
+    let no_solver = Pool::new([], Limits::default(), &Stop::default());
+    let result = with_checker(source, Vec::new(), declared.clone(), &no_solver, &|checker| {
+        let names = Names::new(source, &declared, checker);
+        let types = types::infer(checker.induction(theorem)?.cases(), &names, checker);
+        Ok(run(&types, &names))
     });
-    formulas.unwrap_or_default()
+    result.unwrap_or_default()
+}
+
+/// The type of the variable with this index and name, and the types and the finiteness of its components.
+fn type_proposals(index: usize, name: &str, of: &Type, names: &Names) -> Vec<Proposal> {
+    let mut proposals =
+        Vec::from_iter(has_type(name, of, names, 0).map(|text| Proposal::new(text, Class::Type(index))));
+    for place in places::of(name, of, names) {
+        proposals.extend(place.outlines(names).map(|text| Proposal::new(text, Class::Component(index))));
+        proposals.extend(place.finiteness().map(|text| Proposal::new(text, Class::Finiteness)));
+    }
+    proposals
 }
 
 fn from_text(
@@ -163,13 +205,7 @@ fn from_text(
         if let Op::Variable(index, Time::Now) = term.op
             && let Some(of) = types.variables.get(&index)
         {
-            proposals
-                .extend(has_type(name, of, names, 0).map(|text| Proposal::new(text, Class::Type(index))));
-            for place in places::of(name, of, names) {
-                proposals
-                    .extend(place.outlines(names).map(|text| Proposal::new(text, Class::Component(index))));
-                proposals.extend(place.finiteness().map(|text| Proposal::new(text, Class::Finiteness)));
-            }
+            proposals.extend(type_proposals(index, name, of, names));
             vocabulary.variables.push((index, name.clone(), of.clone()));
         } else if let Op::Symbol(Symbol::Constant(_), _) = term.op {
             vocabulary.declared.push(name.clone());

@@ -1,13 +1,10 @@
-//! Gives recursive definitions their laws: those of sums and selections, and a signature from the inferred types.
-
-use std::collections::BTreeSet;
+//! Proposes laws for recursive definitions: those of sums and selections, and a signature from the inferred types.
 
 use kernel::certificate::{Rule, Step};
 use kernel::check::{Checker, Definition};
 use kernel::term::{Op, SetOp, Term};
 
 use crate::names::Names;
-use crate::selection::signature_attempts;
 use crate::text::Writer;
 use crate::types::Types;
 use crate::types::formulas::has_type;
@@ -31,26 +28,6 @@ pub(crate) fn propose(checker: &mut Checker<'_>, types: &Types, names: &Names) -
         }
     }
     steps
-}
-
-/// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
-pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
-    let mut prove = |mut step: Step| {
-        if step.rule == Rule::Signature {
-            let mut induction = checker.signature_goals(&step).ok()?;
-            for goal in induction.goals(0) {
-                let mut attempts =
-                    signature_attempts(&induction, goal, checker.axioms(), withheld).into_iter();
-                while induction.proof(goal).is_none() {
-                    tracing::debug!(?goal, ?step.formulas, "signature of {}", step.subject);
-                    checker.attempt(&mut induction, vec![(goal, attempts.next()?)]);
-                }
-                step.hints.insert(kernel::goal_name(&induction.path(goal)), induction.proof(goal)?.0.clone());
-            }
-        }
-        checker.step(&step, &step.hints).ok()?.open.is_empty().then_some(step)
-    };
-    steps.iter().filter_map(|it| prove(it.clone())).collect()
 }
 
 fn signature(definition: &Definition, arguments: &[Type], result: &Type, names: &Names) -> Option<Step> {

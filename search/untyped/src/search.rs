@@ -18,7 +18,8 @@ use crate::outcome::{self, Outcome};
 use crate::pool::Pool;
 use crate::proposals::{Class, Proposal};
 use crate::selection::{Effort, Selector, Stage};
-use crate::{Request, Samples, preconditions, recursion};
+use crate::supports::GoalSupports;
+use crate::{Request, Samples, laws, preconditions};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
 const BATCH: usize = 6;
@@ -34,7 +35,7 @@ pub(crate) struct Search<'a, 'k> {
     pub(crate) checker: &'a mut Checker<'k>,
     pub(crate) induction: Induction,
     pub(crate) candidates: Candidates,
-    /// The steps that have established the laws of recursive definitions.
+    /// The steps that have established the laws of thresholds and of recursive definitions.
     pub(crate) laws: Vec<Step>,
     /// The resource units of the last proof of each goal.
     pub(crate) costs: BTreeMap<GoalId, u64>,
@@ -42,7 +43,10 @@ pub(crate) struct Search<'a, 'k> {
     pub(crate) pool: &'a Pool,
     /// What preconditions are tested on, and written in.
     samples: Option<(&'a [&'a dyn Samples], Names)>,
+    supports: Option<GoalSupports<'a>>,
     withheld: BTreeSet<String>,
+    /// See [`Request::is_complete`].
+    is_complete: bool,
     /// The number of stages at which each goal has failed.
     n_failures: BTreeMap<GoalId, usize>,
     /// For each conjunct that is tried as a consequence of the others, the step that has failed before.
@@ -63,7 +67,7 @@ pub(crate) fn run(
     let withheld =
         checker.assumed().filter(|(name, added)| added.is_none() && !request.facts.contains(*name));
     let withheld = withheld.map(|(name, _)| name.to_owned()).collect();
-    let laws = recursion::establish(checker, laws, &withheld);
+    let laws = laws::establish(checker, laws, &withheld);
     let (mut induction, mut candidates) = (checker.induction(&request.theorems[0])?, Candidates::default());
 
     // The author's conjuncts take their turns as theorems would, so the search is the same whether or not they are.
@@ -103,6 +107,9 @@ pub(crate) fn run(
     request.lemmas.iter().for_each(|it| candidates.restore(&mut induction, it));
     tracing::debug!(n_cases = induction.cases().len(), n_candidates = candidates.all.len(), "untyped search");
 
+    let supports = request.supports.map(|it| {
+        GoalSupports::new(it, Names::new(request.source, &names::declared(request.source), checker))
+    });
     let (costs, n_failures, failed_steps) = Default::default();
     let mut search = Search {
         checker,
@@ -112,14 +119,18 @@ pub(crate) fn run(
         costs,
         pool,
         samples,
+        supports,
         withheld,
+        is_complete: request.is_complete,
         n_failures,
         failed_steps,
     };
 
     let ignored = request.theorems.iter().filter(|it| !theorems.contains_key(it)).cloned().collect();
     let mut result = Outcome { ignored, ..Outcome::default() };
-    let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && request.lemmas.is_empty());
+    // An earlier pass would drop the hard conjuncts, and then attempt the others without them.
+    let has_one_pass = request.is_complete || !request.lemmas.is_empty();
+    let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && !has_one_pass);
     for effort in
         [Effort::Stated, Effort::Proposed, Effort::Strengthened, Effort::Thorough].into_iter().filter(is_run)
     {
@@ -178,14 +189,27 @@ impl Search<'_, '_> {
         for goal in goals.iter().copied() {
             let (class, case) =
                 (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
-            let Some(stage) = Stage::after(self.n_failures(goal), class, case, effort) else {
+            let Some(stage) = Stage::after(self.n_failures(goal), class, case, effort, self.is_complete)
+            else {
                 return self.give_up(goal);
             };
             if stage.needs_preconditions() && !self.has_preconditions(goal, stage) {
                 *self.n_failures.entry(goal).or_default() += 1;
                 return;
             }
-            attempts.push((goal, self.selector().attempt(goal, stage)));
+            let mut needed = BTreeSet::new();
+            if stage.needs_support() {
+                let Self { supports, induction, candidates, pool, .. } = self;
+                match supports.as_mut().and_then(|it| it.of(goal, induction, candidates, pool)) {
+                    Some(support) if support.has_counterexample => return self.give_up(goal),
+                    Some(support) => needed.clone_from(&support.needed),
+                    None => {
+                        *self.n_failures.entry(goal).or_default() += 1;
+                        return;
+                    }
+                }
+            }
+            attempts.push((goal, Selector { needed: &needed, ..self.selector() }.attempt(goal, stage)));
         }
 
         for (goal, answer) in goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts)) {
@@ -208,7 +232,13 @@ impl Search<'_, '_> {
 
     fn selector(&self) -> Selector<'_> {
         let Self { induction, candidates, withheld, .. } = self;
-        Selector { induction, candidates, axioms: self.checker.axioms(), withheld }
+        Selector {
+            induction,
+            candidates,
+            axioms: self.checker.axioms(),
+            withheld,
+            needed: const { &BTreeSet::new() },
+        }
     }
 
     /// Whether a goal has a precondition that is not dropped. The samples may lack the states that refute one, so weaker

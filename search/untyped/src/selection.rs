@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use kernel::certificate::{Attempt, Triggers};
+use kernel::certificate::{Attempt, Rule, Triggers};
 use kernel::term::{Op, SetOp, Symbol, Term};
 use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
-use crate::symbols::{is_law_of_order, symbols, variables};
+use crate::symbols::{LISTING, is_law_of_order, symbols, variables};
+use crate::thresholds::is_intersection_law;
 
 /// The most clauses in one query.
 const MAX_CLAUSES: usize = 100;
@@ -32,7 +33,9 @@ enum Selection {
     Types,
     /// The properties and conjectures that share a variable with the goal or its guards.
     Stated,
-    /// The clauses that mention nothing else than these do.
+    /// Those that evaluation shows it to need.
+    Support,
+    /// The clauses that mention nothing else than the goal and its guards do.
     Clauses,
     /// Both, and the module's other predicates.
     All,
@@ -49,12 +52,26 @@ pub(crate) struct Stage {
     selection: Selection,
     triggers: Triggers,
     simplifies: bool,
+    /// Whether hard arithmetic is hidden: thresholds have their laws in place of the axioms about sizes, and products of
+    /// unknowns are not computed.
+    hides_arithmetic: bool,
+    /// Whether quantifiers over the indices of a sequence get the last one as an instance.
+    has_ends: bool,
     depth: [u32; 2],
     rlimit: u32,
 }
 
 const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
-    Stage { effort, selection, triggers: Triggers::Members, simplifies: true, depth: [12, 24], rlimit }
+    Stage {
+        effort,
+        selection,
+        triggers: Triggers::Members,
+        simplifies: true,
+        hides_arithmetic: false,
+        has_ends: false,
+        depth: [12, 24],
+        rlimit,
+    }
 }
 
 const TYPES: Stage = usual(Effort::Stated, Selection::Types, 60_000);
@@ -74,8 +91,38 @@ const UNSIMPLIFIED: Stage = Stage { simplifies: false, ..usual(Effort::Thorough,
 
 const LEMMAS: Stage = Stage { simplifies: false, ..usual(Effort::Stated, Selection::Lemmas, 300_000) };
 
-const OF_STATED: &[Stage] = &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, DEEP, UNSIMPLIFIED];
-const OF_IMPLIED: &[Stage] = &[STATED, ALL, UNSIMPLIFIED];
+/// The stated candidates with the laws of thresholds, if there are any.
+const THRESHOLDS: Stage = Stage { hides_arithmetic: true, depth: [5, 12], ..STATED };
+
+/// With many quantified hypotheses, each generation of instances is several times as large as the one before, and a proof
+/// seldom needs many. Which of these succeeds is largely chance.
+const SHALLOW: Stage = Stage { effort: Effort::Thorough, rlimit: 1_500_000, ..THRESHOLDS };
+const LAZY: Stage = Stage { depth: [2, 20], has_ends: true, ..SHALLOW };
+
+const SUPPORTED: Stage = Stage { selection: Selection::Support, rlimit: 600_000, ..SHALLOW };
+/// A goal with few hypotheses can afford more instances of each.
+const SUPPORTED_BOUNDS: Stage = Stage { triggers: Triggers::Bounds, ..SUPPORTED };
+const SUPPORTED_ENDS: Stage = Stage { has_ends: true, ..SUPPORTED };
+/// A goal may also need the arithmetic that the others hide.
+const SUPPORTED_SIZES: Stage = Stage { hides_arithmetic: false, depth: [12, 24], ..SUPPORTED_ENDS };
+
+const OF_STATED: &[Stage] =
+    &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, SHALLOW, DEEP, UNSIMPLIFIED];
+const OF_COMPLETE: &[Stage] = &[
+    TYPES,
+    STATED,
+    SUPPORTED,
+    SUPPORTED_ENDS,
+    SUPPORTED_BOUNDS,
+    ALL,
+    SHALLOW,
+    SUPPORTED_SIZES,
+    LAZY,
+    LONGER,
+    DEEP,
+    UNSIMPLIFIED,
+];
+const OF_IMPLIED: &[Stage] = &[STATED, ALL, SHALLOW, UNSIMPLIFIED];
 const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
@@ -85,9 +132,16 @@ const OF_CLAUSES: &[Stage] = &[
 
 impl Stage {
     /// The stage of a goal that has failed so often, if a pass has one.
-    pub(crate) fn after(n_failures: usize, class: Class, case: &Case, effort: Effort) -> Option<Self> {
+    pub(crate) fn after(
+        n_failures: usize,
+        class: Class,
+        case: &Case,
+        effort: Effort,
+        is_complete: bool,
+    ) -> Option<Self> {
         let stages = match class {
             _ if case.kind == CaseKind::State => OF_IMPLIED,
+            Class::Property if is_complete => OF_COMPLETE,
             Class::Property | Class::Conjecture | Class::Predicate | Class::Count | Class::Bound => OF_STATED,
             Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
             Class::Precondition(_) => OF_PRECONDITIONS,
@@ -95,14 +149,29 @@ impl Stage {
         };
         let has_lemma =
             class == Class::Property && case.hypotheses.iter().any(|it| it.role == Role::ConditionalLemma);
-        let mut all =
-            [stages[0]].into_iter().chain(has_lemma.then_some(LEMMAS)).chain(stages[1..].iter().copied());
-        all.nth(n_failures).filter(|it| it.effort <= effort)
+        let mut all = stages.to_vec();
+        if has_lemma {
+            all.insert(1, LEMMAS);
+        }
+        if let Some(position) = all.iter().position(|it| it.selection == Selection::Stated)
+            && has_thresholds(&case.hypotheses)
+        {
+            all.insert(position, THRESHOLDS);
+        }
+        all.get(n_failures).copied().filter(|it| it.effort <= effort)
+    }
+
+    pub(crate) fn needs_support(self) -> bool {
+        self.selection == Selection::Support
     }
 
     pub(crate) fn needs_preconditions(self) -> bool {
         self.selection == Selection::Preconditions
     }
+}
+
+fn has_thresholds(context: &[Hypothesis]) -> bool {
+    context.iter().any(|it| is_intersection_law(&it.name))
 }
 
 /// Everything that an attempt chooses from.
@@ -112,6 +181,8 @@ pub(crate) struct Selector<'a> {
     pub(crate) axioms: &'a [Hypothesis],
     /// The names of the assumptions that no proof may use.
     pub(crate) withheld: &'a BTreeSet<String>,
+    /// The support of the goal, if its stage needs one.
+    pub(crate) needed: &'a BTreeSet<usize>,
 }
 
 impl Selector<'_> {
@@ -134,7 +205,8 @@ impl Selector<'_> {
         let formulas: Vec<&Term> =
             own.iter().copied().chain(conjuncts.iter().map(|it| &it.formula)).collect();
         let mentioned = self.interpreted(goal, stage, &own, &formulas);
-        if mentioned.iter().any(|it| is_count(it) || it == "Choose") {
+        let hides_thresholds = stage.hides_arithmetic && has_thresholds(context);
+        if hides_thresholds || mentioned.iter().any(|it| is_count(it) || it == "Choose") {
             let finite = self
                 .offered(goal)
                 .filter(|(_, it)| it.class == Class::Finiteness && it.variables.is_subset(&read));
@@ -152,9 +224,14 @@ impl Selector<'_> {
             attempt.using.retain(|it| !is_law_of_order(it));
         }
 
+        // Each length that this axiom meets gets a further index.
+        if stage.selection == Selection::Support && !formulas.iter().any(|it| compares_with_empty_sequence(it)) {
+            attempt.using.retain(|it| it != "axiom EmptySequence");
+        }
+
         // The sizes of constants need only be numbers. For other sets, even that law is costly.
         let has_size = formulas.iter().any(|it| symbols(it).contains("Cardinality"));
-        if has_size && !formulas.iter().any(|it| has_count(it)) {
+        if has_size && !hides_thresholds && !formulas.iter().any(|it| has_count(it)) {
             attempt.using.push("axiom Size".to_owned());
         }
         attempt
@@ -174,8 +251,8 @@ impl Selector<'_> {
             all.iter().flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
         mentioned.retain(|it| match stage.selection {
             _ if it == "Choose" => all.iter().any(|it| has_finite_choice(it)),
-            Selection::All | Selection::Lemmas => true,
-            _ if stage.effort == Effort::Thorough => true,
+            Selection::All | Selection::Lemmas | Selection::Support => true,
+            _ if stage.effort == Effort::Thorough && stage.selection != Selection::Stated => true,
             _ if it == "Cardinality" && !is_counting => false,
             _ if in_goal.contains(it) => true,
             Selection::Types | Selection::Clauses => !is_count(it),
@@ -267,7 +344,9 @@ impl Selector<'_> {
     }
 
     fn conjuncts(&self, goal: GoalId, read: &BTreeSet<usize>, selection: Selection) -> Vec<&Candidate> {
-        if let Some(support) = &self.candidates.all[goal.conjunct].support {
+        if let Some(support) =
+            self.candidates.all[goal.conjunct].support.as_ref().filter(|_| selection != Selection::Support)
+        {
             let is_used = |at: &usize, it: &Candidate| {
                 *at == goal.conjunct
                     || support.contains(at) && (it.is_typing || selection != Selection::Types)
@@ -293,6 +372,9 @@ impl Selector<'_> {
         };
 
         let is_related = |candidate: &Candidate| {
+            if selection == Selection::Support {
+                return self.needed.iter().any(|it| self.candidates.all[*it].name == candidate.name);
+            }
             let is_selected = match candidate.class {
                 Class::Property | Class::Conjecture => {
                     !matches!(selection, Selection::Types | Selection::Clauses) || is_cheap_sibling(candidate)
@@ -336,13 +418,14 @@ impl Selector<'_> {
     }
 }
 
-/// The attempts at a goal of a signature.
-pub(crate) fn signature_attempts(
+/// The attempts at a goal of a law or a signature.
+pub(crate) fn law_attempts(
+    rule: Rule,
     induction: &Induction,
     goal: GoalId,
     axioms: &[Hypothesis],
     withheld: &BTreeSet<String>,
-) -> [Attempt; 2] {
+) -> Vec<Attempt> {
     let context = &induction.cases()[goal.case].hypotheses;
     let own = context
         .iter()
@@ -350,7 +433,8 @@ pub(crate) fn signature_attempts(
         .map(|it| &it.formula)
         .chain([induction.formula(goal)]);
     let mentioned: BTreeSet<String> = own.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
-    [CLAUSES, ALL].map(|stage| with_facts(stage, mentioned.clone(), context, axioms, withheld))
+    let stages: &[Stage] = if rule == Rule::Law { &[STATED] } else { &[CLAUSES, ALL] };
+    stages.iter().map(|stage| with_facts(*stage, mentioned.clone(), context, axioms, withheld)).collect()
 }
 
 /// An attempt with the facts and axioms about some symbols.
@@ -361,11 +445,13 @@ fn with_facts(
     axioms: &[Hypothesis],
     withheld: &BTreeSet<String>,
 ) -> Attempt {
+    let hides_thresholds = stage.hides_arithmetic && has_thresholds(context);
     let is_relevant = |fact: &&Hypothesis| {
         let own = symbols(&fact.formula);
         let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
         !matches!(fact.role, Role::Premise | Role::ConditionalLemma)
             && !withheld.contains(&fact.name)
+            && (hides_thresholds || !fact.name.starts_with("law "))
             && recursive.all(|it| mentioned.contains(it))
     };
     let mut facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
@@ -385,10 +471,13 @@ fn with_facts(
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
+        "axiom FarRemainder" if is_first => false,
+        _ if hides_thresholds && symbols(&axiom.formula).iter().any(|it| is_count(it)) => false,
         // It compares each sequence with each range. Simplification has already computed most lengths.
         "axiom Length" if stage.simplifies && stage.triggers != Triggers::Bounds => false,
         "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize"
-            if !matches!(stage.selection, Selection::Stated | Selection::All) =>
+            if !matches!(stage.selection, Selection::Stated | Selection::Support | Selection::All) =>
         {
             false
         }
@@ -398,7 +487,10 @@ fn with_facts(
 
     Attempt {
         using: facts.map(|it| &it.name).cloned().collect(),
-        finiteness: mentions(&["IsFinite", "Cardinality", "Choose"]),
+        finiteness: hides_thresholds || mentions(&["IsFinite", "Cardinality", "Choose"]),
+        thresholds: hides_thresholds,
+        linear: stage.hides_arithmetic,
+        ends: stage.has_ends,
         laws: mentions(&["Choose", "%"]),
         simplify: stage.simplifies,
         focus: is_first,
@@ -440,6 +532,11 @@ fn has_finite_choice(formula: &Term) -> bool {
             .subterms()
             .iter()
             .any(|it| it.op == Op::Choose && it.args[0].op != Op::Anything && compares(&it.args[1]))
+}
+
+fn compares_with_empty_sequence(formula: &Term) -> bool {
+    let is_empty = |side: &Term| matches!(side.op, Op::Record(_)) && side.args.is_empty();
+    formula.subterms().iter().any(|it| it.op == Op::Equal && it.args.iter().any(is_empty))
 }
 
 fn is_ground(formula: &Term) -> bool {

@@ -9,6 +9,9 @@ use indexmap::IndexMap;
 use kernel::term::{Op, SetOp, Symbol, Term};
 use lang::typed::Time;
 
+/// The symbol of a set of sequences whose length is the size of a set. Only they need the axioms about listings.
+pub const LISTING: &str = "listing";
+
 thread_local! {
     /// The kernel checks each module on a new thread, so this cache does not outlive the terms.
     static SYMBOLS: RefCell<IndexMap<Term, Rc<BTreeSet<String>>>> = RefCell::default();
@@ -28,6 +31,11 @@ fn symbol_name(term: &Term) -> Option<String> {
         Op::Cardinality | Op::IsFinite | Op::Choose | Op::Len => format!("{:?}", term.op),
         Op::Str(text) => format!("string {text}"),
         Op::Set(SetOp::Sequences) => "Len".to_owned(),
+        Op::Set(SetOp::Functions)
+            if kernel::last_index(&term.args[0]).is_some_and(|it| it.op == Op::Cardinality) =>
+        {
+            LISTING.to_owned()
+        }
         Op::Arithmetic("^") => "^".to_owned(),
         Op::Arithmetic("mod") if !matches!(term.args[1].op, Op::Int(_)) => "%".to_owned(),
         _ => return None,

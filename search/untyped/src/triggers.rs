@@ -234,7 +234,8 @@ fn rank(variables: &[u32], term: &Smt) -> Option<Rank> {
             | Op::Function
             | Op::Set(SetOp::Filter | SetOp::Image) => Rank::Projection,
 
-            Op::Less | Op::LessEqual => return None,
+            // A comparison with operands is a hidden threshold.
+            Op::Less | Op::LessEqual => (!symbol.args.is_empty()).then_some(Rank::Selective)?,
             _ => Rank::Constructor,
         },
         _ => return None,

@@ -60,6 +60,8 @@ impl KernelSearch {
             may_propose: true,
             samples: &[],
             effort: Effort::Strengthened,
+            is_complete: false,
+            supports: None,
             on_proof: &|_| {},
         };
 

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
-use untyped::symbols::{is_law_of_order, is_typing, symbols};
+use untyped::symbols::{LISTING, is_law_of_order, is_typing, symbols};
 
 use crate::cores::{Citations, Cores, are_related, definition};
 
@@ -144,6 +144,9 @@ impl Advisor for Portfolio<'_> {
                 extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness)))
             {
                 let attempt = Attempt {
+                    thresholds: false,
+            linear: false,
+                    ends: false,
                     using: using.iter().chain(extra).filter(|it| tactic.uses(it)).cloned().collect(),
                     witness: witness.clone(),
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
@@ -250,6 +253,8 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         "axiom Greatest" | "axiom Least" => false,
         "axiom Length" if selection == Selection::Core => false,
         "axiom AtMostOne" | "axiom Size" => mentions("Cardinality"),
+        "axiom Listing" | "axiom CompleteListing" => mentions(LISTING),
+        "axiom FarRemainder" if selection == Selection::Core => false,
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
         _ => symbols(&axiom.formula)
             .iter()

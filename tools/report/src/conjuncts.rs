@@ -4,7 +4,8 @@ use anyhow::Result;
 use engine::conjuncts::{Answer, Judged, Judgment, N_SHOWN_STEPS, Obstacle, Origin, SOURCE, Support};
 use engine::driver::{Front, Purpose, Run};
 use engine::exit::ExitStatus;
-use engine::wording::{counted, listed};
+use engine::stop::Reason;
+use engine::wording::{counted, listed, stop_text};
 use indexmap::IndexMap;
 use lang::diag::{Code, Diagnostic, Severity};
 use lang::source::Span;
@@ -93,6 +94,7 @@ impl<'a> Explained<'a> {
                     located.map(|(module, fact)| step_lines(module, fact, step)).unwrap_or_default();
                 (action.map(|action| format!("`{action}` does not preserve it")), lines)
             }
+            Answer::Sampled(found) => (Some(found.reason()), found.lines.clone()),
             Answer::NotProved(Obstacle::Needs { names, .. }) => {
                 (Some(format!("it needs {}", listed(names))), Vec::new())
             }
@@ -154,13 +156,56 @@ impl Shown {
             return front.unnamed.describe(&format!("{out}, as for `{first}`\n"));
         }
 
-        let is_step = matches!(judged.answer, Answer::NotInductive(_));
+        let is_step = judged.answer.is_not_inductive();
         self.n_steps += usize::from(is_step);
         if !is_step || self.n_steps <= N_SHOWN_STEPS || style.detail > 1 {
             let lines = evidence.into_iter().chain(obligation.map(|id| format!("id: {id}")));
             out.extend(lines.map(|line| format!("\n    {line}")));
         }
         front.unnamed.describe(&out) + "\n"
+    }
+}
+
+/// The counterexamples that a run has passed on, for the report of one that a limit ends before it has a judgment.
+#[derive(Debug, Default)]
+pub struct AnswersSoFar {
+    /// Each as in the JSON report, by the name of its formula.
+    answers: IndexMap<String, serde_json::Value>,
+    has_false: bool,
+}
+
+impl AnswersSoFar {
+    /// Records an answer.
+    pub fn add(&mut self, front: &Front, judged: &Judged) {
+        let answer = serde_json::json!(Explained::in_module(front, judged));
+        self.answers.insert(judged.name.clone(), answer);
+        self.has_false |= judged.answer.is_false();
+    }
+
+    /// The exit status.
+    pub fn exit(&self) -> ExitStatus {
+        if self.has_false { ExitStatus::Refuted } else { ExitStatus::Undecided }
+    }
+
+    /// The last line.
+    pub fn summary(&self, reason: Reason) -> String {
+        let verdict = if self.has_false { "FALSE" } else { "NOT PROVED" };
+        format!("{verdict}: {} so far; {}", counted(self.answers.len(), "counterexample"), stop_text(reason))
+    }
+
+    /// Renders the JSON report.
+    pub fn render_json(&self, reason: Reason) -> Result<String> {
+        let mut report = serde_json::to_value(Report {
+            schema_version: SCHEMA_VERSION,
+            exit_code: self.exit().code(),
+            summary: self.summary(reason),
+            errors: Vec::new(),
+            answers: Vec::new(),
+            implicit_assumptions: Vec::new(),
+            backup: None,
+        })?;
+        report["answers"] = self.answers.values().cloned().collect();
+        Ok(serde_json::to_string_pretty(&report)? + "\n")
     }
 }
 
@@ -268,7 +313,7 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
         };
         return format!("{fix} `{name}`");
     }
-    if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotInductive(_))) {
+    if let Some(Judged { name, .. }) = first(Answer::is_not_inductive) {
         return format!("add a conjunct that excludes the state before the step of `{name}`");
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {

@@ -235,7 +235,10 @@ pub(crate) fn of_conjuncts(Judgment { run, judged, .. }: &Judgment) -> (Vec<Mark
 
         let code = match conjunct.answer {
             Answer::Violated(_) | Answer::False(_) => Some(Code("violated")),
-            Answer::NotInductive(_) | Answer::NotProved(_) => Some(Code("not-inductive")),
+            Answer::Sampled(ref found) if found.is_violation() => Some(Code("violated")),
+            Answer::NotInductive(_) | Answer::Sampled(_) | Answer::NotProved(_) => {
+                Some(Code("not-inductive"))
+            }
             Answer::Proved(_) => None,
         };
         let warning = |code| Diagnostic::error(code, hover.clone(), conjunct.span, "").warning();

@@ -17,7 +17,7 @@ const RLIMIT: u32 = 40_000;
 const AXIOMS: &str = "
     EmptySize Size SingletonSize AtMostOne UnionFinite UnionSize DifferenceSize SubsetFinite SubsetSize
     OneMore Pigeonhole PigeonholeOutside RangeSize PowersetFinite Length EmptySequence ExceptLength
-    Greatest Least Remainder NearRemainders Power PositivePower";
+    Listing CompleteListing Greatest Least Remainder NearRemainders FarRemainder Power PositivePower";
 
 /// The endings of the names of a formula's conjuncts.
 const CONJUNCTS: [&str; 8] = ["", ".1", ".2", ".3", ".1.1", ".1.2", ".2.1", ".2.2"];
@@ -168,6 +168,9 @@ fn hint(style: &mut Choices, facts: &[String]) -> String {
         "laws": style.one_in(2),
         "names": style.one_in(4),
         "sets": style.one_in(4),
+        "thresholds": style.one_in(4),
+        "linear": style.one_in(4),
+        "ends": style.one_in(2),
         "triggers": style.pick(&["members", "integers", "bounds"]),
         "extensionality": style.pick(&["goal", "equations"]),
         "depth": [12, 12],

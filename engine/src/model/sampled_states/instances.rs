@@ -15,7 +15,7 @@ const N_INCREASES: i64 = 3;
 
 /// The changed constants of each instance. The first has no set with a single member. The others increase the numbers
 /// in opposite orders, and the last also has three members in each set.
-pub(super) fn choose(model: &ConfiguredModel, assumptions: &[String], stop: &Stop) -> Vec<Values> {
+pub(in crate::model) fn choose(model: &ConfiguredModel, assumptions: &[String], stop: &Stop) -> Vec<Values> {
     let configured = &model.family().values;
     let are_independent = !configured.values().any(|it| matches!(it, Value::Function(_)));
     let sets_of = |least: i64| {
@@ -38,6 +38,21 @@ pub(super) fn choose(model: &ConfiguredModel, assumptions: &[String], stop: &Sto
         instances.extend((!instances.contains(&next)).then_some(next));
     }
     instances
+}
+
+/// The changed constants of an instance with smaller numbers and sets, in which a counterexample is easier to read.
+pub(in crate::model) fn smaller(model: &ConfiguredModel, assumptions: &[String], stop: &Stop) -> Values {
+    let configured = &model.family().values;
+    let are_independent = !configured.values().any(|it| matches!(it, Value::Function(_)));
+    let mut changes = Values::new();
+    for (name, value) in configured.iter().filter(|(_, value)| are_independent && is_flat(value)) {
+        // Most counterexamples need two members of a set.
+        let least = if matches!(value, Value::Set(_)) { 2 } else { 1 };
+        if size(value) > least {
+            changes.extend(resized(value, size(value) - 1).map(|smaller| (name.clone(), smaller)));
+        }
+    }
+    with_allowed(model, assumptions, Values::new(), changes, stop)
 }
 
 /// Applies all changes, or else each in turn that makes no assumption false.

@@ -19,6 +19,7 @@ use solver::discharge::Round;
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
 
 use crate::model::assumptions::{Exclusion, Strength, add_model_assumptions};
+use crate::model::sampled_counterexamples::SampledCounterexample;
 use crate::search::pool::{Assumptions, Goal, GoalId, Status};
 use crate::search::prover::Prover;
 use crate::search::prover::solve::Effort;
@@ -30,6 +31,13 @@ pub(in crate::search) const STRENGTHS: [Strength; 3] =
 const MAX_TRIALS: usize = 6;
 /// Only a proof of fewer resource units is repeated with weaker assumptions.
 const CHEAP: u64 = 5_000_000;
+
+/// The values of the constants in a counterexample.
+#[derive(Clone, Copy)]
+pub(in crate::search) enum Constants<'a> {
+    Sorted(&'a Instance),
+    Sampled(&'a SampledCounterexample),
+}
 
 /// The implicit assumptions that have been generated. Their facts have the same indices as in the decomposition.
 pub(in crate::search) struct Offer {
@@ -128,16 +136,26 @@ impl Offer {
         module
     }
 
-    /// Whether one of these assumptions is false in an instance.
-    pub(in crate::search) fn excludes(&self, assumptions: &Assumptions, instance: &Instance) -> bool {
-        self.weakest_excluding(assumptions, instance).is_some()
+    /// Whether one of these assumptions is false of some constants.
+    pub(in crate::search) fn excludes(&self, assumptions: &Assumptions, constants: Constants<'_>) -> bool {
+        self.weakest_excluding(assumptions, constants).is_some()
     }
 
-    /// The first of these assumptions that is false in an instance.
-    fn weakest_excluding(&self, assumptions: &Assumptions, instance: &Instance) -> Option<usize> {
-        let evaluator = Evaluator::new(&self.module, instance, Bounds::Bounded);
-        let truth = |fact: usize| evaluator.formula(&self.module.facts[fact].statement, Moment::default());
-        assumptions.iter().copied().find(|fact| truth(*fact) == Ok(false))
+    /// The first of these assumptions that is false of some constants.
+    fn weakest_excluding(&self, assumptions: &Assumptions, constants: Constants<'_>) -> Option<usize> {
+        let facts = &self.module.facts;
+        match constants {
+            Constants::Sorted(instance) => {
+                let evaluator = Evaluator::new(&self.module, instance, Bounds::Bounded);
+                let truth = |fact: usize| evaluator.formula(&facts[fact].statement, Moment::default());
+                assumptions.iter().copied().find(|fact| truth(*fact) == Ok(false))
+            }
+            Constants::Sampled(counterexample) => {
+                let texts: Vec<String> = assumptions.iter().map(|fact| facts[*fact].name.clone()).collect();
+                let mut truths = assumptions.iter().zip(counterexample.satisfies(&texts));
+                truths.find(|(_, truth)| *truth == Some(false)).map(|(fact, _)| *fact)
+            }
+        }
     }
 
     /// The statements of the assumptions beyond the initial ones.
@@ -282,15 +300,15 @@ impl Prover<'_> {
         Ok(())
     }
 
-    /// Gives a goal the weakest assumptions that exclude an instance in which it is violated, or records that it
+    /// Gives a goal the weakest assumptions that exclude the constants with which it is violated, or records that it
     /// is false.
     pub(in crate::search) fn exclude_violation(
         &mut self,
         goal: GoalId,
         id: DerivationId,
-        instance: &Instance,
+        constants: Constants<'_>,
     ) -> Result<()> {
-        if self.assumptions.excludes(&self.pool.goals[goal].assumptions, instance) {
+        if self.assumptions.excludes(&self.pool.goals[goal].assumptions, constants) {
             return Ok(());
         }
 
@@ -301,7 +319,7 @@ impl Prover<'_> {
             .collect::<Vec<_>>()
         {
             let offered = self.offer(strength)?;
-            if self.assumptions.excludes(&offered, instance) {
+            if self.assumptions.excludes(&offered, constants) {
                 let known = &mut self.pool.goals[goal];
                 known.assumptions.extend(offered);
                 known.is_not_inductive = false;
@@ -310,8 +328,8 @@ impl Prover<'_> {
             satisfied = Some(offered);
         }
 
-        if !self.assumptions.excludes(&self.pool.goals[goal].assumptions, instance)
-            && let Some(condition) = self.excluding_condition(instance)
+        if !self.assumptions.excludes(&self.pool.goals[goal].assumptions, constants)
+            && let Some(condition) = self.excluding_condition(constants)
         {
             let weak = self.offer(Strength::Bounds)?;
             let known = &mut self.pool.goals[goal];
@@ -320,7 +338,7 @@ impl Prover<'_> {
         }
 
         let known = &mut self.pool.goals[goal];
-        let excluding = self.assumptions.weakest_excluding(&known.assumptions, instance);
+        let excluding = self.assumptions.weakest_excluding(&known.assumptions, constants);
         known.is_false = excluding.is_none();
         known.excluding.extend(excluding);
         if let Some(satisfied) = satisfied {
@@ -339,15 +357,15 @@ impl Prover<'_> {
         (!goal.is_false && !statements.is_empty()).then_some(Exclusion::NotProved(statements))
     }
 
-    /// The weakest condition that is false in an instance.
-    fn excluding_condition(&mut self, instance: &Instance) -> Option<usize> {
+    /// The weakest condition that is false of some constants.
+    fn excluding_condition(&mut self, constants: Constants<'_>) -> Option<usize> {
         let model = self.front.model.as_ref().filter(|_| self.plan.strongest == Strength::Conditions)?;
         if self.assumptions.conditions.is_empty() {
             let mut module = self.assumptions.module.clone();
             add_model_assumptions(&mut module, &model.stopped_by(&self.stop), Strength::Conditions);
             self.assumptions.conditions = self.adopt(module);
         }
-        self.assumptions.weakest_excluding(&self.assumptions.conditions, instance)
+        self.assumptions.weakest_excluding(&self.assumptions.conditions, constants)
     }
 
     /// Tries to drop each strong assumption that the proof of a goal uses, the strongest first, because an unsat

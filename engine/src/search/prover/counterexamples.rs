@@ -19,6 +19,7 @@ use crate::evidence::{Reachability, Refutation, ViolatingTrace};
 use crate::resources::timed;
 use crate::search::pool::{GoalId, Status};
 use crate::search::prover::Prover;
+use crate::search::prover::assumptions::Constants;
 use crate::search::prover::solve::Effort;
 
 /// The number of well-definedness obligations for which one search looks for counterexamples.
@@ -182,7 +183,9 @@ impl Prover<'_> {
                 all[idx].kind == ObligationKind::Initiation || evaluator.formula(formula, before) == Ok(true)
             };
             all[idx].effort == Worth::Decisive
-                && !self.assumptions.excludes(&premises.assumptions, &counterexample.instance)
+                && !self
+                    .assumptions
+                    .excludes(&premises.assumptions, Constants::Sorted(&counterexample.instance))
                 && new.iter().all(holds)
         })
     }
@@ -270,7 +273,7 @@ impl Prover<'_> {
         }
 
         self.attempt_violated(id)?;
-        self.exclude_violation(goal, id, &violation.instance)
+        self.exclude_violation(goal, id, Constants::Sorted(&violation.instance))
     }
 
     /// Attempts the obligations that a trace violates, with their helper lemmas, since a trace is only reported at an
@@ -301,7 +304,7 @@ impl Prover<'_> {
             ViolatingTrace::of_initial_state(counterexample)
         };
 
-        self.exclude_violation(goal, id, &violation.instance)?;
+        self.exclude_violation(goal, id, Constants::Sorted(&violation.instance))?;
         self.pool.goals[goal].trace = Some(violation);
         Ok(())
     }

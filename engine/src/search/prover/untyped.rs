@@ -20,6 +20,7 @@ use untyped::{Effort, Failure, Lemma, Proof, Request, Samples};
 
 use crate::assumptions::is_about_module;
 use crate::model::assumptions::Strength;
+use crate::model::sampled_counterexamples::supports::SampledSupports;
 use crate::model::sampled_states::SampledStates;
 use crate::resources::timed;
 use crate::search::pool::{Assumptions, GoalId};
@@ -67,12 +68,19 @@ pub(in crate::search) struct Pass<'a> {
     pub(in crate::search) lemmas: &'a [Lemma],
     /// Whether states are sampled, from which more than types can be proposed.
     pub(in crate::search) proposes_clauses: bool,
+    /// Whether the author's conjuncts and the properties are meant to be inductive together.
+    pub(in crate::search) is_complete: bool,
 }
 
 impl Pass<'_> {
     /// The induction of what the author has stated, for which only types are proposed.
-    pub(in crate::search) const OF_CONJUNCTS: Self =
-        Self { effort: Effort::Thorough, conjectures: &[], lemmas: &[], proposes_clauses: false };
+    pub(in crate::search) const OF_CONJUNCTS: Self = Self {
+        effort: Effort::Thorough,
+        conjectures: &[],
+        lemmas: &[],
+        proposes_clauses: false,
+        is_complete: true,
+    };
 }
 
 /// All on which the result of a pass depends, besides its goals and its work.
@@ -146,7 +154,7 @@ impl Prover<'_> {
         Ok(())
     }
 
-    fn lacks_sorts(&self, goal: GoalId) -> bool {
+    pub(in crate::search) fn lacks_sorts(&self, goal: GoalId) -> bool {
         self.pool.decomposition.program.module.facts[self.pool.goals[goal].fact].rejection.is_some()
     }
 
@@ -194,6 +202,14 @@ impl Prover<'_> {
             timed(&mut self.times.search, || model.map(|it| SampledStates::of(it, &assumptions, &self.stop)));
         let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
 
+        let stop = self.stop.clone();
+        let model = self
+            .front
+            .model
+            .as_ref()
+            .filter(|it| pass.is_complete && self.plan.proposes_clauses && it.is_original());
+        let supports = model.map(|model| SampledSupports { model, assumptions: &assumptions, stop: &stop });
+
         let queries = self.queries(allowance, self.untyped.overheads.get(&goals[0]).copied().unwrap_or(0));
         let request = Request {
             source: self.untyped.source.get_or_insert_with(|| crate::kernel_source::source(self.front)),
@@ -207,6 +223,8 @@ impl Prover<'_> {
             may_propose,
             samples: &samples,
             effort: pass.effort,
+            is_complete: pass.is_complete,
+            supports: supports.as_ref().map(|it| it as _),
             on_proof: &on_proof,
         };
         let outcome = timed(&mut self.times.solve, || untyped::prove(&request, &queries));
@@ -240,6 +258,15 @@ impl Prover<'_> {
         Ok(goals.iter().copied().filter(|it| !outcome.ignored.contains(self.pool.name(*it))).collect())
     }
 
+    /// The types that the kernel's search proposes for the specification of a goal, and what its proofs have inferred.
+    pub(super) fn kernel_invariants(&mut self, goal: GoalId) -> Vec<String> {
+        let source = self.untyped.source.get_or_insert_with(|| crate::kernel_source::source(self.front));
+        let mut invariants = untyped::proposed_types(source, self.pool.name(goal));
+        let lemmas = self.untyped.proofs.values().flat_map(|(proof, _)| &proof.lemmas);
+        invariants.extend(lemmas.filter_map(|lemma| lemma.of.text()).cloned());
+        invariants
+    }
+
     /// The names of those goals whose proofs the observer is told of. The kernel itself checks that their premises are not
     /// plainly contradictory.
     fn announced_names(&mut self, goals: &[GoalId]) -> Result<BTreeSet<String>> {
@@ -261,7 +288,7 @@ impl Prover<'_> {
     }
 
     /// The statements of some implicit assumptions, and of those about the sorts of constants.
-    fn implicit_texts(&self, offered: &Assumptions) -> Vec<String> {
+    pub(super) fn implicit_texts(&self, offered: &Assumptions) -> Vec<String> {
         let module = &self.pool.decomposition.program.module;
         let of_sorts =
             module.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Constant);

@@ -33,11 +33,11 @@ impl Search<'_, '_> {
         self.kernel_step(
             goals,
             share,
-            Pass { effort, conjectures: &conjectures, lemmas: &[], proposes_clauses },
+            Pass { effort, conjectures: &conjectures, lemmas: &[], proposes_clauses, is_complete: false },
         )
     }
 
-    /// The same for the goals of `try` that the induction of all conjuncts has not covered, such as lemmas.
+    /// The same for the goals that the induction of all conjuncts has left, such as lemmas.
     pub(in crate::search) fn kernel_without_clauses(&mut self, goals: Goals, share: Duration) -> Result<()> {
         if self.answers.are_closed(&self.prover) {
             return Ok(());
@@ -49,7 +49,7 @@ impl Search<'_, '_> {
     fn kernel_step(&mut self, goals: Goals, share: Duration, pass: Pass<'_>) -> Result<()> {
         let mut goals = self.prover.members(goals);
         if !pass.proposes_clauses {
-            goals.retain(|goal| !self.answers.has_counterexample_to(*goal));
+            goals.retain(|goal| !self.answers.has_counterexample_to(&self.prover, *goal));
         }
         if goals.is_empty() {
             return Ok(());

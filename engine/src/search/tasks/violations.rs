@@ -55,6 +55,16 @@ impl Search<'_, '_> {
         Ok(())
     }
 
+    /// Searches for counterexamples to the properties without a sorted obligation, at which another search could show one.
+    pub(in crate::search) fn search_without_sorts(&mut self) -> Result<()> {
+        let pool = &self.prover.pool;
+        let is_unproved = |goal: GoalId| pool.goals[goal].is_false || self.prover.lacks_any_proof(goal);
+        let goals: Vec<GoalId> =
+            pool.goals.ids().filter(|goal| pool.has_no_rule(*goal) && is_unproved(*goal)).collect();
+        let known = self.invariants.conjectures(&self.prover, false);
+        self.prover.search_samples(&goals, &known, self.step_budget.left())
+    }
+
     /// Lets the model check go on if a configured property has no proof, or a check can have none. Returns whether the
     /// model is violated.
     pub(in crate::search) fn continue_model_check(&mut self) -> Result<bool> {

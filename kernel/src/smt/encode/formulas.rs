@@ -5,7 +5,7 @@ use super::{SHARED_SIZE, Walk, variable};
 use crate::Result;
 use crate::binding::open;
 use crate::logic::{binder, implies, member, not, unary};
-use crate::smt::definitions::{called_body, instances, membership};
+use crate::smt::definitions::{called_body, instances, is_threshold, membership};
 use crate::smt::quantifiers::{forall, quantified};
 use crate::smt::tree::{Smt, TRIGGER};
 use crate::term::{Op, SetOp, Term};
@@ -62,6 +62,9 @@ impl Walk<'_> {
             Op::Equal if is_positive => Ok(Smt::builtin("=", self.values(args)?)),
             Op::Equal => self.unequal(&args[0], &args[1]),
             Op::In => self.member(&args[0], &args[1], is_positive),
+            Op::Less | Op::LessEqual if self.encoder.encoding.hides_thresholds && is_threshold(term) => {
+                Ok(self.threshold(term)?.signed(is_positive))
+            }
             Op::Less | Op::LessEqual => Ok(self.comparison(term)?.signed(is_positive)),
             Op::IsFunction => Ok(Smt::builtin("isfun", self.values(args)?).signed(is_positive)),
             Op::IsFinite => Ok(self.symbol(term)?.signed(is_positive)),
@@ -133,13 +136,28 @@ impl Walk<'_> {
         Ok(Smt::builtin("ite", [Smt::and(guards), order, self.symbol(term)?]))
     }
 
+    /// A [threshold](is_threshold) as an uninterpreted predicate of its sets and other operands.
+    ///
+    /// - Premises: none.
+    /// - Side conditions:
+    ///   1. The symbol has all of the comparison that its operands do not have.
+    /// - Conclusion: the symbol may be interpreted as the comparison.
+    /// - Soundness: the comparison is a function of the operands, which the symbol determines.
+    fn threshold(&mut self, comparison: &Term) -> Result<Smt> {
+        let mut operands = Vec::new();
+        // Side condition 1 holds by construction.
+        let symbol = without_operands(comparison, &mut operands);
+        Ok(Smt::Symbol(symbol, self.values(&operands)?.into()))
+    }
+
     /// `\A x \in set : body(x)`, or its negation.
     ///
     /// - Premises: none.
     /// - Side conditions:
     ///   1. The variable differs from those of the quantifiers around it.
+    ///   2. An instance is added only to the quantifier itself, and only if its value is in the set.
     /// - Conclusion: the formula is equivalent to `\A x : x \notin set \/ body(x)`.
-    /// - Soundness: this is the definition of a bounded quantifier.
+    /// - Soundness: this is the definition of a bounded quantifier, which implies each of its instances.
     fn forall(&mut self, set: &Term, body: &dyn Fn(&Term) -> Term, is_positive: bool) -> Result<Smt> {
         if let Some(instances) = instances(set, body)
             && !self.is_shared_conditional(set)
@@ -152,13 +170,18 @@ impl Walk<'_> {
         let x = variable(level);
         self.depth += 1;
         let guard = self.formula(&member(&x, set), !is_positive)?;
-        let body = self.formula(&body(&x), is_positive)?;
+        let encoded = self.formula(&body(&x), is_positive)?;
         self.depth -= 1;
-        Ok(if is_positive {
-            forall(level, &guard, &body)
-        } else {
-            quantified(Smt::Exists, &[level], Smt::and([guard, body]))
-        })
+        if !is_positive {
+            return Ok(quantified(Smt::Exists, &[level], Smt::and([guard, encoded])));
+        }
+
+        let universal = forall(level, &guard, &encoded);
+        let Some(last) = last_member(set).filter(|_| self.encoder.encoding.has_ends && !self.is_axiom) else {
+            return Ok(universal);
+        };
+        // Side condition 2 is the premise of the instance.
+        Ok(Smt::and([universal, self.formula(&implies(&member(&last, set), body(&last)), true)?]))
     }
 
     /// `part \subseteq whole`, or its negation.
@@ -234,6 +257,27 @@ impl Walk<'_> {
     fn is_shared_conditional(&self, set: &Term) -> bool {
         self.encoder.encoding.shares && set.op == Op::If && set.args[0].size >= Some(2 * SHARED_SIZE)
     }
+}
+
+/// The last index, if a set may be the indices of a sequence. It is a guess, on which no result depends.
+fn last_member(set: &Term) -> Option<Term> {
+    match set.op {
+        Op::Set(SetOp::Range) => Some(set.args[1].clone()),
+        Op::Domain => Some(unary(Op::Len, &set.args[0])),
+        _ => None,
+    }
+}
+
+/// A comparison with a placeholder for each part other than arithmetic, numerals and sizes. Appends those to `operands`.
+fn without_operands(term: &Term, operands: &mut Vec<Term>) -> Term {
+    if matches!(term.op, Op::Less | Op::LessEqual | Op::Arithmetic(_) | Op::Int(_) | Op::Cardinality) {
+        return Term::new(
+            term.op.clone(),
+            term.args.iter().map(|it| without_operands(it, operands)).collect(),
+        );
+    }
+    operands.push(term.clone());
+    Term::leaf(Op::Opaque)
 }
 
 /// `\A x \in part : x \in whole`

@@ -2,7 +2,7 @@
 
 use indexmap::IndexSet;
 
-use super::{SHARED_SIZE, Walk, variable};
+use super::{Encoding, SHARED_SIZE, Walk, variable};
 use crate::Result;
 use crate::smt::definitions::{is_division, strings};
 use crate::smt::tree::Smt;
@@ -145,9 +145,16 @@ impl Walk<'_> {
         }
     }
 
-    /// Whether a term is a remainder that would make arithmetic nonlinear, and that has axioms instead.
+    /// Whether an operation would make arithmetic nonlinear, and has only axioms instead.
     fn is_left_to_axioms(&self, term: &Term) -> bool {
-        self.encoder.encoding.has_laws && term.op == Op::Arithmetic("mod") && !term.args[1].is_literal()
+        let Encoding { has_laws, is_linear, .. } = self.encoder.encoding;
+        let is_unknown = |position: usize| !term.args[position].is_literal();
+        match term.op {
+            Op::Arithmetic("mod") => (has_laws || is_linear) && is_unknown(1),
+            Op::Arithmetic("div") => is_linear && is_unknown(1),
+            Op::Arithmetic("*") => is_linear && is_unknown(0) && is_unknown(1),
+            _ => false,
+        }
     }
 }
 

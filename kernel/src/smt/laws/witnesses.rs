@@ -9,7 +9,7 @@ use crate::logic::{
 use crate::term::{Op, SetOp, Term};
 
 /// For `CHOOSE x \in S : A(x) /\ U(x)`, where `U` compares a key of `x`, a formula that implies that it has a
-/// witness. The *candidates* are the members of `S` that satisfy `A`.
+/// witness. It may also be that of [`has_greatest`]. The *candidates* are the members of `S` that satisfy `A`.
 ///
 /// - Premises: there is a candidate; the keys of the candidates are integers; `S` is finite or these keys are
 ///   bounded above; and each candidate with the greatest key satisfies the condition. Likewise for the least
@@ -28,7 +28,10 @@ pub(in crate::smt) fn has_extreme(choice: &Term) -> Option<Term> {
         return None;
     }
     let (x, condition) = open_fresh(&choice.args[1]);
-    let order = guess_order(&condition, &x, true)?;
+    let has_greatest = has_greatest(set, &x, &condition);
+    let Some(order) = guess_order(&condition, &x, true) else {
+        return has_greatest.map(|premise| or([make(Op::Exists, choice.args.clone()), premise]));
+    };
     let conjuncts = if condition.op == Op::And { condition.args.clone() } else { vec![condition.clone()] };
     let test = and(conjuncts.into_iter().filter(|conjunct| guess_order(conjunct, &x, true).is_none()));
     let candidates = Candidates { set, x, test, order };
@@ -41,7 +44,34 @@ pub(in crate::smt) fn has_extreme(choice: &Term) -> Option<Term> {
     let best_suffices = candidates.all(|candidate| {
         implies(&candidates.is_bound(&candidates.key(candidate)), candidates.at(&condition, candidate))
     });
-    Some(or([make(Op::Exists, choice.args.clone()), and([has_best, best_suffices])]))
+    let reasons = [make(Op::Exists, choice.args.clone()), and([has_best, best_suffices])];
+    Some(or(reasons.into_iter().chain(has_greatest)))
+}
+
+/// For `CHOOSE x \in S : \A y \in S : R(x, y)`, a formula that implies that it has a witness. `R` may be any order, such
+/// as a lexicographic one.
+///
+/// - Premises: `S` is finite and not empty, and `R` is total and transitive on it.
+/// - Side conditions:
+///   1. The condition is a universal quantifier over the same set.
+/// - Conclusion: the choice has a witness.
+/// - Soundness: by induction on `S`. Totality includes `R(x, x)`. Of a new member and the witness for the others, one is
+///   related to the other, and so by transitivity to all.
+fn has_greatest(set: &Term, x: &Term, condition: &Term) -> Option<Term> {
+    // Side condition 1 is checked here.
+    if condition.op != Op::Forall || condition.args[0] != *set {
+        return None;
+    }
+    let (y, relation) = open_fresh(&condition.args[1]);
+    let related = |a: &Term, b: &Term| {
+        substitute(&relation, &IndexMap::from([(x.clone(), a.clone()), (y.clone(), b.clone())]))
+    };
+    let all = |body: &dyn Fn(&Term) -> Term| binder(Op::Forall, set, body);
+
+    let is_total = all(&|a| all(&|b| or([related(a, b), related(b, a)])));
+    let is_transitive =
+        all(&|a| all(&|b| all(&|c| implies(&and([related(a, b), related(b, c)]), related(a, c)))));
+    Some(and([unary(Op::IsFinite, set), not(&all(&|_| truth(false))), is_total, is_transitive]))
 }
 
 /// The order in which a choice seems to seek an extreme.

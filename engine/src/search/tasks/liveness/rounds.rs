@@ -24,6 +24,7 @@ use crate::search::proposers::invariants::Invariants;
 use crate::search::proposers::liveness::Failure;
 use crate::search::proposers::liveness::rules::{Review, Rules};
 use crate::search::prover::Prover;
+use crate::search::prover::assumptions::Constants;
 use crate::search::prover::solve::{AttemptOptions, Effort};
 use crate::search::tasks::candidates::{prove_predicates, prove_types};
 use crate::select::Selection;
@@ -120,7 +121,9 @@ fn propose(
                 break;
             }
             let offered = prover.offer(strength)?;
-            if rules.exclude(case, &|instance| prover.assumptions.excludes(&offered, instance)) {
+            if rules
+                .exclude(case, &|instance| prover.assumptions.excludes(&offered, Constants::Sorted(instance)))
+            {
                 prover.pool.goals[goal].assumptions.extend(offered);
                 found = prover.ask(|_| rules.propose(case)).or(found);
             }

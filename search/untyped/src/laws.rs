@@ -1,0 +1,37 @@
+//! Has the kernel prove the laws that are proposed for recursive definitions and for thresholds.
+
+use std::collections::BTreeSet;
+
+use kernel::certificate::{Rule, Step};
+use kernel::check::Checker;
+
+use crate::selection::law_attempts;
+
+/// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
+pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
+    steps.iter().filter_map(|step| prove(checker, step.clone(), withheld)).collect()
+}
+
+fn prove(checker: &mut Checker<'_>, mut step: Step, withheld: &BTreeSet<String>) -> Option<Step> {
+    if step.rule != Rule::Sum {
+        let goals =
+            if step.rule == Rule::Law { checker.law_goals(&step) } else { checker.signature_goals(&step) };
+        let mut induction = goals.ok()?;
+        for goal in induction.goals(0) {
+            let mut attempts =
+                law_attempts(step.rule, &induction, goal, checker.axioms(), withheld).into_iter();
+            while induction.proof(goal).is_none() {
+                tracing::debug!(?goal, ?step.formulas, "{}", name(&step));
+                checker.attempt(&mut induction, vec![(goal, attempts.next()?)]);
+            }
+            step.hints.insert(kernel::goal_name(&induction.path(goal)), induction.proof(goal)?.0.clone());
+        }
+    }
+    checker.step(&step, &step.hints).ok()?.open.is_empty().then_some(step)
+}
+
+/// The name by which hints cite a law or a signature.
+pub(crate) fn name(step: &Step) -> String {
+    let kind = if step.rule == Rule::Law { "law" } else { "signature of" };
+    format!("{kind} {}", step.subject)
+}
