@@ -34,6 +34,10 @@ DifferenceSize(S, T) ==
               /\ IsFiniteSet(S \ T) /\ IsFiniteSet(S \cap T)
               /\ Cardinality(S \ T) + Cardinality(S \cap T) = Cardinality(S)]
 
+Removal(S, x) ==
+  [on |-> <<Cardinality(S), x \in S>>,
+   fact |-> IsFiniteSet(S) /\ x \in S => IsFiniteSet(S \ {x}) /\ Cardinality(S \ {x}) = Cardinality(S) - 1]
+
 SubsetFinite(S, T) ==
   [on |-> <<IsFiniteSet(S), IsFiniteSet(T)>>, fact |-> IsFiniteSet(T) /\ Part(S, T) => IsFiniteSet(S)]
 

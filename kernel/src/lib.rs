@@ -29,7 +29,7 @@ pub use binding::{open, open_fresh, substitute};
 pub use certificate;
 pub use discharge::{Advisor, Answer, GoalView, Query, Solver, goal_name};
 pub use load::Source;
-pub use logic::{last_index, make, not, truth};
+pub use logic::{is_sequence, last_index, make, not, truth};
 pub use rules::{Case, CaseKind, GoalId, Hypothesis, Induction, Part, Role};
 
 /// The axioms for finite sets, sequences and integers, as a TLA+ module.

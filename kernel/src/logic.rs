@@ -153,7 +153,7 @@ pub(crate) fn sequence(items: &[Term]) -> Term {
 }
 
 /// The formula that a value is a function on `1..Len(value)`, where that length is a natural number.
-pub(crate) fn is_sequence(value: &Term) -> Term {
+pub fn is_sequence(value: &Term) -> Term {
     let length = unary(Op::Len, value);
     and([unary(Op::IsFunction, value), is_natural(&length), equal(&domain(value), &range(&int(1), &length))])
 }

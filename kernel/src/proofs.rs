@@ -7,6 +7,7 @@
 mod diagram;
 mod obligation;
 mod propositional;
+mod recursion;
 mod schema;
 mod splitting;
 mod temporal;
@@ -19,7 +20,9 @@ use lang::resolved::{DefId, Expr, Module};
 
 pub use self::obligation::{Antecedent, Obligation, Subgoal};
 pub use self::propositional::unprimed;
+pub use self::recursion::RecursiveOperator;
 pub use self::schema::Lambda;
+use self::temporal::Sequent;
 use crate::Result;
 use crate::certificate::Attempt;
 use crate::discharge::{Answer, Discharger, Solver};
@@ -28,6 +31,15 @@ use crate::rules::Hypothesis;
 use crate::smt::TriggerPolicy;
 use crate::term::{Op, Term};
 use crate::translate::Translator;
+
+/// The choices that keep a tableau small. No result depends on them.
+pub trait TableauGuide {
+    /// The sets of hypotheses from which a goal is tried, by their positions.
+    fn selections(&self, hypotheses: &[Term], goal: &Term) -> Vec<Vec<usize>>;
+
+    /// The atoms of a formula, in the order of their variables.
+    fn atoms(&self, formula: &Term) -> IndexSet<Term>;
+}
 
 /// The state of the written proofs of one module. It belongs to one thread, like its terms.
 pub struct Proofs<'a> {
@@ -140,35 +152,41 @@ impl<'a> Proofs<'a> {
         answers
     }
 
-    /// Closes a leaf if propositional temporal logic derives its goal from some claims. `atoms_of` is not
-    /// trusted.
+    /// Closes a leaf if propositional temporal logic derives each conjunct of its goal from some claims. The
+    /// `guide` is not trusted.
     ///
     /// - Premises: the claims `F` that the leaf may use.
     /// - Side conditions:
     ///   1. A claim is strengthened to `[]F` only if it [holds always](Self::holds_always).
-    ///   2. The tableau shows that the claims and the negated goal are unsatisfiable.
+    ///   2. For each conjunct, the tableau shows that some hypotheses and its negation are unsatisfiable.
     /// - Conclusion: the goal of the leaf.
-    /// - Soundness: a behavior that violated the goal would give a path of the tableau. All claims count as
-    ///   used.
+    /// - Soundness: a behavior that violated the goal would violate one of its [`temporal::sequents`], and
+    ///   give a path of that tableau. All claims count as used.
     pub fn decide(
         &mut self,
         leaf: LeafId,
         claims: &BTreeSet<ClaimId>,
         expanded: &BTreeSet<DefId>,
-        atoms_of: fn(&Term) -> IndexSet<Term>,
+        guide: &dyn TableauGuide,
     ) -> Result<bool> {
         let goal = self.formula(&self.module.proofs.leaves[leaf].goal, expanded)?;
-        let mut conjuncts = vec![not(&goal)];
+        let mut premises = Vec::new();
         let mut used = BTreeSet::new();
         for (id, formula) in self.hypotheses(leaf, claims, expanded) {
             // Side condition 1 is the rule of necessitation.
-            conjuncts.push(if self.holds_always(id) { unary(Op::Always, &formula) } else { formula });
+            premises.push(if self.holds_always(id) { unary(Op::Always, &formula) } else { formula });
             used.insert(id);
         }
 
-        let negation = and(conjuncts);
-        // Side condition 2 fails if the tableau has no result.
-        let is_valid = propositional::is_satisfiable(&negation, &atoms_of(&negation)) == Some(false);
+        let follows = |Sequent { hypotheses, goal }: Sequent| {
+            guide.selections(&hypotheses, &goal).into_iter().any(|selected| {
+                let chosen = selected.iter().filter_map(|position| hypotheses.get(*position)).cloned();
+                let negation = and([not(&goal)].into_iter().chain(chosen));
+                // Side condition 2 fails if the tableau has no result.
+                propositional::is_satisfiable(&negation, &guide.atoms(&negation)) == Some(false)
+            })
+        };
+        let is_valid = temporal::sequents(&premises, &goal).into_iter().all(follows);
         if is_valid {
             self.closed.insert(leaf, used);
         }

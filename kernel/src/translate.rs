@@ -401,6 +401,17 @@ pub(crate) fn reach(module: &Module, id: DefId) -> (BTreeSet<DefId>, BTreeSet<us
     (callees, variables)
 }
 
+/// Whether a definition uses another recursive one that in turn uses it, directly or not.
+pub(crate) fn is_mutually_recursive(module: &Module, id: DefId) -> bool {
+    let callees = |caller: DefId| {
+        let (definitions, _) = reach(module, caller);
+        definitions
+    };
+    callees(id)
+        .into_iter()
+        .any(|other| other != id && module.defs[other].recursive && callees(other).contains(&id))
+}
+
 /// The name of the second disjunct of `[A]_v`.
 pub(crate) const STUTTER: &str = "stutter";
 

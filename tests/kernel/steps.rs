@@ -6,8 +6,10 @@ use std::fmt::Write as _;
 use engine::driver::{self, Until};
 use engine::load::load_text;
 use engine::resources::StageTimes;
-use kernel::proofs::Proofs;
-use steps::ordered_atoms;
+use indexmap::IndexSet;
+use kernel::proofs::{Proofs, TableauGuide};
+use kernel::term::Term;
+use steps::ConnectedFirst;
 use tests::kernel::{elaborate, usual_pool, written_example};
 use tests::random_specs::Random;
 use untyped::triggers::Selective;
@@ -74,6 +76,19 @@ fn formula(random: &mut Random, depth: usize) -> (String, Meaning) {
     }
 }
 
+/// A guide that gives the tableau other terms than the atoms, and a hypothesis that does not exist.
+struct WrongAtoms;
+
+impl TableauGuide for WrongAtoms {
+    fn selections(&self, hypotheses: &[Term], _: &Term) -> Vec<Vec<usize>> {
+        vec![(0..=hypotheses.len()).collect()]
+    }
+
+    fn atoms(&self, formula: &Term) -> IndexSet<Term> {
+        formula.subterms().into_iter().skip(1).collect()
+    }
+}
+
 #[test]
 fn temporal_logic_agrees_with_short_lassos() {
     let mut random = Random::new(1);
@@ -90,15 +105,13 @@ fn temporal_logic_agrees_with_short_lassos() {
     for (leaf, (formula, meaning)) in module.proofs.leaves.ids().zip(&formulas) {
         let is_valid = lassos.iter().all(|it| meaning(it, 0));
         assert_eq!(
-            kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), ordered_atoms),
+            kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), &ConnectedFirst),
             Ok(is_valid),
             "{formula}"
         );
         n_valid += usize::from(is_valid);
 
-        let with_wrong_atoms = kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), |it| {
-            it.subterms().into_iter().skip(1).collect()
-        });
+        let with_wrong_atoms = kernel.decide(leaf, &BTreeSet::new(), &BTreeSet::new(), &WrongAtoms);
         assert!(is_valid || with_wrong_atoms == Ok(false), "{formula}");
     }
     assert!(n_valid > 50, "only {n_valid} formulas are valid");
@@ -120,7 +133,7 @@ fn temporal_logic_follows_a_long_chain_of_fair_steps() {
             leaf,
             &BTreeSet::new(),
             &BTreeSet::new(),
-            ordered_atoms,
+            &ConnectedFirst,
         );
         assert_eq!(result, Ok(unfair.is_none()));
     }

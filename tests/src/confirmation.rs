@@ -19,6 +19,10 @@ impl Solver for TestSolver {
     }
 }
 
+/// The axioms that would crowd out the others in a small budget.
+const COSTLY_AXIOMS: [&str; 5] =
+    ["PigeonholeOutside", "Removal", "Listing", "CompleteListing", "FarRemainder"];
+
 /// An advisor that selects every hypothesis, first without and then with the axioms.
 #[derive(Debug)]
 pub struct Everything;
@@ -26,10 +30,12 @@ pub struct Everything;
 impl Advisor for Everything {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
         let attempt = |(has_axioms, triggers)| {
+            let is_costly =
+                |name: &str| COSTLY_AXIOMS.iter().any(|it| name.strip_prefix("axiom ") == Some(it));
             let offered = goal
                 .hypotheses
                 .iter()
-                .filter(|it| it.role != Role::Axiom || (has_axioms && it.name != "axiom PigeonholeOutside"));
+                .filter(|it| it.role != Role::Axiom || (has_axioms && !is_costly(&it.name)));
             let using = offered.map(|it| it.name.clone()).collect();
             Attempt {
                 using,

@@ -8,7 +8,7 @@ use crate::cached_command;
 use crate::program::root;
 
 /// The pages below `docs` whose commands run.
-const PAGES: [&str; 13] = [
+const PAGES: [&str; 14] = [
     "start",
     "missing-conjuncts",
     "tutorial/first",
@@ -18,6 +18,7 @@ const PAGES: [&str; 13] = [
     "tutorial/steps",
     "tutorial/refinement",
     "tutorial/liveness",
+    "tutorial/liveness-steps",
     "tutorial/families",
     "tutorial/picture",
     "tutorial/reconfiguration",

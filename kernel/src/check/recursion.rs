@@ -2,7 +2,7 @@
 //! formulas, and applies a rule of [`crate::rules`].
 
 use lang::ids::Id;
-use lang::resolved::{DefId, Module};
+use lang::resolved::DefId;
 
 use super::{Checker, formula};
 use crate::certificate::Step;
@@ -10,7 +10,7 @@ use crate::load::Loaded;
 use crate::logic::{as_formula, as_value};
 use crate::rules::{self, Clause, Goal, Induction, Statement};
 use crate::term::Term;
-use crate::translate::reach;
+use crate::translate::is_mutually_recursive;
 
 /// A recursive definition `call == body`.
 #[derive(Debug)]
@@ -141,15 +141,4 @@ fn clause_definition(loaded: &Loaded, step: &Step, clause: Clause, n_args: usize
         return Err("a signature primes one of its parameters".to_owned());
     }
     Ok(id)
-}
-
-/// Whether a definition uses another recursive one that in turn uses it, directly or not.
-fn is_mutually_recursive(module: &Module, id: DefId) -> bool {
-    let callees = |caller: DefId| {
-        let (definitions, _) = reach(module, caller);
-        definitions
-    };
-    callees(id)
-        .into_iter()
-        .any(|other| other != id && module.defs[other].recursive && callees(other).contains(&id))
 }

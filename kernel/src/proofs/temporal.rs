@@ -46,6 +46,39 @@ fn expand_liveness(term: &Term) -> Term {
     }
 }
 
+/// A goal with its hypotheses.
+pub(super) struct Sequent {
+    pub(super) hypotheses: Vec<Term>,
+    pub(super) goal: Term,
+}
+
+/// Splits the claim that some premises imply a goal by the conjuncts of both.
+///
+/// - Premises: each of the sequents is valid.
+/// - Side conditions:
+///   1. The premise of an implication is a hypothesis only for its own conclusion.
+/// - Conclusion: the premises imply the goal.
+/// - Soundness: this is the introduction of `/\` and `=>`, and `[]` distributes over `/\`.
+pub(super) fn sequents(premises: &[Term], goal: &Term) -> Vec<Sequent> {
+    match (&goal.op, &goal.args[..]) {
+        (Op::And, conjuncts) => conjuncts.iter().flat_map(|conjunct| sequents(premises, conjunct)).collect(),
+        // Side condition 1 holds because the list is copied.
+        (Op::Or, [unless, conclusion]) if unless.op == Op::Not => {
+            sequents(&[premises, &[not(unless)]].concat(), conclusion)
+        }
+        _ => vec![Sequent { hypotheses: premises.iter().flat_map(conjuncts).collect(), goal: goal.clone() }],
+    }
+}
+
+/// The conjuncts of a formula, also those under `[]`.
+fn conjuncts(formula: &Term) -> Vec<Term> {
+    match formula.op {
+        Op::And => formula.args.iter().flat_map(conjuncts).collect(),
+        Op::Always => conjuncts(&formula.args[0]).iter().map(always).collect(),
+        _ => vec![formula.clone()],
+    }
+}
+
 /// `[]formula`
 fn always(formula: &Term) -> Term {
     unary(Op::Always, formula)

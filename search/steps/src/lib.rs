@@ -10,6 +10,7 @@
 mod atoms;
 mod citations;
 mod portfolio;
+mod recursion;
 mod relevance;
 mod schemas;
 mod search;
@@ -20,7 +21,7 @@ use lang::resolved::proofs::{ClaimId, LeafId};
 use lang::resolved::{DefId, Module};
 use untyped::pool::Pool;
 
-pub use self::atoms::ordered_atoms;
+pub use self::atoms::ConnectedFirst;
 
 /// What a search is to check.
 pub struct Request<'a> {

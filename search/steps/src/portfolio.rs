@@ -123,6 +123,9 @@ pub(crate) const fn diagnosis(is_bare: bool) -> Stage {
 /// The only stage of a temporal theorem without a proof.
 pub(crate) const COROLLARY: Stage = whole(Reach::Everything, 1, FIRST);
 
+/// The attempt at the termination of a recursive operator, for each measure.
+pub(crate) const TERMINATION: Setting = (Axioms, [12, 24], 100);
+
 /// The only stage of a probe.
 pub(crate) const PROBE: Stage = whole(Reach::Definitions, 1, BRIEF);
 
@@ -153,7 +156,7 @@ pub(crate) fn attempt(
         }
         "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
         "axiom FarRemainder" => tactic == Axioms && mentions(&["%"]),
-        "axiom PigeonholeOutside" => tactic == Extensional && mentions(&["Cardinality"]),
+        "axiom PigeonholeOutside" | "axiom Removal" => tactic == Extensional && mentions(&["Cardinality"]),
         _ => symbols(&axiom.formula).iter().any(|it| {
             mentioned.contains(it)
                 && (matches!(tactic, Axioms | Simplified)

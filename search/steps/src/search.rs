@@ -13,7 +13,8 @@ use untyped::triggers::Selective;
 
 use crate::citations::{Reach, for_corollary, select};
 use crate::portfolio::{self, COROLLARY, EARLY, EARLY_BARE, LATE, LATE_BARE, PROBE, Stage};
-use crate::{LeafResult, Outcome, Request, ordered_atoms, schemas};
+use crate::recursion::Terminations;
+use crate::{ConnectedFirst, LeafResult, Outcome, Request, schemas};
 
 /// The number of leaves whose obligations are in memory at once.
 const BATCH: usize = 64;
@@ -33,6 +34,7 @@ struct Search<'a> {
     undecided: Vec<LeafId>,
     /// The claims and definitions with which temporal logic has failed on a leaf. Many stages select the same.
     failed_tableaux: BTreeSet<(LeafId, BTreeSet<ClaimId>, BTreeSet<DefId>)>,
+    terminations: Terminations,
 }
 
 pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
@@ -46,6 +48,7 @@ pub(crate) fn run(request: &Request<'_>, pool: &Pool) -> Outcome {
         unreported,
         undecided: Vec::new(),
         failed_tableaux: BTreeSet::new(),
+        terminations: Terminations::default(),
     };
     let mut search = start(Proofs::new(module, pool, &Selective), request.leaves.to_vec());
     search.attempt_stage(request.probes, PROBE);
@@ -224,7 +227,7 @@ impl Search<'_> {
             return false;
         }
 
-        let result = self.kernel.decide(id, claims, defs, ordered_atoms);
+        let result = self.kernel.decide(id, claims, defs, &ConnectedFirst);
         tracing::debug!(leaf = id.index(), n_claims = claims.len(), ?result, "temporal step");
         self.failed_tableaux.extend((result != Ok(true)).then_some(key));
         result == Ok(true)
@@ -374,6 +377,21 @@ impl Search<'_> {
                 stage.n_instances,
             );
             obligation.instantiate(proofs, claim, &instances);
+        }
+
+        let cited = &proofs.leaves[id].citations.defs & &selected.defs;
+        for def in
+            cited.into_iter().filter(|it| self.module.defs[*it].recursive && !proofs.functions.contains(it))
+        {
+            let result = self.results.entry(id).or_default();
+            let unfolded = self
+                .terminations
+                .of(def, &mut self.kernel, &mut result.rlimit)
+                .and_then(|operator| self.kernel.unfold(&mut obligation, operator, &selected.defs));
+            if let Err(reason) = unfolded {
+                result.obstacle =
+                    Some(format!("`DEF {}` has no effect: {reason}", self.module.defs[def].name));
+            }
         }
 
         if stage.splits {

@@ -145,7 +145,7 @@ impl Advisor for Portfolio<'_> {
             {
                 let attempt = Attempt {
                     thresholds: false,
-            linear: false,
+                    linear: false,
                     ends: false,
                     using: using.iter().chain(extra).filter(|it| tactic.uses(it)).cloned().collect(),
                     witness: witness.clone(),
@@ -250,11 +250,10 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
     // Axioms that relate several sets are costly, so the first selection has them only if the prover counts too.
     let is_counting = selection > Selection::Core || cited.may_count;
     let is_relevant = |axiom: &&Hypothesis| match axiom.name.as_str() {
-        "axiom Greatest" | "axiom Least" => false,
-        "axiom Length" if selection == Selection::Core => false,
+        "axiom Greatest" | "axiom Least" | "axiom Removal" => false,
+        "axiom Length" | "axiom FarRemainder" if selection == Selection::Core => false,
         "axiom AtMostOne" | "axiom Size" => mentions("Cardinality"),
         "axiom Listing" | "axiom CompleteListing" => mentions(LISTING),
-        "axiom FarRemainder" if selection == Selection::Core => false,
         "axiom PigeonholeOutside" if selection != Selection::Typed => false,
         _ => symbols(&axiom.formula)
             .iter()

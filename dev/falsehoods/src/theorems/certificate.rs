@@ -16,7 +16,7 @@ const RLIMIT: u32 = 40_000;
 /// The names of the kernel's axioms.
 const AXIOMS: &str = "
     EmptySize Size SingletonSize AtMostOne UnionFinite UnionSize DifferenceSize SubsetFinite SubsetSize
-    OneMore Pigeonhole PigeonholeOutside RangeSize PowersetFinite Length EmptySequence ExceptLength
+    Removal OneMore Pigeonhole PigeonholeOutside RangeSize PowersetFinite Length EmptySequence ExceptLength
     Listing CompleteListing Greatest Least Remainder NearRemainders FarRemainder Power PositivePower";
 
 /// The endings of the names of a formula's conjuncts.
@@ -26,6 +26,9 @@ const CONJUNCTS: [&str; 8] = ["", ".1", ".2", ".3", ".1.1", ".1.2", ".2.1", ".2.
 const STATE_CASES: &[&str] = &["state", "state.1", "state.2"];
 const SYSTEM_CASES: &[&str] = &["init", "state", "step", "step.A_k0", "step.B_k0", "step.stutter"];
 const BEHAVIOR_CASES: &[&str] = &["init", "state", "step", "step.1", "step.2", "step.stutter"];
+
+/// The subject of a step that states the claim itself as a law.
+const LAW: &str = "claim_k0";
 
 /// The number of cases of a violation for which a liveness proof has tactics.
 const N_VIOLATION_CASES: usize = 4;
@@ -48,7 +51,7 @@ impl Step {
             "postcondition" => {
                 (0..MAX_KNOWN).map(|n_known| format!("postcondition {n_known} of {subject}")).collect()
             }
-            "signature" => vec![String::new()],
+            "signature" | "law" => vec![String::new()],
             "deduction" | "induction" | "auxiliary-induction" => {
                 formulas.iter().map(|formula| format!("({formula})")).collect()
             }
@@ -120,6 +123,9 @@ impl Certificate {
 pub(super) fn forge(draft: &mut Draft, claim: &Claim) -> Certificate {
     let mut steps = draft.steps.clone();
     let is_temporal = claim.formula().level() == Level::Temporal;
+    if let Some(text) = claim.closed_text().filter(|_| draft.style.one_in(6)) {
+        steps.push(Step::new(LAW, "law", &[&text]));
+    }
     if is_temporal {
         steps.extend(temporal_steps(draft, claim));
     } else {
@@ -137,6 +143,7 @@ pub(super) fn forge(draft: &mut Draft, claim: &Claim) -> Certificate {
     if is_temporal {
         facts.extend(facts.clone().iter().map(|name| format!("{name}'")));
     }
+    facts.push(format!("law {LAW}"));
     facts.extend(draft.definitions.iter().cloned());
     facts.extend(["Given_k0", "I_k0!T_k0", "hypothesis"].map(str::to_owned));
     facts.extend(draft.steps.iter().flat_map(|step| step.goals.clone()));
