@@ -17,6 +17,7 @@ pub struct Stop {
     flag: Arc<AtomicBool>,
     reason: Arc<OnceLock<Reason>>,
     n_shortages: Arc<AtomicU64>,
+    is_short_of_memory: Arc<AtomicBool>,
 }
 
 /// The reason for a cancellation.
@@ -51,8 +52,21 @@ impl Stop {
     }
 
     /// Asks the work to give up its current task, because memory is short. The rest of it may go on.
+    /// The shortage lasts until [`Self::end_shortage`].
     pub fn report_shortage(&self) {
-        self.n_shortages.fetch_add(1, Ordering::Relaxed);
+        if !self.is_short_of_memory.swap(true, Ordering::Relaxed) {
+            self.n_shortages.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+
+    /// Says that there is enough memory.
+    pub fn end_shortage(&self) {
+        self.is_short_of_memory.store(false, Ordering::Relaxed);
+    }
+
+    /// Whether a shortage lasts, so that no optional task should begin.
+    pub fn is_short_of_memory(&self) -> bool {
+        self.is_short_of_memory.load(Ordering::Relaxed)
     }
 
     /// How often a shortage has been reported.

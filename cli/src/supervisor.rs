@@ -32,8 +32,6 @@ const GRACE: Duration = Duration::from_millis(350);
 const ABANDON_AFTER: Duration = Duration::from_secs(3);
 /// The same in wall-clock time, for a command that is waiting for input.
 const ABANDON_IDLE_AFTER: Duration = Duration::from_secs(20);
-/// How long a command has to free memory by giving up a task, before it is stopped.
-const TIME_TO_FREE_MEMORY: Duration = Duration::from_secs(1);
 
 /// The supervisor of a command, which connects it to the terminal and enforces its limits.
 #[derive(Clone, Debug)]
@@ -60,8 +58,6 @@ struct CurrentWork {
     saves_on_stop: bool,
     progress: Option<Arc<ProgressState>>,
     limits: Option<Limits>,
-    /// Since when the memory has been beyond its limit.
-    short_since: Option<Instant>,
     last_report: Option<LastReport>,
     is_abandoned: bool,
 }
@@ -232,7 +228,7 @@ fn has_cut_work(stop: &Stop) -> bool {
 impl CurrentWork {
     /// Forwards an interrupt or exceeded limit to the current work, and returns the reason for stopping
     /// unless that work has already finished.
-    fn poll_stop_reason(&mut self, interrupt: &Stop) -> Option<Reason> {
+    fn poll_stop_reason(&self, interrupt: &Stop) -> Option<Reason> {
         let stop = self.stop.as_ref().unwrap_or(interrupt).clone();
         let reason = interrupt.reason().or_else(|| self.exceeded_limit(&stop));
         if let Some(reason) = reason {
@@ -242,22 +238,20 @@ impl CurrentWork {
     }
 
     /// Returns the limit that paxprove itself has exceeded, if any. Too much memory first ends only the current task.
-    fn exceeded_limit(&mut self, stop: &Stop) -> Option<Reason> {
+    fn exceeded_limit(&self, stop: &Stop) -> Option<Reason> {
         let Limits { time, memory_kb: most } = self.limits?;
         let busy = self.progress.as_ref().and_then(|shown| shown.busy_for()).unwrap_or_default();
         if busy > time {
             return Some(Reason::Time);
         }
-        if memory_kb().is_none_or(|now| now <= most) {
-            self.short_since = None;
+        let Some(now) = memory_kb().filter(|now| *now > most - most / 8) else {
+            stop.end_shortage();
             return None;
-        }
+        };
 
-        let since = *self.short_since.get_or_insert_with(|| {
-            stop.report_shortage();
-            Instant::now()
-        });
-        (since.elapsed() > TIME_TO_FREE_MEMORY || self.is_far_beyond_memory()).then_some(Reason::Memory)
+        // A task goes on allocating until it sees the shortage, so that is reported early and has some room.
+        stop.report_shortage();
+        (now > most + most / 8).then_some(Reason::Memory)
     }
 
     /// Whether paxprove takes a quarter more memory than it may. Until then, it has time to report its results.

@@ -4,7 +4,7 @@
 //! processor time, for work that is not counted. It only cancels, and the report then says so.
 
 use std::cell::Cell;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use budget::clock::Stopwatch;
 
@@ -12,6 +12,8 @@ use crate::stop::Stop;
 
 /// The watchdog allows this multiple of the work as processor time.
 const WATCHDOG_FACTOR: u32 = 2;
+/// How long the end of a shortage of memory is awaited.
+const TIME_TO_FREE_MEMORY: Duration = Duration::from_secs(1);
 
 /// The work and the time that are left.
 #[derive(Clone, Debug)]
@@ -28,7 +30,7 @@ pub(crate) enum Charge {
     WorkAndTime,
     /// Its work is charged, but it may take any time.
     Work,
-    /// It may take any work and time.
+    /// It may take any work and time, and goes on through a shortage of memory.
     Nothing,
 }
 
@@ -74,7 +76,7 @@ impl Account {
         let time_left = self.time_left.get();
         let n_shortages = caller.n_shortages();
         let cancellation = || {
-            if caller.n_shortages() > n_shortages {
+            if charge != Charge::Nothing && caller.n_shortages() > n_shortages {
                 return Some(Cancellation::Memory);
             }
             (charge == Charge::WorkAndTime && stopwatch.has_reached(time_left))
@@ -87,11 +89,23 @@ impl Account {
         };
         let (result, work) = budget::measure(|| caller.with_limit(|| cancellation().is_some(), watched));
 
+        if result.1 == Some(Cancellation::Memory) {
+            await_free_memory(caller);
+        }
+
         if charge != Charge::Nothing {
             self.work_left.set(self.left().saturating_sub(work));
             self.time_left.set(time_left.saturating_sub(stopwatch.elapsed()));
         }
         result
+    }
+}
+
+/// Waits until the allocator has returned what a canceled step has freed, if that ends the shortage.
+fn await_free_memory(stop: &Stop) {
+    let start = Instant::now();
+    while stop.is_short_of_memory() && !stop.is_set() && start.elapsed() < TIME_TO_FREE_MEMORY {
+        std::thread::sleep(TIME_TO_FREE_MEMORY / 50);
     }
 }
 
@@ -132,11 +146,12 @@ mod tests {
     fn a_shortage_of_memory_ends_one_step() {
         let account = Account::new(Duration::from_secs(1));
         let caller = Stop::default();
-        let first = account.spend(Charge::Nothing, &caller, |stop| {
+        let first = account.spend(Charge::Work, &caller, |stop| {
             caller.report_shortage();
             wait_for(stop);
+            caller.end_shortage();
         });
         assert_eq!(first, ((), Some(Cancellation::Memory)));
-        assert_eq!(account.spend(Charge::Nothing, &caller, Stop::is_set), (false, None));
+        assert_eq!(account.spend(Charge::Work, &caller, Stop::is_set), (false, None));
     }
 }

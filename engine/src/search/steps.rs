@@ -80,6 +80,10 @@ impl Search<'_, '_> {
         if !pool.goals.ids().any(|goal| pool.is_open(goal) || self.prover.lacks_any_proof(goal)) {
             return Ok(());
         }
+        if self.prover.settings.stop.is_short_of_memory() {
+            self.has_lacked_memory = true;
+            return Ok(());
+        }
         let allowed = share.min(self.work_left());
         if allowed.is_zero() {
             self.is_cut_off = true;
