@@ -10,20 +10,24 @@ use crate::vacuity::solve::implies;
 const BUDGET: u32 = 20_000;
 
 /// The assumptions that do not follow from the others in the result. Of two equivalent ones, the later stays.
+///
+/// The solver takes the sorts of the constants for granted. They are among the assumptions only if `are_sorts_listed`,
+/// which a proof without sorts does not ensure: there, `N >= 1` does not imply `N \in Nat`.
 pub(crate) fn without_implied<'a>(
     decomposition: &Decomposition,
+    are_sorts_listed: bool,
     assumptions: &[&'a ImplicitAssumption],
     solving: &Solving<'_>,
 ) -> Vec<&'a ImplicitAssumption> {
     let mut kept = assumptions.to_vec();
-    for assumption in assumptions {
+    for assumption in assumptions.iter().filter(|_| are_sorts_listed) {
         let others: Vec<&ImplicitAssumption> = kept.iter().copied().filter(|it| it != assumption).collect();
         if follows(decomposition, assumption, &others, solving) {
             kept = others;
         }
     }
 
-    // The solver takes the sorts for granted, so assumptions about them are compared by their form.
+    // Assumptions about sorts are compared by their form.
     kept.iter().copied().filter(|it| !kept.iter().any(|other| implies_sort(other, it))).collect()
 }
 

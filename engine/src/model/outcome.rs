@@ -12,7 +12,7 @@ use lang::diag::{Code, Diagnostic};
 use lang::source::Span;
 use lang::typed::{BuiltinSet, ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::{Approach, Decomposition, Extras, decompose_within};
-use vcgen::obligation::{TheoremPlan, VacuitySubject};
+use vcgen::obligation::{ClosingMethod, TheoremPlan, VacuitySubject};
 use vcgen::step_limit::StepLimit;
 
 use super::assertions::find_assertion;
@@ -21,7 +21,7 @@ use super::{
     CheckEnd, ConfiguredModel, ModelCheck, ParsedSpec, constant_goals, facts, initial_state, theorems,
 };
 use crate::assumptions::implied::{fixes_value, predicate, without_implied};
-use crate::attempt::Solving;
+use crate::attempt::{Attempt, Finding, Solving};
 use crate::driver::{Front, Proof};
 use crate::exit::ExitStatus;
 use crate::scope::sizes::statements;
@@ -310,7 +310,10 @@ impl ModelOutcome {
             it.about != ImplicitAssumptionKind::Variable && it.theorems.iter().any(|idx| proved.contains(idx))
         });
         let used: Vec<&ImplicitAssumption> = used.collect();
-        let needed = without_implied(decomposition, &used, solving);
+        let is_untyped =
+            |it: &Attempt| matches!(it.finding, Finding::Proved { means: ClosingMethod::Kernel, .. });
+        let are_sorts_listed = !proof.attempts.values().any(is_untyped);
+        let needed = without_implied(decomposition, are_sorts_listed, &used, solving);
         self.assumptions = needed.into_iter().map(|it| it.statement.clone()).collect();
         self.generalized.retain(|name| !used.iter().any(|it| it.name == *name && fixes_value(it)));
         decomposition.program.module.implicit_assumptions = listed;
