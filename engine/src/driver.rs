@@ -177,7 +177,9 @@ impl Front {
             names.filter(|name| *name != crate::conjuncts::SOURCE).map(relative).collect();
         let family =
             self.model.as_ref().map(|model| (&model.family().dropped, model.family().has_free_names));
-        format!("{:?}", (&path, &self.ast.name.text, Vec::from_iter(files), family, is_strict))
+        let has_free_tables = self.model.as_ref().is_some_and(|model| model.family().has_free_tables);
+        let suffix = if has_free_tables { " with free tables" } else { "" };
+        format!("{:?}{suffix}", (&path, &self.ast.name.text, Vec::from_iter(files), family, is_strict))
     }
 
     fn add_diagnostics(&mut self, diagnostics: impl IntoIterator<Item = Diagnostic>) {

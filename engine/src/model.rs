@@ -303,6 +303,14 @@ impl ConfiguredModel {
         })
     }
 
+    /// The same model with each family that leaves more of its data free, the widest first.
+    pub fn with_free_data(&self) -> Vec<Self> {
+        let families = [self.family.with_free_tables(), self.family.with_free_names()].into_iter().flatten();
+        families
+            .map(|family| Self { family: Arc::new(family), strength: Strength::Basic, ..self.clone() })
+            .collect()
+    }
+
     /// The same family for a module with different behaviors, to which the model check does not apply.
     #[must_use]
     pub fn for_mutant(&self) -> Self {

@@ -208,6 +208,11 @@ impl<'r> Scopes<'r> {
         self.syntactic(&[fact]).general().cloned().collect()
     }
 
+    /// The same without those whose claim has no witness.
+    pub(crate) fn confirmed_parameters(&self, fact: usize) -> BTreeSet<String> {
+        self.of_facts(&[fact]).general().cloned().collect()
+    }
+
     /// The scope that all proved theorems have together. There is none if they mention neither variables nor
     /// parameters, as lemmas of arithmetic do not.
     pub fn of_module(&self) -> Option<Scope> {

@@ -92,8 +92,9 @@ pub fn run(args: &Confirm, style: Style, supervisor: &Supervisor) -> Result<Outp
     let (mut result, mut dropped) = (confirm(loaded.model.as_ref()), Vec::new());
     // The certificate does not say which family its proof was made for.
     let unbounded = loaded.model.as_ref().and_then(ConfiguredModel::without_bounds);
-    let with_free_names = loaded.model.iter().chain(&unbounded).filter_map(ConfiguredModel::with_free_names);
-    for model in unbounded.iter().cloned().chain(with_free_names) {
+    let with_free_data =
+        loaded.model.iter().chain(&unbounded).flat_map(|model| model.with_free_data().into_iter().rev());
+    for model in unbounded.iter().cloned().chain(with_free_data) {
         let other = (!is_confirmed(&result)).then(|| confirm(Some(&model)));
         if let Some(other) = other.filter(is_confirmed) {
             (result, dropped) = (other, model.family().dropped.clone());

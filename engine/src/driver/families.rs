@@ -1,8 +1,9 @@
 //! Proves each theorem of a TLC model for the widest family that it can.
 //!
 //! A family may leave out the *bounding overrides*, which only make infinite sets finite (`Nat <- SmallNat`), and may
-//! leave sets of names free (`Node = {"a", "b"}`). The proof without overrides comes first, because the finite sets
-//! often make a type invariant false at their upper end. Free names come last, because their proof is harder.
+//! leave *data* free: sets of names (`Node = {"a", "b"}`), tables and `{}`. The proof without overrides comes first,
+//! because the finite sets often make a type invariant false at their upper end. Free data comes last, because its proof
+//! is harder.
 //!
 //! Sound: each family has a pool of its own, and is judged with its own side checks. Only finished verdicts are
 //! combined, so no proof uses a fact of another family. A theorem without overrides says nothing about the configured
@@ -168,20 +169,22 @@ impl Families<'_> {
         Some(check_model(front, self.solving))
     }
 
-    /// Proves a family, and then what that has proved with free names. The wider run comes first. They leave `kept` in
+    /// Proves a family, and then what that has proved with free data. The widest run comes first. They leave `kept` in
     /// the account.
     fn prove(&self, checked: Run, kept: Duration) -> Result<Vec<Run>> {
-        let free = checked.front.model.as_ref().and_then(ConfiguredModel::with_free_names);
-        let stored = self.stored().position(|it| free.as_ref().is_some_and(|model| is_about(it, model)));
-        if let Some(wide) = free.clone().filter(|_| stored == Some(0)).and_then(|model| self.analyze(model)) {
+        let free = checked.front.model.as_ref().map(ConfiguredModel::with_free_data).unwrap_or_default();
+        let stored = |model: &ConfiguredModel| self.stored().position(|it| is_about(it, model));
+        if let Some(wide) =
+            free.iter().find(|it| stored(it) == Some(0)).and_then(|it| self.analyze(it.clone()))
+        {
             let wide = self.search(wide, None, kept)?;
             if exit(&wide) == ExitStatus::Proved || !self.may_widen() {
                 return Ok(vec![wide]);
             }
         }
 
-        let for_names = if free.is_some() { self.for_further_family } else { Duration::ZERO };
-        let run = self.search(checked, None, kept + for_names)?;
+        let for_data = if free.is_empty() { Duration::ZERO } else { self.for_further_family };
+        let run = self.search(checked, None, kept + for_data)?;
         let plans = run.front.decomposition.iter().flat_map(|it| &it.tree.theorems);
         let all = plans.map(|plan| plan.name.clone());
         // An invariant that was written for free names may need more with fixed ones. Without inference, trying costs little.
@@ -191,18 +194,30 @@ impl Families<'_> {
         // `try` reports a scope only with a success.
         let has_scope =
             exit(&run) == ExitStatus::Proved || !matches!(self.original.purpose, Purpose::Judge(_));
-        let is_wanted =
-            has_scope && !goals.is_empty() && self.may_widen() && (stored.is_some() || !self.is_prescribed());
-        let Some(wide) = free.filter(|_| is_wanted).and_then(|model| self.analyze(model)) else {
+        if !has_scope || goals.is_empty() {
             return Ok(vec![run]);
-        };
+        }
 
         goals.extend(all.filter(|name| !self.selection.selects_theorem(name)));
         let conjectures =
             run.proof.as_ref().map(|proof| proof.stored.inferred_invariants()).unwrap_or_default();
-        // A proof for fixed names has been found already, so this one may not take all that is left.
-        let kept = kept.max(self.account.left().saturating_sub(2 * self.for_further_family));
-        Ok(vec![self.search(wide, Some(&Narrower { goals, conjectures }), kept)?, run])
+        let narrower = Narrower { goals, conjectures };
+
+        // A proof for fixed data has been found already, so these may not take all that is left.
+        let allowed = self.account.left().saturating_sub(kept).min(2 * self.for_further_family);
+        let kept = self.account.left().saturating_sub(allowed);
+        let mut runs: Vec<Run> = Vec::new();
+        for (position, model) in free.iter().enumerate() {
+            let is_done = runs.last().is_some_and(|wider| proved(wider).is_superset(&proved(&run)));
+            let is_wanted =
+                !is_done && self.may_widen() && (stored(model).is_some() || !self.is_prescribed());
+            if let Some(wide) = is_wanted.then(|| self.analyze(model.clone())).flatten() {
+                let for_next = if position + 1 < free.len() { allowed / 2 } else { Duration::ZERO };
+                runs.push(self.search(wide, Some(&narrower), kept + for_next)?);
+            }
+        }
+        runs.push(run);
+        Ok(runs)
     }
 
     fn search(&self, mut checked: Run, narrower: Option<&Narrower>, kept: Duration) -> Result<Run> {
@@ -233,6 +248,7 @@ impl Families<'_> {
         if let Some((proof, model)) = run.proof.as_mut().zip(model) {
             proof.stored.is_unbounded = !model.family().dropped.is_empty();
             proof.stored.has_free_names = model.family().has_free_names;
+            proof.stored.has_free_tables = model.family().has_free_tables;
         }
         Ok(run)
     }
@@ -241,10 +257,11 @@ impl Families<'_> {
 fn is_about(stored: &StoredProof, model: &ConfiguredModel) -> bool {
     stored.is_unbounded != model.family().dropped.is_empty()
         && stored.has_free_names == model.family().has_free_names
+        && stored.has_free_tables == model.family().has_free_tables
 }
 
-fn has_free_names(run: &Run) -> bool {
-    run.front.model.as_ref().is_some_and(|model| model.family().has_free_names)
+fn has_free_data(run: &Run) -> bool {
+    run.front.model.as_ref().is_some_and(|model| model.family().has_free_data())
 }
 
 /// Whether a run has found nothing worse than theorems without a proof.
@@ -268,10 +285,19 @@ fn proved(run: &Run) -> BTreeSet<String> {
     &names(true) - &names(false)
 }
 
-/// Whether the proof of a theorem with free names limits no parameter that the one with fixed names leaves general.
+/// Whether the proof of a theorem with free data limits no parameter that the one with fixed data leaves general.
 fn loses_nothing(free: &Run, fixed: &Run, theorem: &str) -> bool {
     let general = |run: &Run| Some(Scopes::of(run)?.general_parameters(run.fact_of(theorem)?));
     general(fixed).zip(general(free)).is_some_and(|(fixed, free)| fixed.is_subset(&free))
+}
+
+/// Whether a finished run that frees only tables shows a theorem for any value of one of them. The assumptions or the
+/// specification may force the configured value, and the theorem need not mention a table at all.
+fn gains_something(run: &Run, theorem: &str) -> bool {
+    let family = run.front.model.as_ref().map(ConfiguredModel::family);
+    let Some(family) = family.filter(|it| it.has_free_tables && !it.has_free_names) else { return true };
+    let general = || Some(Scopes::of(run)?.confirmed_parameters(run.fact_of(theorem)?));
+    general().is_some_and(|all| all.iter().any(|name| family.is_free_table(name)))
 }
 
 /// Gives each theorem to the first run that proves it. The run that is reported is the last that has a theorem, and has
@@ -279,7 +305,8 @@ fn loses_nothing(free: &Run, fixed: &Run, theorem: &str) -> bool {
 fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
     let (mut owned, mut finished) = (Vec::<BTreeSet<String>>::new(), BTreeSet::new());
     for position in 0..runs.len() {
-        let fixed = runs.get(position + 1).filter(|_| has_free_names(&runs[position]));
+        let fixed =
+            runs[position..].iter().find(|it| !has_free_data(it)).filter(|_| has_free_data(&runs[position]));
         let mut theorems = proved(&runs[position]);
         theorems.retain(|name| {
             owned.iter().all(|it| !it.contains(name))
@@ -288,17 +315,20 @@ fn combine(mut runs: Vec<Run>, finish: &dyn Fn(&mut Run)) -> Run {
         if !theorems.is_empty() && finished.insert(position) {
             finish(&mut runs[position]);
         }
+        if runs[position..].iter().any(|it| !has_free_data(it)) {
+            theorems.retain(|name| gains_something(&runs[position], name));
+        }
         owned.push(&theorems & &proved(&runs[position]));
     }
 
     let last = runs.len() - 1;
     let position =
         owned.iter().rposition(|it| !it.is_empty()).filter(|_| is_usable(&runs[last])).unwrap_or(last);
-    let is_incomplete = has_free_names(&runs[position]) && exit(&runs[position]) != ExitStatus::Proved;
+    let is_complete = |run: &Run| !has_free_data(run) || exit(run) == ExitStatus::Proved;
     // What `try` calls false without the overrides may hold with them.
     let is_rejudged =
         matches!(runs[last].front.purpose, Purpose::Judge(_)) && exit(&runs[position]) != ExitStatus::Proved;
-    let position = if is_rejudged { last } else { last.min(position + usize::from(is_incomplete)) };
+    let position = (position..last).find(|at| !is_rejudged && is_complete(&runs[*at])).unwrap_or(last);
 
     let mut reported = runs.remove(position);
     if finished.insert(position) {

@@ -44,7 +44,7 @@ pub enum Strength {
     /// Model values are distinct, sets are not empty, numbers are natural.
     Basic,
     /// Membership, inclusion, finiteness of counted sets, intersecting quorums, the types of functions,
-    /// positive numbers.
+    /// positive numbers, the values of modes.
     Relations,
     /// Larger lower bounds, and the coincidences between numbers and sets that counterexamples need.
     Bounds,
@@ -369,8 +369,31 @@ impl CandidateGenerator<'_> {
             }
         }
         if !constant.is_sizing {
-            self.propose(Strength::Values, constant, equal(&constant.expr, &self.int(value)));
+            let strength = if self.is_mode(constant) { Strength::Relations } else { Strength::Values };
+            self.propose(strength, constant, equal(&constant.expr, &self.int(value)));
         }
+    }
+
+    /// Whether the theorems only test a number for equality with numerals. Its other values select other algorithms.
+    fn is_mode(&self, constant: &GeneralizedConstant<'_>) -> bool {
+        let is_it = |expr: &Expr| is_alpha_equivalent(expr, &constant.expr);
+        let is_numeral = |expr: &Expr| matches!(expr.kind, ExprKind::Int(_));
+        let theorems = self.module.facts.iter().filter(|fact| fact.kind == FactKind::Theorem && fact.root);
+
+        let (mut n_uses, mut n_tests) = (0, 0);
+        visit_reachable(self.module, theorems.map(|fact| &fact.statement), |expr| {
+            n_uses += usize::from(matches!(expr.kind, ExprKind::Constant(_)) && is_it(expr));
+            let is_test = if let ExprKind::Equal(left, right) = &expr.kind {
+                (is_numeral(right) && is_it(left)) || (is_numeral(left) && is_it(right))
+            } else if let ExprKind::In(element, set) = &expr.kind {
+                matches!(&set.kind, ExprKind::SetEnum(items) if items.iter().all(is_numeral))
+                    && is_it(element)
+            } else {
+                false
+            };
+            n_tests += usize::from(is_test);
+        });
+        n_tests > 0 && n_tests == n_uses
     }
 
     fn set(&mut self, constant: &GeneralizedConstant<'_>) {

@@ -35,6 +35,10 @@ pub struct Family {
     names: Vec<(Binding, Value)>,
     /// Whether such sets are generalized.
     pub(crate) has_free_names: bool,
+    /// The kept bindings of constants to `{}`, or to data with a function in it, with these values.
+    tables: Vec<(Binding, Value)>,
+    /// Whether such constants are generalized.
+    pub(crate) has_free_tables: bool,
 }
 
 impl Family {
@@ -67,8 +71,13 @@ impl Family {
                     family.bindings.push(Binding { to: Replacement::Constant, ..binding.clone() });
                 }
                 value => {
-                    let set = value.filter(|value| is_constant && is_set_of_names(value, &named));
-                    family.names.extend(set.map(|value| (binding.clone(), value)));
+                    match value.filter(|_| is_constant) {
+                        Some(set) if is_set_of_names(&set, &named) => {
+                            family.names.push((binding.clone(), set));
+                        }
+                        Some(table) if is_table(&table) => family.tables.push((binding.clone(), table)),
+                        _ => {}
+                    }
                     family.kept.extend(binding_text(binding));
                     family.bindings.push(binding.clone());
                     let is_bound = is_override && replaces_infinite_set(&module, binding);
@@ -108,12 +117,35 @@ impl Family {
     /// The family in which the sets of names are generalized like sets of model values, if there are any.
     pub(super) fn with_free_names(&self) -> Option<Self> {
         let mut family = Self { has_free_names: true, ..self.clone() };
-        for (freed, value) in std::mem::take(&mut family.names) {
-            family.bindings.retain(|binding| *binding != freed);
-            family.kept.retain(|text| Some(text) != binding_text(&freed).as_ref());
-            family.values.insert(freed.name.text, value);
-        }
+        family.generalize(&self.names);
+        family.names.clear();
         (!self.names.is_empty()).then_some(family)
+    }
+
+    /// The family in which the tables are generalized too, if there are any.
+    pub(super) fn with_free_tables(&self) -> Option<Self> {
+        let mut family =
+            Self { has_free_tables: true, ..self.with_free_names().unwrap_or_else(|| self.clone()) };
+        family.generalize(&self.tables);
+        (!self.tables.is_empty() && !self.has_free_tables).then_some(family)
+    }
+
+    fn generalize(&mut self, bindings: &[(Binding, Value)]) {
+        for (freed, value) in bindings {
+            self.bindings.retain(|binding| binding != freed);
+            self.kept.retain(|text| Some(text) != binding_text(freed).as_ref());
+            self.values.insert(freed.name.text.clone(), value.clone());
+        }
+    }
+
+    /// Whether a constant is one of the tables that it generalizes.
+    pub(crate) fn is_free_table(&self, name: &str) -> bool {
+        self.has_free_tables && self.tables.iter().any(|(binding, _)| binding.name.text == name)
+    }
+
+    /// Whether it generalizes data that the first proof of a model keeps.
+    pub(crate) fn has_free_data(&self) -> bool {
+        self.has_free_names || self.has_free_tables
     }
 
     /// Whether the configuration gives some generalized constant a value.
@@ -228,6 +260,12 @@ pub(super) fn strings_of(value: &Value) -> Option<Vec<&String>> {
 /// Whether a value is a set of strings that serve only to tell its members apart, as model values do.
 fn is_set_of_names(value: &Value, named: &BTreeSet<String>) -> bool {
     strings_of(value).is_some_and(|all| !all.is_empty() && all.iter().all(|text| !named.contains(*text)))
+}
+
+/// Whether a value is `{}`, or has a function, a record or a tuple in it.
+fn is_table(value: &Value) -> bool {
+    matches!(value, Value::Set(items) if items.is_empty())
+        || contains(value, |part| matches!(part, Value::Function(_)))
 }
 
 /// A name without the prefix of an instance.

@@ -31,6 +31,7 @@ use crate::model::assumptions::Strength;
 /// The derivations that have proved the theorems of a module, in order. It is empty if all are proved as written.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a field of the stored format")]
 pub struct StoredProof {
     /// The names of the operators for sums that the formulas use, and that the module does not define.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
@@ -41,6 +42,9 @@ pub struct StoredProof {
     /// Whether it is about any sets of names, rather than the configured ones.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_free_names: bool,
+    /// The same for tables and empty sets.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_free_tables: bool,
     /// Whether the sources have changed since it was found. Its strong assumptions may then be unnecessary.
     #[serde(skip)]
     pub is_outdated: bool,
@@ -106,7 +110,7 @@ pub enum Method {
 impl StoredProof {
     /// Whether there is nothing to start from.
     pub fn is_empty(&self) -> bool {
-        self.steps.is_empty() && self.wider.is_empty() && !self.has_free_names
+        self.steps.is_empty() && self.wider.is_empty() && !self.has_free_names && !self.has_free_tables
     }
 
     /// Whether a theorem was not proved as written.

@@ -53,7 +53,8 @@ pub(in crate::model) fn resized(value: &Value, wanted: i64) -> Option<Value> {
 
 fn resized_list(items: &[Value], wanted: i64) -> Option<Vec<Value>> {
     let wanted = usize::try_from(wanted).ok().filter(|wanted| *wanted <= MAX_MEMBERS.max(items.len() * 2))?;
-    let greatest = items.iter().max()?;
+    let of_empty_set = Value::Model("member".to_owned());
+    let greatest = items.iter().max().unwrap_or(&of_empty_set);
 
     let new = (1..).map(|offset| successor(greatest, offset));
     items.iter().cloned().map(Some).chain(new).take(wanted).collect()
