@@ -494,6 +494,9 @@ pub struct Explain {
     /// The output format for an obligation
     #[arg(long, value_enum, default_value_t = ExplanationFormat::Human)]
     pub format: ExplanationFormat,
+    /// Where `try` has kept its open steps.
+    #[command(flatten)]
+    pub caching: CacheOptions,
 }
 
 /// The output format of `explain`.

@@ -19,6 +19,7 @@ pub mod mcp;
 pub mod merge;
 pub mod model_check;
 pub mod mutate;
+mod open_step;
 pub mod pages;
 pub mod prove;
 pub mod report;

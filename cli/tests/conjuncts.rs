@@ -68,7 +68,7 @@ fn an_error_in_a_conjunct_is_reported_there() {
 fn a_false_type_is_explained_by_its_entry() {
     let typed = r#"pc \in [Client -> {"idle", "waiting", "critical"}] /\ ticket \in [Client -> 0..9]"#;
     let (_, text) = run_in(&tickets("entry", TICKETS), &["try", "Tickets", typed]);
-    assert!(text.contains("] \\in 0 .. 9` is false"), "{text}");
+    assert!(text.contains("]: 0 \u{2192} 10") && text.contains("0..9]` is false"), "{text}");
     assert!(text.len() < 4000, "{text}");
 }
 
@@ -112,7 +112,7 @@ fn a_counterexample_comes_first_and_postpones_the_proofs() {
         text.starts_with("Exclusive: not inductive") && text.matches("Exclusive:").count() == 1,
         "{text}"
     );
-    assert!(text.contains("`next >= 0`: inductive on small instances, not proved\n"), "{text}");
+    assert!(text.contains("`next >= 0`: not proved\n"), "{text}");
 
     let (_, text) = run_in(&folder, &["try", "Tickets", "next >= 0", "--all"]);
     assert!(text.contains("`next >= 0`: proved"), "{text}");

@@ -99,6 +99,65 @@ fn a_number_keeps_its_value_only_if_no_domain_depends_on_it() {
 }
 
 #[test]
+fn a_mode_keeps_its_value_if_the_proof_needs_it() {
+    let counter =
+        "CONSTANT Mode\nVARIABLE x\nInit == x = 0\nNext == x' = IF Mode = 1 THEN 0 ELSE -1\nInv == x >= 0";
+    assert_proved_only_for_good("mode", counter, ["Mode = 1", "Mode = 2"], "`Mode = 1`");
+
+    let (code, text) =
+        run(&[&write_model("any-mode", &counter.replace("-1", "1"), "CONSTANT Mode = 1"), "-q"]);
+    assert!(code == 0 && !text.contains("Mode = 1"), "{text}");
+}
+
+#[test]
+fn an_assumption_that_the_proof_can_do_without_is_dropped() {
+    let body = r"CONSTANTS Node, Readers, Writers
+ASSUME \A R \in Readers : R \subseteq Node /\ \A W \in Writers : R \cap W # {}
+VARIABLES has, missed
+Init == has = {} /\ missed = FALSE
+Write == \E W \in Writers : has' = has \cup W /\ UNCHANGED missed
+Read == \E R \in Readers : missed' = (has # {} /\ R \cap has = {}) /\ UNCHANGED has
+Next == Write \/ Read
+Inv == ~missed /\ (has # {} => \A R \in Readers : R \cap has # {})";
+    let config = "CONSTANTS Node = {a, b} Readers = {{a, b}} Writers = {{a, b}}";
+    let (code, text) = run(&[&write_model("unneeded", body, config), "-q"]);
+    assert!(code == 0 && text.contains("all sizes") && !text.contains(r"Writers \subseteq"), "{text}");
+}
+
+#[test]
+fn a_table_is_free_if_the_proof_does_not_read_it() {
+    let body = r"CONSTANTS Cost, Broken
+Table == <<3, 5>>
+VARIABLE x
+Init == x = 0
+Next == \E i \in {1, 2} \ Broken : x' = IF Cost[i] > 4 THEN 1 ELSE 0
+Inv == x \in 0..1";
+    let config = "CONSTANTS Cost <- Table Broken = {}";
+    let folder = folder("family-table-cache").display().to_string();
+    let module = write_model("table", body, config);
+    for _ in 0..2 {
+        let (code, text) = run(&[&module, "-q", "--cache", "rw", "--cache-dir", &folder]);
+        assert!(code == 0 && !text.contains("Cost <- Table") && !text.contains("Broken = {}"), "{text}");
+    }
+
+    let reading =
+        body.replace("IF Cost[i] > 4 THEN 1 ELSE 0", "Cost[i] % 2").replace("0..1", r"{0, 1} /\ Cost[1] = 3");
+    let (code, text) = run(&[&write_model("read-table", &reading, config), "-q"]);
+    assert!(code == 0 && text.contains("`Cost <- Table`"), "{text}");
+}
+
+#[test]
+fn a_variable_without_a_sort_hides_no_counterexample() {
+    let body = r"CONSTANT Node
+VARIABLES up, log
+Init == up = {} /\ log = 0
+Next == \E n \in Node : up' = up \cup {n} /\ log' \in {0, {n}, <<n, 1>>}
+Inv == Cardinality(up) <= 2";
+    let (code, text) = run(&[&write_model("without-sorts", body, "CONSTANT Node = {a, b}")]);
+    assert!(code == 3 && text.contains("warning[outside-model]"), "{text}");
+}
+
+#[test]
 fn a_model_value_is_neither_a_number_nor_a_string() {
     let numbers = "CONSTANT Nil\nVARIABLE x\nInit == x = Nil\nNext == x' = 1\nInv == x \\in Int";
     assert_proved_only_for_good("number", numbers, ["Nil = 0", "Nil = Nil"], "PROVED");

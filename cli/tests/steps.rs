@@ -103,9 +103,11 @@ fn the_lemma_of_explain_closes_its_obligation() {
     ];
     let explanation: Value = serde_json::from_str(&run_in(&folder, &arguments).1).expect("JSON");
     let lemma = explanation["lemma"].as_str().expect("a lemma");
-    assert!(FINISHED.contains(lemma.trim_end_matches("<1> QED")), "{lemma}");
+    let steps =
+        &FINISHED[FINISHED.find("<1>1.").expect("steps")..FINISHED.find("THEOREM").expect("a theorem")];
+    let module = OPEN.replace("THEOREM", &format!("{}{steps}THEOREM", lemma.trim_end_matches("<1> QED")));
 
-    let (code, text) = run_in(&finished("closed"), &["SquaresProof.tla"]);
+    let (code, text) = run_in(&project("closed", &[("Squares.tla", &module)]), &["Squares.tla"]);
     assert!(code == 0 && text.contains("Safe: proved"), "{text}");
 }
 

@@ -6,6 +6,9 @@
 //!
 //! Sound: each conjunct becomes a theorem `Spec => []Conjunct`, and counts as proved only by its ordinary verdict.
 
+mod actions;
+pub mod skeleton;
+
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -114,7 +117,7 @@ pub enum Answer {
     False(Box<ViolatingTrace>),
     /// A step falsifies it from a state that satisfies all formulas that are not false.
     NotInductive(Box<Counterexample>),
-    /// The search without sorts has found one of these.
+    /// The search without sorts has found a trace or a step that falsifies it.
     Sampled(Box<SampledCounterexample>),
     /// No such step was found, but neither was a proof.
     NotProved(Obstacle),

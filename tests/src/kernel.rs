@@ -154,6 +154,7 @@ pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<
             samples,
             effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
             is_complete: false,
+            lists_open_goals: false,
             supports: None,
             on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),
         };

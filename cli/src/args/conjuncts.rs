@@ -29,6 +29,9 @@ pub struct Try {
     /// Save the new conjuncts that are not false in the module, and keep a backup next to it
     #[arg(long)]
     pub write: bool,
+    /// If steps stay open, save the conjuncts and a lemma for each of those steps, to be proved by hand
+    #[arg(long)]
+    pub skeleton: bool,
     /// Add DIR to the module search path
     #[arg(short = 'I', long = "include", value_name = "DIR")]
     pub include: Vec<PathBuf>,

@@ -9,6 +9,7 @@ use engine::configuration::module_path;
 use engine::conjuncts::{Judged, Judging, judge_with};
 use engine::driver::Front;
 use engine::event::Event;
+use engine::exit::ExitStatus;
 use engine::files::{self, InputKind};
 use engine::load::load_configured;
 use engine::options::{Options, ProofRequest};
@@ -19,6 +20,7 @@ use report::text::Style;
 
 use super::Output;
 use super::mcp::Details;
+use super::open_step;
 use super::stored_report::StoredReport;
 use crate::args::{AnswerFormat, Conjuncts, Try};
 use crate::emit;
@@ -45,7 +47,9 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
 
     let (file, include, config) = (module_path(&args.file), args.include.clone(), args.config.clone());
     let wanted = ProofRequest { files: vec![file.clone()], include, config, ..ProofRequest::default() };
-    let cache = session.cache().filter(|_| !args.write && style.detail <= 1);
+    let stored_steps =
+        session.cache().and_then(|cache| Some((open_step::entry(&wanted, &conjuncts)?, cache)));
+    let cache = session.cache().filter(|_| !args.write && !args.skeleton && style.detail <= 1);
     let stored = cache.and_then(|cache| {
         Some((StoredReport::new(wanted, format!("{args:?} {conjuncts:?} {style:?}"))?, cache))
     });
@@ -87,7 +91,18 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
         cache.finish_run();
     }
 
-    let edited = annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write);
+    let open = judgment.open_steps();
+    if let Some((entry, cache)) = stored_steps.filter(|_| !open.is_empty() && !supervisor.has_stopped()) {
+        open_step::store(&entry, cache, &open)?;
+    }
+
+    let skeleton = (args.skeleton && !open.is_empty()).then(|| judgment.with_skeleton(&open));
+    let (skeleton, written) = match skeleton.transpose() {
+        Ok(text) => (text, ExitStatus::Proved),
+        Err(error) => (None, emit::report_error(Err(error))),
+    };
+    let edited =
+        skeleton.or_else(|| annotate::conjuncts::with_new_conjuncts(&judgment).filter(|_| args.write));
     let (backup, saved) = emit::save_module(&judgment.run.front, edited.as_deref());
 
     let request =
@@ -99,7 +114,7 @@ pub fn run(args: &Try, style: Style, supervisor: &Supervisor) -> Result<Output> 
     };
     let details = Details::send(|| Details::of_judgment(&judgment, &request));
 
-    let status = judgment.exit().and(saved);
+    let status = judgment.exit().and(saved).and(written);
     if let Some((stored, cache)) = stored.filter(|_| !supervisor.has_stopped()) {
         stored.store(cache, &[judgment.run], &Output { text: printed + &text, status }, details);
     }

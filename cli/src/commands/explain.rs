@@ -33,6 +33,9 @@ use crate::supervisor::Supervisor;
 /// Explains an obligation if a file is given, and otherwise a diagnostic code.
 pub fn run(args: &Explain, style: Style, supervisor: &Supervisor) -> Result<Output> {
     match (&args.what, &args.file) {
+        (Some(id), Some(file)) if id.starts_with(conjuncts::skeleton::ID_PREFIX) => {
+            super::open_step::explain(args, id, file, style, supervisor)
+        }
         (Some(subject), Some(file)) => find_and_explain(args, subject, file, style, supervisor),
         (subject, _) => explain_code(subject.as_deref()),
     }

@@ -9,8 +9,9 @@ use std::path::{Path, PathBuf};
 use crate::Problem;
 
 /// The protocol-independent crates, whose code must not mention names from a particular spec.
-const GENERIC_CRATES: [&str; 21] = [
+const GENERIC_CRATES: [&str; 22] = [
     "project",
+    "search/sampling",
     "search/untyped",
     "search/steps",
     "budget",
@@ -49,7 +50,7 @@ const DIAGNOSTIC_DIRS: [&str; 8] = [
     "cli/src/",
 ];
 /// The folder of each crate, and the workspace crates that it may depend on besides `platform`.
-const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 30] = [
+const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 31] = [
     ("platform", &[]),
     ("budget", &[]),
     ("lang", &[]),
@@ -58,6 +59,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 30] = [
     ("kernel/certificate", &[]),
     ("kernel", &["lang", "certificate"]),
     ("search/untyped", &["budget", "lang", "checker", "kernel", "solver"]),
+    ("search/sampling", &["budget", "lang", "checker"]),
     ("search/steps", &["budget", "lang", "kernel", "untyped"]),
     ("tools/confirm", &["budget", "lang", "kernel", "vcgen", "solver", "untyped", "engine"]),
     ("checker", &["budget", "lang"]),
@@ -70,7 +72,7 @@ const ALLOWED_DEPENDENCIES: [(&str, &[&str]); 30] = [
         "engine",
         &[
             "budget", "lang", "checker", "vcgen", "solver", "eval", "refute", "infer", "liveness", "kernel",
-            "untyped", "steps", "project",
+            "untyped", "sampling", "steps", "project",
         ],
     ),
     ("tools/studies", &["budget", "lang", "vcgen", "solver", "eval", "refute", "engine"]),

@@ -264,10 +264,11 @@ fn goals(task: &Task, names: &BTreeSet<String>) -> Vec<Formula> {
     invariants.chain(positions(&task.action_properties).into_iter().map(Formula::Step)).collect()
 }
 
-/// The counterexamples that the searches for the supports of the goals meet.
+/// The counterexamples that the searches for the supports of the invariants meet. Action properties get what is left.
 fn search_each(mut search: InductionSearch<'_>, assumed: &[usize], types: &[usize]) -> Vec<Violation> {
     let actions: Vec<usize> = (0..search.formulas.stepper.actions().count()).collect();
-    let mut waiting = search.goals.clone();
+    let (mut waiting, of_steps): (Vec<Formula>, Vec<Formula>) =
+        search.goals.iter().partition(|it| matches!(it, Formula::Invariant(_)));
     let mut found = Vec::new();
     while let Some(formula) = waiting.pop() {
         let Formula::Invariant(goal) = formula else { continue };
@@ -284,6 +285,9 @@ fn search_each(mut search: InductionSearch<'_>, assumed: &[usize], types: &[usiz
         if let Some(state) = of_goal.extend(&mut Vec::new()) {
             found.extend(search.counterexample(formula, state));
         }
+    }
+    if !of_steps.is_empty() {
+        found.extend(InductionSearch { goals: of_steps, ..search }.run());
     }
     found
 }

@@ -55,7 +55,7 @@ impl Filter<'_> {
     pub(super) fn drop_false(&self, candidates: &mut Vec<Leaf>) -> Vec<Leaf> {
         let (mut dropped, is_over) = (Vec::new(), || self.stop.is_set());
         for (instance, states) in &self.samples {
-            let evaluator = Evaluator::new(self.module, instance, Bounds::Bounded).until(&is_over);
+            let evaluator = Evaluator::new(self.module, instance, Bounds::Strict).until(&is_over);
             let some = || states.iter().step_by(states.len().div_ceil(N_STATES).max(1));
             dropped
                 .extend(candidates.extract_if(.., |it| some().any(|state| is_false(&evaluator, it, state))));
@@ -106,7 +106,9 @@ impl Filter<'_> {
 
             let (before, after) = step.states()?;
             stepper.step_to(&before, &after)?;
-            open.retain(|at| is_false(&evaluator, &held[*at], &after));
+            // The witness of an existential formula may lie beyond the integers of the instance.
+            let exact = Evaluator::new(self.module, instance, Bounds::Strict);
+            open.retain(|at| is_false(&exact, &held[*at], &after));
             if open.is_empty() || held.iter().any(|it| is_false(&evaluator, it, &before)) {
                 return None;
             }

@@ -22,6 +22,7 @@ use super::stored::{StoredProof, store};
 use super::tasks::liveness::wants_liveness_proof;
 use crate::attempt::{Attempt, Withdrawn};
 use crate::conjuncts::Answer;
+use crate::conjuncts::skeleton::OpenInduction;
 use crate::driver::RunLimit;
 use crate::evidence::search::Searches;
 use crate::evidence::{Evidence, ViolatingTrace};
@@ -81,6 +82,8 @@ pub struct Findings {
     pub partial: Option<PartialResult>,
     /// The answer for each theorem, by its fact, if the run judges conjuncts.
     pub(crate) answers: BTreeMap<usize, Answer>,
+    /// The goals that their induction leaves open.
+    pub(crate) open_goals: Vec<OpenInduction>,
 }
 
 /// The results for the obligations of the reported derivations.
@@ -163,7 +166,8 @@ pub(super) fn conclude(search: Search<'_, '_>) -> Result<Conclusion> {
     let check = prover.consistency_check(&assumptions);
     complete_attempts(&mut prover, &theorems, check, is_out_of_time)?;
 
-    let mut findings = Findings { partial: invariants.partial, ..Findings::default() };
+    let open_goals = std::mem::take(&mut prover.untyped.open_goals);
+    let mut findings = Findings { partial: invariants.partial, open_goals, ..Findings::default() };
     for goal in prover.pool.goals.ids() {
         let known = &prover.pool.goals[goal];
         let (fact, trace) =

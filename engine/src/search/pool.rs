@@ -151,6 +151,8 @@ pub(super) struct Pool {
     pub(super) postponed: BTreeMap<ObligationIdx, Round>,
     /// The tactics with which obligations have been retried.
     pub(super) retried: BTreeSet<(ObligationIdx, Tactic)>,
+    /// The implicit assumptions without which an obligation has failed.
+    pub(super) needed_assumptions: BTreeSet<(ObligationIdx, usize)>,
     pub(super) withdrawn: Withdrawn,
     pub(super) searches: Searches,
     pub(super) imports: ImportedModules,
@@ -212,6 +214,7 @@ impl Pool {
             attempts: BTreeMap::new(),
             postponed: BTreeMap::new(),
             retried: BTreeSet::new(),
+            needed_assumptions: BTreeSet::new(),
             withdrawn: Withdrawn::default(),
             searches: Searches::default(),
             imports: ImportedModules::new(),

@@ -5,6 +5,7 @@ mod counterexamples;
 pub(super) mod inductive;
 mod sampling;
 pub(super) mod solve;
+mod unneeded_assumptions;
 pub(super) mod untyped;
 mod written;
 
@@ -92,7 +93,6 @@ impl<'a> Prover<'a> {
             }
 
             for goal in proved {
-                self.weaken_assumptions(goal)?;
                 self.announce_proof(goal)?;
             }
         }

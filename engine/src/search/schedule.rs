@@ -33,6 +33,8 @@ const KERNEL_AGAIN: u32 = 100;
 /// The search for counterexamples without sorts, and the longer one of `try` for what the solver has left open.
 pub(super) const SAMPLES: u32 = 10;
 const MORE_SAMPLES: u32 = 30;
+/// The pass of `try` that lists all open goals.
+const OPEN_GOALS: u32 = 80;
 /// The kernel's stated pass, its search, and its last search.
 const KERNEL_STATED: u32 = 30;
 const KERNEL_SEARCH: u32 = 90;
@@ -84,6 +86,9 @@ impl Search<'_, '_> {
                 self.step("samples", self.share(MORE_SAMPLES), |it| {
                     it.judge_by_samples(it.step_budget.left())
                 })?;
+            }
+            if self.request.goals.is_none() {
+                self.list_open_goals(self.share(OPEN_GOALS))?;
             }
             return Ok(Replay::Fits);
         }

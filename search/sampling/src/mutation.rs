@@ -140,7 +140,9 @@ impl Place {
         }
         match value {
             Value::Set(members) => {
-                members.iter().for_each(|member| self.parts.entry(Part::Member).or_default().add(member));
+                for member in members {
+                    self.parts.entry(Part::Member).or_default().add(member);
+                }
             }
             Value::Function(pairs) => {
                 if let Some(Value::Function(last)) = self.values.last() {

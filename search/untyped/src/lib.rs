@@ -9,10 +9,12 @@
 //! The rest proposes conjuncts and attempts.
 #![allow(clippy::wildcard_enum_match_arm, reason = "a term without a rule has an unknown type and no text")]
 
+mod assumptions;
 mod candidates;
 mod clauses;
 mod laws;
 mod names;
+mod open_goals;
 mod outcome;
 pub mod pool;
 mod preconditions;
@@ -33,12 +35,13 @@ use std::collections::BTreeSet;
 use kernel::Source;
 use kernel::check::{Checker, Kernel};
 
+pub use self::open_goals::{OpenGoal, OpenGoals};
 pub use self::outcome::{Failure, Lemma, Outcome, Proof, ProvedGoal};
 use self::pool::Pool;
 pub use self::proposals::{TypeFormulas, proposed_types, well_defined_types};
 pub use self::samples::Samples;
 pub use self::selection::Effort;
-pub use self::supports::{Support, SupportQuestion, Supports};
+pub use self::supports::{Answerer, Support, SupportQuestion, Supports};
 use self::triggers::Selective;
 
 /// What a search is to prove, and from what.
@@ -51,7 +54,7 @@ pub struct Request<'a> {
     pub related: &'a [String],
     /// The names of the module's assumptions that a proof may use.
     pub facts: &'a BTreeSet<String>,
-    /// Further assumptions about constants.
+    /// Further assumptions about constants, the weakest first.
     pub assumptions: &'a [String],
     /// The names of the conjuncts that the author has given. They are attempted like theorems, but get no result.
     pub stated: &'a [String],
@@ -67,6 +70,8 @@ pub struct Request<'a> {
     pub effort: Effort,
     /// Whether the stated conjuncts are meant to be inductive, so that a goal that fails is hard rather than false.
     pub is_complete: bool,
+    /// Whether a stated conjunct stays a hypothesis when a goal of it fails, so that all such goals are found.
+    pub lists_open_goals: bool,
     /// Says which of them a hard goal needs.
     pub supports: Option<&'a dyn Supports>,
     /// Is called with the name of each theorem as soon as it is proved.
@@ -79,7 +84,7 @@ pub fn prove(request: &Request<'_>, pool: &Pool) -> Result<Outcome, String> {
     let mut formulas: Vec<String> = proposals.iter().map(|it| it.text.clone()).collect();
     formulas.extend_from_slice(request.stated);
     formulas.extend(laws.iter().flat_map(|it| it.formulas.clone()));
-    if !request.samples.is_empty() || request.supports.is_some() {
+    if !request.samples.is_empty() || request.supports.is_some() || request.lists_open_goals {
         formulas.extend(names::declared(request.source));
     }
 

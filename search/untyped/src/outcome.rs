@@ -7,6 +7,7 @@ use kernel::GoalId;
 use kernel::certificate::{Conjunct, Origin, Rule, Step};
 use serde::{Deserialize, Serialize};
 
+use crate::open_goals::OpenGoals;
 use crate::search::Search;
 use crate::symbols::variables;
 
@@ -19,6 +20,8 @@ pub struct Outcome {
     pub failures: BTreeMap<String, Failure>,
     /// Those that state liveness, or have other premises than the first.
     pub ignored: BTreeSet<String>,
+    /// All goals without a proof, if they were [asked for](crate::Request::lists_open_goals).
+    pub open_goals: OpenGoals,
 }
 
 /// The proof of a theorem.
@@ -88,6 +91,9 @@ pub struct Failure {
 
 /// Records the result for a theorem with these conjuncts.
 pub(crate) fn record(search: &mut Search<'_, '_>, theorem: &str, conjuncts: &[usize], outcome: &mut Outcome) {
+    if let Some(needed) = search.checker.conclude(&mut search.induction, theorem) {
+        crate::assumptions::drop_unneeded(search, &needed);
+    }
     if let Some(proof) = proof(search, theorem) {
         tracing::debug!(n_goals = proof.goals.len(), cost = search.pool.spent(), "proved {theorem}");
         outcome.failures.remove(theorem);

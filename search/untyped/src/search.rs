@@ -19,10 +19,10 @@ use crate::pool::Pool;
 use crate::proposals::{Class, Proposal};
 use crate::selection::{Effort, Selector, Stage};
 use crate::supports::GoalSupports;
-use crate::{Request, Samples, laws, preconditions};
+use crate::{Request, Samples, laws, open_goals, preconditions};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
-const BATCH: usize = 6;
+pub(crate) const BATCH: usize = 6;
 /// The longest chain of preconditions. That of a queue never ends.
 const MAX_DISTANCE: u8 = 8;
 /// How often a goal gets preconditions.
@@ -43,8 +43,13 @@ pub(crate) struct Search<'a, 'k> {
     pub(crate) pool: &'a Pool,
     /// What preconditions are tested on, and written in.
     samples: Option<(&'a [&'a dyn Samples], Names)>,
-    supports: Option<GoalSupports<'a>>,
-    withheld: BTreeSet<String>,
+    pub(crate) supports: Option<GoalSupports<'a>>,
+    /// The names of the assumptions that no proof may use.
+    pub(crate) withheld: BTreeSet<String>,
+    /// The added assumptions without which a goal has failed.
+    pub(crate) needed_assumptions: BTreeSet<(GoalId, String)>,
+    /// The goals of properties that have had all their stages, if the search lists them and drops no property.
+    pub(crate) given_up: Option<BTreeSet<GoalId>>,
     /// See [`Request::is_complete`].
     is_complete: bool,
     /// The number of stages at which each goal has failed.
@@ -121,6 +126,8 @@ pub(crate) fn run(
         samples,
         supports,
         withheld,
+        needed_assumptions: BTreeSet::new(),
+        given_up: request.lists_open_goals.then(BTreeSet::new),
         is_complete: request.is_complete,
         n_failures,
         failed_steps,
@@ -128,6 +135,30 @@ pub(crate) fn run(
 
     let ignored = request.theorems.iter().filter(|it| !theorems.contains_key(it)).cloned().collect();
     let mut result = Outcome { ignored, ..Outcome::default() };
+    if request.lists_open_goals {
+        let names = Names::new(request.source, &names::declared(request.source), search.checker);
+        result.open_goals = open_goals::list(&mut search, &names);
+        for (name, conjuncts) in &theorems {
+            outcome::record(&mut search, name, conjuncts, &mut result);
+        }
+    } else {
+        run_passes(&mut search, request, &stated, &theorems, &mut result);
+    }
+    Ok(result)
+}
+
+/// The positions of the conjuncts of each of some theorems or formulas.
+type Conjuncts<'r> = IndexMap<&'r String, Vec<usize>>;
+
+/// Gives the theorems and the stated conjuncts their turns, in one pass for each effort.
+fn run_passes(
+    search: &mut Search<'_, '_>,
+    request: &Request<'_>,
+    stated: &Conjuncts<'_>,
+    theorems: &Conjuncts<'_>,
+    result: &mut Outcome,
+) {
+    let pool = search.pool;
     // An earlier pass would drop the hard conjuncts, and then attempt the others without them.
     let has_one_pass = request.is_complete || !request.lemmas.is_empty();
     let is_run = |it: &Effort| *it == request.effort || (*it < request.effort && !has_one_pass);
@@ -137,7 +168,7 @@ pub(crate) fn run(
         search.revive();
 
         // The theorem that has cost least goes next, so that a hard one does not keep the budget from the others.
-        let all = stated.iter().chain(&theorems).enumerate();
+        let all = stated.iter().chain(theorems).enumerate();
         let open = all.filter(|(_, (name, _))| !result.proofs.contains_key(**name));
         let mut waiting: BTreeSet<_> = open.map(|theorem| (0, theorem)).collect();
         while let Some((cost, theorem @ (_, (name, conjuncts)))) = waiting.pop_first() {
@@ -151,7 +182,7 @@ pub(crate) fn run(
                 continue;
             }
             if is_finished {
-                outcome::record(&mut search, name, conjuncts, &mut result);
+                outcome::record(search, name, conjuncts, result);
                 if result.proofs.contains_key(*name) {
                     (request.on_proof)(name);
                 }
@@ -163,12 +194,10 @@ pub(crate) fn run(
                 && search.n_failures(goals[0]) > 0
             {
                 let open = search.reported_failure(goals[0]);
-                result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(&search, open));
+                result.failures.entry((*name).clone()).or_insert_with(|| outcome::failure(search, open));
             }
         }
     }
-
-    Ok(result)
 }
 
 impl Search<'_, '_> {
@@ -184,12 +213,13 @@ impl Search<'_, '_> {
     }
 
     /// Gives each goal its next stage, unless one has none left.
-    fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
+    pub(crate) fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
         let mut attempts = Vec::new();
         for goal in goals.iter().copied() {
             let (class, case) =
                 (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
-            let Some(stage) = Stage::after(self.n_failures(goal), class, case, effort, self.is_complete)
+            let Some(stage) =
+                Stage::after(self.n_failures(goal), class, case, &self.candidates, effort, self.is_complete)
             else {
                 return self.give_up(goal);
             };
@@ -284,7 +314,7 @@ impl Search<'_, '_> {
             .any(|it| *it != goal.conjunct && !self.candidates.is_dropped(*it))
     }
 
-    fn n_failures(&self, goal: GoalId) -> usize {
+    pub(crate) fn n_failures(&self, goal: GoalId) -> usize {
         self.n_failures.get(&goal).copied().unwrap_or_default()
     }
 
@@ -316,14 +346,17 @@ impl Search<'_, '_> {
     }
 
     /// What to report for a failed goal. If its property was not preserved before, that step says more.
-    fn reported_failure(&self, goal: GoalId) -> GoalId {
-        self.failed_steps.get(&goal.conjunct).copied().unwrap_or(goal)
+    pub(crate) fn reported_failure(&self, goal: GoalId) -> GoalId {
+        let is_state = self.induction.cases()[goal.case].kind == CaseKind::State;
+        self.failed_steps.get(&goal.conjunct).copied().filter(|_| is_state).unwrap_or(goal)
     }
 
     /// Drops the conjunct of a goal, unless it is a property that may yet follow from the others.
     fn give_up(&mut self, goal: GoalId) {
         let is_step = self.induction.cases()[goal.case].kind == CaseKind::Step;
-        if is_step && self.candidates.all[goal.conjunct].class == Class::Property {
+        let is_property = self.candidates.all[goal.conjunct].class == Class::Property;
+        let is_first = self.given_up.iter().flatten().all(|it| it.conjunct != goal.conjunct);
+        if is_step && is_property && is_first {
             self.induction.set_implied(goal.conjunct, true);
             if self.induction.is_implied(goal.conjunct) {
                 self.failed_steps.insert(goal.conjunct, goal);
@@ -332,6 +365,11 @@ impl Search<'_, '_> {
         }
 
         let failure = self.reported_failure(goal);
+        if let Some(given_up) = self.given_up.as_mut().filter(|_| is_property) {
+            self.induction.set_implied(goal.conjunct, false);
+            given_up.insert(failure);
+            return;
+        }
         let candidate = &mut self.candidates.all[goal.conjunct];
         tracing::debug!(?candidate.origin, "dropped at {}", self.induction.path(failure).join(" "));
         candidate.failure = Some(failure);

@@ -47,6 +47,7 @@ enum Selection {
 
 /// One attempt at a goal.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the settings are independent")]
 pub(crate) struct Stage {
     effort: Effort,
     selection: Selection,
@@ -57,6 +58,8 @@ pub(crate) struct Stage {
     hides_arithmetic: bool,
     /// Whether quantifiers over the indices of a sequence get the last one as an instance.
     has_ends: bool,
+    /// Whether the known members of a set are counted one by one, in place of the axioms that compare sets.
+    counts_members: bool,
     depth: [u32; 2],
     rlimit: u32,
 }
@@ -69,6 +72,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         simplifies: true,
         hides_arithmetic: false,
         has_ends: false,
+        counts_members: false,
         depth: [12, 24],
         rlimit,
     }
@@ -93,6 +97,9 @@ const LEMMAS: Stage = Stage { simplifies: false, ..usual(Effort::Stated, Selecti
 
 /// The stated candidates with the laws of thresholds, if there are any.
 const THRESHOLDS: Stage = Stage { hides_arithmetic: true, depth: [5, 12], ..STATED };
+
+/// For an action that picks distinct members, if a property is about sizes.
+const MEMBERS: Stage = Stage { counts_members: true, triggers: Triggers::Members, ..ALL };
 
 /// With many quantified hypotheses, each generation of instances is several times as large as the one before, and a proof
 /// seldom needs many. Which of these succeeds is largely chance.
@@ -136,6 +143,7 @@ impl Stage {
         n_failures: usize,
         class: Class,
         case: &Case,
+        candidates: &Candidates,
         effort: Effort,
         is_complete: bool,
     ) -> Option<Self> {
@@ -157,6 +165,14 @@ impl Stage {
             && has_thresholds(&case.hypotheses)
         {
             all.insert(position, THRESHOLDS);
+        }
+        if let Some(position) = all.iter().position(|it| it.selection == Selection::All)
+            && n_failures > position
+            && class == Class::Property
+            && case.hypotheses.iter().any(|it| it.role == Role::Premise && separates_witnesses(&it.formula))
+            && candidates.all.iter().any(|it| it.class == Class::Property && has_count(&it.formula))
+        {
+            all.insert(position + 1, MEMBERS);
         }
         all.get(n_failures).copied().filter(|it| it.effort <= effort)
     }
@@ -225,7 +241,9 @@ impl Selector<'_> {
         }
 
         // Each length that this axiom meets gets a further index.
-        if stage.selection == Selection::Support && !formulas.iter().any(|it| compares_with_empty_sequence(it)) {
+        if stage.selection == Selection::Support
+            && !formulas.iter().any(|it| compares_with_empty_sequence(it))
+        {
             attempt.using.retain(|it| it != "axiom EmptySequence");
         }
 
@@ -471,7 +489,10 @@ fn with_facts(
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        "axiom Removal" => stage.counts_members,
+        "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize" if stage.counts_members => false,
         "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
+        "axiom Length" if mentions(&[LISTING]) => true,
         "axiom FarRemainder" if is_first => false,
         _ if hides_thresholds && symbols(&axiom.formula).iter().any(|it| is_count(it)) => false,
         // It compares each sequence with each range. Simplification has already computed most lengths.
@@ -532,6 +553,12 @@ fn has_finite_choice(formula: &Term) -> bool {
             .subterms()
             .iter()
             .any(|it| it.op == Op::Choose && it.args[0].op != Op::Anything && compares(&it.args[1]))
+}
+
+/// Whether a guard says that two variables of the action differ.
+fn separates_witnesses(guard: &Term) -> bool {
+    let is_witness = |side: &Term| matches!(side.op, Op::Symbol(Symbol::Fresh(_), _));
+    guard.op == Op::Not && guard.args[0].op == Op::Equal && guard.args[0].args.iter().all(is_witness)
 }
 
 fn compares_with_empty_sequence(formula: &Term) -> bool {

@@ -14,7 +14,7 @@ use crate::text::Writer;
 /// Finds supports by evaluating state predicates on the steps of a model.
 pub trait Supports: Sync {
     /// A function that answers questions about these predicates, unless it cannot evaluate the goal.
-    fn among(&self, predicates: &[String]) -> Box<dyn FnMut(&SupportQuestion<'_>) -> Option<Support> + '_>;
+    fn among(&self, predicates: &[String]) -> Answerer<'_>;
 }
 
 /// Asks with which predicates an action preserves another. Each is given by its position.
@@ -39,7 +39,8 @@ pub struct Support {
     pub has_counterexample: bool,
 }
 
-type Answerer<'a> = Box<dyn FnMut(&SupportQuestion<'_>) -> Option<Support> + 'a>;
+/// Answers questions about one list of predicates.
+pub type Answerer<'a> = Box<dyn FnMut(&SupportQuestion<'_>) -> Option<Support> + 'a>;
 
 /// The supports of the goals of one search.
 pub(crate) struct GoalSupports<'a> {
@@ -56,6 +57,11 @@ pub(crate) struct GoalSupports<'a> {
 impl<'a> GoalSupports<'a> {
     pub(crate) fn new(source: &'a dyn Supports, names: Names) -> Self {
         Self { source, names, answerer: None, is_exact: Vec::new(), answers: BTreeMap::new() }
+    }
+
+    /// The support that was last found for a goal.
+    pub(crate) fn known(&self, goal: GoalId) -> Option<&Support> {
+        self.answers.get(&(goal.case, goal.conjunct))?.0.as_ref()
     }
 
     /// The support of a goal among the candidates that are not dropped, if it is about a step.
@@ -120,11 +126,12 @@ impl<'a> GoalSupports<'a> {
 }
 
 /// Whether an attempt has a candidate whenever it mentions its variables.
-fn is_type(candidate: &Candidate) -> bool {
+pub(crate) fn is_type(candidate: &Candidate) -> bool {
     matches!(candidate.class, Class::Type(_) | Class::Component(_) | Class::Finiteness)
 }
 
-fn exact_text(candidate: &Candidate, names: &Names) -> Option<String> {
+/// The text of a candidate, unless it is a step property or too large.
+pub(crate) fn exact_text(candidate: &Candidate, names: &Names) -> Option<String> {
     if let Origin::Formula(text) = &candidate.origin {
         return Some(text.clone());
     }
@@ -135,7 +142,7 @@ fn exact_text(candidate: &Candidate, names: &Names) -> Option<String> {
 }
 
 /// The formula that a candidate is a conjunct of. A property of a configuration has the name of its definition.
-fn whole_text(candidate: &Candidate) -> String {
+pub(crate) fn whole_text(candidate: &Candidate) -> String {
     let (Origin::Theorem(text) | Origin::Conjunction(text) | Origin::Formula(text)) = &candidate.origin;
     text.clone()
 }

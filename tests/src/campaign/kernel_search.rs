@@ -61,6 +61,7 @@ impl KernelSearch {
             samples: &[],
             effort: Effort::Strengthened,
             is_complete: false,
+            lists_open_goals: false,
             supports: None,
             on_proof: &|_| {},
         };

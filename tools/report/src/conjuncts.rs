@@ -1,6 +1,9 @@
 //! The report of `paxprove try`: an answer for each property and conjunct, with its evidence.
 
+pub mod open_steps;
+
 use anyhow::Result;
+use engine::conjuncts::skeleton::OpenStep;
 use engine::conjuncts::{Answer, Judged, Judgment, N_SHOWN_STEPS, Obstacle, Origin, SOURCE, Support};
 use engine::driver::{Front, Purpose, Run};
 use engine::exit::ExitStatus;
@@ -36,10 +39,23 @@ pub struct Report<'a> {
     errors: Vec<String>,
     /// The properties, and then the conjuncts.
     answers: Vec<Explained<'a>>,
+    /// The steps of the induction that have neither a proof nor a counterexample, if no formula has one.
+    open_steps: Vec<ListedStep>,
     /// The assumptions that the proofs need, and that the module does not state.
     implicit_assumptions: Vec<AssumedSort<'a>>,
     /// The backup of the module, if `--write` has changed it.
     backup: Option<&'a str>,
+}
+
+/// A conjunct that an action is not proved to preserve, or the initial predicate to establish.
+#[derive(Serialize, JsonSchema)]
+struct ListedStep {
+    /// Its id, for `explain`.
+    id: String,
+    /// What it states.
+    claim: String,
+    /// Whether it has had all attempts, before the work ran out.
+    is_given_up: bool,
 }
 
 /// A formula with its answer.
@@ -201,6 +217,7 @@ impl AnswersSoFar {
             summary: self.summary(reason),
             errors: Vec::new(),
             answers: Vec::new(),
+            open_steps: Vec::new(),
             implicit_assumptions: Vec::new(),
             backup: None,
         })?;
@@ -236,6 +253,9 @@ pub fn render_rest(
         let selected: Vec<&Judged> = judged.iter().filter(|it| is_selected(run, it)).collect();
         out.extend(selected.iter().map(|it| shown.render(&run.front, it, style)));
 
+        let open = judgment.open_steps();
+        out += &open_steps::list(&open, style);
+
         out.push('\n');
         crate::text::write_added_assumptions(&mut out, run);
         if selected.is_empty() {
@@ -247,11 +267,10 @@ pub fn render_rest(
         if shown.n_steps > N_SHOWN_STEPS && style.detail == 1 {
             out.push_str("note: `-v` shows the other counterexamples\n");
         }
-        out.extend(
-            backup
-                .map(|backup| format!("note: the module has the new conjuncts; its backup is `{backup}`\n")),
-        );
-        out = out + "next: " + &next_step(judgment, request, backup.is_some()) + "\n";
+        out.extend(backup.map(|backup| format!("note: the module is changed; its backup is `{backup}`\n")));
+        let next =
+            open_steps::next_step(&open).unwrap_or_else(|| next_step(judgment, request, backup.is_some()));
+        out = out + "next: " + &next + "\n";
     }
     run.front.unnamed.describe(&(out + &summary(judgment))) + "\n"
 }
@@ -270,12 +289,14 @@ pub fn render_json(judgment: &Judgment, backup: Option<&str>) -> Result<String> 
     let all = run.front.diagnostics.iter().chain(run.model.iter().flat_map(|it| &it.diagnostics));
     let errors = all.filter(|it| it.severity == Severity::Error && judged.is_empty());
 
+    let listed_step = |OpenStep { id, claim, is_given_up, .. }| ListedStep { id, claim, is_given_up };
     let report = Report {
         schema_version: SCHEMA_VERSION,
         exit_code: judgment.exit().code(),
         summary: summary(judgment),
         errors: errors.map(|it| short::format_diagnostic(&run.front.sources, it)).collect(),
         answers: judged.iter().map(|it| Explained::of(run, it)).collect(),
+        open_steps: judgment.open_steps().into_iter().map(listed_step).collect(),
         implicit_assumptions: assumed_sorts(run),
         backup,
     };
@@ -318,7 +339,7 @@ fn next_step(Judgment { run, judged, .. }: &Judgment, request: &Request, is_writ
     }
     if let Some(Judged { name, .. }) = first(|it| matches!(it, Answer::NotProved(Obstacle::Open { .. }))) {
         return format!(
-            "remove the obstacle of `{name}`; `--only ID` tries harder, and `paxprove explain ID` with the same file and conjuncts shows it"
+            "for the open obligation of `{name}`, `--only ID` tries harder, and `paxprove explain ID` with the same file and conjuncts shows it"
         );
     }
 

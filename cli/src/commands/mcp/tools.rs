@@ -55,6 +55,19 @@ const TIME_LIMIT: Parameter = optional(
 );
 const VERBOSE: Parameter = optional("verbose", Kind::Flag, Some("--verbose"), "Show every finding in full.");
 
+const CONJUNCTS: Parameter =
+    optional("conjuncts", Kind::Texts, None, "State predicates in TLA+, or names of definitions.");
+const ONLY: Parameter =
+    optional("only", Kind::Texts, Some("--only"), "The ids of the only theorems or obligations to work on.");
+const SEARCH: Parameter =
+    optional("search", Kind::Count, Some("--search"), "The scale of all budgets; 10 by default.");
+const RLIMIT: Parameter = optional(
+    "rlimit",
+    Kind::Count,
+    Some("--rlimit"),
+    "The budget of the largest solver call, in resource units.",
+);
+
 const TOOLS: [Tool; 5] = [
     Tool {
         name: "check",
@@ -70,7 +83,22 @@ const TOOLS: [Tool; 5] = [
         name: "prove",
         description: "Checks the model, then searches for a proof of its properties for all sizes. It may take a \
                       minute. Only a last line that starts with PROVED is a proof.",
-        parameters: &[FILE, CONFIG, INCLUDE, TIME_LIMIT, VERBOSE],
+        parameters: &[
+            FILE,
+            CONFIG,
+            INCLUDE,
+            ONLY,
+            SEARCH,
+            RLIMIT,
+            optional(
+                "require_steps",
+                Kind::Flag,
+                Some("--require-steps"),
+                "Fail unless every written step is proved.",
+            ),
+            TIME_LIMIT,
+            VERBOSE,
+        ],
     },
     Tool {
         name: "try",
@@ -78,7 +106,7 @@ const TOOLS: [Tool; 5] = [
                       seconds. Each is false, not inductive, not proved or proved, with the evidence.",
         parameters: &[
             FILE,
-            optional("conjuncts", Kind::Texts, None, "State predicates in TLA+, or names of definitions."),
+            CONJUNCTS,
             optional("all", Kind::Flag, Some("--all"), "Try to prove the others despite a counterexample."),
             optional(
                 "write",
@@ -86,8 +114,17 @@ const TOOLS: [Tool; 5] = [
                 Some("--write"),
                 "Save the conjuncts in the module, with a backup.",
             ),
+            optional(
+                "skeleton",
+                Kind::Flag,
+                Some("--skeleton"),
+                "If steps stay open, save the conjuncts and a lemma for each step, with a backup.",
+            ),
             CONFIG,
             INCLUDE,
+            ONLY,
+            SEARCH,
+            RLIMIT,
             TIME_LIMIT,
             VERBOSE,
         ],
@@ -99,11 +136,14 @@ const TOOLS: [Tool; 5] = [
         parameters: &[
             Parameter {
                 is_required: true,
-                ..optional("what", Kind::Text, None, "An obligation id, or a code.")
+                ..optional("what", Kind::Text, None, "The id of an obligation or of an open step, or a code.")
             },
             OPTIONAL_FILE,
+            CONJUNCTS,
             CONFIG,
             INCLUDE,
+            SEARCH,
+            RLIMIT,
             TIME_LIMIT,
         ],
     },

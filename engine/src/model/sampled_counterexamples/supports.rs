@@ -83,13 +83,13 @@ impl SampledInstance {
 
         // The two provers divide an action into different parts.
         let names: Vec<&str> = formulas.stepper.actions().map(|(name, _)| name.as_str()).collect();
-        let named = |part: &str| (0..names.len()).filter(|it| names[*it] == part).collect::<Vec<_>>();
-        let mut by_part = question.action.rsplit('.').map(named);
+        let actions_of = |part: &str| (0..names.len()).filter(|it| names[*it] == part).collect::<Vec<_>>();
+        let mut by_part = question.action.rsplit('.').map(actions_of);
         let actions = by_part.find(|it| !it.is_empty()).unwrap_or_else(|| (0..names.len()).collect());
 
         // An answer must not depend on the earlier questions, or an edit would change the queries of other goals.
         mutator.seed(0);
-        let mut support = invariants(&Vec::from_iter(known.iter().copied()));
+        let mut support = invariants(&known.iter().copied().collect::<Vec<_>>());
         let mut search = SupportSearch {
             formulas,
             mutator,

@@ -27,7 +27,7 @@ pub(super) fn lines(
 
     match (initial, &violation.trace.steps[..]) {
         (Some(initial), [before, after]) => {
-            lines.extend(step_lines(model, violation, initial, before, after))
+            lines.extend(step_lines(model, violation, initial, before, after));
         }
         _ => lines.extend(violation.trace.render_changes(model).lines().map(str::to_owned)),
     }

@@ -1,4 +1,4 @@
-//! Guesses why the solver leaves open an obligation that has no counterexample.
+//! Describes an obligation that has no counterexample, and that the solver leaves open.
 #![allow(clippy::wildcard_enum_match_arm, reason = "few constructs are hard for a solver")]
 
 use lang::typed::{Arithmetic, Expr, ExprKind as K, Form, Quantifier};
@@ -27,15 +27,11 @@ pub(super) fn obstacle(prover: &Prover<'_>, idx: ObligationIdx) -> Obstacle {
         .or_else(|| hardest_construct(program, premises.filter(|it| it.has(Form::State)), false));
     let cause = match (&obligation.undefined, hardest) {
         (Some(undefined), _) => undefined_cause(program, undefined),
-        (None, Some((term, advice))) => format!("probably `{}`: {advice}", as_written(prover, &term)),
+        (None, Some((term, kind))) => format!("it has {kind}: `{}`", as_written(prover, &term)),
         (None, None) if has_model => {
-            "the solver has a counterexample that the evaluator does not confirm; a conjunct is probably \
-             missing, such as the type of a variable"
-                .to_owned()
+            "the solver has a counterexample that the evaluator does not confirm".to_owned()
         }
-        (None, None) => {
-            "no construct stands out: it may fail in a larger instance, or need a lemma".to_owned()
-        }
+        (None, None) => "the solver has found neither a proof nor a counterexample".to_owned(),
     };
 
     let [step, ..] = obligation.kind.descriptions();
@@ -51,8 +47,8 @@ pub(super) fn obstacle(prover: &Prover<'_>, idx: ObligationIdx) -> Obstacle {
 /// The start of the source text of a term, on one line.
 fn as_written(prover: &Prover<'_>, term: &Expr) -> String {
     let mut text = prover.front.sources.text(term.span).split_whitespace().collect::<Vec<_>>().join(" ");
-    if !text.contains([' ', '(']) {
-        // Rewriting has made the term from a name.
+    if !text.contains([' ', '(']) || text.contains('@') {
+        // Rewriting has made the term from a name, or from the parts of an `EXCEPT`.
         text = print::formula(&prover.pool.decomposition.program, term);
     }
     if let Some((cut, _)) = text.char_indices().nth(MAX_TERM) {
@@ -78,7 +74,7 @@ fn undefined_cause(program: &Program, UndefinedTerm { term, remedy }: &Undefined
     }
 }
 
-/// The construct of some formulas that solvers are weakest on, with advice.
+/// The construct of some formulas that solvers are weakest on, with its kind.
 fn hardest_construct<'e>(
     program: &Program,
     formulas: impl IntoIterator<Item = &'e Expr>,
@@ -87,40 +83,34 @@ fn hardest_construct<'e>(
     let mut hardest: Option<(usize, &str, Expr)> = None;
     for formula in formulas {
         expr::any(formula, &mut |part| {
-            if let Some((rank, advice)) = difficulty(program, part, is_goal)
+            if let Some((rank, kind)) = difficulty(program, part, is_goal)
                 && hardest.as_ref().is_none_or(|(best, ..)| rank < *best)
             {
-                hardest = Some((rank, advice, part.clone()));
+                hardest = Some((rank, kind, part.clone()));
             }
             false
         });
     }
 
-    hardest.map(|(_, advice, term)| (term, advice))
+    hardest.map(|(_, kind, term)| (term, kind))
 }
 
-/// The rank of a hard construct, the hardest first, and what helps with it.
+/// The rank of a hard construct, the hardest first, and its kind.
 fn difficulty(program: &Program, e: &Expr, is_goal: bool) -> Option<(usize, &'static str)> {
     let is_variable = |side: &Expr| !matches!(side.kind, K::Int(_));
     Some(match &e.kind {
-        K::Apply(operator, ..) if program.is_recursive(*operator) => {
-            (0, "a recursive definition needs a lemma, or a conjunct without it")
-        }
+        K::Apply(operator, ..) if program.is_recursive(*operator) => (0, "a recursion"),
         K::Arithmetic(Arithmetic::Multiply, a, b) if is_variable(a) && is_variable(b) => {
-            (1, "nonlinear arithmetic needs a lemma")
+            (1, "nonlinear arithmetic")
         }
         K::Arithmetic(Arithmetic::Divide | Arithmetic::Modulo | Arithmetic::Power, _, b)
             if is_variable(b) =>
         {
-            (1, "nonlinear arithmetic needs a lemma")
+            (1, "nonlinear arithmetic")
         }
-        K::Cardinality(_) | K::IsFinite(_) => {
-            (2, "state that the set is finite, or speak of its members instead")
-        }
-        K::Choose(..) => (3, "state what is known of the chosen value"),
-        K::Quantifier(Quantifier::Exists, ..) if is_goal => {
-            (4, "the solver must guess a witness; name it with a term or a function")
-        }
+        K::Cardinality(_) | K::IsFinite(_) => (2, "the size of a set"),
+        K::Choose(..) => (3, "a choice"),
+        K::Quantifier(Quantifier::Exists, ..) if is_goal => (4, "a witness to find"),
         _ => return None,
     })
 }

@@ -15,22 +15,16 @@ use anyhow::Result;
 use eval::evaluate::{Bounds, Evaluator, Moment};
 use eval::instance::Instance;
 use lang::typed::{ConstantId, ExprKind, ImplicitAssumptionKind, Module};
-use solver::discharge::Round;
 use vcgen::decompose::{Decomposition, DerivationId, assume_finite, with_finiteness};
 
 use crate::model::assumptions::{Exclusion, Strength, add_model_assumptions};
 use crate::model::sampled_counterexamples::SampledCounterexample;
-use crate::search::pool::{Assumptions, Goal, GoalId, Status};
+use crate::search::pool::{Assumptions, Goal, GoalId};
 use crate::search::prover::Prover;
-use crate::search::prover::solve::Effort;
 
 /// The classes of assumptions that may be added, weakest first.
 pub(in crate::search) const STRENGTHS: [Strength; 3] =
     [Strength::Relations, Strength::Bounds, Strength::Values];
-/// The maximum number of assumptions whose removal is tried.
-const MAX_TRIALS: usize = 6;
-/// Only a proof of fewer resource units is repeated with weaker assumptions.
-const CHEAP: u64 = 5_000_000;
 
 /// The values of the constants in a counterexample.
 #[derive(Clone, Copy)]
@@ -366,41 +360,5 @@ impl Prover<'_> {
             self.assumptions.conditions = self.adopt(module);
         }
         self.assumptions.weakest_excluding(&self.assumptions.conditions, constants)
-    }
-
-    /// Tries to drop each strong assumption that the proof of a goal uses, the strongest first, because an unsat
-    /// core need not name the weakest.
-    pub(in crate::search) fn weaken_assumptions(&mut self, goal: GoalId) -> Result<()> {
-        let mut kept = self.assumptions.granted.clone();
-        for _ in 0..MAX_TRIALS {
-            let Some(proof) = self.pool.goals[goal].proof else { break };
-            let (uses, offered) =
-                (&self.pool.progress[&proof].uses, &self.pool.derivation(proof).premises.assumptions);
-            let Some(strongest) = uses.iter().copied().rfind(|fact| !kept.contains(fact)) else { break };
-            let cost: u64 =
-                self.required_obligations(proof).iter().map(|idx| self.pool.attempts[idx].rlimit).sum();
-            if cost >= CHEAP || !self.pool.progress[&proof].approach.liveness.is_empty() {
-                break;
-            }
-
-            // Later assumptions are stronger, so an unused one must not replace the dropped one.
-            let is_weaker = |fact: &usize| *fact < strongest || (*fact > strongest && uses.contains(fact));
-            let weaker: Assumptions = offered.iter().copied().filter(is_weaker).collect();
-            kept.insert(strongest);
-
-            // It must not use a theorem that has been proved with this one.
-            let position = self.pool.proofs.iter().position(|id| *id == proof).unwrap_or_default();
-            let mut premises = self.pool.premises(goal, &weaker, true);
-            premises.derivations.retain(|id| self.pool.proofs[..position].contains(id));
-            let Some(id) = self.derive(goal, premises) else { break };
-            self.solve(&[id], Effort::until_failure(Round::Cheap))?;
-
-            if self.pool.status(id) == Status::Complete {
-                self.pool.record_proof(id);
-                self.pool.proofs.swap_remove(position);
-                self.pool.goals[goal].proof = Some(id);
-            }
-        }
-        Ok(())
     }
 }

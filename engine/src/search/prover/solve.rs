@@ -472,12 +472,15 @@ impl Prover<'_> {
             return Ok(false);
         }
 
-        let used = self.pool.dependencies(required);
+        let mut used = self.pool.dependencies(required.iter().copied());
         let selection = self.selection_for(id);
         let is_met = |idx: &ObligationIdx| {
             self.pool.is_proved(*idx) || (self.is_due(*idx, round) && !self.is_selected(*idx, selection))
         };
         let is_complete = used.obligations.iter().all(is_met) && self.are_inherited(&used.inherited)?;
+        if is_complete && self.drop_unneeded_assumptions(&used)? {
+            used = self.pool.dependencies(required);
+        }
 
         // A derivation without a proof of its liveness properties is no proof, but needs no other alternative.
         let is_rejected = self.pool.derivation(id).plan.rejection.is_some();

@@ -19,6 +19,7 @@ use untyped::pool::Pool;
 use untyped::{Effort, Failure, Lemma, Proof, Request, Samples};
 
 use crate::assumptions::is_about_module;
+use crate::conjuncts::skeleton::OpenInduction;
 use crate::model::assumptions::Strength;
 use crate::model::sampled_counterexamples::supports::SampledSupports;
 use crate::model::sampled_states::SampledStates;
@@ -36,6 +37,8 @@ pub(in crate::search) struct Untyped {
     /// Each proof, with the implicit assumptions that it uses.
     pub(in crate::search) proofs: BTreeMap<GoalId, (Proof, Assumptions)>,
     failures: BTreeMap<GoalId, Failure>,
+    /// The open goals about each specification, if they have been listed.
+    pub(in crate::search) open_goals: Vec<OpenInduction>,
     /// The passes that each goal has had.
     passes: BTreeSet<(GoalId, PassKey)>,
     source: Option<kernel::Source>,
@@ -70,6 +73,8 @@ pub(in crate::search) struct Pass<'a> {
     pub(in crate::search) proposes_clauses: bool,
     /// Whether the author's conjuncts and the properties are meant to be inductive together.
     pub(in crate::search) is_complete: bool,
+    /// Whether all their goals that stay open are listed.
+    pub(in crate::search) lists_open_goals: bool,
 }
 
 impl Pass<'_> {
@@ -80,6 +85,7 @@ impl Pass<'_> {
         lemmas: &[],
         proposes_clauses: false,
         is_complete: true,
+        lists_open_goals: false,
     };
 }
 
@@ -88,6 +94,7 @@ impl Pass<'_> {
 struct PassKey {
     effort: Effort,
     proposes_clauses: bool,
+    lists_open_goals: bool,
     conjectures: Vec<String>,
     excluding: Assumptions,
 }
@@ -115,11 +122,12 @@ impl Prover<'_> {
         let key = |this: &Self, goal: GoalId| PassKey {
             effort: pass.effort,
             proposes_clauses: pass.proposes_clauses,
+            lists_open_goals: pass.lists_open_goals,
             conjectures: pass.conjectures.to_vec(),
             excluding: this.pool.goals[goal].excluding.clone(),
         };
         goals.retain(|goal| {
-            self.plan.searches_untyped
+            (self.plan.searches_untyped || (pass.lists_open_goals && self.plan.may_prove_untyped))
                 && self.lacks_any_proof(*goal)
                 && !self.untyped.passes.contains(&(*goal, key(self, *goal)))
                 && self.pool.goals[*goal].excluding.is_disjoint(self.assumptions.conditions())
@@ -224,6 +232,7 @@ impl Prover<'_> {
             samples: &samples,
             effort: pass.effort,
             is_complete: pass.is_complete,
+            lists_open_goals: pass.lists_open_goals,
             supports: supports.as_ref().map(|it| it as _),
             on_proof: &on_proof,
         };
@@ -241,9 +250,16 @@ impl Prover<'_> {
         self.untyped.overheads.extend(goals.iter().map(|it| (*it, queries.overhead())));
         Work::KernelUnit.charge(queries.spent());
         self.keep_queries(queries);
+        if !outcome.open_goals.goals.is_empty() {
+            let open = std::mem::take(&mut outcome.open_goals);
+            self.untyped.open_goals.push(OpenInduction { open, assumptions });
+        }
 
         for (goal, name) in goals.iter().zip(&theorems) {
-            self.untyped.failures.extend(outcome.failures.remove(name).map(|it| (*goal, it)));
+            // A later pass may drop an open conjunct of the author before it learns that the goal needs it.
+            let names_conjunct = self.untyped.failures.get(goal).is_some_and(|it| it.stated.is_some());
+            let failure = outcome.failures.remove(name).filter(|it| it.stated.is_some() || !names_conjunct);
+            self.untyped.failures.extend(failure.map(|it| (*goal, it)));
             if let Some(proof) = outcome.proofs.swap_remove(name) {
                 let facts = &self.pool.decomposition.program.module.facts;
                 let used = offered
@@ -287,12 +303,12 @@ impl Prover<'_> {
         (0..before.len()).filter(is_known).map(|at| before[at].name.clone()).collect()
     }
 
-    /// The statements of some implicit assumptions, and of those about the sorts of constants.
+    /// The statements of the implicit assumptions about the sorts of constants, and of some others, the weakest first.
     pub(super) fn implicit_texts(&self, offered: &Assumptions) -> Vec<String> {
         let module = &self.pool.decomposition.program.module;
         let of_sorts =
             module.implicit_assumptions.iter().filter(|it| it.about == ImplicitAssumptionKind::Constant);
-        let texts = offered.iter().map(|it| &module.facts[*it].name).chain(of_sorts.map(|it| &it.statement));
+        let texts = of_sorts.map(|it| &it.statement).chain(offered.iter().map(|it| &module.facts[*it].name));
         let texts = texts.filter(|text| is_about_module(self.front, module, text));
         Vec::from_iter(texts.cloned().collect::<indexmap::IndexSet<_>>())
     }

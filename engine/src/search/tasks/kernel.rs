@@ -30,11 +30,14 @@ impl Search<'_, '_> {
             conjectures.extend(self.invariants.conjectures(&self.prover, effort == Effort::Thorough));
         }
         let proposes_clauses = self.prover.plan.proposes_clauses;
-        self.kernel_step(
-            goals,
-            share,
-            Pass { effort, conjectures: &conjectures, lemmas: &[], proposes_clauses, is_complete: false },
-        )
+        let pass = Pass {
+            effort,
+            conjectures: &conjectures,
+            proposes_clauses,
+            is_complete: false,
+            ..Pass::OF_CONJUNCTS
+        };
+        self.kernel_step(goals, share, pass)
     }
 
     /// The same for the goals that the induction of all conjuncts has left, such as lemmas.
@@ -44,6 +47,18 @@ impl Search<'_, '_> {
         }
         let conjectures = self.invariants.conjectures(&self.prover, false);
         self.kernel_step(goals, share, Pass { conjectures: &conjectures, ..Pass::OF_CONJUNCTS })
+    }
+
+    /// Lists the goals that the induction of all conjuncts leaves open, unless a counterexample says what to do first.
+    pub(in crate::search) fn list_open_goals(&mut self, share: Duration) -> Result<()> {
+        if self.prover.pool.goals.ids().any(|goal| self.answers.has_counterexample_to(&self.prover, goal)) {
+            return Ok(());
+        }
+        let goals = self.prover.members(Goals::Unproved);
+        // Its share is its own, since the steps before it use up the account when goals are open.
+        self.run_step("open goals", share, self.prover.plan.charge, |it| {
+            it.prover.prove_untyped(goals, Pass { lists_open_goals: true, ..Pass::OF_CONJUNCTS }, share)
+        })
     }
 
     fn kernel_step(&mut self, goals: Goals, share: Duration, pass: Pass<'_>) -> Result<()> {

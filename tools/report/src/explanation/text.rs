@@ -270,12 +270,9 @@ impl ExplanationWriter {
             }
             self.write_omitted_count(6, offers.len() - shown, "more");
         }
-        if let Some(lemma) = &explanation.lemma {
+        if explanation.lemma.is_some() {
             self.heading("TO PROVE IT BY HAND");
-            self.line(2, "put this lemma before the theorem, and add steps before its `QED`:");
-            for line in lemma.lines() {
-                self.line(2, line);
-            }
+            self.line(2, "`paxprove try FILE --skeleton` writes a lemma for each step that stays open");
         }
         self.heading("TO REPRODUCE");
         self.line(2, &explanation.reproduce);

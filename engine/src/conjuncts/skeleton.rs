@@ -1,0 +1,260 @@
+//! The open steps of an induction, and the *skeleton*: a lemma for each, which the author finishes with written steps.
+//!
+//! A skeleton is only text. The lemmas count once the kernel has checked their proofs, like any others.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, bail};
+use indexmap::{IndexMap, IndexSet};
+use lang::ast::{Unit, UnitKind};
+use lang::parse::parse;
+use lang::resolve::{UnparsedNames, resolve};
+use lang::resolved::Module;
+use serde::{Deserialize, Serialize};
+use untyped::{OpenGoal, OpenGoals};
+
+use super::{Answer, Judgment, Origin, actions, definitions_text, import_choices, theorem_name};
+use crate::driver::Front;
+use crate::load::add_standard;
+use crate::wording::listed;
+
+/// The start of the id of an open step.
+pub const ID_PREFIX: &str = "open.";
+/// The start of the name of the definition that the lemmas assume.
+const HYPOTHESES: &str = "Hypotheses";
+
+/// What the kernel has left open of the induction for one specification.
+#[derive(Clone, Debug)]
+pub(crate) struct OpenInduction {
+    pub(crate) open: OpenGoals,
+    /// The implicit assumptions that it could make.
+    pub(crate) assumptions: Vec<String>,
+}
+
+/// A conjunct that an action is not proved to preserve, or the initial predicate to establish, although all formulas
+/// are assumed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct OpenStep {
+    /// Its id, for `explain`.
+    pub id: String,
+    /// What it states, in words.
+    pub claim: String,
+    /// Whether it has had all attempts, before the work ran out.
+    pub is_given_up: bool,
+    /// The formulas that it needs on sampled states besides types, if there are samples.
+    pub support: Option<Vec<String>>,
+    /// The definition of what its lemma assumes of the state and of the constants.
+    pub hypotheses: String,
+    /// The lemma that closes it, with a proof to fill in. A step property has none.
+    pub lemma: Option<String>,
+}
+
+impl Judgment {
+    /// The steps that are open, unless a formula has a counterexample.
+    pub fn open_steps(&self) -> Vec<OpenStep> {
+        let inductions = self.run.proof.as_ref().map_or(&[][..], |proof| &proof.findings.open_goals);
+        let is_open = self.judged.iter().any(|it| matches!(it.answer, Answer::NotProved(_)));
+        if inductions.is_empty() || !is_open || self.judged.iter().any(|it| it.answer.is_counterexample()) {
+            return Vec::new();
+        }
+
+        let front = &self.run.front;
+        let module = resolve(&front.ast, &front.library, UnparsedNames::default()).value;
+        let defined = module.defs.iter().map(|it| &it.name).chain(module.facts.iter().map(|it| &it.name));
+        let mut writer = Writer { front, module: &module, names: defined.cloned().collect() };
+        inductions.iter().flat_map(|induction| writer.steps(induction)).collect()
+    }
+
+    /// The text of the module with the new conjuncts and the skeleton. The theorems that need the lemmas move behind
+    /// them.
+    pub fn with_skeleton(&self, steps: &[OpenStep]) -> Result<String> {
+        let front = &self.run.front;
+        let file = front.ast.span.file;
+        let written = parse(file, &front.sources.files[file].text).value.units;
+        let has_variables =
+            |units: &[Unit]| units.iter().any(|unit| matches!(unit.kind, UnitKind::Variables(_)));
+        if has_variables(&front.ast.units) && !has_variables(&written) {
+            bail!(
+                "a skeleton needs the translation of the algorithm in the file; run `paxprove translate` first"
+            );
+        }
+
+        let new = self.judged.iter().filter_map(|it| {
+            if let Origin::New(text) = &it.origin { Some((it.name.as_str(), text.as_str())) } else { None }
+        });
+        let conjuncts = definitions_text(new, &self.prelude);
+
+        let with_lemma = steps.iter().filter_map(|step| Some([&step.hypotheses, step.lemma.as_ref()?]));
+        let units: IndexSet<&str> = with_lemma.flatten().map(String::as_str).collect();
+        if units.is_empty() {
+            bail!("no open step has a lemma, so there is no skeleton to write");
+        }
+        let (n_new, skeleton) = (units.len(), Vec::from_iter(units).join("\n\n"));
+
+        let ModuleParts { start, theorems, end } = self.parts();
+        let mut first_error = None;
+        for imports in import_choices() {
+            let lines: Vec<String> = imports.iter().map(|name| format!("LOCAL INSTANCE {name}\n")).collect();
+            let parts = [&start, &conjuncts, &lines.concat(), &skeleton, &theorems];
+            let parts: Vec<&str> = parts.iter().map(|it| it.trim_end()).filter(|it| !it.is_empty()).collect();
+            let text = format!("{}\n{end}", parts.join("\n\n"));
+            match error_of(front, &text, &imports, &written, n_new) {
+                Some(error) => drop(first_error.get_or_insert(error)),
+                None => return Ok(text),
+            }
+        }
+        bail!("the skeleton is not written, since it has an error: {}", first_error.unwrap_or_default())
+    }
+
+    fn parts(&self) -> ModuleParts {
+        let root = &self.run.front.ast;
+        let text = &self.run.front.sources.files[root.span.file].text;
+        let line_start = |offset: u32| text[..offset as usize].rfind('\n').map_or(0, |end| end + 1);
+        let last_line = line_start(root.span.end.saturating_sub(1));
+
+        let is_unproved = |name: Option<&str>| {
+            self.judged
+                .iter()
+                .any(|it| name.is_none_or(|name| it.name == name) && !matches!(it.answer, Answer::Proved(_)))
+        };
+        let written = root.units.iter().filter(|unit| {
+            matches!(unit.kind, UnitKind::Theorem(_))
+                && unit.span.file == root.span.file
+                && (unit.span.end as usize) <= last_line
+        });
+
+        let (mut start, mut theorems, mut copied) = (String::new(), String::new(), 0);
+        for unit in written.skip_while(|unit| !is_unproved(theorem_name(unit))) {
+            let (first, end) = (unit.span.start as usize, unit.span.end as usize);
+            let gap = &text[copied..first];
+            let is_comment =
+                |line: &&str| line.starts_with("\\*") && line.ends_with('\n') && !line.contains("*)");
+            let n_comment_bytes: usize =
+                gap.split_inclusive('\n').rev().take_while(is_comment).map(str::len).sum();
+            let (stays, comments) = gap.split_at(gap.len() - n_comment_bytes);
+
+            // Both the theorem and the rest of its last line keep their columns, on which lists depend.
+            let indentation =
+                |offset: u32| " ".repeat(text[line_start(offset)..offset as usize].chars().count());
+            let is_line_end = text[end..].starts_with('\n');
+            start.extend([stays, &if is_line_end { String::new() } else { indentation(unit.span.end) }]);
+            theorems.extend([comments, &indentation(unit.span.start), &text[first..end], "\n\n"]);
+            copied = end;
+        }
+        start.push_str(&text[copied..last_line]);
+        ModuleParts { start, theorems, end: text[last_line..].to_owned() }
+    }
+}
+
+/// The text of a module, divided for a skeleton.
+struct ModuleParts {
+    /// All that comes before it.
+    start: String,
+    /// The theorems from the first unproved one on, with their comments.
+    theorems: String,
+    /// The last line of the module, and what follows it.
+    end: String,
+}
+
+/// The first error in a new text of the module. It must have each old unit unchanged, and at least `n_new` others.
+fn error_of(front: &Front, text: &str, imports: &[&str], old: &[Unit], n_new: usize) -> Option<String> {
+    let (mut sources, mut library) = (front.sources.clone(), front.library.clone());
+    for name in imports {
+        add_standard(name, &mut sources, &mut library);
+    }
+    let parsed = parse(sources.add("skeleton", text), text);
+    let resolved = resolve(&parsed.value, &library, UnparsedNames::default());
+    let mut all = parsed.diagnostics.into_iter().chain(resolved.diagnostics);
+    if let Some(error) = all.find(|it| it.severity == lang::diag::Severity::Error) {
+        return Some(error.message);
+    }
+
+    let new: BTreeSet<&str> = parsed.value.units.iter().map(|unit| sources.text(unit.span)).collect();
+    let is_whole = parsed.value.units.len() >= old.len() + n_new
+        && old.iter().all(|unit| new.contains(sources.text(unit.span)));
+    (!is_whole).then(|| "moving the theorems would change the module; put them at its end".to_owned())
+}
+
+/// Writes the lemmas of one module.
+struct Writer<'a> {
+    front: &'a Front,
+    module: &'a Module,
+    /// The names that are taken.
+    names: BTreeSet<String>,
+}
+
+impl Writer<'_> {
+    fn steps(&mut self, OpenInduction { open, assumptions }: &OpenInduction) -> Vec<OpenStep> {
+        let name = self.new_name(HYPOTHESES);
+        let conjuncts = assumptions.iter().chain(&open.invariants).map(|text| format!("\n  /\\ {text}"));
+        let hypotheses = format!("{name} =={}", conjuncts.collect::<String>());
+
+        // Several branches may have one lemma.
+        let mut lemmas = IndexMap::new();
+        let mut steps = Vec::new();
+        for goal in &open.goals {
+            let [kind, branch, conjunct] = &goal.path;
+            let conjunct = conjunct.split('#').next().unwrap_or(conjunct);
+            let (action, claim) = match branch.as_str() {
+                _ if kind == "init" => ("Init", format!("`{conjunct}` holds initially")),
+                "" => ("Next", format!("`Next` preserves `{conjunct}`")),
+                branch => (branch, format!("`{branch}` preserves `{conjunct}`")),
+            };
+            let is_numbered = kind == "init" && !branch.is_empty();
+            let id = format!("{ID_PREFIX}{}.{conjunct}", if is_numbered { branch } else { action });
+
+            let statement = if kind == "init" {
+                self.initial_statement(goal, assumptions)
+            } else {
+                self.step_statement(goal, &name)
+            };
+            let lemma = statement.map(|statement| {
+                let lemma = || self.lemma(&format!("{action}.{conjunct}"), &statement, goal);
+                lemmas.entry(statement.clone()).or_insert_with(lemma).clone()
+            });
+            let (is_given_up, support) = (goal.is_given_up, goal.support.clone());
+            steps.push(OpenStep { id, claim, is_given_up, support, hypotheses: hypotheses.clone(), lemma });
+        }
+        steps
+    }
+
+    fn step_statement(&self, goal: &OpenGoal, hypotheses: &str) -> Option<String> {
+        let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
+        let action =
+            actions::assumptions(self.module, &self.front.sources, &theorem.statement, &goal.path[1])?;
+
+        let text = goal.text.as_ref()?;
+        let is_name = text.chars().all(|it| it.is_alphanumeric() || it == '_');
+        let conclusion = if is_name { format!("{text}'") } else { format!("({text})'") };
+        Some(sequent(&[&[hypotheses.to_owned()], &action[..]].concat(), &conclusion))
+    }
+
+    fn initial_statement(&self, goal: &OpenGoal, assumptions: &[String]) -> Option<String> {
+        let name = goal.path[1].split(['.', '#']).next()?;
+        let init = self.module.defs.iter().find(|def| def.name == name && def.params.is_empty())?;
+        Some(sequent(&[assumptions, std::slice::from_ref(&init.name)].concat(), goal.text.as_ref()?))
+    }
+
+    fn lemma(&mut self, title: &str, statement: &str, goal: &OpenGoal) -> String {
+        let name = self.new_name(&title.replace(|it: char| !it.is_ascii_alphanumeric(), "_"));
+        let comment = match goal.support.as_deref() {
+            Some([]) | None => String::new(),
+            Some(support) => {
+                format!("\\* On sampled states, this step needs {}.\n", listed(support).replace('`', ""))
+            }
+        };
+        format!("{comment}LEMMA {name} ==\n{statement}\n<1> QED")
+    }
+
+    fn new_name(&mut self, wanted: &str) -> String {
+        let wanted =
+            if wanted.starts_with(char::is_alphabetic) { wanted.to_owned() } else { format!("Step{wanted}") };
+        let mut names =
+            [wanted.clone()].into_iter().chain((2..u32::MAX).map(|number| format!("{wanted}_{number}")));
+        names.find(|name| self.names.insert(name.clone())).unwrap_or_default()
+    }
+}
+
+fn sequent(assumptions: &[String], conclusion: &str) -> String {
+    format!("  ASSUME {}\n  PROVE  {conclusion}", assumptions.join(",\n         "))
+}
