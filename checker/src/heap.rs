@@ -31,6 +31,11 @@ pub(crate) use self::symmetry::Symmetry;
 use self::trees::Flattened;
 pub(crate) use self::trees::Tree;
 
+/// The number of words from which building a value counts as work of its own, and how many of them take as long as a
+/// step. Otherwise a search whose values grow with its depth would run far beyond its budget.
+const LARGE_VALUE: usize = 64;
+const WORDS_PER_STEP: usize = 8;
+
 /// A value in some [`Heap`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Id(pub(crate) u32);
@@ -481,6 +486,9 @@ impl Heap {
     #[inline]
     pub(crate) fn finish(&mut self, kind: Kind, mark: usize) -> Id {
         let words = &self.stack[mark..];
+        if words.len() >= LARGE_VALUE {
+            budget::Work::CompiledStep.charge((words.len() / WORDS_PER_STEP) as u64);
+        }
         let hash = hash_words(kind, words);
         let last_slot = self.table.len() - 1;
         let mut slot = hash as usize & last_slot;
