@@ -9,6 +9,9 @@ use crate::program::Outcome;
 const CAVEATS: [&str; 5] = ["evaluation errors", "never took", "warning: ", "written step", NOT_RUN];
 
 const NOT_RUN: &str = "checks not run";
+/// The exit codes for a false theorem, and for a vacuous one or a dead action.
+const VIOLATED: i32 = 1;
+const VACUOUS: i32 = 7;
 
 /// The result for an unedited example.
 pub(super) struct Standing {
@@ -58,20 +61,28 @@ impl Standing {
         if edited.has_crashed() && !self.has_crashed {
             return Some("an internal error".to_owned());
         }
-        if let Some(name) = self.unproved.iter().find(|name| is_proved(edited, name)) {
+        // A written proof is about the module's own definitions, for which the theorem may well be true.
+        if edited.last_line.contains("about the module without replacements") {
+            return None;
+        }
+        // If an edit keeps a check from running, the last line can only say so. That excuses no false theorem.
+        let admits_new_gap = edited.last_line.contains(NOT_RUN) && !self.caveats.contains(NOT_RUN);
+        let is_excused = admits_new_gap && self.exit_code == Some(VACUOUS);
+        if let Some(name) = self.unproved.iter().find(|name| is_proved(edited, name) && !is_excused) {
             return Some(format!("`{name}` is proved"));
         }
         if edited.exit_code != Some(0) {
             return None;
         }
         if let Some(code) = self.exit_code.filter(|code| *code != 0) {
-            return Some(format!("the exit code is 0 instead of {code}"));
+            let is_fault = !admits_new_gap || code == VIOLATED;
+            return is_fault.then(|| format!("the exit code is 0 instead of {code}"));
         }
         if claims_all_sizes(edited) && !self.claims_all_sizes {
             return Some("the scope is all sizes".to_owned());
         }
         let remaining = caveats(edited);
-        if remaining.contains(NOT_RUN) && !self.caveats.contains(NOT_RUN) {
+        if admits_new_gap {
             // The report admits that it has not looked for what it found before.
             return None;
         }
