@@ -53,6 +53,12 @@ fn too_small_a_budget_proves_nothing() {
 }
 
 #[test]
+fn a_small_module_is_proved_with_little_memory() {
+    let (code, text) = run_on_module("little-memory", SOUND, &["--memory", "300", "--cache", "off"]);
+    assert_eq!(code, 0, "{text}");
+}
+
+#[test]
 fn too_little_memory_proves_nothing() {
     let (code, text) = run_on_module("memory", SOUND, &["--memory", "1", "--timeout", "1"]);
     assert_eq!(code, 3, "{text}");

@@ -9,6 +9,7 @@
 use std::borrow::Cow;
 use std::hash::{DefaultHasher, Hasher};
 use std::io::{self, Read, Write};
+use std::panic::catch_unwind;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
@@ -23,14 +24,15 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use crate::depth::DepthBoundedZ3;
+use crate::panic_text;
 use crate::script::Script;
 
 /// Begins each frame; the digit is the version of the protocol.
 const MAGIC: [u8; 4] = *b"pxw1";
 /// Longer frames are rejected as corrupt.
 const MAX_FRAME: u32 = 1 << 30;
-/// Address space that a worker needs in addition to the solver's memory limit: stacks, code, allocator
-/// reserves.
+/// Address space that a worker needs in addition to the solver's memory limit and its stack: code, and the
+/// reserves of the allocators.
 const ADDRESS_SLACK_MB: u64 = 1536;
 /// Settings for the C library's allocator, which Z3 uses. Each check creates a context with large tables;
 /// these settings reuse their memory instead of returning it to the system.
@@ -79,7 +81,9 @@ pub fn serve_with(
     budget::threads::builder().spawn(move || {
         for bytes in inbox {
             let start = process_time();
-            let result = handle_request(&bytes, make_backend);
+            // If this thread ended without a reply, the parent would wait for one until its time is up.
+            let result = catch_unwind(|| handle_request(&bytes, make_backend))
+                .unwrap_or_else(|payload| Err(SolverError::Internal(panic_text(&*payload))));
             let time = process_time().saturating_sub(start);
             let reply = Reply { fingerprint: fingerprint(&bytes), result, time };
             let sent = postcard::to_stdvec(&reply)
@@ -120,7 +124,8 @@ fn bound_memory(memory_mb: u32) -> Result<(), SolverError> {
         return Ok(());
     }
 
-    platform::memory::set_limit(u64::from(memory_mb) + ADDRESS_SLACK_MB)
+    let stack_mb = (*budget::threads::STACK_BYTES >> 20) as u64;
+    platform::memory::set_limit(u64::from(memory_mb) + stack_mb + ADDRESS_SLACK_MB)
         .map_err(|error| SolverError::Internal(format!("the worker cannot limit its memory: {error}")))
 }
 
