@@ -17,7 +17,7 @@ use untyped::triggers::Selective;
 #[test]
 fn all_libraries_can_be_extended_together() {
     let text = "---- MODULE Example ----\nEXTENDS TLAPS, Strategies, FiniteSetTheorems, FunctionTheorems, FoldsTheorems, \
-        FiniteSetsExtTheorems, SequenceTheorems, SequencesExtTheorems, BagsTheorems\n====\n";
+        FiniteSetsExtTheorems, SequenceTheorems, SequencesExtTheorems, BagsTheorems, BagsExtTheorems\n====\n";
     let loaded = load_text("Example.tla", text.to_owned(), &[]).expect("a module");
     assert!(elaborate(&loaded).proofs.claims.len() > 300);
 
