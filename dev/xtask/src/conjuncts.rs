@@ -18,6 +18,8 @@ struct Model<'a> {
     checkout: String,
     module: &'a str,
     config: &'a str,
+    /// The properties that the conjuncts are written for. Without any, they are for all safety properties.
+    targets: Vec<&'a str>,
 }
 
 /// Judges the conjuncts of the named models, or of all.
@@ -36,7 +38,7 @@ pub(crate) fn conjuncts(checkouts: &str, names: &[&str]) -> Result<(), Problem> 
     let mut times_of_proofs = Vec::new();
     for model in &models {
         let (report, time) = judge(&program, &folder, Path::new(checkouts), model)?;
-        let answers = answers_of(&report);
+        let answers = answers_of(&report, &model.targets);
         let n_proved = answers.iter().filter(|answer| **answer == "proved").count();
         let result = result_of(&answers);
         print(&format!(
@@ -61,10 +63,12 @@ pub(crate) fn conjuncts(checkouts: &str, names: &[&str]) -> Result<(), Problem> 
 fn parse_list(list: &str) -> Result<Vec<Model<'_>>, Problem> {
     let mut models = Vec::new();
     for line in list.lines().skip(1) {
-        let [name, repository, _commit, module, config] = line.split('\t').collect::<Vec<_>>()[..] else {
-            return Err(format!("`{FOLDER}/models.tsv` has a line without five fields: {line}"));
+        let [name, repository, _commit, module, config, targets] = line.split('\t').collect::<Vec<_>>()[..]
+        else {
+            return Err(format!("`{FOLDER}/models.tsv` has a line without six fields: {line}"));
         };
-        models.push(Model { name, checkout: repository.replace('/', "+"), module, config });
+        let targets = targets.split(' ').filter(|it| *it != "all").collect();
+        models.push(Model { name, checkout: repository.replace('/', "+"), module, config, targets });
     }
     Ok(models)
 }
@@ -83,18 +87,21 @@ fn judge(
     let conjuncts = folder.join(format!("{}.conjuncts", model.name));
     let conjuncts = conjuncts.to_string_lossy();
     let input = ["try", model.module, "--config", model.config, "--from", &conjuncts];
-    let options = ["-j", "1", "--cache", "off", "--format", "json"];
+    let options = ["--all", "-j", "1", "--cache", "off", "--format", "json"];
 
     let before = processor_time().unwrap_or_default();
-    let report = run_for_json(program, &checkout, &[input, options].concat())?;
+    let report = run_for_json(program, &checkout, &[&input[..], &options].concat())?;
     Ok((report, processor_time().unwrap_or_default().saturating_sub(before)))
 }
 
-/// The answers of a report, without those for the liveness properties, which `try` leaves to `prove`.
-fn answers_of(report: &Value) -> Vec<&str> {
+/// The answers of a report for the conjuncts and the targets. `try` leaves liveness properties to `prove`.
+fn answers_of<'r>(report: &'r Value, targets: &[&str]) -> Vec<&'r str> {
     let is_liveness = |it: &Value| it["reason"].as_str().is_some_and(|reason| reason.contains("liveness"));
+    let is_wanted = |it: &Value| {
+        targets.is_empty() || it["is_property"] == false || targets.iter().any(|name| it["name"] == *name)
+    };
     let all = report["answers"].as_array().into_iter().flatten();
-    all.filter(|it| !is_liveness(it)).filter_map(|it| it["answer"].as_str()).collect()
+    all.filter(|it| is_wanted(it) && !is_liveness(it)).filter_map(|it| it["answer"].as_str()).collect()
 }
 
 /// The worst of some answers.
@@ -134,12 +141,21 @@ mod tests {
     #[test]
     fn the_result_is_the_worst_answer_about_safety() {
         let result =
-            |answer: Value| result_of(&answers_of(&json!({"answers": [{"answer": "proved"}, answer]})));
+            |answer: Value| result_of(&answers_of(&json!({"answers": [{"answer": "proved"}, answer]}), &[]));
         assert_eq!(result(json!({"answer": "not inductive"})), "not inductive");
         assert_eq!(result(json!({"answer": "not proved"})), "no answer");
         assert_eq!(
             result(json!({"answer": "not proved", "reason": "no search for a liveness proof"})),
             "proved"
         );
+    }
+
+    #[test]
+    fn other_properties_than_the_targets_do_not_count() {
+        let answer =
+            |name, is_property, answer| json!({"name": name, "is_property": is_property, "answer": answer});
+        let answers =
+            [answer("A", true, "proved"), answer("B", true, "false"), answer("C", false, "not proved")];
+        assert_eq!(answers_of(&json!({"answers": answers}), &["A"]), ["proved", "not proved"]);
     }
 }
