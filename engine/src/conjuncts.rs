@@ -276,7 +276,8 @@ pub fn judge_with(
 ) -> Result<Judgment> {
     let candidates = candidates(loaded, conjuncts);
     let (mut front, prelude) = well_formed(file, loaded, &candidates);
-    if front.has_errors() {
+    // An error of sort inference leaves a typed module, and the kernel may still prove the theorems that it concerns.
+    if front.typed.is_none() {
         return Ok(Judgment { run: Run { front, proof: None, model: None }, judged: Vec::new(), prelude });
     }
 
@@ -399,7 +400,7 @@ fn well_formed(file: &Path, loaded: &LoadedModule, candidates: &[(String, Origin
     }
 
     let mut fronts = import_choices().into_iter().skip(1).map(with);
-    fronts.find(|(front, _)| !front.has_errors()).unwrap_or(plain)
+    fronts.find(|(front, _)| front.typed.is_some()).unwrap_or(plain)
 }
 
 /// The sets of standard modules that may be imported for new conjuncts, the smallest first.
@@ -501,6 +502,11 @@ fn answers(run: &Run, origin: &dyn Fn(&str) -> Origin) -> Vec<Judged> {
             (TheoremStatus::Vacuous, _) => other("it holds only vacuously"),
             (TheoremStatus::Blocked { on }, Some(Answer::Proved(_)) | None) => {
                 other(&format!("it depends on {}", listed(on)))
+            }
+            (_, Some(Answer::Proved(_)) | None)
+                if decomposition.program.module.facts[plan.fact].rejection.is_some() =>
+            {
+                other("it has no sorts, and the kernel has not finished a proof")
             }
             (_, Some(Answer::Proved(_)) | None) => {
                 other(plan.rejection.as_ref().map_or("it was not attempted", |it| &it.message))

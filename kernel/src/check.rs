@@ -218,7 +218,7 @@ impl<'a> Checker<'a> {
             Rule::Recursion => return self.recursion(name, first).map(|(goals, it)| (goals, vec![it])),
             Rule::Postcondition => return self.postcondition(name, &step.formulas),
             Rule::JointInduction => return self.joint_induction(step).map(|(goals, it)| (goals, vec![it])),
-            Rule::Signature => return self.signature(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
+            Rule::Signature => return self.signature(step).map(|(goals, laws)| (goals.reduce().0, laws)),
             Rule::Law => return self.law(step).map(|(goals, law)| (goals.reduce().0, vec![law])),
             Rule::Sum => return self.folds(name).map(|laws| (Vec::new(), laws)),
             _ => {}

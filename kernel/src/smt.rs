@@ -8,6 +8,7 @@ mod axioms;
 mod definitions;
 mod encode;
 mod laws;
+mod offsets;
 mod printer;
 mod quantifiers;
 mod script;

@@ -10,6 +10,7 @@ pub mod canonical;
 pub mod cvc5;
 pub mod depth;
 pub mod discharge;
+mod guided;
 pub mod model;
 pub mod script;
 pub mod scripted;

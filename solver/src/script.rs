@@ -20,6 +20,8 @@ pub struct Script {
     pub rlimit: u32,
     /// Whether model-based quantifier instantiation is on.
     pub mbqi: bool,
+    /// Whether Z3's models select the instances of quantifiers, in place of its own instantiation.
+    pub is_guided: bool,
     /// The costs up to which quantifiers are instantiated at once, and at all.
     pub depth: [u32; 2],
     /// The number of Boolean constants `h0`, `h1`, ... that are assumed. An unsat core lists their numbers.
@@ -32,7 +34,8 @@ impl Script {
         let start = Instant::now();
         Z3::new()?;
         set_global_param("memory_max_size", &limits.memory_mb.to_string());
-        let run = || catch_unwind(|| self.solve(limits)).map_err(|payload| panic_text(&*payload));
+        let solve = || if self.is_guided { crate::guided::solve(self) } else { self.solve(limits) };
+        let run = || catch_unwind(solve).map_err(|payload| panic_text(&*payload));
         let result = with_thresholds(Some(self.depth), || with_z3_config(&Config::new(), run));
         let (answer, rlimit) = result.and_then(|answer| answer).map_err(SolverError::Internal)?;
         Ok(Check { answer, rlimit, time: start.elapsed() })

@@ -7,6 +7,8 @@ mod build;
 mod cvc5;
 #[path = "solver/discharge.rs"]
 mod discharge;
+#[path = "solver/guided.rs"]
+mod guided;
 #[path = "solver/in_process.rs"]
 mod in_process;
 #[cfg(target_os = "linux")]

@@ -12,7 +12,9 @@ use lang::resolved::proofs::LeafId;
 use solver::backend::{Backend, Check, Limits, SolverError};
 use steps::{Outcome, Request};
 use tests::expectations::{false_theorems, parse_expectations};
-use tests::kernel::{confirmed, elaborate, example, proved, usual_pool, written_example};
+use tests::kernel::{
+    confirmed, elaborate, example, proved, proved_as_conjuncts, usual_pool, written_example,
+};
 use tests::{Block, blocks, files, local_limits, root, soundness_blocks};
 use untyped::pool::Pool;
 use vcgen::vc::{Stage, Vc};
@@ -26,6 +28,7 @@ pub(crate) fn all() -> Vec<Example> {
     all.extend(of_page("side_conditions", check_rules));
     all.extend(of_page("side_conditions_of_liveness", check_rules));
     all.extend(of_page("search", check_search));
+    all.extend(of_page("conjuncts", check_conjuncts));
     all.extend(of_page("steps", check_steps));
     all.extend(of_page("side_conditions_of_steps", check_steps));
     all.extend(of_page("typing", check_typing));
@@ -57,6 +60,11 @@ fn check_rules(block: &str) {
 
 fn check_search(block: &str) {
     assert_eq!(proved(&example(block), &usual_pool()), BTreeSet::from_iter(parse_expectations(block).proved));
+}
+
+fn check_conjuncts(block: &str) {
+    let expected = BTreeSet::from_iter(parse_expectations(block).proved);
+    assert_eq!(proved_as_conjuncts(&example(block), &usual_pool()), expected);
 }
 
 fn check_steps(block: &str) {

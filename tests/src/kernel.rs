@@ -131,6 +131,15 @@ pub fn proved(front: &Front, pool: &Pool) -> BTreeSet<String> {
 
 /// The proofs that the search finds, by theorem.
 pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<String, Proof> {
+    search(front, pool, samples, if samples.is_empty() { Effort::Stated } else { Effort::Strengthened })
+}
+
+/// The theorems that the search proves if it takes them for an inductive invariant.
+pub fn proved_as_conjuncts(front: &Front, pool: &Pool) -> BTreeSet<String> {
+    search(front, pool, &[], Effort::Thorough).into_keys().collect()
+}
+
+fn search(front: &Front, pool: &Pool, samples: &[&dyn Samples], effort: Effort) -> BTreeMap<String, Proof> {
     let theorems = front.ast.units.iter().filter_map(|unit| {
         let UnitKind::Theorem(theorem) = &unit.kind else { return None };
         theorem.name.as_ref().map(|name| name.text.clone())
@@ -152,8 +161,8 @@ pub fn proofs(front: &Front, pool: &Pool, samples: &[&dyn Samples]) -> BTreeMap<
             lemmas: &[],
             may_propose: true,
             samples,
-            effort: if samples.is_empty() { Effort::Stated } else { Effort::Strengthened },
-            is_complete: false,
+            effort,
+            is_complete: effort == Effort::Thorough,
             lists_open_goals: false,
             supports: None,
             on_proof: &|theorem| announced.set(theorem.to_owned()).expect("one announcement"),

@@ -139,6 +139,7 @@ mod tests {
             text: "(assert false)".to_owned(),
             rlimit: 100,
             mbqi: false,
+            is_guided: false,
             depth: [1, 2],
             n_assumptions: 0,
         }

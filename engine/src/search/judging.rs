@@ -60,6 +60,11 @@ impl Search<'_, '_> {
             prover.pool.goals.ids().partition(|goal| prover.pool.subjects(*goal).is_empty());
         let is_due = |prover: &Prover<'_>, goal: GoalId| prover.pool.is_open(goal) && !prover.stop.is_set();
 
+        // Sorts would tell the specifications of these apart, but so does the kernel.
+        let mut without_sorts = lemmas.clone();
+        without_sorts.retain(|goal| prover.lacks_sorts(*goal) && prover.pool.goals[*goal].sampled.is_none());
+        prover.prove_untyped(without_sorts, Pass::OF_CONJUNCTS, prover.budget.left())?;
+
         for goal in lemmas {
             if is_due(prover, goal) {
                 answers.judge_alone(prover, goal)?;

@@ -216,7 +216,8 @@ pub struct Attempt {
     /// Whether a product of unknowns, or a quotient by one, is only known to be an integer.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub linear: bool,
-    /// Whether each universal quantifier over a range or a domain also has its instance for the last index.
+    /// Whether each universal quantifier over a range or a domain also has its instance for the last index, and
+    /// each that mentions `f[i + c]` has a copy in terms of `f[j]`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub ends: bool,
     /// Which terms trigger the instantiation of quantifiers.
@@ -230,6 +231,10 @@ pub struct Attempt {
     /// Whether the solver also uses model-based quantifier instantiation (MBQI).
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub mbqi: bool,
+    /// Whether the instances of quantifiers are selected by models of those before them. That implies `linear`,
+    /// and `mbqi` and `depth` have no effect.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub guided: bool,
     /// Where the extensionality axiom is instantiated.
     pub extensionality: Extensionality,
     /// The thresholds on instantiation cost, which grows with depth, for eager and for lazy quantifier

@@ -39,9 +39,9 @@ impl<'a> Checker<'a> {
         self.signature(step).map(|(goals, _)| goals)
     }
 
-    /// Reduces a step with the rule `signature` to its goals, and the law that is valid if they are.
+    /// Reduces a step with the rule `signature` to its goals, and the laws that are valid if they are.
     /// [`rules::signature()`] states the rule.
-    pub(super) fn signature(&mut self, step: &Step) -> Result<(Induction, Statement), String> {
+    pub(super) fn signature(&mut self, step: &Step) -> Result<(Induction, Vec<Statement>), String> {
         let mut namesakes = self.recursive_definitions(step.subject.split('#').next().unwrap_or_default());
         let id =
             namesakes.find(|id| self.subject_of(*id) == step.subject).ok_or("there is no such definition")?;
@@ -50,10 +50,13 @@ impl<'a> Checker<'a> {
         let translate = &mut |clause: Clause, args: &[Term]| {
             self.translator.body(clause_definition(self.loaded, step, clause, args.len())?, args)
         };
-        let [goal, law] = rules::signature(&call, &params, &body, is_function, translate)?;
+        let [goal, law, equation] = rules::signature(&call, &params, &body, is_function, translate)?;
 
-        let name = format!("signature of {}", step.subject);
-        Ok((Induction::of_formula(&goal, &self.known)?, Statement::new(&name, &law)?))
+        let laws = vec![
+            Statement::new(&format!("signature of {}", step.subject), &law)?,
+            Statement::new(&format!("equation of {}", step.subject), &equation)?,
+        ];
+        Ok((Induction::of_formula(&goal, &self.known)?, laws))
     }
 
     /// Reduces a step with the rule `recursion` to the goals that the definition `name` terminates, and its

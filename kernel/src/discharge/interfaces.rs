@@ -15,6 +15,8 @@ pub struct Query {
     pub rlimit: u32,
     /// See [`Attempt::mbqi`].
     pub mbqi: bool,
+    /// See [`Attempt::guided`].
+    pub is_guided: bool,
     /// See [`Attempt::depth`].
     pub depth: [u32; 2],
     /// The number of Boolean constants `h0`, `h1`, ... that the solver assumes. Each enables one hypothesis.

@@ -147,6 +147,7 @@ impl Discharger<'_> {
             rlimit: budget(attempt, &script),
             script,
             mbqi: attempt.mbqi,
+            is_guided: attempt.guided,
             depth: attempt.depth,
             n_assumptions: assumed.len(),
         };

@@ -5,8 +5,8 @@ use super::mentions;
 use crate::Result;
 use crate::binding::{bind, open, open_fresh, rename};
 use crate::logic::{
-    and, apply, as_formula, as_value, binary, forall, implies, is_integer, is_natural, less, member, not,
-    triggered, truth,
+    and, apply, as_formula, as_value, binary, equal, forall, implies, is_integer, is_natural, less, member,
+    not, triggered, truth,
 };
 use crate::term::{Level, Op, Term};
 
@@ -24,7 +24,7 @@ pub(crate) enum Clause {
 /// Translates a clause, applied to some arguments.
 type Translate<'a> = &'a mut dyn FnMut(Clause, &[Term]) -> Result<Term>;
 
-/// For a recursive definition `call == body`: a formula to prove, and the law that follows from it.
+/// For a recursive definition `call == body`: a formula to prove, and the two laws that follow from it.
 ///
 /// Call the parameters *admissible* if they satisfy the precondition. For a function `f[x \in S] == e`, they
 /// include `x`, which must be in `S`; the body is then `e`, and a call is an application `f[y]`.
@@ -50,10 +50,12 @@ type Translate<'a> = &'a mut dyn FnMut(Clause, &[Term]) -> Result<Term>;
 /// 7. No clause primes a parameter, so each depends only on the values of its arguments. Otherwise
 ///    `ENABLED (n' = 0)` could be true of a variable and false of its value. The caller checks this, in
 ///    `clause_definition`.
+/// 8. The equation is stated only if the body does not mention the next state.
 ///
 /// # Conclusion
 ///
-/// The second formula: for all admissible parameters, the value of the call satisfies the postcondition.
+/// The second formula: for all admissible parameters, the value of the call satisfies the postcondition. The
+/// third: it equals the body.
 ///
 /// # Soundness
 ///
@@ -67,7 +69,7 @@ pub(crate) fn signature(
     body: &Term,
     is_function: bool,
     translate: Translate<'_>,
-) -> Result<[Term; 2]> {
+) -> Result<[Term; 3]> {
     let operator = Term::fresh("F").op.clone();
     let mut variables = params.to_vec();
     let mut value = call.clone();
@@ -106,7 +108,15 @@ pub(crate) fn signature(
     if is_circular || is_about_steps {
         return Err("a signature mentions its definition or the next state".to_owned());
     }
-    Ok([goal, law])
+
+    let equation = implies(&premise, equal(&value, &rename(&body, &calls.operator, &call.op)));
+    // Side condition 8: the equation becomes a lemma about one state too.
+    let equation = if equation.level > Level::State {
+        truth(true)
+    } else {
+        forall(&variables, triggered(&value, equation))
+    };
+    Ok([goal, law, equation])
 }
 
 /// The call that is being defined, with which each recursive call is compared.

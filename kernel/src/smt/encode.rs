@@ -67,7 +67,8 @@ impl Encoding {
             names_quantifiers: attempt.names,
             keeps_sets: attempt.sets,
             hides_thresholds: attempt.thresholds,
-            is_linear: attempt.linear,
+            // Instances nest products ever deeper, and Z3 does not count its work on those.
+            is_linear: attempt.linear || attempt.guided,
             has_ends: attempt.ends,
         }
     }

@@ -9,8 +9,8 @@ use kernel::term::{Level, Op, Term};
 use untyped::symbols::{LISTING, symbols};
 
 use self::Tactic::{
-    Axioms, Basic, Bounds, Extensional, Local, Loops, Members, Models, Names, Pairs, Predecessors, Selective,
-    Sets, Simplified, Successors, Universal,
+    Axioms, Basic, Bounds, Extensional, Guided, Local, Loops, Members, Models, Names, Pairs, Predecessors,
+    Selective, Sets, Simplified, Successors, Universal,
 };
 use crate::citations::Reach;
 use crate::relevance;
@@ -53,6 +53,8 @@ pub(crate) enum Tactic {
     Models,
     /// All axioms about the symbols of the goal.
     Axioms,
+    /// The same, with the instances that models select.
+    Guided,
 }
 
 const fn whole(reach: Reach, n_instances: usize, settings: &'static [Setting]) -> Stage {
@@ -84,6 +86,7 @@ const HEAVY: &[Setting] = &[
     (Extensional, [16, 26], 200),
     (Pairs, [12, 18], 200),
     (Successors, [14, 19], 200),
+    (Guided, [0, 0], 2_000),
     (Members, [6, 40], 1_500),
     (Universal, [6, 40], 1_000),
     (Sets, [4, 30], 1_500),
@@ -159,7 +162,7 @@ pub(crate) fn attempt(
         "axiom PigeonholeOutside" | "axiom Removal" => tactic == Extensional && mentions(&["Cardinality"]),
         _ => symbols(&axiom.formula).iter().any(|it| {
             mentioned.contains(it)
-                && (matches!(tactic, Axioms | Simplified)
+                && (matches!(tactic, Axioms | Simplified | Guided)
                     || !["IsFinite", "Cardinality"].contains(&it.as_str()))
         }),
     };
@@ -170,11 +173,13 @@ pub(crate) fn attempt(
             .chain(axioms.iter().filter(is_needed))
             .map(|it| it.name.clone())
             .collect(),
-        finiteness: matches!(tactic, Axioms | Simplified) && mentions(&["IsFinite", "Cardinality"]),
-        laws: tactic == Axioms && mentions(&["Choose", "%"]),
+        finiteness: matches!(tactic, Axioms | Simplified | Guided) && mentions(&["IsFinite", "Cardinality"]),
+        laws: matches!(tactic, Axioms | Guided) && mentions(&["Choose", "%"]),
         names: tactic == Names,
         sets: matches!(tactic, Sets | Names),
-        simplify: matches!(tactic, Simplified | Basic | Universal),
+        simplify: matches!(tactic, Simplified | Basic | Universal | Guided),
+        guided: tactic == Guided,
+        ends: tactic == Guided,
         predecessors: tactic == Predecessors,
         successors: tactic == Successors,
         mbqi: tactic == Models,
@@ -182,7 +187,7 @@ pub(crate) fn attempt(
             Selective | Models => Triggers::Selective,
             Members | Axioms | Simplified | Extensional | Basic | Universal => Triggers::Members,
             Loops | Sets | Names | Local => Triggers::Loops,
-            Bounds | Pairs | Successors | Predecessors => Triggers::Bounds,
+            Bounds | Pairs | Successors | Predecessors | Guided => Triggers::Bounds,
         },
         extensionality: match tactic {
             Extensional => Extensionality::Equations,

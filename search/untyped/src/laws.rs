@@ -6,6 +6,7 @@ use kernel::certificate::{Rule, Step};
 use kernel::check::Checker;
 
 use crate::selection::law_attempts;
+use crate::symbols::EQUATION;
 
 /// Applies the steps that can be proved without the withheld assumptions, and returns them with their hints.
 pub(crate) fn establish(checker: &mut Checker<'_>, steps: &[Step], withheld: &BTreeSet<String>) -> Vec<Step> {
@@ -21,7 +22,7 @@ fn prove(checker: &mut Checker<'_>, mut step: Step, withheld: &BTreeSet<String>)
             let mut attempts =
                 law_attempts(step.rule, &induction, goal, checker.axioms(), withheld).into_iter();
             while induction.proof(goal).is_none() {
-                tracing::debug!(?goal, ?step.formulas, "{}", name(&step));
+                tracing::debug!(?goal, ?step.formulas, "{:?} {}", step.rule, step.subject);
                 checker.attempt(&mut induction, vec![(goal, attempts.next()?)]);
             }
             step.hints.insert(kernel::goal_name(&induction.path(goal)), induction.proof(goal)?.0.clone());
@@ -30,8 +31,8 @@ fn prove(checker: &mut Checker<'_>, mut step: Step, withheld: &BTreeSet<String>)
     checker.step(&step, &step.hints).ok()?.open.is_empty().then_some(step)
 }
 
-/// The name by which hints cite a law or a signature.
-pub(crate) fn name(step: &Step) -> String {
-    let kind = if step.rule == Rule::Law { "law" } else { "signature of" };
-    format!("{kind} {}", step.subject)
+/// The names by which hints cite a law, or a signature and its equation.
+pub(crate) fn names(step: &Step) -> Vec<String> {
+    let starts: &[&str] = if step.rule == Rule::Law { &["law "] } else { &["signature of ", EQUATION] };
+    starts.iter().map(|start| format!("{start}{}", step.subject)).collect()
 }

@@ -157,7 +157,7 @@ fn proof(search: &mut Search<'_, '_>, theorem: &str) -> Option<Proof> {
     let mut cited: BTreeSet<&String> = step.hints.values().flat_map(|it| &it.using).collect();
     let mut used_laws = Vec::new();
     for law in laws.iter().rev() {
-        if law.rule == Rule::Sum || cited.contains(&crate::laws::name(law)) {
+        if law.rule == Rule::Sum || crate::laws::names(law).iter().any(|it| cited.contains(it)) {
             cited.extend(law.hints.values().flat_map(|it| &it.using));
             used_laws.insert(0, law.clone());
         }

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
 
 use budget::stop::Stop;
 use kernel::{Answer, Query, Solver};
@@ -19,6 +20,8 @@ pub const QUERY_COST: u64 = 10_000;
 const BYTES_PER_UNIT: u64 = 2;
 /// The resource units that take as long as a step of simplification.
 const STEP_COST: u64 = 5;
+/// How much slower than the machine for which work is counted another may be.
+const SLOWDOWN: u64 = 4;
 
 /// Worker processes, with the results of the queries that they have answered.
 pub struct Pool {
@@ -139,7 +142,7 @@ impl Pool {
     }
 
     /// Charges other work to the budget.
-    pub(crate) fn charge(&self, work: std::time::Duration) {
+    pub(crate) fn charge(&self, work: Duration) {
         let units = work.as_nanos() / budget::Work::ResourceUnit.times(1).as_nanos();
         self.add_overhead(u32::try_from(units).unwrap_or(u32::MAX).into());
     }
@@ -170,16 +173,23 @@ impl Pool {
     }
 
     fn check(&self, worker: &mut dyn Backend, query: &Query) -> Option<QueryResult> {
-        let Query { ref script, rlimit, mbqi, depth, n_assumptions } = *query;
+        let Query { ref script, rlimit, mbqi, is_guided, depth, n_assumptions } = *query;
         let overhead = QUERY_COST + script.len() as u64 / BYTES_PER_UNIT;
-        let script = Script { text: script.clone(), rlimit, mbqi, depth, n_assumptions };
-        match worker.check_script(&script, self.limits) {
+        let script = Script { text: script.clone(), rlimit, mbqi, is_guided, depth, n_assumptions };
+        // A guided query has no matching loop, so it may have the time that its budget stands for, even on a slow machine.
+        let extra = if is_guided {
+            budget::Work::KernelUnit.times(SLOWDOWN * u64::from(rlimit))
+        } else {
+            Duration::ZERO
+        };
+        let limits = Limits { timeout: self.limits.timeout + extra, ..self.limits };
+        match worker.check_script(&script, limits) {
             Ok(_) if self.stop.is_set() => None,
             Ok(check) => {
                 // How far a query gets in its time depends on the machine, so it is charged for that time.
                 let is_timed_out = check.answer == backend::Answer::Unknown(backend::UnknownReason::Timeout);
                 let cost = if is_timed_out {
-                    budget::Work::KernelUnit.units_in(self.limits.timeout)
+                    budget::Work::KernelUnit.units_in(limits.timeout)
                 } else {
                     check.rlimit
                 };
@@ -206,8 +216,9 @@ impl Solver for Pool {
     }
 
     fn solve(&self, queries: &[Query]) -> Vec<Answer> {
-        let key = |Query { script, rlimit, mbqi, depth, .. }: &Query| {
-            blake3::hash(format!("{rlimit} {mbqi} {depth:?} {script}").as_bytes()).to_hex().to_string()
+        let key = |Query { script, rlimit, mbqi, is_guided, depth, .. }: &Query| {
+            let method = if *is_guided { "guided".to_owned() } else { format!("{mbqi} {depth:?}") };
+            blake3::hash(format!("{rlimit} {method} {script}").as_bytes()).to_hex().to_string()
         };
         let keys: Vec<String> = queries.iter().map(key).collect();
         let mut new: Vec<(&String, &Query)> = Vec::new();

@@ -1,8 +1,11 @@
 //! Proposes laws for recursive definitions: those of sums and selections, and a signature from the inferred types.
 
+use std::collections::BTreeMap;
+
+use indexmap::IndexSet;
 use kernel::certificate::{Rule, Step};
 use kernel::check::{Checker, Definition};
-use kernel::term::{Op, SetOp, Term};
+use kernel::term::{Op, SetOp, Symbol, Term};
 
 use crate::names::Names;
 use crate::text::Writer;
@@ -13,21 +16,39 @@ use crate::types::shape::Type;
 /// The steps to try, in the order of the definitions.
 pub(crate) fn propose(checker: &mut Checker<'_>, types: &Types, names: &Names) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (index, (arguments, result)) in &types.signatures {
-        let Ok(definition) = checker.unfolded(*index) else { continue };
+    for (index, definition) in definitions(checker, types) {
         let sum = Step::new(definition.subject.split('#').next().unwrap_or_default(), Rule::Sum, Vec::new());
-
         let is_fold = checker.step(&sum, &sum.hints).is_ok();
         if is_fold && !steps.contains(&sum) {
             steps.push(sum);
         }
 
         // The laws of a sum give it a type.
-        if result.variants().keys().any(|it| !(is_fold && it.is_number())) {
+        if let Some((arguments, result)) = types.signatures.get(&index)
+            && result.variants().keys().any(|it| !(is_fold && it.is_number()))
+        {
             steps.extend(signature(&definition, arguments, result, names));
         }
     }
     steps
+}
+
+/// The recursive definitions that have signatures, and those that they use, by their indices.
+fn definitions(checker: &mut Checker<'_>, types: &Types) -> BTreeMap<usize, Definition> {
+    let mut found = BTreeMap::new();
+    let mut indices: IndexSet<usize> = types.signatures.keys().copied().collect();
+    let mut n_visited = 0;
+    while let Some(index) = indices.get_index(n_visited).copied() {
+        n_visited += 1;
+        let Ok(definition) = checker.unfolded(index) else { continue };
+        for term in definition.body.subterms() {
+            if let Op::Symbol(Symbol::Recursive(used), _) = term.op {
+                indices.insert(used);
+            }
+        }
+        found.insert(index, definition);
+    }
+    found
 }
 
 fn signature(definition: &Definition, arguments: &[Type], result: &Type, names: &Names) -> Option<Step> {
@@ -80,7 +101,7 @@ fn measure(param: &Term, argument: &Term, body: &Term, writer: &mut Writer<'_>) 
     let (name, first) = (writer.operand(param)?, argument.args.first()?);
     match argument.op {
         Op::If => measure(param, &argument.args[1], body, writer),
-        Op::Function if first.args.last()?.op == Op::Arithmetic("-") => Some(format!("Len({name})")),
+        Op::Function if kernel::last_index(first)?.subterms().contains(param) => Some(format!("Len({name})")),
         _ if first != param => None,
         Op::Set(SetOp::Difference | SetOp::Filter) => Some(format!("Cardinality({name})")),
         Op::Arithmetic("-" | "div") => Some(name),

@@ -54,6 +54,10 @@ pub(crate) struct Search<'a, 'k> {
     is_complete: bool,
     /// The number of stages at which each goal has failed.
     n_failures: BTreeMap<GoalId, usize>,
+    /// For each conjunct, the position of the stage that has last proved a step after the first stage had failed.
+    last_stages: BTreeMap<usize, usize>,
+    /// What that was when a goal came to its second stage.
+    second_stages: BTreeMap<GoalId, usize>,
     /// For each conjunct that is tried as a consequence of the others, the step that has failed before.
     failed_steps: BTreeMap<usize, GoalId>,
 }
@@ -130,6 +134,8 @@ pub(crate) fn run(
         given_up: request.lists_open_goals.then(BTreeSet::new),
         is_complete: request.is_complete,
         n_failures,
+        last_stages: BTreeMap::new(),
+        second_stages: BTreeMap::new(),
         failed_steps,
     };
 
@@ -216,10 +222,16 @@ impl Search<'_, '_> {
     pub(crate) fn attempt(&mut self, goals: Vec<GoalId>, effort: Effort) {
         let mut attempts = Vec::new();
         for goal in goals.iter().copied() {
+            if self.is_complete
+                && self.n_failures(goal) <= 1
+                && self.induction.cases()[goal.case].kind == CaseKind::Step
+            {
+                self.second_stages.extend(self.last_stages.get(&goal.conjunct).map(|stage| (goal, *stage)));
+            }
             let (class, case) =
                 (self.candidates.all[goal.conjunct].class, &self.induction.cases()[goal.case]);
             let Some(stage) =
-                Stage::after(self.n_failures(goal), class, case, &self.candidates, effort, self.is_complete)
+                Stage::at(self.position(goal), class, case, &self.candidates, effort, self.is_complete)
             else {
                 return self.give_up(goal);
             };
@@ -244,7 +256,7 @@ impl Search<'_, '_> {
 
         for (goal, answer) in goals.into_iter().zip(self.checker.attempt(&mut self.induction, attempts)) {
             tracing::debug!(
-                stage = self.n_failures(goal),
+                stage = self.position(goal),
                 is_proved = answer.core.is_some(),
                 answer.rlimit,
                 "goal {}",
@@ -252,6 +264,9 @@ impl Search<'_, '_> {
             );
             if answer.core.is_some() {
                 self.costs.insert(goal, answer.rlimit);
+                if self.position(goal) > 0 && self.induction.cases()[goal.case].kind == CaseKind::Step {
+                    self.last_stages.insert(goal.conjunct, self.position(goal));
+                }
                 let used = self.induction.proof(goal).into_iter().flat_map(|(_, used)| used);
                 self.candidates.all[goal.conjunct].used.extend(used);
             } else {
@@ -312,6 +327,17 @@ impl Search<'_, '_> {
             .1
             .iter()
             .any(|it| *it != goal.conjunct && !self.candidates.is_dropped(*it))
+    }
+
+    /// The position of a goal's next stage among those that it has. The goals of a conjunct are alike, so the stage that
+    /// has proved the last one goes second.
+    fn position(&self, goal: GoalId) -> usize {
+        let second = self.second_stages.get(&goal).copied().unwrap_or(1);
+        match self.n_failures(goal) {
+            1 => second,
+            n_failures if (2..=second).contains(&n_failures) => n_failures - 1,
+            n_failures => n_failures,
+        }
     }
 
     pub(crate) fn n_failures(&self, goal: GoalId) -> usize {

@@ -8,7 +8,7 @@ use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
 
 use crate::candidates::{Candidate, Candidates};
 use crate::proposals::Class;
-use crate::symbols::{LISTING, is_law_of_order, symbols, variables};
+use crate::symbols::{EQUATION, LISTING, is_law_of_order, symbols, variables};
 use crate::thresholds::is_intersection_law;
 
 /// The most clauses in one query.
@@ -60,6 +60,8 @@ pub(crate) struct Stage {
     has_ends: bool,
     /// Whether the known members of a set are counted one by one, in place of the axioms that compare sets.
     counts_members: bool,
+    /// Whether models select the instances. That costs more for an easy goal, and far less for one with many quantifiers.
+    is_guided: bool,
     depth: [u32; 2],
     rlimit: u32,
 }
@@ -73,6 +75,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         hides_arithmetic: false,
         has_ends: false,
         counts_members: false,
+        is_guided: false,
         depth: [12, 24],
         rlimit,
     }
@@ -101,36 +104,35 @@ const THRESHOLDS: Stage = Stage { hides_arithmetic: true, depth: [5, 12], ..STAT
 /// For an action that picks distinct members, if a property is about sizes.
 const MEMBERS: Stage = Stage { counts_members: true, triggers: Triggers::Members, ..ALL };
 
-/// With many quantified hypotheses, each generation of instances is several times as large as the one before, and a proof
-/// seldom needs many. Which of these succeeds is largely chance.
-const SHALLOW: Stage = Stage { effort: Effort::Thorough, rlimit: 1_500_000, ..THRESHOLDS };
-const LAZY: Stage = Stage { depth: [2, 20], has_ends: true, ..SHALLOW };
-
-const SUPPORTED: Stage = Stage { selection: Selection::Support, rlimit: 600_000, ..SHALLOW };
-/// A goal with few hypotheses can afford more instances of each.
-const SUPPORTED_BOUNDS: Stage = Stage { triggers: Triggers::Bounds, ..SUPPORTED };
-const SUPPORTED_ENDS: Stage = Stage { has_ends: true, ..SUPPORTED };
-/// A goal may also need the arithmetic that the others hide.
-const SUPPORTED_SIZES: Stage = Stage { hides_arithmetic: false, depth: [12, 24], ..SUPPORTED_ENDS };
+/// The guided stages. The first has few hypotheses, and so can afford the laws of all its symbols.
+const GUIDED_TYPES: Stage = Stage {
+    is_guided: true,
+    has_ends: true,
+    triggers: Triggers::Bounds,
+    ..usual(Effort::Thorough, Selection::Types, 600_000)
+};
+const GUIDED_STATED: Stage =
+    Stage { selection: Selection::Stated, hides_arithmetic: true, rlimit: 1_500_000, ..GUIDED_TYPES };
+const GUIDED_SUPPORT: Stage = Stage { selection: Selection::Support, rlimit: 1_500_000, ..GUIDED_TYPES };
+const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, ..GUIDED_TYPES };
+const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
 
 const OF_STATED: &[Stage] =
-    &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, SHALLOW, DEEP, UNSIMPLIFIED];
+    &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, GUIDED_STATED, DEEP, UNSIMPLIFIED];
 const OF_COMPLETE: &[Stage] = &[
     TYPES,
     STATED,
-    SUPPORTED,
-    SUPPORTED_ENDS,
-    SUPPORTED_BOUNDS,
+    GUIDED_TYPES,
+    GUIDED_STATED,
     ALL,
-    SHALLOW,
-    SUPPORTED_SIZES,
-    LAZY,
-    LONGER,
+    GUIDED_SUPPORT,
+    GUIDED_ALL,
     DEEP,
     UNSIMPLIFIED,
+    GUIDED_LONGER,
 ];
-const OF_IMPLIED: &[Stage] = &[STATED, ALL, SHALLOW, UNSIMPLIFIED];
-const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, DEEP];
+const OF_IMPLIED: &[Stage] = &[STATED, ALL, GUIDED_STATED, GUIDED_ALL, UNSIMPLIFIED];
+const OF_TYPES: &[Stage] = &[TYPES, CLAUSES, ALL, PRECONDITIONS, GUIDED_STATED, DEEP];
 const OF_PRECONDITIONS: &[Stage] = &[TYPES, STATED, PRECONDITIONS, CLAUSES];
 const OF_CLAUSES: &[Stage] = &[
     usual(Effort::Proposed, Selection::Types, 50_000),
@@ -138,9 +140,9 @@ const OF_CLAUSES: &[Stage] = &[
 ];
 
 impl Stage {
-    /// The stage of a goal that has failed so often, if a pass has one.
-    pub(crate) fn after(
-        n_failures: usize,
+    /// One of the stages of a goal, if a pass has it.
+    pub(crate) fn at(
+        wanted: usize,
         class: Class,
         case: &Case,
         candidates: &Candidates,
@@ -167,14 +169,14 @@ impl Stage {
             all.insert(position, THRESHOLDS);
         }
         if let Some(position) = all.iter().position(|it| it.selection == Selection::All)
-            && n_failures > position
+            && wanted > position
             && class == Class::Property
             && case.hypotheses.iter().any(|it| it.role == Role::Premise && separates_witnesses(&it.formula))
             && candidates.all.iter().any(|it| it.class == Class::Property && has_count(&it.formula))
         {
             all.insert(position + 1, MEMBERS);
         }
-        all.get(n_failures).copied().filter(|it| it.effort <= effort)
+        all.get(wanted).copied().filter(|it| it.effort <= effort)
     }
 
     pub(crate) fn needs_support(self) -> bool {
@@ -249,7 +251,7 @@ impl Selector<'_> {
 
         // The sizes of constants need only be numbers. For other sets, even that law is costly.
         let has_size = formulas.iter().any(|it| symbols(it).contains("Cardinality"));
-        if has_size && !hides_thresholds && !formulas.iter().any(|it| has_count(it)) {
+        if has_size && !hides_thresholds && (stage.is_guided || !formulas.iter().any(|it| has_count(it))) {
             attempt.using.push("axiom Size".to_owned());
         }
         attempt
@@ -273,6 +275,7 @@ impl Selector<'_> {
             _ if stage.effort == Effort::Thorough && stage.selection != Selection::Stated => true,
             _ if it == "Cardinality" && !is_counting => false,
             _ if in_goal.contains(it) => true,
+            _ if stage.is_guided && own.iter().any(|formula| symbols(formula).contains(it)) => true,
             Selection::Types | Selection::Clauses => !is_count(it),
             Selection::Stated | Selection::Preconditions => !it.starts_with("recursive "),
         });
@@ -451,7 +454,7 @@ pub(crate) fn law_attempts(
         .map(|it| &it.formula)
         .chain([induction.formula(goal)]);
     let mentioned: BTreeSet<String> = own.flat_map(|it| BTreeSet::clone(&symbols(it))).collect();
-    let stages: &[Stage] = if rule == Rule::Law { &[STATED] } else { &[CLAUSES, ALL] };
+    let stages: &[Stage] = if rule == Rule::Law { &[STATED] } else { &[CLAUSES, ALL, GUIDED_ALL] };
     stages.iter().map(|stage| with_facts(*stage, mentioned.clone(), context, axioms, withheld)).collect()
 }
 
@@ -464,12 +467,19 @@ fn with_facts(
     withheld: &BTreeSet<String>,
 ) -> Attempt {
     let hides_thresholds = stage.hides_arithmetic && has_thresholds(context);
+    // The laws of one recursion may mention another.
+    for law in context.iter().rev() {
+        if subject_of_law(law).is_some_and(|subject| mentioned.contains(&format!("recursive {subject}"))) {
+            mentioned.extend(symbols(&law.formula).iter().filter(|it| it.starts_with("recursive ")).cloned());
+        }
+    }
     let is_relevant = |fact: &&Hypothesis| {
         let own = symbols(&fact.formula);
         let mut recursive = own.iter().filter(|it| it.starts_with("recursive "));
         !matches!(fact.role, Role::Premise | Role::ConditionalLemma)
             && !withheld.contains(&fact.name)
             && (hides_thresholds || !fact.name.starts_with("law "))
+            && (stage.is_guided || !fact.name.starts_with(EQUATION))
             && recursive.all(|it| mentioned.contains(it))
     };
     let mut facts: Vec<&Hypothesis> = context.iter().filter(is_relevant).collect();
@@ -512,6 +522,7 @@ fn with_facts(
         thresholds: hides_thresholds,
         linear: stage.hides_arithmetic,
         ends: stage.has_ends,
+        guided: stage.is_guided,
         laws: mentions(&["Choose", "%"]),
         simplify: stage.simplifies,
         focus: is_first,
@@ -520,6 +531,12 @@ fn with_facts(
         rlimit: stage.rlimit,
         ..Attempt::default()
     }
+}
+
+/// The name of the recursion that a fact is the equation or a law of.
+fn subject_of_law(fact: &Hypothesis) -> Option<&str> {
+    let subject = ["sum ", "selection ", EQUATION].iter().find_map(|start| fact.name.strip_prefix(start))?;
+    subject.split('#').next()
 }
 
 fn shares_name(formula: &Term, mentioned: &BTreeSet<String>) -> bool {

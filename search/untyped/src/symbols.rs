@@ -12,6 +12,9 @@ use lang::typed::Time;
 /// The symbol of a set of sequences whose length is the size of a set. Only they need the axioms about listings.
 pub const LISTING: &str = "listing";
 
+/// The start of the name of a recursion's defining equation. That is a matching loop, which only a guided query survives.
+pub const EQUATION: &str = "equation of ";
+
 thread_local! {
     /// The kernel checks each module on a new thread, so this cache does not outlive the terms.
     static SYMBOLS: RefCell<IndexMap<Term, Rc<BTreeSet<String>>>> = RefCell::default();

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
 use kernel::{Advisor, GoalView, Hypothesis, Role};
-use untyped::symbols::{LISTING, is_law_of_order, is_typing, symbols};
+use untyped::symbols::{EQUATION, LISTING, is_law_of_order, is_typing, symbols};
 
 use crate::cores::{Citations, Cores, are_related, definition};
 
@@ -32,7 +32,8 @@ impl Advisor for Repetition<'_> {
         let Some(hint) = self.0.get(goal.name) else { return Vec::new() };
         let attempt = |triggers, is_added: &dyn Fn(&Hypothesis) -> bool| {
             let is_used = |it: &&&Hypothesis| {
-                it.role == Role::Constant || hint.using.contains(&it.name) || is_added(it)
+                let is_offered = it.role == Role::Constant || is_added(it);
+                hint.using.contains(&it.name) || (is_offered && !it.name.starts_with(EQUATION))
             };
             let using: BTreeSet<String> =
                 goal.hypotheses.iter().filter(is_used).map(|it| it.name.clone()).collect();
@@ -81,6 +82,8 @@ enum Tactic {
     Pairs,
     Successors,
     Models,
+    /// Like `Guards`, with the instances that models select.
+    Guided,
 }
 
 impl Tactic {
@@ -93,7 +96,7 @@ impl Tactic {
 
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 21] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 23] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
@@ -101,12 +104,14 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 21] = [
     (Selection::Core, Tactic::Members, [8, 40], 200),
     (Selection::Core, Tactic::Guards, [12, 12], 200),
     (Selection::Slice, Tactic::Plain, [8, 40], 600),
+    (Selection::Core, Tactic::Guided, [0, 0], 800),
     (Selection::Core, Tactic::Integers, [22, 22], 300),
     (Selection::Core, Tactic::Members, [12, 12], 400),
     (Selection::Core, Tactic::Unfolded, [18, 18], 300),
     (Selection::Core, Tactic::Extensional, [26, 26], 300),
     (Selection::Before, Tactic::Plain, [8, 40], 300),
     (Selection::Typed, Tactic::Plain, [8, 40], 700),
+    (Selection::Typed, Tactic::Guided, [0, 0], 2_000),
     (Selection::Core, Tactic::Integers, [35, 35], 1_000),
     (Selection::Near, Tactic::Plain, [4, 12], 1_500),
     (Selection::Core, Tactic::Successors, [19, 19], 300),
@@ -146,19 +151,19 @@ impl Advisor for Portfolio<'_> {
                 let attempt = Attempt {
                     thresholds: false,
                     linear: false,
-                    ends: false,
+                    ends: tactic == Tactic::Guided,
                     using: using.iter().chain(extra).filter(|it| tactic.uses(it)).cloned().collect(),
                     witness: witness.clone(),
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
                     laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
-                    unfold: tactic == Tactic::Unfolded,
+                    unfold: matches!(tactic, Tactic::Unfolded | Tactic::Guided),
                     simplify: tactic == Tactic::Simplified,
                     focus: false,
                     names: false,
                     predecessors: false,
                     sets: false,
                     triggers: match tactic {
-                        Tactic::Guards | Tactic::Unfolded => Triggers::Bounds,
+                        Tactic::Guards | Tactic::Unfolded | Tactic::Guided => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
                         Tactic::Simplified | Tactic::Members | Tactic::Pairs | Tactic::Extensional => {
                             Triggers::Members
@@ -169,6 +174,7 @@ impl Advisor for Portfolio<'_> {
                     },
                     successors: tactic == Tactic::Successors,
                     mbqi: tactic == Tactic::Models,
+                    guided: tactic == Tactic::Guided,
                     extensionality: match tactic {
                         Tactic::Extensional => Extensionality::Equations,
                         Tactic::Pairs => Extensionality::Pairs,
@@ -180,7 +186,8 @@ impl Advisor for Portfolio<'_> {
                         | Tactic::Guards
                         | Tactic::Unfolded
                         | Tactic::Successors
-                        | Tactic::Models => Extensionality::Goal,
+                        | Tactic::Models
+                        | Tactic::Guided => Extensionality::Goal,
                     },
                     depth,
                     rlimit: budget * 1_000,
@@ -223,6 +230,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
+            _ if name.starts_with(EQUATION) => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",

@@ -149,7 +149,10 @@ pub(super) fn forge(draft: &mut Draft, claim: &Claim) -> Certificate {
     facts.extend(draft.steps.iter().flat_map(|step| step.goals.clone()));
     if !claim.bounds.is_empty() {
         facts.extend(AXIOMS.split_whitespace().map(|name| format!("axiom {name}")));
-        facts.extend(["sum", "order", "selection", "signature of"].map(|law| format!("{law} {RECURSIVE}")));
+        facts.extend(
+            ["sum", "order", "selection", "signature of", "equation of"]
+                .map(|law| format!("{law} {RECURSIVE}")),
+        );
     }
 
     // A goal that is split into cases gets a `+` for each after the first.
@@ -178,6 +181,7 @@ fn hint(style: &mut Choices, facts: &[String]) -> String {
         "thresholds": style.one_in(4),
         "linear": style.one_in(4),
         "ends": style.one_in(2),
+        "guided": style.one_in(2),
         "triggers": style.pick(&["members", "integers", "bounds"]),
         "extensionality": style.pick(&["goal", "equations"]),
         "depth": [12, 12],

@@ -157,7 +157,10 @@ impl Prover<'_> {
             // A goal that the kernel ignores beside another may have a specification of its own.
             attempted.push(first);
             goals.retain(|goal| !attempted.contains(goal));
-            self.untyped.passes.extend(attempted.into_iter().map(|goal| (goal, own.clone())));
+            // The author's conjuncts go on in their next turn, which need not pay for the queries so far.
+            if !(pass.is_complete && budget.is_exhausted()) {
+                self.untyped.passes.extend(attempted.into_iter().map(|goal| (goal, own.clone())));
+            }
         }
         Ok(())
     }

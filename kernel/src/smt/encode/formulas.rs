@@ -6,6 +6,7 @@ use crate::Result;
 use crate::binding::open;
 use crate::logic::{binder, implies, member, not, unary};
 use crate::smt::definitions::{called_body, instances, is_threshold, membership};
+use crate::smt::offsets::shifted;
 use crate::smt::quantifiers::{forall, quantified};
 use crate::smt::tree::{Smt, TRIGGER};
 use crate::term::{Op, SetOp, Term};
@@ -177,11 +178,27 @@ impl Walk<'_> {
         }
 
         let universal = forall(level, &guard, &encoded);
+        let universal = Smt::and([universal, self.shifted_copies(set, body)?]);
         let Some(last) = last_member(set).filter(|_| self.encoder.encoding.has_ends && !self.is_axiom) else {
             return Ok(universal);
         };
         // Side condition 2 is the premise of the instance.
         Ok(Smt::and([universal, self.formula(&implies(&member(&last, set), body(&last)), true)?]))
+    }
+
+    /// If the encoding asks for them, the [`shifted`] copies of a true quantifier.
+    fn shifted_copies(&mut self, set: &Term, body: &dyn Fn(&Term) -> Term) -> Result<Smt> {
+        let mut copies = Vec::new();
+        if self.encoder.encoding.has_ends {
+            // A copy may have offsets of its own, whose copies would never end.
+            let formulas = shifted(set, body);
+            let is_axiom = self.is_axiom;
+            self.encoder.encoding.has_ends = false;
+            copies.extend(formulas.iter().map(|formula| self.formula(formula, true)));
+            self.encoder.encoding.has_ends = true;
+            self.is_axiom = is_axiom;
+        }
+        Ok(Smt::and(copies.into_iter().collect::<Result<Vec<_>>>()?))
     }
 
     /// `part \subseteq whole`, or its negation.

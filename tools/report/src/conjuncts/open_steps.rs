@@ -30,7 +30,9 @@ pub(super) fn list(steps: &[OpenStep], style: Style) -> String {
 /// What to do about the open steps, if there are any.
 pub(super) fn next_step(steps: &[OpenStep]) -> Option<String> {
     let explain = "`paxprove explain ID` with the same file and conjuncts shows one";
-    if steps.iter().any(|step| step.lemma.is_some()) {
+    if !steps.is_empty() && steps.iter().all(|step| !step.is_given_up) {
+        Some("no step has had all its attempts; run again with a larger `--search`".to_owned())
+    } else if steps.iter().any(|step| step.lemma.is_some()) {
         Some(format!("prove the lemmas that `--skeleton` writes for the open steps; {explain}"))
     } else {
         (!steps.is_empty()).then(|| format!("state each open step as a lemma; {explain}"))
