@@ -2,14 +2,24 @@
 
 use crate::program::{project, run_in};
 
-/// Asserts that `try` proves the invariant `Inv` of a module, and does not after one text has replaced another.
-fn assert_proved_but_no_twin(name: &str, body: &str, constants: &str, [good, bad]: [&str; 2]) {
+fn assert_proved_but_no_twin(name: &str, body: &str, constants: &str, edit: [&str; 2]) {
+    assert_command_proves_no_twin("try", name, body, constants, edit);
+}
+
+/// Asserts that a command proves the invariant `Inv` of a module, and does not after one text has replaced another.
+fn assert_command_proves_no_twin(
+    command: &str,
+    name: &str,
+    body: &str,
+    constants: &str,
+    [good, bad]: [&str; 2],
+) {
     let judge = |body: &str| {
         let module = format!(
             "---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, SequencesExt\n{body}\n====\n"
         );
         let config = format!("INIT Init NEXT Next INVARIANT Inv CHECK_DEADLOCK FALSE CONSTANTS {constants}");
-        run_in(&project(name, &[("M.tla", &module), ("M.cfg", &config)]), &["try", "M.tla", "-j", "1"])
+        run_in(&project(name, &[("M.tla", &module), ("M.cfg", &config)]), &[command, "M.tla", "-j", "1"])
     };
     let (code, text) = judge(body);
     assert_eq!(code, 0, "{text}");
@@ -72,4 +82,36 @@ Init == left = Crew /\ gone = 0
 Next == \E a, b, c \in left : a # b /\ a # c /\ b # c /\ left' = left \ {a} /\ gone' = gone + 1
 Inv == left \subseteq Crew /\ gone \in 0..Spare /\ gone + Cardinality(left) = Cardinality(Crew)";
     assert_proved_but_no_twin("members", body, "Crew = {x, y, z} Spare = 2", [r" /\ b # c", ""]);
+}
+
+#[test]
+fn a_level_is_bounded_by_the_one_below() {
+    let body = r"CONSTANT Size
+ASSUME Size \in Nat
+VARIABLE rank
+Tree == 1..Size
+Init == rank = [t \in Tree |-> 0]
+Next == \E s, t \in Tree : s # t /\ rank[s] = rank[t] /\ rank' = [rank EXCEPT ![s] = @ + 1]
+Inv == /\ rank \in [Tree -> Nat]
+       /\ \A r \in 0..Size : Cardinality({t \in Tree : rank[t] >= r}) <= Size - r";
+    for command in ["try", "prove"] {
+        assert_command_proves_no_twin(command, "levels", body, "Size = 2", ["s # t", r"(s # t \/ Size > 2)"]);
+    }
+}
+
+#[test]
+fn a_conjunct_about_a_majority_of_a_variable_set_is_inferred() {
+    let body = r"CONSTANT Node
+ASSUME IsFiniteSet(Node)
+VARIABLES epoch, primaries, view
+Majorities(S) == {Q \in SUBSET S : 2 * Cardinality(Q) > Cardinality(S)}
+Init == epoch = [n \in Node |-> 0] /\ primaries = {} /\ \E V \in SUBSET Node \ {{}} : view = [n \in Node |-> V]
+Elect(n, Q) == /\ epoch[n] < 3 /\ \A v \in Q : epoch[v] <= epoch[n]
+               /\ epoch' = [v \in Node |-> IF v \in Q \cup {n} THEN epoch[n] + 1 ELSE epoch[v]]
+               /\ primaries' = (primaries \ Q) \cup {n} /\ UNCHANGED view
+Copy(m, n) == view' = [view EXCEPT ![m] = view[n]] /\ UNCHANGED <<epoch, primaries>>
+Next == \E n \in Node : (\E Q \in Majorities(view[n]) : Elect(n, Q)) \/ \E m \in Node : Copy(m, n)
+Inv == \A m, n \in primaries : epoch[m] = epoch[n] => m = n";
+    let halves_of_four = ["(Q) > Cardinality(S)", "(Q) > Cardinality(S) - Cardinality(S) \\div 4"];
+    assert_command_proves_no_twin("prove", "quorum", body, "Node = {a, b, c}", halves_of_four);
 }

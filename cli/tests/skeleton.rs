@@ -105,3 +105,28 @@ fn there_is_no_skeleton_for_a_step_with_a_counterexample() {
     assert!(code != 0 && !text.contains("open."), "{text}");
     assert_eq!(fs::read_to_string(folder.join("Squares.tla")).expect("the module"), broken);
 }
+
+#[test]
+fn an_initial_predicate_without_branches_gets_a_lemma() {
+    let module = r"---- MODULE Squares ----
+EXTENDS Integers
+VARIABLES a, b
+Start == a \in Nat /\ b \in Nat /\ a * a = 2 * b * b
+THEOREM Zero == Start /\ [][UNCHANGED <<a, b>>]_<<a, b>> => [](a = 0)
+====
+";
+    let module = with_skeleton(&squares("initial", module), &[]);
+    assert!(module.contains("ASSUME Start\n  PROVE  a = 0"), "{module}");
+}
+
+#[test]
+fn a_finished_lemma_may_assume_a_conjunct_about_constants() {
+    let folder = squares("constant", OPEN);
+    let conjunct = r"\A S \in SUBSET Tile : IsFiniteSet(Tile) => Cardinality(S) <= Cardinality(Tile)";
+    let finished =
+        with_skeleton(&folder, &[conjunct]).replace("<1> QED", &format!("{}<1> QED", written_steps()));
+    fs::write(folder.join("Squares.tla"), finished).expect("a writable folder");
+
+    let (code, text) = run_in(&folder, &["try", "Squares.tla"]);
+    assert_eq!(code, 0, "{text}");
+}

@@ -32,6 +32,27 @@ pub(super) fn assumptions(
     Some(search.found.get(position).or(search.found.first()).cloned().unwrap_or_else(whole))
 }
 
+/// The conjuncts of the specification of a theorem that are about its first state.
+#[expect(clippy::wildcard_enum_match_arm, reason = "any other temporal formula is about later states")]
+pub(super) fn initial_predicates(
+    module: &Module,
+    sources: &SourceMap,
+    theorem: &Expr,
+) -> Option<Vec<String>> {
+    let ExprKind::Implies(specification, _) = &theorem.kind else { return None };
+    let search = Search { module, sources, definition: "", found: Vec::new() };
+    let (mut pending, mut predicates) = (vec![specification], Vec::new());
+    while let Some(part) = pending.pop() {
+        match &part.kind {
+            _ if part.level <= Level::State => predicates.push(search.text(part, &Scope::default())),
+            ExprKind::And(conjuncts) => pending.extend(conjuncts.iter().rev()),
+            ExprKind::Apply(id, args, _) if args.is_empty() => pending.push(&module.defs[*id].body),
+            _ => {}
+        }
+    }
+    (!predicates.is_empty()).then_some(predicates)
+}
+
 struct Search<'a> {
     module: &'a Module,
     sources: &'a SourceMap,

@@ -230,9 +230,9 @@ impl Writer<'_> {
     }
 
     fn initial_statement(&self, goal: &OpenGoal, assumptions: &[String]) -> Option<String> {
-        let name = goal.path[1].split(['.', '#']).next()?;
-        let init = self.module.defs.iter().find(|def| def.name == name && def.params.is_empty())?;
-        Some(sequent(&[assumptions, std::slice::from_ref(&init.name)].concat(), goal.text.as_ref()?))
+        let theorem = self.module.facts.iter().find(|fact| fact.name == goal.theorem)?;
+        let predicates = actions::initial_predicates(self.module, &self.front.sources, &theorem.statement)?;
+        Some(sequent(&[assumptions, &predicates].concat(), goal.text.as_ref()?))
     }
 
     fn lemma(&mut self, title: &str, statement: &str, goal: &OpenGoal) -> String {

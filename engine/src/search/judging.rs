@@ -274,7 +274,10 @@ impl Panel {
             Answer::NotProved(Obstacle::Open { .. }) => 2,
             Answer::NotProved(_) | Answer::Proved(_) => 3,
         };
-        for goal in goals.iter().filter(|goal| prover.pool.goals[**goal].sampled.is_none()) {
+        // The kernel may have inferred a type that excludes a counterexample of the sorted prover.
+        let is_open =
+            |goal: &&GoalId| prover.pool.goals[**goal].sampled.is_none() && !prover.has_kernel_proof(**goal);
+        for goal in goals.iter().filter(is_open) {
             if self.answers.get(goal).is_none_or(|known| rank(answer) < rank(known)) {
                 self.answers.insert(*goal, answer.clone());
                 if answer.is_counterexample() {

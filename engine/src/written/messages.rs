@@ -10,7 +10,7 @@ use steps::LeafResult;
 
 use super::{CheckedLeaf, LeafAnswer, NOT_TRIED, TheoremProof};
 use crate::driver::Front;
-use crate::wording::counted;
+use crate::wording::{counted, listed};
 
 /// The codes of the warnings that a written step does not hold.
 pub const FAILURE_CODES: [&str; 4] = ["false-step", "unproved-step", "omitted-step", "invalid-step"];
@@ -144,8 +144,9 @@ pub(super) fn contradiction(module: &Module, core: &BTreeSet<ClaimId>) -> Option
 }
 
 impl TheoremProof {
-    /// The error for the theorem, if this proof cannot be used.
-    pub(crate) fn rejection(&self) -> Diagnostic {
+    /// The error for the theorem, if this proof cannot be used. `automatic` names the theorems without a written proof
+    /// that it uses.
+    pub(crate) fn rejection(&self, automatic: &[String]) -> Diagnostic {
         let error = |problem: String| {
             Diagnostic::error(
                 Code("unproved-step"),
@@ -156,7 +157,7 @@ impl TheoremProof {
         };
         let Some(first) = self.gaps.first() else {
             return error("uses a theorem that is proved only for some sorts or replacements".to_owned())
-                .help("write a proof of that theorem");
+                .help(format!("write a proof of {}", listed(automatic)));
         };
 
         let error = error(format!("has {}", counted(self.gaps.len(), "open step")));

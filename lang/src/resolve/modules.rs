@@ -135,6 +135,7 @@ pub fn is_built_in_name(name: &str) -> bool {
 const DEFINED: &[(&str, &[&str])] = &[
     ("Sequences", &["Head", "Tail", "Append", "SubSeq", "SelectSeq", "\\o"]),
     ("TLC", &[":>", "@@", "Assert", "Print", "PrintT", "Permutations", "SortSeq"]),
+    ("TLAPS", &["PTL", "SMT", "Z3", "Zenon", "Isa", "ExpandENABLED"]),
 ];
 
 /// The standard module that provides an operator.

@@ -1,7 +1,7 @@
 //! Searches for counterexamples to induction: steps that violate a formula, from a state that satisfies all invariants.
 //!
 //! The search wanders among the states that satisfy the invariants. It starts from the samples, and moves on by mutations
-//! and by steps.
+//! and by steps. It also follows the *near misses*, which would be counterexamples if one invariant did not exclude them.
 
 use std::collections::BTreeMap;
 
@@ -17,6 +17,9 @@ use crate::{State, shrinking};
 
 /// The number of mutants in a row that are not new, after which the instance counts as exhausted.
 const MAX_REPETITIONS: usize = 300;
+
+/// The most near misses that are kept. A small number lets the search move on from the earlier ones.
+const MAX_NEAR_MISSES: usize = 200;
 
 /// A search in one instance.
 #[derive(Debug)]
@@ -54,12 +57,15 @@ impl InductionSearch<'_> {
     fn find_states(&mut self) -> BTreeMap<Formula, State> {
         let mut found = BTreeMap::new();
         let mut bases = self.mutator.samples().to_vec();
+        let mut near_misses: Vec<State> = Vec::new();
         let mut seen: IndexSet<State, FxBuildHasher> = IndexSet::default();
         let mut n_repetitions = 0;
 
         while found.len() < self.goals.len() && n_repetitions < MAX_REPETITIONS && !self.is_over() {
             Work::CompiledCall.charge(1);
-            let base = &bases[self.mutator.below(bases.len())];
+            let from =
+                if near_misses.is_empty() || self.mutator.below(2) == 0 { &bases } else { &near_misses };
+            let base = &from[self.mutator.below(from.len())];
             let mutant = self.mutator.mutant(&mut self.formulas.stepper, base);
             if !seen.insert(mutant.clone()) {
                 n_repetitions += 1;
@@ -67,6 +73,12 @@ impl InductionSearch<'_> {
             }
             n_repetitions = 0;
             if !self.satisfies_hypotheses(&mutant) {
+                if self.is_near_miss(&mutant, &found) {
+                    if near_misses.len() == MAX_NEAR_MISSES {
+                        near_misses.swap_remove(self.mutator.below(MAX_NEAR_MISSES));
+                    }
+                    near_misses.push(mutant);
+                }
                 continue;
             }
 
@@ -106,6 +118,16 @@ impl InductionSearch<'_> {
             self.hypotheses[..=position].rotate_right(1);
         }
         failed.is_none()
+    }
+
+    /// Whether a state that violates the first hypothesis satisfies the others, and has a step that violates another goal.
+    fn is_near_miss(&mut self, state: &[Handle], found: &BTreeMap<Formula, State>) -> bool {
+        if !self.hypotheses[1..].iter().all(|it| self.formulas.holds(*it, state) == Some(true)) {
+            return false;
+        }
+        let (excluding, successors) = (Formula::Invariant(self.hypotheses[0]), self.successors(state));
+        let mut open = self.goals.iter().filter(|goal| **goal != excluding && !found.contains_key(goal));
+        open.any(|goal| successors.iter().any(|it| self.formulas.is_violated(*goal, state, &it.state)))
     }
 
     /// All successors, unless an action is undefined in this state.

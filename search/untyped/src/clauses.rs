@@ -1,11 +1,12 @@
 //! Proposes simple conjuncts: clauses of one or two literals about the components of the variables, such as
 //! `\A n \in Node : pc[n] = "wait" => ticket[n] < next`. The types give the literals, and the samples select the clauses.
-//! [`counts`] adds equations for counters.
+//! [`counts`] adds equations for counters, and [`quorums`] formulas about all members of a quorum.
 //!
 //! A literal counts only where all its terms are defined, so no clause depends on the value of an undefined term.
 
 mod counts;
 mod literals;
+mod quorums;
 mod roles;
 mod scopes;
 mod values;
@@ -13,6 +14,7 @@ mod values;
 use indexmap::IndexMap;
 
 use self::literals::{Literal, Rows, literals};
+pub(crate) use self::quorums::{Family, families};
 pub(crate) use self::roles::Roles;
 use self::scopes::Scope;
 pub(crate) use self::scopes::Vocabulary;
@@ -27,23 +29,24 @@ const MAX_CLAUSES: usize = 5_000;
 /// The clauses that are true in all samples, and of which no part is, simplest first.
 pub(crate) fn propose(vocabulary: &Vocabulary, samples: &[&dyn Samples]) -> Vec<Proposal> {
     let mut values = Values::new(vocabulary, samples);
-    let (mut clauses, mut counts) = (Vec::new(), Vec::new());
+    let (mut clauses, mut untested) = (Vec::new(), Vec::new());
     scopes::visit(vocabulary, &mut values, &mut |scope, values| {
         let mut own = clauses_of(scope, values);
         tracing::debug!(n_terms = scope.terms.len(), n_clauses = own.len(), "scope {}", scope.prefix);
         own.sort_by_key(|(cost, _)| *cost);
         clauses.extend(own.into_iter().take(MAX_OF_SCOPE));
-        counts.extend(counts::propose(scope, values));
+        untested.extend(counts::propose(scope, values));
+        untested.extend(quorums::propose(scope, vocabulary, values));
     });
 
-    if !counts.is_empty() {
-        let texts: Vec<String> = counts.iter().map(|it| it.text.clone()).collect();
+    if !untested.is_empty() {
+        let texts: Vec<String> = untested.iter().map(|it| it.text.clone()).collect();
         let mut truths = (0..texts.len()).map(truths(samples, &texts));
-        counts.retain(|_| truths.next().flatten() == Some(true));
+        untested.retain(|_| truths.next().flatten() == Some(true));
     }
 
     clauses.sort_by_key(|(cost, _)| *cost);
-    counts.into_iter().chain(clauses.into_iter().take(MAX_CLAUSES).map(|(_, proposal)| proposal)).collect()
+    untested.into_iter().chain(clauses.into_iter().take(MAX_CLAUSES).map(|(_, proposal)| proposal)).collect()
 }
 
 /// The clauses that mention all variables of a scope, each with its cost.

@@ -57,6 +57,8 @@ pub(crate) enum Class {
     /// What a goal has lacked, at this distance from a stated conjunct.
     Precondition(u8),
     Clause,
+    /// That all members of some quorum satisfy a literal. Only a goal whose support has it gets it.
+    Quorum,
     /// That a number counts some members of a set.
     Count,
     /// A bound that follows from a count in each state, and that other goals can use without the laws of sizes.
@@ -196,6 +198,7 @@ fn from_text(
             .flat_map(|it| &it.hypotheses)
             .filter(|it| it.role == Role::Premise)
             .map(|it| &it.formula);
+        vocabulary.families = clauses::families(guards.clone(), names);
         vocabulary.roles =
             Roles::new(stated.chain(guards), induction.cases().iter().flat_map(|it| &it.values));
     }

@@ -18,7 +18,7 @@ use crate::outcome::{self, Outcome};
 use crate::pool::Pool;
 use crate::proposals::{Class, Proposal};
 use crate::selection::{Effort, Selector, Stage};
-use crate::supports::GoalSupports;
+use crate::supports::{GoalSupports, Support};
 use crate::{Request, Samples, laws, open_goals, preconditions};
 
 /// The most goals that are attempted at once. It does not depend on the number of workers, and so neither do the results.
@@ -243,9 +243,10 @@ impl Search<'_, '_> {
             if stage.needs_support() {
                 let Self { supports, induction, candidates, pool, .. } = self;
                 match supports.as_mut().and_then(|it| it.of(goal, induction, candidates, pool)) {
-                    Some(support) if support.has_counterexample => return self.give_up(goal),
-                    Some(support) => needed.clone_from(&support.needed),
-                    None => {
+                    Some(Support { has_counterexample: false, needed: found }) => needed.clone_from(found),
+                    // Otherwise a clause may exclude the counterexample.
+                    Some(_) if self.is_complete => return self.give_up(goal),
+                    Some(_) | None => {
                         *self.n_failures.entry(goal).or_default() += 1;
                         return;
                     }

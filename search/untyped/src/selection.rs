@@ -60,6 +60,8 @@ pub(crate) struct Stage {
     has_ends: bool,
     /// Whether the known members of a set are counted one by one, in place of the axioms that compare sets.
     counts_members: bool,
+    /// Whether a size is only bounded by those of its supersets, which the predecessors of the known numbers may give.
+    compares_levels: bool,
     /// Whether models select the instances. That costs more for an easy goal, and far less for one with many quantifiers.
     is_guided: bool,
     depth: [u32; 2],
@@ -75,6 +77,7 @@ const fn usual(effort: Effort, selection: Selection, rlimit: u32) -> Stage {
         hides_arithmetic: false,
         has_ends: false,
         counts_members: false,
+        compares_levels: false,
         is_guided: false,
         depth: [12, 24],
         rlimit,
@@ -114,14 +117,23 @@ const GUIDED_TYPES: Stage = Stage {
 const GUIDED_STATED: Stage =
     Stage { selection: Selection::Stated, hides_arithmetic: true, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_SUPPORT: Stage = Stage { selection: Selection::Support, rlimit: 1_500_000, ..GUIDED_TYPES };
+const GUIDED_FEW: Stage = Stage { hides_arithmetic: true, rlimit: 600_000, ..GUIDED_SUPPORT };
 const GUIDED_ALL: Stage = Stage { selection: Selection::All, rlimit: 1_500_000, ..GUIDED_TYPES };
 const GUIDED_LONGER: Stage = Stage { rlimit: 10_000_000, ..GUIDED_STATED };
+
+/// For a bound on a size for each number of a range, where a member that moves up has been counted one level below.
+const LEVELS: Stage =
+    Stage { compares_levels: true, hides_arithmetic: false, rlimit: 3_000_000, ..GUIDED_STATED };
+
+/// For a goal that may need a formula about a quorum. Each of those adds witnesses, so a query can afford only a few.
+const QUORUMS: Stage = Stage { effort: Effort::Proposed, ..GUIDED_FEW };
 
 const OF_STATED: &[Stage] =
     &[TYPES, STATED, CLAUSES, ALL, PRECONDITIONS, LONGER, GUIDED_STATED, DEEP, UNSIMPLIFIED];
 const OF_COMPLETE: &[Stage] = &[
     TYPES,
     STATED,
+    GUIDED_FEW,
     GUIDED_TYPES,
     GUIDED_STATED,
     ALL,
@@ -156,6 +168,7 @@ impl Stage {
             Class::Type(_) | Class::Component(_) | Class::Finiteness => OF_TYPES,
             Class::Precondition(_) => OF_PRECONDITIONS,
             Class::Clause => OF_CLAUSES,
+            Class::Quorum => &[TYPES, QUORUMS],
         };
         let has_lemma =
             class == Class::Property && case.hypotheses.iter().any(|it| it.role == Role::ConditionalLemma);
@@ -168,6 +181,12 @@ impl Stage {
         {
             all.insert(position, THRESHOLDS);
         }
+        if let Some(position) = all.iter().position(|it| it.selection == Selection::Clauses)
+            && class == Class::Property
+            && candidates.all.iter().any(|it| it.class == Class::Quorum)
+        {
+            all.insert(position, QUORUMS);
+        }
         if let Some(position) = all.iter().position(|it| it.selection == Selection::All)
             && wanted > position
             && class == Class::Property
@@ -175,6 +194,13 @@ impl Stage {
             && candidates.all.iter().any(|it| it.class == Class::Property && has_count(&it.formula))
         {
             all.insert(position + 1, MEMBERS);
+        }
+        if let Some(position) = all.iter().position(|it| it.is_guided && it.selection == Selection::Stated)
+            && wanted > position
+            && class == Class::Property
+            && candidates.all.iter().any(|it| it.class == Class::Property && counts_levels(&it.formula))
+        {
+            all.insert(position + 1, LEVELS);
         }
         all.get(wanted).copied().filter(|it| it.effort <= effort)
     }
@@ -294,7 +320,7 @@ impl Selector<'_> {
         let is_wanted = |it: &Candidate| match it.class {
             Class::Clause | Class::Precondition(_) | Class::Bound => true,
             Class::Property | Class::Conjecture | Class::Predicate => selection == Selection::Clauses,
-            Class::Type(_) | Class::Component(_) | Class::Finiteness | Class::Count => false,
+            Class::Type(_) | Class::Component(_) | Class::Finiteness | Class::Count | Class::Quorum => false,
         };
         offered
             .filter(|it| is_wanted(it) && it.variables.is_subset(read) && !has_count(&it.formula))
@@ -312,7 +338,10 @@ impl Selector<'_> {
         let lemmas = if exact.is_empty() { others } else { exact };
 
         let read: BTreeSet<usize> = lemmas.iter().flat_map(|it| variables(&it.formula)).collect();
-        let conjuncts = self.conjuncts(goal, &read, Selection::Stated);
+        let mut conjuncts = self.conjuncts(goal, &read, Selection::Stated);
+        // The lemma of a skeleton assumes all properties, even those that are only about constants.
+        let offered = self.offered(goal).map(|(_, it)| it);
+        conjuncts.extend(offered.filter(|it| it.class == Class::Property && it.variables.is_empty()));
 
         let mut attempt = with_facts(stage, BTreeSet::new(), context, self.axioms, self.withheld);
         attempt
@@ -409,7 +438,7 @@ impl Selector<'_> {
                 Class::Count => {
                     selection == Selection::All || self.candidates.all[goal.conjunct].class == Class::Bound
                 }
-                Class::Clause | Class::Finiteness => false,
+                Class::Clause | Class::Finiteness | Class::Quorum => false,
             };
             is_selected && !candidate.variables.is_disjoint(read)
         };
@@ -499,6 +528,7 @@ fn with_facts(
     let mentions = |names: &[&str]| names.iter().any(|name| mentioned.contains(*name));
     let is_needed = |axiom: &&Hypothesis| match axiom.name.as_str() {
         "axiom Greatest" | "axiom Least" | "axiom PigeonholeOutside" => false,
+        "axiom Pigeonhole" | "axiom OneMore" | "axiom AtMostOne" if stage.compares_levels => false,
         "axiom Removal" => stage.counts_members,
         "axiom Pigeonhole" | "axiom OneMore" | "axiom SubsetSize" if stage.counts_members => false,
         "axiom Listing" | "axiom CompleteListing" => mentions(&[LISTING]),
@@ -523,6 +553,7 @@ fn with_facts(
         linear: stage.hides_arithmetic,
         ends: stage.has_ends,
         guided: stage.is_guided,
+        predecessors: stage.compares_levels,
         laws: mentions(&["Choose", "%"]),
         simplify: stage.simplifies,
         focus: is_first,
@@ -554,6 +585,13 @@ fn has_count(formula: &Term) -> bool {
     let is_count =
         |it: &Term| it.op == Op::Cardinality && !matches!(it.args[0].op, Op::Symbol(Symbol::Constant(_), _));
     symbols(formula).contains("Cardinality") && formula.subterms().iter().any(is_count)
+}
+
+/// Whether a formula is about the size of a set for each number of a range.
+fn counts_levels(formula: &Term) -> bool {
+    let is_of_range =
+        |it: &Term| it.op == Op::Forall && matches!(it.args[0].op, Op::Set(SetOp::Range | SetOp::Nat));
+    has_count(formula) && formula.subterms().iter().any(|it| is_of_range(it) && has_count(&it.args[1]))
 }
 
 /// Whether a formula may choose a greatest or least member, or a subset of some size, for which a set must be finite.

@@ -79,8 +79,9 @@ impl<'a> GoalSupports<'a> {
         let Self { source, names, answerer, is_exact, answers } = self;
         let (answerer, work) = budget::measure(|| {
             answerer.get_or_insert_with(|| {
-                let exact: Vec<Option<String>> =
-                    candidates.all.iter().map(|it| exact_text(it, names)).collect();
+                let text =
+                    |it| if is_evaluated(it) { exact_text(it, names) } else { Some("TRUE".to_owned()) };
+                let exact: Vec<Option<String>> = candidates.all.iter().map(text).collect();
                 is_exact.extend(exact.iter().map(Option::is_some));
                 let text =
                     |(exact, candidate): (Option<String>, _)| exact.unwrap_or_else(|| whole_text(candidate));
@@ -91,6 +92,7 @@ impl<'a> GoalSupports<'a> {
         let is_goal_exact = *is_exact.get(goal.conjunct)?;
 
         let usable = (0..is_exact.len())
+            .filter(|at| is_evaluated(&candidates.all[*at]))
             .filter(|at| candidates.is_offered(*at) && induction.may_assume(goal.case, *at));
         let (given, offered): (Vec<usize>, Vec<usize>) =
             usable.filter(|at| *at != goal.conjunct).partition(|at| is_type(&candidates.all[*at]));
@@ -123,6 +125,11 @@ impl<'a> GoalSupports<'a> {
         }
         answers[&key].0.as_ref()
     }
+}
+
+/// Whether a candidate may be in a support. Clauses are too many to evaluate in each state.
+fn is_evaluated(candidate: &Candidate) -> bool {
+    candidate.class != Class::Clause
 }
 
 /// Whether an attempt has a candidate whenever it mentions its variables.

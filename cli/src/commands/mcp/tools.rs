@@ -53,6 +53,7 @@ const TIME_LIMIT: Parameter = optional(
     Some("--time-limit"),
     "Seconds after which the results so far are reported.",
 );
+const JOBS: Parameter = optional("jobs", Kind::Count, Some("--jobs"), "The number of threads.");
 const VERBOSE: Parameter = optional("verbose", Kind::Flag, Some("--verbose"), "Show every finding in full.");
 
 const CONJUNCTS: Parameter =
@@ -77,7 +78,7 @@ const TOOLS: [Tool; 5] = [
     Tool {
         name: "model-check",
         description: "Explores every state of the finite model in a TLC configuration, and shows a trace to a violation.",
-        parameters: &[FILE, CONFIG, INCLUDE, TIME_LIMIT],
+        parameters: &[FILE, CONFIG, INCLUDE, JOBS, TIME_LIMIT],
     },
     Tool {
         name: "prove",
@@ -96,6 +97,13 @@ const TOOLS: [Tool; 5] = [
                 Some("--require-steps"),
                 "Fail unless every written step is proved.",
             ),
+            optional(
+                "kernel",
+                Kind::Flag,
+                Some("--kernel"),
+                "Have the kernel confirm every proof, without a budget.",
+            ),
+            JOBS,
             TIME_LIMIT,
             VERBOSE,
         ],
@@ -125,6 +133,7 @@ const TOOLS: [Tool; 5] = [
             ONLY,
             SEARCH,
             RLIMIT,
+            JOBS,
             TIME_LIMIT,
             VERBOSE,
         ],

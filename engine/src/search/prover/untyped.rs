@@ -214,11 +214,9 @@ impl Prover<'_> {
         let samples: Vec<&dyn Samples> = samples.iter().flatten().map(|it| it as _).collect();
 
         let stop = self.stop.clone();
-        let model = self
-            .front
-            .model
-            .as_ref()
-            .filter(|it| pass.is_complete && self.plan.proposes_clauses && it.is_original());
+        let model = self.front.model.as_ref().filter(|it| {
+            (pass.is_complete || wants_samples) && self.plan.proposes_clauses && it.is_original()
+        });
         let supports = model.map(|model| SampledSupports { model, assumptions: &assumptions, stop: &stop });
 
         let queries = self.queries(allowance, self.untyped.overheads.get(&goals[0]).copied().unwrap_or(0));

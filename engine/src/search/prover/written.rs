@@ -183,7 +183,8 @@ impl<'a> Prover<'a> {
             }
             let checks_actions = is_usable && self.has_unchecked_specification(goal, &mut checked);
             let conjuncts = if checks_actions { self.proved_invariants(goal) } else { Vec::new() };
-            let described = UntypedProof { conjuncts, checks_actions, ..describe(proof, is_usable) };
+            let rejection = (!is_usable).then(|| proof.rejection(&self.automatic_premises(proof)));
+            let described = UntypedProof { conjuncts, checks_actions, rejection, ..describe(proof) };
 
             let premises =
                 Premises { assumptions: self.assumptions.initial().clone(), ..Premises::default() };
@@ -207,6 +208,12 @@ impl<'a> Prover<'a> {
             self.inherit_sort_assumptions(goal, proof);
         }
         Ok(())
+    }
+
+    /// The names of the theorems that a written proof uses, and that written proofs alone do not derive.
+    fn automatic_premises(&self, proof: &TheoremProof) -> Vec<String> {
+        let used = proof.facts.iter().filter_map(|it| self.pool.goal_of_fact(*it));
+        used.filter(|it| !self.is_unconditional(*it)).map(|it| self.pool.name(it).to_owned()).collect()
     }
 
     /// Whether a goal has a specification whose actions no earlier goal has had checked, and records that it has now.
@@ -249,7 +256,7 @@ impl<'a> Prover<'a> {
     }
 }
 
-fn describe(proof: &TheoremProof, is_usable: bool) -> UntypedProof {
+fn describe(proof: &TheoremProof) -> UntypedProof {
     let path = |it: &str| if it.is_empty() { "by".to_owned() } else { it.to_owned() };
     UntypedProof {
         sources: proof
@@ -260,7 +267,6 @@ fn describe(proof: &TheoremProof, is_usable: bool) -> UntypedProof {
             .map(Source::Fact)
             .collect(),
         leaves: Some(proof.leaves.iter().map(|it| (path(&it.path), it.span)).collect()),
-        rejection: (!is_usable).then(|| proof.rejection()),
         ..UntypedProof::default()
     }
 }

@@ -25,6 +25,10 @@ impl Rows {
         self.0.iter().all(|it| *it == 0)
     }
 
+    pub(super) fn contains(&self, row: usize) -> bool {
+        self.0[row / 64] >> (row % 64) & 1 == 1
+    }
+
     pub(super) fn is_subset(&self, other: &Self) -> bool {
         self.0.iter().zip(&other.0).all(|(a, b)| a & !b == 0)
     }

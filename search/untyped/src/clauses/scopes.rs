@@ -4,7 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use checker::Value;
+use indexmap::IndexSet;
 
+use super::Family;
 use super::roles::{Label, Roles};
 use super::values::{Id, Values};
 use crate::types::shape::{Type, Variant};
@@ -28,6 +30,8 @@ pub(crate) struct Vocabulary {
     /// The names of the bound variables.
     pub(crate) bound: [String; 3],
     pub(crate) roles: Roles,
+    /// The families of quorums in the guards.
+    pub(crate) families: IndexSet<Family>,
 }
 
 impl Vocabulary {

@@ -125,6 +125,9 @@ enum AssignedValue {
     TooLarge,
 }
 
+/// The name of each branch of the initial predicate.
+const INITIAL: &str = "the initial predicate";
+
 struct NamedBranch {
     name: String,
     branch: Branch,
@@ -136,7 +139,7 @@ impl VariableTypes {
         let Some(span) = span.map(|part| part.span) else { return Self::default() };
         let init = expr::prime(program, &expr::and(specification.init.iter().cloned(), span));
         let initial = branches(program, &init).into_iter();
-        let initial = initial.map(|branch| NamedBranch { name: "the initial predicate".to_owned(), branch });
+        let initial = initial.map(|branch| NamedBranch { name: INITIAL.to_owned(), branch });
         let mut types = Self { initial: initial.collect(), ..Self::default() };
         for (action, subscript) in &specification.next {
             let name = |branch: &Branch| match (&action.kind, branch.name.as_str()) {
@@ -235,6 +238,10 @@ impl VariableTypes {
     /// Returns a warning for each variable that the specification mentions and that an action leaves
     /// unspecified.
     fn warnings(&self, program: &Program, specification: &Specification) -> Vec<Diagnostic> {
+        // Premises without an action are no specification, and need not determine anything.
+        if specification.next.is_empty() {
+            return Vec::new();
+        }
         let mut read = BTreeSet::new();
         let actions = specification.next.iter().flat_map(|(action, subscript)| [action, subscript]);
         for part in specification.init.iter().chain(actions) {
@@ -309,13 +316,20 @@ impl UntypedCause {
                 .help("use a value of the same sort: a string such as \"none\", a number such as -1, or an element of a constant set");
         }
         let message = format!("{action} leaves `{name}` unspecified");
+        let help = if action == INITIAL {
+            format!(
+                "state `{name} = e` or `{name} \\in S` once, with a right side that does not depend on `{name}`"
+            )
+        } else {
+            format!("add `UNCHANGED {name}`, or specify `{name}'`")
+        };
         Diagnostic::error(
             Code("no-next-value"),
             message,
             *span,
             format!("`{name}` may have any value after this"),
         )
-        .help(format!("add `UNCHANGED {name}`, or specify `{name}'`"))
+        .help(help)
     }
 }
 
