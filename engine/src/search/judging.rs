@@ -30,7 +30,7 @@ use super::prover::Prover;
 use super::prover::inductive::{Target, Trial};
 use super::prover::solve::Effort;
 use super::prover::untyped::Pass;
-use super::schedule::{DEFINEDNESS, KERNEL_FOR_CONJUNCTS, SAMPLES};
+use super::schedule::{DEFINEDNESS, DIRECTED_SAMPLES, KERNEL_FIRST_TURN, KERNEL_FOR_CONJUNCTS, SAMPLES};
 use super::tasks::candidates::prove_types;
 use super::tasks::definedness::correct_remedies;
 use super::tasks::inference::{open_session, sampled_types};
@@ -97,16 +97,24 @@ impl Search<'_, '_> {
     pub(super) fn judge_by_samples(&mut self, allowance: Duration) -> Result<()> {
         let mut goals = self.prover.members(Goals::Unproved);
         goals.retain(|goal| !self.answers.has_counterexample_to(&self.prover, *goal));
-        let known = self.invariants.conjectures(&self.prover, false);
-        self.prover.search_samples(&goals, &known, allowance)?;
-
-        for goal in goals {
-            if let Some(answer) = sampled_answer(&self.prover, goal) {
-                pass_on(&self.prover, goal, &answer);
-            }
-        }
-        Ok(())
+        search_samples(&mut self.prover, &mut self.invariants, &goals, allowance)
     }
+}
+
+fn search_samples(
+    prover: &mut Prover<'_>,
+    invariants: &mut Invariants<'_>,
+    goals: &[GoalId],
+    allowance: Duration,
+) -> Result<()> {
+    let known = invariants.conjectures(prover, false);
+    prover.search_samples(goals, &known, allowance)?;
+    for goal in goals.iter().copied() {
+        if let Some(answer) = sampled_answer(prover, goal) {
+            pass_on(prover, goal, &answer);
+        }
+    }
+    Ok(())
 }
 
 fn sampled_answer(prover: &Prover<'_>, goal: GoalId) -> Option<Answer> {
@@ -297,7 +305,9 @@ impl Panel {
 
     /// Whether the user wants no proof to be attempted any more.
     fn is_closed(&self, prover: &Prover<'_>) -> bool {
-        prover.plan.judging.stops_at_counterexample && self.has_counterexample()
+        let is_sampled = |goal| prover.pool.goals[goal].sampled.is_some();
+        prover.plan.judging.stops_at_counterexample
+            && (self.has_counterexample() || prover.pool.goals.ids().any(is_sampled))
     }
 
     /// The solver's last round for a goal on its own. A larger budget is slow to fail, and is worth the wait only if
@@ -335,13 +345,29 @@ fn judge_conjuncts(
 ) -> Result<Panel> {
     let mut panel = Panel::default();
     if prover.front.model.is_some() {
-        // The samples have had their turn. The sorted search for counterexamples is slow on a large model.
+        // An easy proof should not wait for the longer search among the samples, nor a counterexample for a hard
+        // proof. The sorted search for counterexamples is slow on a large model, and comes last.
         let open: Vec<GoalId> = goals
             .iter()
             .copied()
             .filter(|it| prover.pool.is_open(*it) && !prover.is_refuted_goal(*it))
             .collect();
-        prove_by_kernel(prover, &open, &mut panel)?;
+        prove_by_kernel(prover, &open, KERNEL_FIRST_TURN, &mut panel)?;
+
+        let mut unproved = open.clone();
+        unproved
+            .retain(|it| prover.is_among(Goals::Unproved, *it) && prover.pool.goals[*it].sampled.is_none());
+        unproved.retain(|it| !is_liveness(prover, *it));
+        search_samples(
+            prover,
+            invariants,
+            &unproved,
+            prover.share(DIRECTED_SAMPLES).min(prover.budget.left()),
+        )?;
+        if panel.is_closed(prover) {
+            return Ok(panel);
+        }
+        prove_by_kernel(prover, &open, KERNEL_FOR_CONJUNCTS, &mut panel)?;
     }
     open_session(prover, invariants, target)?;
     for goal in goals {
@@ -398,7 +424,7 @@ fn judge_conjuncts(
     }
 
     if !panel.is_closed(prover) {
-        prove_by_kernel(prover, &open, &mut panel)?;
+        prove_by_kernel(prover, &open, KERNEL_FOR_CONJUNCTS, &mut panel)?;
         for goal in open {
             prove_types(prover, invariants, goal, Round::Cheap)?;
         }
@@ -410,14 +436,14 @@ fn judge_conjuncts(
 
 /// Gives the kernel its turn on the goals without a counterexample. If it proves them all, the sorted prover has only
 /// the share for definedness.
-fn prove_by_kernel(prover: &mut Prover<'_>, goals: &[GoalId], panel: &mut Panel) -> Result<()> {
+fn prove_by_kernel(prover: &mut Prover<'_>, goals: &[GoalId], share: u32, panel: &mut Panel) -> Result<()> {
     let mut goals = goals.to_vec();
     goals.retain(|goal| {
         !panel.has_counterexample_to(*goal)
             && prover.pool.goals[*goal].sampled.is_none()
             && !is_liveness(prover, *goal)
     });
-    let allowance = prover.share(KERNEL_FOR_CONJUNCTS).min(prover.budget.left());
+    let allowance = prover.share(share).min(prover.budget.left());
     prover.prove_untyped(goals.clone(), Pass::OF_CONJUNCTS, allowance)?;
 
     if !goals.is_empty() && goals.iter().all(|goal| prover.untyped.proofs.contains_key(goal)) {

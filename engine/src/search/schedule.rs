@@ -20,18 +20,21 @@ use crate::account::Charge;
 
 /// The whole account, and what it has more if the author has given conjuncts.
 pub(crate) const ACCOUNT: u32 = 340;
-pub(crate) const FOR_CONJUNCTS: u32 = 120;
+pub(crate) const FOR_CONJUNCTS: u32 = 200;
 /// The part of it that the proof for one family leaves to each that may follow.
 pub(crate) const FURTHER_FAMILY: u32 = 50;
 
 /// The written steps of a TLC model, unless they are required.
 const WRITTEN_STEPS: u32 = 120;
-/// The author's conjuncts, the kernel's part of that, and its second turn with what the sorted prover has added.
-const CONJUNCTS: u32 = 250;
+/// The author's conjuncts, the kernel's turns within that, and its last one with what the sorted prover has added.
+const CONJUNCTS: u32 = 330;
+pub(super) const KERNEL_FIRST_TURN: u32 = 25;
 pub(super) const KERNEL_FOR_CONJUNCTS: u32 = 180;
 const KERNEL_AGAIN: u32 = 100;
-/// The search for counterexamples without sorts, and the longer one of `try` for what the solver has left open.
+/// The searches for counterexamples without sorts: at first, for what the kernel's first turn has left open, and at
+/// the end of `try`.
 pub(super) const SAMPLES: u32 = 10;
+pub(super) const DIRECTED_SAMPLES: u32 = 60;
 const MORE_SAMPLES: u32 = 30;
 /// The pass of `try` that lists all open goals.
 const OPEN_GOALS: u32 = 80;

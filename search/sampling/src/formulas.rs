@@ -26,6 +26,8 @@ pub struct Formulas {
     /// The stepper.
     pub stepper: Stepper,
     invariants: Vec<Invariant>,
+    /// Saves an allocation for each lookup.
+    key: Vec<Handle>,
 }
 
 #[derive(Debug)]
@@ -50,15 +52,37 @@ impl Formulas {
             }
             invariants.push(Invariant { variables: Vec::from_iter(variables), truths: IndexMap::default() });
         }
-        Self { stepper, invariants }
+        Self { stepper, invariants, key: Vec::new() }
     }
 
     /// The truth value of an invariant, if it has one.
     pub fn holds(&mut self, invariant: usize, state: &[Handle]) -> Option<bool> {
         let Invariant { variables, truths } = &mut self.invariants[invariant];
         Work::Conversion.charge(1);
-        let values = variables.iter().map(|variable| state[*variable]).collect();
-        *truths.entry(values).or_insert_with(|| self.stepper.holds(invariant, state))
+        self.key.clear();
+        self.key.extend(variables.iter().map(|variable| state[*variable]));
+        if let Some(known) = truths.get(&self.key) {
+            return *known;
+        }
+        let truth = self.stepper.holds(invariant, state);
+        truths.insert(self.key.clone(), truth);
+        truth
+    }
+
+    /// The positions of the variables that an invariant reads.
+    pub(crate) fn variables(&self, invariant: usize) -> &[usize] {
+        &self.invariants[invariant].variables
+    }
+
+    /// Whether an invariant reads a variable in which two states differ.
+    pub(crate) fn is_affected(&self, invariant: usize, first: &[Handle], second: &[Handle]) -> bool {
+        self.variables(invariant).iter().any(|variable| first[*variable] != second[*variable])
+    }
+
+    /// Whether a step violates a formula that the state before it does not.
+    pub(crate) fn is_broken(&mut self, formula: Formula, before: &[Handle], after: &[Handle]) -> bool {
+        let is_kept = matches!(formula, Formula::Invariant(at) if !self.is_affected(at, before, after));
+        !is_kept && self.is_violated(formula, before, after)
     }
 
     /// Whether a formula is false of a step, or after it.

@@ -57,16 +57,24 @@ impl InductionSearch<'_> {
     fn find_states(&mut self) -> BTreeMap<Formula, State> {
         let mut found = BTreeMap::new();
         let mut bases = self.mutator.samples().to_vec();
-        let mut near_misses: Vec<State> = Vec::new();
+        let mut near_misses: Vec<(State, usize)> = Vec::new();
         let mut seen: IndexSet<State, FxBuildHasher> = IndexSet::default();
         let mut n_repetitions = 0;
 
         while found.len() < self.goals.len() && n_repetitions < MAX_REPETITIONS && !self.is_over() {
             Work::CompiledCall.charge(1);
-            let from =
-                if near_misses.is_empty() || self.mutator.below(2) == 0 { &bases } else { &near_misses };
-            let base = &from[self.mutator.below(from.len())];
-            let mutant = self.mutator.mutant(&mut self.formulas.stepper, base);
+            // A near miss must come to satisfy the invariant that excludes it, and another state to violate some goal.
+            let (base, aim) = if near_misses.is_empty() || self.mutator.below(2) == 0 {
+                (&bases[self.mutator.below(bases.len())], self.goals[self.mutator.below(self.goals.len())])
+            } else {
+                let (state, excluding) = &near_misses[self.mutator.below(near_misses.len())];
+                (state, Formula::Invariant(*excluding))
+            };
+            let preferred = match aim {
+                Formula::Invariant(position) => self.formulas.variables(position).to_vec(),
+                Formula::Step(_) => Vec::new(),
+            };
+            let mutant = self.mutator.mutant(&mut self.formulas.stepper, base, &preferred);
             if !seen.insert(mutant.clone()) {
                 n_repetitions += 1;
                 continue;
@@ -77,14 +85,14 @@ impl InductionSearch<'_> {
                     if near_misses.len() == MAX_NEAR_MISSES {
                         near_misses.swap_remove(self.mutator.below(MAX_NEAR_MISSES));
                     }
-                    near_misses.push(mutant);
+                    near_misses.push((mutant, self.hypotheses[0]));
                 }
                 continue;
             }
 
             let mut successors = self.successors(&mutant);
             for goal in &self.goals {
-                let is_violated = |it: &Successor| self.formulas.is_violated(*goal, &mutant, &it.state);
+                let is_violated = |it: &Successor| self.formulas.is_broken(*goal, &mutant, &it.state);
                 if !found.contains_key(goal) && successors.iter().any(is_violated) {
                     found.insert(*goal, mutant.clone());
                 }
@@ -127,7 +135,7 @@ impl InductionSearch<'_> {
         }
         let (excluding, successors) = (Formula::Invariant(self.hypotheses[0]), self.successors(state));
         let mut open = self.goals.iter().filter(|goal| **goal != excluding && !found.contains_key(goal));
-        open.any(|goal| successors.iter().any(|it| self.formulas.is_violated(*goal, state, &it.state)))
+        open.any(|goal| successors.iter().any(|it| self.formulas.is_broken(*goal, state, &it.state)))
     }
 
     /// All successors, unless an action is undefined in this state.
@@ -138,6 +146,6 @@ impl InductionSearch<'_> {
     /// The first successor with which a step violates a goal.
     pub(crate) fn violating_successor(&mut self, goal: Formula, state: &[Handle]) -> Option<State> {
         let mut successors = self.successors(state).into_iter().map(|it| it.state);
-        successors.find(|after| self.formulas.is_violated(goal, state, after))
+        successors.find(|after| self.formulas.is_broken(goal, state, after))
     }
 }

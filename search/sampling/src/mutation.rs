@@ -83,8 +83,9 @@ impl Mutator {
         self.random.below(limit)
     }
 
-    /// A state that differs from this one in a few places, or in none.
-    pub(crate) fn mutant(&mut self, stepper: &mut Stepper, state: &[Handle]) -> State {
+    /// A state that differs from this one in a few places, or in none. Most changes are to the `preferred` variables,
+    /// if there are any.
+    pub(crate) fn mutant(&mut self, stepper: &mut Stepper, state: &[Handle], preferred: &[usize]) -> State {
         if self.random.below(5) == 0
             && let Some(mutant) = self.with_other_process(stepper, state)
         {
@@ -93,7 +94,11 @@ impl Mutator {
 
         let mut mutant = state.to_vec();
         loop {
-            let variable = self.random.below(state.len());
+            let variable = if preferred.is_empty() || self.random.below(4) == 0 {
+                self.random.below(state.len())
+            } else {
+                preferred[self.random.below(preferred.len())]
+            };
             let mut value = stepper.export(mutant[variable]);
             self.variables[variable].mutate(&mut value, &mut self.random);
             mutant[variable] = import(stepper, &value);

@@ -64,7 +64,7 @@ impl SupportSearch<'_> {
                 0..=2 if !enabled.is_empty() => enabled[self.mutator.below(enabled.len())].clone(),
                 _ => self.mutator.sample(),
             };
-            let Some(first) = self.try_mutant(&base, support, &mut enabled) else { continue };
+            let Some(first) = self.try_mutant(&base, self.goal, support, &mut enabled) else { continue };
             let Failure { state, excluding } = self.descend(first, support, &mut failed);
             match excluding.first() {
                 Some(invariant) => support.push(*invariant),
@@ -79,7 +79,8 @@ impl SupportSearch<'_> {
         let mut n_without_gain = 0;
         while n_without_gain < PATIENCE && !best.excluding.is_empty() && !self.is_over() {
             n_without_gain += 1;
-            let Some(next) = self.try_mutant(&best.state, support, &mut Vec::new()) else { continue };
+            let aim = best.excluding[self.mutator.below(best.excluding.len())];
+            let Some(next) = self.try_mutant(&best.state, aim, support, &mut Vec::new()) else { continue };
             if next.excluding.len() < best.excluding.len() {
                 n_without_gain = 0;
             }
@@ -92,14 +93,17 @@ impl SupportSearch<'_> {
     }
 
     /// A mutant of a state, if it satisfies the support and is a failure. Appends it to `enabled` if it only has a step.
+    /// It mostly differs in the variables of the invariant `aim`.
     fn try_mutant(
         &mut self,
         base: &[Handle],
+        aim: usize,
         support: &[usize],
         enabled: &mut Vec<State>,
     ) -> Option<Failure> {
         Work::CompiledCall.charge(1);
-        let state = self.mutator.mutant(&mut self.formulas.stepper, base);
+        let preferred = self.formulas.variables(aim).to_vec();
+        let state = self.mutator.mutant(&mut self.formulas.stepper, base, &preferred);
         let required = [&[self.goal], support, self.given].concat();
         if !required.iter().all(|it| self.formulas.holds(*it, &state) == Some(true)) {
             return None;
@@ -139,6 +143,10 @@ impl SupportSearch<'_> {
         }
 
         for successor in successors {
+            if !self.formulas.is_affected(self.goal, state, &successor.state) {
+                worst = worst.max(Steps::Preserving);
+                continue;
+            }
             worst = worst.max(match self.formulas.holds(self.goal, &successor.state) {
                 Some(true) => Steps::Preserving,
                 None => Steps::Undefined,
