@@ -130,3 +130,20 @@ fn a_finished_lemma_may_assume_a_conjunct_about_constants() {
     let (code, text) = run_in(&folder, &["try", "Squares.tla"]);
     assert_eq!(code, 0, "{text}");
 }
+
+#[test]
+fn a_lemma_assumes_the_configured_mode() {
+    let module = r"---- MODULE Squares ----
+EXTENDS Integers
+CONSTANT Exact
+VARIABLE a
+Init == a = 0
+Next == \E b, c \in Nat : b * b = 2 * c * c /\ a' = IF Exact THEN b ELSE 1
+Zero == a = 0
+Few == 0..3
+====
+";
+    let config = "INIT Init NEXT Next INVARIANT Zero CONSTANT Exact = TRUE Nat <- Few";
+    let module = with_skeleton(&project("mode", &[("Squares.tla", module), ("Squares.cfg", config)]), &[]);
+    assert!(module.contains("Hypotheses ==\n  /\\ Exact = TRUE\n"), "{module}");
+}

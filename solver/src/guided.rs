@@ -137,14 +137,14 @@ impl Search {
         self.overhead += self.terms.len() as u64;
 
         let mut matcher = Matcher::new(&self.terms, &tables, &self.instances, MATCHING_STEPS * self.left());
-        let matches = loop {
-            let matches = matcher.matches(self.level);
-            if !matches.is_empty() || !matcher.has_more {
-                break matches;
+        let found = loop {
+            let found = matcher.matches(self.level);
+            if !found.is_empty() || !matcher.has_more {
+                break found;
             }
             self.level += 1;
         };
         self.overhead += matcher.n_steps / MATCHING_STEPS;
-        matches
+        found
     }
 }

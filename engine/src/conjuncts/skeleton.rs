@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, bail};
 use indexmap::{IndexMap, IndexSet};
 use lang::ast::{Unit, UnitKind};
+use lang::config::{Binding, Replacement, Value};
 use lang::parse::parse;
 use lang::resolve::{UnparsedNames, resolve};
 use lang::resolved::Module;
@@ -186,6 +187,7 @@ struct Writer<'a> {
 impl Writer<'_> {
     fn steps(&mut self, OpenInduction { open, assumptions }: &OpenInduction) -> Vec<OpenStep> {
         let name = self.new_name(HYPOTHESES);
+        let assumptions = &[&self.configured_values(), &assumptions[..]].concat();
         let conjuncts = assumptions.iter().chain(&open.invariants).map(|text| format!("\n  /\\ {text}"));
         let hypotheses = format!("{name} =={}", conjuncts.collect::<String>());
 
@@ -216,6 +218,19 @@ impl Writer<'_> {
             steps.push(OpenStep { id, claim, is_given_up, support, hypotheses: hypotheses.clone(), lemma });
         }
         steps
+    }
+
+    /// The equations for the constants that keep their configured values. A written proof knows no configuration.
+    fn configured_values(&self) -> Vec<String> {
+        let equation = |Binding { name, module, to, .. }: &Binding| {
+            let is_declared =
+                self.module.constants.iter().any(|it| it.name.text == name.text && it.arity == 0);
+            let Replacement::Value(value @ (Value::Bool(_) | Value::Int(_) | Value::Str(_))) = to else {
+                return None;
+            };
+            (is_declared && module.is_none()).then(|| format!("{} = {value}", name.text))
+        };
+        crate::model::bindings(self.front.model.as_ref()).iter().filter_map(equation).collect()
     }
 
     fn step_statement(&self, goal: &OpenGoal, hypotheses: &str) -> Option<String> {

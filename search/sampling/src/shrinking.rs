@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use budget::Budget;
-use checker::{Handle, Value};
+use checker::{Handle, Stepper, Value};
 
 use crate::mutation::import;
 use crate::{Formula, InductionSearch, State};
@@ -19,27 +19,45 @@ pub(crate) fn shrink(
     initial: &[Handle],
 ) -> State {
     let budget = Budget::new(WORK);
-    let mut has_changed = true;
-    while std::mem::take(&mut has_changed) {
-        for variable in 0..state.len() {
-            let stepper = &search.formulas.stepper;
-            for value in simpler(&stepper.export(state[variable]), Some(&stepper.export(initial[variable]))) {
+    loop {
+        let mut has_changed = false;
+        for first in 0..state.len() {
+            for candidate in simpler_states(&mut search.formulas.stepper, &state, first, initial) {
                 if budget.is_exhausted() || search.stop.is_set() {
                     return state;
                 }
-                let mut candidate = state.clone();
-                candidate[variable] = import(&mut search.formulas.stepper, &value);
                 if search.satisfies_hypotheses(&candidate)
                     && search.violating_successor(goal, &candidate).is_some()
                 {
-                    state = candidate;
-                    has_changed = true;
+                    (state, has_changed) = (candidate, true);
                     break;
                 }
             }
         }
+        if !has_changed {
+            return state;
+        }
     }
-    state
+}
+
+/// The states with a simpler value of one variable. A guard may compare that with a later one, so both are also reset
+/// together.
+fn simpler_states(stepper: &mut Stepper, state: &[Handle], first: usize, initial: &[Handle]) -> Vec<State> {
+    let with = |changes: &[(usize, Handle)]| {
+        let mut changed = state.to_vec();
+        for (variable, value) in changes {
+            changed[*variable] = *value;
+        }
+        changed
+    };
+    let values = simpler(&stepper.export(state[first]), Some(&stepper.export(initial[first])));
+    let mut all: Vec<State> = values.iter().map(|value| with(&[(first, import(stepper, value))])).collect();
+
+    let differs = |variable: &usize| state[*variable] != initial[*variable];
+    for second in (first + 1..state.len()).filter(|it| differs(&first) && differs(it)) {
+        all.push(with(&[(first, initial[first]), (second, initial[second])]));
+    }
+    all
 }
 
 /// The values that are one change closer to the initial one, the greatest changes first.

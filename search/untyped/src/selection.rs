@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use indexmap::IndexSet;
 use kernel::certificate::{Attempt, Rule, Triggers};
 use kernel::term::{Op, SetOp, Symbol, Term};
 use kernel::{Case, CaseKind, GoalId, Hypothesis, Induction, Role};
@@ -339,9 +340,12 @@ impl Selector<'_> {
 
         let read: BTreeSet<usize> = lemmas.iter().flat_map(|it| variables(&it.formula)).collect();
         let mut conjuncts = self.conjuncts(goal, &read, Selection::Stated);
-        // The lemma of a skeleton assumes all properties, even those that are only about constants.
-        let offered = self.offered(goal).map(|(_, it)| it);
-        conjuncts.extend(offered.filter(|it| it.class == Class::Property && it.variables.is_empty()));
+        // The lemma of a skeleton assumes all properties and types, even those that are only about constants.
+        let parts: IndexSet<Term> = lemmas.iter().flat_map(|it| it.formula.subterms()).collect();
+        let is_assumed = |it: &&Candidate| {
+            parts.contains(&it.formula) || (it.class == Class::Property && it.variables.is_empty())
+        };
+        conjuncts.extend(self.offered(goal).map(|(_, it)| it).filter(is_assumed));
 
         let mut attempt = with_facts(stage, BTreeSet::new(), context, self.axioms, self.withheld);
         attempt

@@ -63,7 +63,7 @@ impl Translation {
                     return Err("a symbol has arguments of other sorts".to_owned());
                 }
                 let args = args.iter().map(|arg| self.term(terms, *arg)).collect::<Result<Vec<_>, _>>()?;
-                self.symbols[symbol.0].apply(&Vec::from_iter(args.iter().map(|it| it as &dyn Ast)))
+                self.symbols[symbol.0].apply(&args.iter().map(|it| it as &dyn Ast).collect::<Vec<_>>())
             }
             Head::And | Head::Or => {
                 let args = args.iter().map(|arg| self.formula(terms, *arg)).collect::<Result<Vec<_>, _>>()?;

@@ -32,7 +32,7 @@ pub(super) fn read(text: &str) -> Result<Problem, String> {
             [Syntax::Atom("declare-sort"), Syntax::Atom("U"), Syntax::Atom("0")] => {}
             [Syntax::Atom("declare-const"), name, range] => reader.declare(name, &[], range)?,
             [Syntax::Atom("declare-fun"), name, domain, range] => {
-                reader.declare(name, domain.list()?, range)?
+                reader.declare(name, domain.list()?, range)?;
             }
             [Syntax::Atom("define-fun"), name, parameters, _, body] => {
                 let parameters = parameters.list()?.iter().map(|it| Ok(sorted_name(it)?.0));
@@ -205,7 +205,7 @@ impl<'a> Reader<'a> {
                     triggers.push(terms.list()?.iter().map(|it| self.term(it)).collect::<Result<_, _>>()?);
                 }
                 [Syntax::Atom(":weight"), number] => {
-                    weight = number.atom()?.parse().map_err(|_| "a weight is no number")?
+                    weight = number.atom()?.parse().map_err(|_| "a weight is no number")?;
                 }
                 _ => return Err("an attribute is not supported".to_owned()),
             }

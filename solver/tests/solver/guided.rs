@@ -19,7 +19,7 @@ fn check(assertions: &str) -> Result<Check, SolverError> {
 }
 
 fn is_unsat(assertions: &str) -> bool {
-    matches!(check(assertions).unwrap().answer, Answer::Unsat { .. })
+    matches!(check(assertions).expect("a valid script").answer, Answer::Unsat { .. })
 }
 
 /// `p` holds of `a` and, without end, of the successor of each value of which it holds.
@@ -215,7 +215,7 @@ impl Structure {
 }
 
 fn below(random: &mut SplitMix64, limit: usize) -> usize {
-    usize::try_from(random.next_u64() % limit as u64).unwrap()
+    usize::try_from(random.next_u64() % limit as u64).expect("it is below a `usize`")
 }
 
 #[test]
