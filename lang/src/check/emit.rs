@@ -206,7 +206,8 @@ impl<'a> Emit<'a> {
 
     fn field_position(&self, record: RecordId, name: &str, sort: &Sort) -> usize {
         let fields = &self.sorts.records[record].fields;
-        fields.iter().position(|field| field.name == name && field.sort == *sort).unwrap_or_default()
+        let position = fields.iter().position(|field| field.name == name && field.sort == *sort);
+        position.expect("inference has given each access the sort of its field")
     }
 
     /// The shape with these fields, and the values in the order of its fields.
@@ -223,7 +224,8 @@ impl<'a> Emit<'a> {
         by_position.sort_by_key(|(position, _)| *position);
         let positions: Vec<usize> = by_position.iter().map(|(position, _)| *position).collect();
         let shapes = &self.sorts.records[record].shapes;
-        let shape = shapes.iter().position(|shape| *shape == positions).unwrap_or_default();
+        let shape = shapes.iter().position(|shape| *shape == positions);
+        let shape = shape.expect("inference has recorded the shape of each record");
         (shape, by_position.into_iter().map(|(_, value)| value).collect())
     }
 

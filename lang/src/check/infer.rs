@@ -189,12 +189,14 @@ impl<'a> Infer<'a> {
         if self.schemes[def.index()].is_some() {
             return;
         }
-        let mark = self.deferred.len();
+        let (n_constraints, n_instances) = (self.deferred.len(), self.instances.len());
         let instance = self.walk_def(def);
         let scheme = if instance.has_errors || self.is_fixed(&instance) {
             Scheme::Mono(self.instances.push(instance))
         } else {
-            self.deferred.truncate(mark);
+            // This walk is discarded. The instances that it has made lose their constraints, so none may be reused.
+            self.deferred.truncate(n_constraints);
+            self.shared.retain(|_, id| id.index() < n_instances);
             Scheme::Poly
         };
         self.schemes[def.index()] = Some(scheme);
