@@ -287,7 +287,7 @@ impl<'r> Scopes<'r> {
             let is_number = constant.sort == Sort::Int && self.sizing.constants.contains(&id);
             let is_size = is_value && (is_number || is_collection(&constant.sort));
             let is_limited =
-                of_narrow_windows.contains(&id) || (has_sizes && !growth.has_unbounded_parts(id));
+                of_narrow_windows.contains(&id) || (has_sizes && !growth.has_unbounded_parts(id, &self.sizing));
 
             let list = match (is_size, fixed.contains(&id)) {
                 (_, is_fixed) if without_sorts.contains(&id) && (!is_fixed || self.is_atom(id)) => {

@@ -2,8 +2,8 @@
 //!
 //! The *magnitude* of a number is its value, that of a set its cardinality, and that of a function the cardinality
 //! of its domain. Each comparison, membership and inclusion becomes a linear inequality between the rates at which
-//! magnitudes grow, where literals have rate 0. The values and fields of a constant share one
-//! rate. A constant is unbounded if its rate is positive in some solution.
+//! magnitudes grow, where literals have rate 0. The values of a constant share one rate, which
+//! also bounds the rate of each of their fields. A constant is unbounded if its rate is positive in some solution.
 //!
 //! The analysis is syntactic. All cases of a disjunction must allow the growth, and the constants of a formula that
 //! is not understood count as bounded.
@@ -11,12 +11,13 @@
 
 use std::collections::BTreeMap;
 
-use lang::sort::Sort;
+use lang::sort::{RecordId, Sort};
 use lang::typed::{Arithmetic, Binder, BuiltinSet, ConstantId, Expr, ExprKind, LocalId, Quantifier};
 use vcgen::expr;
 use vcgen::program::Program;
 
 use super::inequalities::{Linear, Unknown, may_be_positive};
+use super::sizes::Sizing;
 use crate::assumptions::consistency::constants_of;
 
 /// The rate at which the magnitude of an expression grows.
@@ -43,6 +44,14 @@ pub(super) struct Growth<'p> {
 impl<'p> Growth<'p> {
     pub(super) fn under(program: &'p Program, assumptions: &[Expr]) -> Self {
         let mut growth = Self { program, sums: Vec::new(), bound: BTreeMap::new(), disjunctions: Vec::new() };
+        for (id, constant) in program.module.constants.iter_enumerated() {
+            let Some(record) = record_of(&constant.sort) else { continue };
+            for position in 0..program.module.sorts.records[record].fields.len() {
+                let field = Linear::unknown(Unknown::Field(id, position));
+                growth.sums.extend(field.plus(-1, &Linear::unknown(Unknown::Parts(id))));
+            }
+        }
+
         for assumption in assumptions {
             if growth.assume(assumption, true).is_none() {
                 for id in constants_of(&program.module, assumption) {
@@ -57,8 +66,20 @@ impl<'p> Growth<'p> {
         may_be_positive(&self.sums, Unknown::Constant(id)) == Some(true)
     }
 
-    pub(super) fn has_unbounded_parts(&self, id: ConstantId) -> bool {
-        may_be_positive(&self.sums, Unknown::Parts(id)) == Some(true)
+    /// Whether the parts of a constant can be arbitrarily large. Of a record, only the fields that are sizes count.
+    pub(super) fn has_unbounded_parts(&self, id: ConstantId, sizing: &Sizing) -> bool {
+        let module = &self.program.module;
+        let may_grow = |part| may_be_positive(&self.sums, part) == Some(true);
+        let Some(record) = record_of(&module.constants[id].sort) else { return may_grow(Unknown::Parts(id)) };
+
+        module.sorts.records[record].fields.iter().enumerate().all(|(position, field)| {
+            let is_size = match field.sort {
+                Sort::Bool | Sort::Str | Sort::Uninterpreted(_) => false,
+                Sort::Int => sizing.fields.contains(&(record, position)),
+                Sort::Set(_) | Sort::Function(..) | Sort::Tuple(_) | Sort::Record(_) => true,
+            };
+            !is_size || may_grow(Unknown::Field(id, position))
+        })
     }
 
     /// Whether the magnitude of an expression is infinite, or can be arbitrarily large.
@@ -205,7 +226,7 @@ impl<'p> Growth<'p> {
         let mut terms = Vec::new();
         for disjunction in &self.disjunctions {
             expr::any(disjunction, &mut |part| {
-                if expr::mentions_free(part, variable) && container(part).is_some() {
+                if expr::mentions_free(part, variable) && self.part(part).is_some() {
                     terms.push(part.clone());
                 }
                 false
@@ -220,28 +241,57 @@ impl<'p> Growth<'p> {
         self.combination(terms.iter().map(|term| (1, term)))
     }
 
-    /// Bounds the parts of a constant that is a member of a set of functions, records or tuples.
-    fn assume_parts_in(&mut self, id: ConstantId, set: &Expr) -> Option<()> {
+    /// Bounds a part of a constant that is a member of a set of functions, records or tuples.
+    fn assume_part_in(&mut self, part: Unknown, set: &Expr) -> Option<()> {
         let is_measured = |set: &Expr| matches!(&set.sort, Sort::Set(member) if **member != Sort::Bool);
+        let module = &self.program.module;
         match &set.kind {
-            ExprKind::Apply(..) => self.assume_parts_in(id, &self.unfolded(set)?),
-            ExprKind::FunctionSet(_, values) | ExprKind::SequenceSet(values) => {
-                self.assume_parts_in(id, values)
+            ExprKind::Apply(..) => self.assume_part_in(part, &self.unfolded(set)?),
+            ExprKind::FunctionSet(_, values) | ExprKind::SequenceSet(values) => self.assume_part_in(part, values),
+            ExprKind::RecordSet(record, shape, fields) => {
+                let positions = &module.sorts.records[*record].shapes[*shape];
+                let mut measured = positions.iter().zip(fields).filter(|(_, set)| is_measured(set));
+                measured.try_for_each(|(position, set)| {
+                    self.assume_part_in(self.field_of(part, *record, *position), set)
+                })
             }
-            ExprKind::RecordSet(_, _, parts) | ExprKind::Product(parts) => parts
-                .iter()
-                .filter(|part| is_measured(part))
-                .try_for_each(|part| self.assume_parts_in(id, part)),
-            _ => self.require(
-                Rate::Finite(Linear::unknown(Unknown::Parts(id))),
-                self.rate(set).unwrap_or_else(ZERO),
-            ),
+            ExprKind::Product(sets) => {
+                sets.iter().filter(|set| is_measured(set)).try_for_each(|set| self.assume_part_in(part, set))
+            }
+            _ => self.require(Rate::Finite(Linear::unknown(part)), self.rate(set).unwrap_or_else(ZERO)),
+        }
+    }
+
+    /// The unknown for a field of a part. Only the outermost record of a constant has one for each field.
+    fn field_of(&self, part: Unknown, record: RecordId, position: usize) -> Unknown {
+        match part {
+            Unknown::Parts(id) if record_of(&self.program.module.constants[id].sort) == Some(record) => {
+                Unknown::Field(id, position)
+            }
+            _ => part,
+        }
+    }
+
+    /// The unknown for a value, a field or a component of a constant.
+    fn part(&self, e: &Expr) -> Option<Unknown> {
+        let of_whole = |whole: &Expr| match whole.kind {
+            ExprKind::Constant(id) => Some(Unknown::Parts(id)),
+            _ => self.part(whole),
+        };
+        match &e.kind {
+            ExprKind::ConstantApply(id, _) => Some(Unknown::Parts(*id)),
+            ExprKind::Index(whole, _) | ExprKind::Component(whole, _) => of_whole(whole),
+            ExprKind::Field(whole, position) => match whole.sort {
+                Sort::Record(record) => Some(self.field_of(of_whole(whole)?, record, *position)),
+                _ => of_whole(whole),
+            },
+            _ => None,
         }
     }
 
     fn assume_member(&mut self, element: &Expr, set: &Expr) -> Option<()> {
         if let ExprKind::Constant(id) = element.kind {
-            self.assume_parts_in(id, set)?;
+            self.assume_part_in(Unknown::Parts(id), set)?;
         }
 
         match &set.kind {
@@ -300,8 +350,8 @@ impl<'p> Growth<'p> {
         if let Some(operand) = e.as_conversion(&self.program.module.sorts) {
             return self.rate(operand);
         }
-        if let Some(id) = container(e).filter(|_| e.sort != Sort::Bool) {
-            return Some(Rate::Finite(Linear::unknown(Unknown::Parts(id))));
+        if let Some(part) = self.part(e).filter(|_| e.sort != Sort::Bool) {
+            return Some(Rate::Finite(Linear::unknown(part)));
         }
 
         Some(match &e.kind {
@@ -413,17 +463,11 @@ fn is_size(e: &Expr) -> bool {
     matches!((&e.kind, &e.sort), (ExprKind::Constant(_), Sort::Int | Sort::Set(_)))
 }
 
-/// The constant of which an expression is a value, a field or a component.
-fn container(part: &Expr) -> Option<ConstantId> {
-    match &part.kind {
-        ExprKind::ConstantApply(id, _) => Some(*id),
-        ExprKind::Index(whole, _) | ExprKind::Field(whole, _) | ExprKind::Component(whole, _) => {
-            if let ExprKind::Constant(id) = whole.kind {
-                Some(id)
-            } else {
-                container(whole)
-            }
-        }
+/// The sort of a record, or that of the records that are the values of a function.
+fn record_of(sort: &Sort) -> Option<RecordId> {
+    match sort {
+        Sort::Record(record) => Some(*record),
+        Sort::Function(_, values) => record_of(values),
         _ => None,
     }
 }

@@ -10,6 +10,8 @@ pub(super) enum Unknown {
     Constant(ConstantId),
     /// All values, fields and components of a constant.
     Parts(ConstantId),
+    /// One field of a constant that is a record, or of its values if it is a function to records.
+    Field(ConstantId, usize),
     /// The expression that is asked about.
     Query,
 }

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lang::sort::Sort;
+use lang::sort::{RecordId, Sort};
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
 use vcgen::expr::{any_reachable, visit_reachable};
@@ -48,6 +48,8 @@ pub(crate) fn containers_of_sizes(module: &Module) -> BTreeSet<ConstantId> {
 pub(crate) struct Sizing {
     pub(crate) constants: BTreeSet<ConstantId>,
     pub(crate) operators: BTreeSet<OperatorId>,
+    /// The fields, each by its record sort and its position.
+    pub(crate) fields: BTreeSet<(RecordId, usize)>,
 }
 
 impl Sizing {
@@ -104,6 +106,11 @@ impl Sizing {
             visit_reachable(module, std::mem::take(&mut domains), |expr| match &expr.kind {
                 ExprKind::Constant(id) => drop(sizing.constants.insert(*id)),
                 ExprKind::Apply(id, ..) => drop(sizing.operators.insert(*id)),
+                ExprKind::Field(whole, position) => {
+                    if let Sort::Record(record) = whole.sort {
+                        sizing.fields.insert((record, *position));
+                    }
+                }
                 ExprKind::Local(param) => domains.extend(arguments.remove(param).unwrap_or_default()),
                 _ => {}
             });

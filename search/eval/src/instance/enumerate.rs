@@ -1,7 +1,7 @@
 //! Enumerates the instances of given sizes that satisfy a module's assumptions, by backtracking.
 //!
-//! Constants are assigned one at a time, and an assumption is checked as soon as all its constants have
-//! values. An assumption `c = e` or `c \in e` supplies the candidates for `c`, which is assigned after the
+//! Constants are assigned one at a time, and each conjunct of an assumption is checked as soon as its constants
+//! have values. An assumption `c = e` or `c \in e` supplies the candidates for `c`, which is assigned after the
 //! constants in `e`.
 //!
 //! Invariant: a returned instance satisfies every assumption and axiom that can be evaluated;
@@ -198,8 +198,8 @@ struct InstanceSearch<'m> {
     order: Vec<ConstantId>,
     /// For each constrained constant, an expression that it equals (`true`) or is an element of (`false`).
     defined: BTreeMap<ConstantId, (Expr, bool)>,
-    /// For each constant, the indices of the assumptions to check once it is assigned.
-    checks: BTreeMap<ConstantId, Vec<usize>>,
+    /// For each constant, the conjuncts of the assumptions to check once it is assigned.
+    checks: BTreeMap<ConstantId, Vec<&'m Expr>>,
     strings: Vec<Value>,
     /// The candidates that do not depend on other constants, which each backtrack would build again.
     by_sort: BTreeMap<ConstantId, Vec<Constant>>,
@@ -234,21 +234,21 @@ impl<'m> InstanceSearch<'m> {
         });
         let draft =
             Instance { sizes: all, constants, integers: sizes.integers.clone(), choices: Choices::default() };
-        let assumptions = assumptions(module);
-        let mut defined = BTreeMap::new();
-        for (_, statement) in &assumptions {
-            collect_definitions(module, statement, &mut defined);
+        let mut conjuncts = Vec::new();
+        for (_, statement) in assumptions(module) {
+            collect_conjuncts(module, statement, &mut conjuncts);
         }
+        let mut defined = definitions(&conjuncts);
         let order = assignment_order(module, &sizes.given, &mut defined);
-        let mut checks: BTreeMap<ConstantId, Vec<usize>> = BTreeMap::new();
+        let mut checks: BTreeMap<ConstantId, Vec<&Expr>> = BTreeMap::new();
         let mut is_impossible = false;
         let evaluator = Evaluator::new(module, &draft, Bounds::Bounded);
-        for (position, statement) in assumptions {
-            let reads = reachable_constants(module, [statement]);
+        for conjunct in conjuncts {
+            let reads = reachable_constants(module, [conjunct]);
             let last = order.iter().rev().find(|constant| reads.contains(constant));
             match last {
-                Some(last) => checks.entry(*last).or_default().push(position),
-                None => is_impossible |= evaluator.formula(statement, Moment::default()) == Ok(false),
+                Some(last) => checks.entry(*last).or_default().push(conjunct),
+                None => is_impossible |= evaluator.formula(conjunct, Moment::default()) == Ok(false),
             }
         }
         drop(evaluator);
@@ -359,13 +359,12 @@ impl<'m> InstanceSearch<'m> {
         }
         let evaluator = Evaluator::new(self.module, &self.draft, Bounds::Bounded).until(self.is_over);
         let strict = Evaluator::new(self.module, &self.draft, Bounds::Strict).until(self.is_over);
-        self.checks.get(&constant).into_iter().flatten().all(|position| {
-            let statement = &self.module.facts[*position].statement;
+        self.checks.get(&constant).into_iter().flatten().all(|conjunct| {
             // The strict result decides. If there is none, the assumption must at least not be false in
             // bounded evaluation.
-            match strict.formula(statement, Moment::default()) {
+            match strict.formula(conjunct, Moment::default()) {
                 Ok(truth) => truth,
-                Err(_) => evaluator.formula(statement, Moment::default()) != Ok(false),
+                Err(_) => evaluator.formula(conjunct, Moment::default()) != Ok(false),
             }
         })
     }
@@ -445,28 +444,39 @@ fn assumptions(module: &Module) -> Vec<(usize, &Expr)> {
         .collect()
 }
 
-/// Collects the conjuncts of an assumption that have the form `c = e` or `c \in e` for a constant `c`.
-#[expect(clippy::wildcard_enum_match_arm, reason = "few forms define a constant")]
-fn collect_definitions(module: &Module, formula: &Expr, into: &mut BTreeMap<ConstantId, (Expr, bool)>) {
-    match &formula.kind {
-        ExprKind::And(items) => items.iter().for_each(|item| collect_definitions(module, item, into)),
-        ExprKind::Apply(operator, args, _) if args.is_empty() && !module.operators[*operator].recursive => {
-            collect_definitions(module, &module.operators[*operator].body, into);
+/// Collects the conjuncts of a formula, also inside definitions without parameters.
+fn collect_conjuncts<'m>(module: &'m Module, formula: &'m Expr, into: &mut Vec<&'m Expr>) {
+    if let ExprKind::And(items) = &formula.kind {
+        for item in items {
+            collect_conjuncts(module, item, into);
         }
-        ExprKind::Equal(left, right) => {
+    } else if let ExprKind::Apply(operator, args, _) = &formula.kind
+        && args.is_empty()
+        && !module.operators[*operator].recursive
+    {
+        collect_conjuncts(module, &module.operators[*operator].body, into);
+    } else {
+        into.push(formula);
+    }
+}
+
+/// The conjuncts that have the form `c = e` or `c \in e`, by their constant `c`.
+fn definitions(conjuncts: &[&Expr]) -> BTreeMap<ConstantId, (Expr, bool)> {
+    let mut defined = BTreeMap::new();
+    for conjunct in conjuncts {
+        if let ExprKind::Equal(left, right) = &conjunct.kind {
             for (one, other) in [(left, right), (right, left)] {
                 if let ExprKind::Constant(constant) = one.kind {
-                    into.insert(constant, (other.clone(), true));
+                    defined.insert(constant, (other.clone(), true));
                 }
             }
+        } else if let ExprKind::In(item, set) = &conjunct.kind
+            && let ExprKind::Constant(constant) = item.kind
+        {
+            defined.entry(constant).or_insert((set.clone(), false));
         }
-        ExprKind::In(item, set) => {
-            if let ExprKind::Constant(constant) = item.kind {
-                into.entry(constant).or_insert((set.clone(), false));
-            }
-        }
-        _ => {}
     }
+    defined
 }
 
 /// Orders the constants so that each follows those in its definition, dropping cyclic definitions. Sets
