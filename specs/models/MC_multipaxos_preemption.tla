@@ -26,6 +26,8 @@ Scenario ==
   /\ \A m \in msgs : m.type \in {"1b", "2b"} => m.from \in Reached(m.bal)
   /\ \A m \in msgs : m.type = "preempt" => m.to = p1 /\ m.bal = 1
 
+Refines == \A s \in Slots : C(s)!Spec
+
 ChosenAfterPreemption ==
   /\ Preempted(p1)
   /\ \E v, w \in Values, a \in Acceptors, s \in Slots :
