@@ -1,0 +1,28 @@
+------------------ MODULE MC_ticket_lock_on_ado_any_ticket -------------------
+\* Two clients, whose calls follow a script.
+EXTENDS ticket_lock_on_ado_any_ticket
+
+CONSTANTS c1, c2
+
+Script ==
+  <<<<c1, "requestTkt">>, <<c2, "requestTkt">>, <<c1, "tryAcquire">>, <<c2, "tryAcquire">>>>
+
+\* The clients make the calls of the script, and every branch has them in its order.
+Scripted ==
+  /\ \A c \in Clients : LET own == SelectSeq(Script, LAMBDA x : x[1] = c) IN
+       call[c].n > 0 => call[c].n =< Len(own) /\ call[c].method = own[call[c].n][2]
+  /\ \A l \in tree["lock"] :
+       /\ Len(l) =< Len(Script)
+       /\ \A i \in 1..Len(l) : <<l[i].by, l[i].method>> = Script[i] /\ \A j \in 1..(i - 1) : l[j] # l[i]
+
+OneHolder == \A c, d \in holders : c = d
+==============================================================================
+------------------ CONFIG MC_ticket_lock_on_ado_any_ticket -------------------
+SPECIFICATION Spec
+CONSTANTS
+  c1 = c1
+  c2 = c2
+  Clients = {c1, c2}
+CONSTRAINT Scripted
+INVARIANT OneHolder
+==============================================================================
