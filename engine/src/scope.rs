@@ -286,8 +286,8 @@ impl<'r> Scopes<'r> {
             let has_sizes = has_sizes || (self.sizing.constants.contains(&id) && is_compound(&constant.sort));
             let is_number = constant.sort == Sort::Int && self.sizing.constants.contains(&id);
             let is_size = is_value && (is_number || is_collection(&constant.sort));
-            let is_limited =
-                of_narrow_windows.contains(&id) || (has_sizes && !growth.has_unbounded_parts(id, &self.sizing));
+            let is_limited = of_narrow_windows.contains(&id)
+                || (has_sizes && !growth.has_unbounded_parts(id, &self.sizing));
 
             let list = match (is_size, fixed.contains(&id)) {
                 (_, is_fixed) if without_sorts.contains(&id) && (!is_fixed || self.is_atom(id)) => {

@@ -44,14 +44,6 @@ pub(super) struct Growth<'p> {
 impl<'p> Growth<'p> {
     pub(super) fn under(program: &'p Program, assumptions: &[Expr]) -> Self {
         let mut growth = Self { program, sums: Vec::new(), bound: BTreeMap::new(), disjunctions: Vec::new() };
-        for (id, constant) in program.module.constants.iter_enumerated() {
-            let Some(record) = record_of(&constant.sort) else { continue };
-            for position in 0..program.module.sorts.records[record].fields.len() {
-                let field = Linear::unknown(Unknown::Field(id, position));
-                growth.sums.extend(field.plus(-1, &Linear::unknown(Unknown::Parts(id))));
-            }
-        }
-
         for assumption in assumptions {
             if growth.assume(assumption, true).is_none() {
                 for id in constants_of(&program.module, assumption) {
@@ -59,7 +51,27 @@ impl<'p> Growth<'p> {
                 }
             }
         }
+        growth.bound_fields();
         growth
+    }
+
+    /// Bounds each field of a record constant by the rate of its parts. If that rate in turn bounds something, as in
+    /// `R = K`, a bound on any field must carry over, so all fields share the rate.
+    fn bound_fields(&mut self) {
+        let module = &self.program.module;
+        for (id, constant) in module.constants.iter_enumerated() {
+            let Some(record) = record_of(&constant.sort) else { continue };
+            let parts = Linear::unknown(Unknown::Parts(id));
+            let is_bound = self.sums.iter().any(|sum| sum.coefficient(Unknown::Parts(id)) < 0);
+
+            for position in 0..module.sorts.records[record].fields.len() {
+                let field = Linear::unknown(Unknown::Field(id, position));
+                self.sums.extend(field.clone().plus(-1, &parts));
+                if is_bound {
+                    self.sums.extend(parts.clone().plus(-1, &field));
+                }
+            }
+        }
     }
 
     pub(super) fn is_unbounded(&self, id: ConstantId) -> bool {
@@ -247,7 +259,9 @@ impl<'p> Growth<'p> {
         let module = &self.program.module;
         match &set.kind {
             ExprKind::Apply(..) => self.assume_part_in(part, &self.unfolded(set)?),
-            ExprKind::FunctionSet(_, values) | ExprKind::SequenceSet(values) => self.assume_part_in(part, values),
+            ExprKind::FunctionSet(_, values) | ExprKind::SequenceSet(values) => {
+                self.assume_part_in(part, values)
+            }
             ExprKind::RecordSet(record, shape, fields) => {
                 let positions = &module.sorts.records[*record].shapes[*shape];
                 let mut measured = positions.iter().zip(fields).filter(|(_, set)| is_measured(set));

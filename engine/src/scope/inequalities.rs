@@ -59,7 +59,7 @@ impl Linear {
         self.0.iter().filter(|(_, coefficient)| **coefficient > 0).map(|(id, _)| *id)
     }
 
-    fn coefficient(&self, id: Unknown) -> i128 {
+    pub(super) fn coefficient(&self, id: Unknown) -> i128 {
         self.0.get(&id).copied().unwrap_or(0)
     }
 
