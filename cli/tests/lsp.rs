@@ -398,7 +398,7 @@ fn keystrokes_get_diagnostics_and_saving_proves_again() {
     let mut editor = Editor::open_at(&format!("file://{}", path.display()), &text, &caching);
     let first = editor.wait_for("$/progress", is_end);
     assert!(
-        first["value"]["message"].as_str().unwrap().starts_with("PROVED: 5 theorems for all sizes"),
+        first["value"]["message"].as_str().unwrap().starts_with("PROVED: 6 theorems for all sizes"),
         "{first}"
     );
 

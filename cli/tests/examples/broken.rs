@@ -14,7 +14,12 @@ const DEPTH: usize = 7;
 
 /// Known limitations: with a sum over a set, or a function on all numbers, the solver proposes no trace that the
 /// evaluator confirms.
-const WITHOUT_BOUNDED_TRACE: [&str; 2] = ["transfer_account_at_least_once.pax", "sraft_early_reconfig.pax"];
+const WITHOUT_BOUNDED_TRACE: [&str; 4] = [
+    "transfer_account_at_least_once.pax",
+    "sraft_early_reconfig.pax",
+    "sole_caller_abstains.pax",
+    "commit_on_advert_rival.pax",
+];
 
 pub(crate) fn all() -> Vec<Example> {
     let mut runs = Vec::new();

@@ -17,3 +17,27 @@ Scenario == \A m \in msgs : m.time > 0 => m.time = 1 /\ m.by # {} /\ m.by \subse
 
 SomeRoundCommits == []Patient => <>CommitsAfter(0)
 =============================================================================
+---------------------- CONFIG MC_genjolteon_split_votes ----------------------
+SPECIFICATION FairSpec
+CONSTANTS
+  n1 = n1
+  n2 = n2
+  n3 = n3
+  Nid = {n1, n2, n3}
+  Honest = {n1, n2, n3}
+  Working = {n1, n2}
+  GST = 1
+  v1 = v1
+  Method = {v1}
+  leaderAt <- MCLeaderAt
+  Nat <- MCNat
+  Int <- MCInt
+  SQuorums <- MCSQuorums
+  MQuorums <- MCMQuorums
+  root <- MCRoot
+  Message <- MCMessage
+  Rotates <- MCRotates
+CONSTRAINT Scenario
+PROPERTY SomeRoundCommits
+CHECK_DEADLOCK FALSE
+==============================================================================

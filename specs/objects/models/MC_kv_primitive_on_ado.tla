@@ -20,11 +20,11 @@ Scenario ==
 
 \* A client pulls only the log, when it needs a branch, and an object executes its log at once.
 Prompt ==
-  /\ \A o \in Objects, c \in Clients : branch'[o][c] # branch[o][c] =>
+  /\ \A o \in K!Objects, c \in Clients : branch'[o][c] # branch[o][c] =>
        c \in waiting /\ call[c].to = o /\ (c \in invoked' \/ branch'[o][c] = log[o])
-  /\ (\E o \in Objects : executed[o] < Len(log[o])) => executed' # executed
+  /\ (\E o \in K!Objects : executed[o] < Len(log[o])) => executed' # executed
 
-Refines == Store!Spec
+Refines == K!Spec /\ K!Store!Spec
 
 ReadAfterRetry == value[c2] \in Values /\ meta[c2] = 1 /\ executed["store"] = 4
 
