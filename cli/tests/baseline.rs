@@ -143,3 +143,107 @@ fn a_baseline_at_a_custom_path_records_its_budget() {
     assert_eq!(code, 2, "{error}");
     assert!(error.contains("`--baseline` requires a single module"), "{error}");
 }
+
+/// Writes the baseline of [`SOUND`], and then edits the module and the baseline.
+fn edited(name: &str, module: &str, edit_baseline: impl Fn(&str) -> String) -> PathBuf {
+    let file = write_module(name, SOUND);
+    assert_eq!(run_baseline("write", &file, &[]).0, 0);
+    let path = file.with_extension("baseline");
+    let written = std::fs::read_to_string(&path).expect("a baseline");
+    std::fs::write(&path, edit_baseline(&written)).expect("a baseline");
+    std::fs::write(&file, module).expect("a module");
+    file
+}
+
+fn without_lines(text: &str, start: &str) -> String {
+    let kept: Vec<&str> = text.lines().filter(|line| !line.starts_with(start)).collect();
+    assert!(kept.len() < text.lines().count(), "no line begins with `{start}`");
+    kept.join("\n")
+}
+
+/// Runs `baseline check` with the options of this project's own checks, on an edited copy of one of its specs.
+fn check_edited_spec(spec: &str, edit: impl Fn(&str) -> String) -> (i32, String) {
+    let specs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../specs");
+    let original = specs.join(spec).with_extension("pax");
+    let text = edit(&std::fs::read_to_string(&original).expect("a spec"));
+    let name = original.file_name().expect("a name");
+    let file = write_module(&spec.replace('/', "-"), "").with_file_name(name);
+    std::fs::write(&file, text).expect("a module");
+
+    let mut command = crate::program::command(&["baseline", "check"]);
+    command.args(crate::program::GATE).arg("--include").arg(&specs);
+    command.arg("--baseline").arg(original.with_extension("baseline")).arg(&file);
+    let output = command.output().expect("the program runs");
+    (output.status.code().expect("an exit code"), String::from_utf8_lossy(&output.stdout).into_owned())
+}
+
+#[test]
+fn many_new_lemmas_count_in_the_totals_and_fail_the_gate() {
+    let lemmas: Vec<String> = (0..200)
+        .map(|n| format!("LEMMA Added{n} == \\A a, b \\in Nat : a < b => a + {n} < 2 * b + {n}\n"))
+        .collect();
+    let (code, text) = check_edited_spec("classics/ring_buffer", |spec| {
+        spec.replacen("\n====", &format!("\n{}====", lemmas.concat()), 1)
+    });
+    assert_eq!(code, 6, "{text}");
+    assert!(text.contains("error: number of obligations: 42 before, 242 now"), "{text}");
+    assert!(text.contains("; 242 obligations, 42 recorded; "), "{text}");
+}
+
+#[test]
+fn a_spec_that_is_restricted_to_one_process_fails_the_gate() {
+    let restricted = "ASSUME \\A a, b \\in Acceptors : a = b\n\nVARIABLES";
+    let (code, text) = check_edited_spec("multipaxos", |spec| spec.replacen("VARIABLES", restricted, 1));
+    assert_eq!(code, 6, "{text}");
+    assert!(text.contains("error: scope of `Consistent`"), "{text}");
+}
+
+#[test]
+fn growth_fails_only_with_a_limit() {
+    let lemma = "LEMMA Square == \\A a, b \\in Nat : a < b => a * a < b * b\n====";
+    let file = edited("growth", &SOUND.replace("====", lemma), str::to_owned);
+    let (code, text, _) = run_baseline("check", &file, &["--format", "json"]);
+    assert_eq!(code, 0, "{text}");
+    let report: serde_json::Value = serde_json::from_str(&text).expect("JSON");
+    let pair = |field: &str| {
+        [0, 1].map(|side| report["modules"][0]["comparison"][field][side].as_u64().expect("a number"))
+    };
+    let ([n_before, n_after], [cost_before, cost_after]) = (pair("n_obligations"), pair("cost"));
+    assert!(n_after == n_before + 1 && cost_after > cost_before, "{text}");
+    assert_eq!(pair("total"), [cost_before, cost_before]);
+
+    assert_eq!(run_baseline("check", &file, &["--max-growth", "2"]).0, 0);
+    let (code, text, _) = run_baseline("check", &file, &["--max-growth", "1", "--floor", "0"]);
+    assert_eq!(code, 6, "{text}");
+    assert!(
+        text.contains("error: number of obligations: ") && text.contains("error: total cost: "),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_baseline_that_cannot_be_compared_fails_if_that_is_required() {
+    let other_encoding = |text: &str| text.replace("\nencoding ", "\nencoding 0");
+    let cases = [
+        (
+            edited("no-scope", SOUND, |text| without_lines(text, "scope ")),
+            "--require-comparable",
+            "has no scope",
+        ),
+        (edited("encoding", SOUND, other_encoding), "--require-comparable", "another solver or encoding"),
+        (
+            edited("no-kernel", SOUND, |text| without_lines(text, "confirmed")),
+            "--require-confirmed",
+            "does not say",
+        ),
+    ];
+    for (file, option, message) in cases {
+        assert_eq!(run_baseline("check", &file, &[]).0, 0, "{message}");
+        let (code, text, _) = run_baseline("check", &file, &[option]);
+        assert_eq!(code, 3, "{text}");
+        assert!(text.contains(message) && text.contains("NOT COMPARED IN FULL: "), "{text}");
+
+        assert_eq!(run_baseline("write", &file, &[]).0, 0);
+        assert_eq!(run_baseline("check", &file, &[option]).0, 0, "{message}");
+    }
+}

@@ -150,3 +150,11 @@ pub(crate) fn run_in(folder: &Path, args: &[&str]) -> (i32, String) {
     let output = command(args).current_dir(folder).output().expect("the program runs");
     (output.status.code().expect("an exit code"), String::from_utf8(output.stdout).expect("a report is text"))
 }
+
+/// The options with which the project's own specs are compared with their baselines. The recorded costs are those of
+/// the solver's build for Linux on x86-64.
+pub(crate) const GATE: &[&str] = if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
+    &["--max-growth", "1.2", "--require-confirmed", "--require-comparable"]
+} else {
+    &["--max-growth", "1.2"]
+};

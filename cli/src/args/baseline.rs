@@ -12,9 +12,9 @@ use super::{CacheOptions, Input, SolverLimits, TableFormat};
 #[command(
     after_help = "A baseline records a module's obligations, how each is discharged, and its cost. It is \
                   meant for review and version control: `specs/x.baseline` for `specs/x.pax`.\n\
-                  Exit codes of `check`: 0 no regression; 6 a query became much more expensive, or a \
-                  recorded formula lost its obligations; 1, 3, 7 as for `prove`; 2 the baseline is missing \
-                  or unreadable."
+                  Exit codes of `check`: 0 no regression; 6 the proof costs much more, or covers less; \
+                  1, 3, 7 as for `prove`; 3 also if a required comparison is not possible; 2 the baseline \
+                  is missing or unreadable."
 )]
 pub struct Baseline {
     /// The subcommand.
@@ -68,6 +68,9 @@ pub struct Write {
     /// The modules and solver options.
     #[command(flatten)]
     pub subject: BaselineOptions,
+    /// Do not run the kernel, and do not record which theorems it confirms
+    #[arg(long)]
+    pub no_kernel: bool,
 }
 
 /// Arguments of `baseline check` and `baseline diff`.
@@ -82,9 +85,18 @@ pub struct Compare {
     /// Fail if the median cost of a changed query exceeds both X times the recorded median and `--floor`
     #[arg(long, value_name = "X", default_value_t = 5.0, value_parser = ratio)]
     pub max_ratio: f64,
-    /// Fail if the sum of the medians exceeds X times the recorded sum, and grew by more than `--floor`
+    /// Fail if the recorded obligations together cost over X times as much, and over `--floor` more
     #[arg(long, value_name = "X", default_value_t = 1.5, value_parser = ratio)]
     pub max_total: f64,
+    /// Fail if the number of obligations or their total cost, new ones included, exceeds X times the recorded one
+    #[arg(long, value_name = "X", value_parser = ratio)]
+    pub max_growth: Option<f64>,
+    /// Run the kernel, and fail unless it still confirms each theorem that is recorded as confirmed
+    #[arg(long)]
+    pub require_confirmed: bool,
+    /// Fail if the baseline has no scopes, or has the costs of another solver or encoding
+    #[arg(long)]
+    pub require_comparable: bool,
     /// Never fail on costs of at most N resource units
     #[arg(long, value_name = "N", default_value_t = 50_000)]
     pub floor: u64,

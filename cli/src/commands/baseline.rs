@@ -18,13 +18,15 @@ use report::baseline::{
     BaselineCheck, ComparisonOutcome, render_comparison, render_json, render_summary, render_write_result,
 };
 use report::text::Style;
-use studies::baseline::compare::{Comparison, Thresholds, compare, ids_needing_medians};
+use studies::baseline::compare::{Thresholds, ids_needing_medians};
 use studies::baseline::configuration_name;
+use studies::baseline::requirements::{Requirements, compare_requiring};
 use studies::baseline::{Baseline, add_medians, file, observe};
 
 use super::Output;
+use super::prove::kernel::KernelRun;
 use crate::args::TableFormat;
-use crate::args::baseline::{Action, Baseline as Args, BaselineOptions, Compare};
+use crate::args::baseline::{Action, Baseline as Args, BaselineOptions, Compare, Write};
 use crate::progress::ProgressWatcher;
 use crate::prover::session;
 use crate::supervisor::Supervisor;
@@ -32,14 +34,15 @@ use crate::supervisor::Supervisor;
 /// Runs `baseline write`, `check` or `diff`.
 pub fn run(args: &Args, style: Style, supervisor: &Supervisor) -> Result<Output> {
     match &args.action {
-        Action::Write(args) => write_baselines(&args.subject, style, supervisor),
+        Action::Write(args) => write_baselines(args, style, supervisor),
         Action::Check(args) => check_baselines(args, style, supervisor, ExitStatus::and),
         Action::Diff(args) => check_baselines(args, style, supervisor, |run, _| run),
     }
 }
 
 /// Writes a baseline for each module that is fully proved.
-fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervisor) -> Result<Output> {
+fn write_baselines(args: &Write, style: Style, supervisor: &Supervisor) -> Result<Output> {
+    let options = &args.subject;
     let mut status = ExitStatus::Proved;
     let mut out = String::new();
     let request = request(options, style);
@@ -54,6 +57,10 @@ fn write_baselines(options: &BaselineOptions, style: Style, supervisor: &Supervi
         }
 
         let ended = exit(&run);
+        let may_solve = !solving.cache.is_some_and(Cache::is_enforced);
+        if ended == ExitStatus::Proved && may_solve && !args.no_kernel {
+            prove.kernel.confirm(&mut run)?;
+        }
         let measured =
             if ended == ExitStatus::Proved { measure_baseline(&run, &solving) } else { Err(ended) };
         match &measured {
@@ -92,6 +99,11 @@ fn check_baselines(
         max_total: args.max_total,
         floor: args.floor,
     };
+    let requirements = Requirements {
+        max_growth: args.max_growth,
+        is_confirmation_required: args.require_confirmed,
+        is_comparison_required: args.require_comparable,
+    };
     let mut modules = Vec::new();
     for_each_module(options, style, supervisor, &mut |path, prove| {
         let old = match file::read(path) {
@@ -101,7 +113,7 @@ fn check_baselines(
                 return Ok(());
             }
         };
-        let (run, solving) = prove.run(options.limits.rlimit.or(old.rlimit), old.proof.clone())?;
+        let (mut run, solving) = prove.run(options.limits.rlimit.or(old.rlimit), old.proof.clone())?;
         if let Some(recorded) =
             old.configuration.as_ref().filter(|name| configuration_name(&run).as_ref() != Some(name))
         {
@@ -112,8 +124,12 @@ fn check_baselines(
             modules.push(BaselineCheck::without_baseline(prove.file, &problem));
             return Ok(());
         }
-        let outcome = match compare_run(&run, &old, &thresholds, &solving) {
-            Some(comparison) => {
+        if args.require_confirmed {
+            prove.kernel.confirm(&mut run)?;
+        }
+        let outcome = match observe_changes(&run, &old, &solving) {
+            Some(new) => {
+                let comparison = compare_requiring(&old, &new, &thresholds, &requirements);
                 let status = judge(exit(&run), comparison.exit());
                 ComparisonOutcome::Compared { status, comparison }
             }
@@ -135,16 +151,12 @@ fn check_baselines(
     Ok(Output { text, status })
 }
 
-/// Compares a run with its baseline. Returns `None` if the run was stopped or has errors.
-fn compare_run(
-    run: &Run,
-    old: &Baseline,
-    thresholds: &Thresholds,
-    solving: &Solving<'_>,
-) -> Option<Comparison> {
+/// The baseline of a run, with the medians of what differs from `old`. Returns `None` if the run was stopped or has
+/// errors.
+fn observe_changes(run: &Run, old: &Baseline, solving: &Solving<'_>) -> Option<Baseline> {
     let (mut new, jobs) = observe(run, solving)?;
     let wanted = ids_needing_medians(old, &new);
-    add_medians(&mut new, &wanted, &jobs, solving).then(|| compare(old, &new, thresholds))
+    add_medians(&mut new, &wanted, &jobs, solving).then_some(new)
 }
 
 /// Callbacks that prove one module with a given budget.
@@ -152,6 +164,7 @@ struct ModuleProver<'a> {
     file: &'a Path,
     run: &'a dyn Fn(Option<u32>, StoredProof) -> Result<Run>,
     solving: &'a dyn Fn(Option<u32>) -> Solving<'a>,
+    kernel: &'a KernelRun<'a>,
 }
 
 impl<'a> ModuleProver<'a> {
@@ -175,6 +188,8 @@ fn for_each_module(
     // Unsat cores cached by other runs would change the costs.
     let cache = options.caching.open()?.map(Cache::without_hints);
     let session = session(supervisor, options.options(), cache)?;
+    let engine_options = options.options();
+    let kernel = KernelRun::reproducible(&session, &engine_options, &supervisor.stop);
     let mut watcher = ProgressWatcher::new(supervisor);
     let on_event = |event: Event<'_>| watcher.on_event(event);
     for file in &input.files {
@@ -192,7 +207,7 @@ fn for_each_module(
         let usual =
             || file::default_path(input.config.as_ref().filter(|_| input.files.len() == 1).unwrap_or(file));
         let path: PathBuf = baseline.clone().unwrap_or_else(usual);
-        work(&path, &ModuleProver { file, run: &run, solving: &solving })?;
+        work(&path, &ModuleProver { file, run: &run, solving: &solving, kernel: &kernel })?;
         if let Some(cache) = session.cache() {
             cache.mark_seen(file);
         }

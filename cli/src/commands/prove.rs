@@ -1,7 +1,7 @@
 //! `paxprove prove`: proves the theorems of modules.
 
 mod folder;
-mod kernel;
+pub(super) mod kernel;
 mod known_runs;
 mod stream;
 

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use harness::examples::Example;
 
+use crate::program::GATE;
 use crate::{cached_command, files_below, test_name};
 
 pub(crate) fn all() -> Vec<Example> {
@@ -26,8 +27,12 @@ pub(crate) fn all() -> Vec<Example> {
 }
 
 fn check(spec: &Path) {
-    let action = if harness::is_blessing() { "write" } else { "check" };
-    let output =
-        cached_command(&["baseline", action, "--quiet"]).arg(spec).output().expect("the program runs");
+    let mut command = cached_command(&["baseline"]);
+    if harness::is_blessing() {
+        command.args(["write", "--quiet"]);
+    } else {
+        command.arg("check").args(GATE);
+    }
+    let output = command.arg(spec).output().expect("the program runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&[output.stdout, output.stderr].concat()));
 }

@@ -202,7 +202,9 @@ fn kind_text(kind: Kind) -> &'static str {
         Kind::Inconsistent => "cost of",
         Kind::Scope => "scope of",
         Kind::Gone => "missing:",
-        Kind::Costlier | Kind::Total => "costlier:",
+        Kind::Unconfirmed => "not confirmed:",
+        Kind::NotRecorded => "not recorded:",
+        Kind::Costlier | Kind::Total | Kind::Growth => "costlier:",
         Kind::NoMedian => "unknown cost of",
         Kind::Solver => "solver",
         Kind::Rule => "theorem",
@@ -227,7 +229,7 @@ fn write_cost_table(out: &mut String, changes: &[Change]) {
 
 /// The verdict line.
 fn comparison_verdict(comparison: &Comparison, is_proved: bool) -> String {
-    let Comparison { n_same, n_changed, total, changes, findings: _ } = comparison;
+    let Comparison { n_same, n_changed, total: _, n_obligations, cost, changes, findings: _ } = comparison;
     let status = comparison.exit();
     let word = if !is_proved {
         "NOT PROVED"
@@ -243,7 +245,8 @@ fn comparison_verdict(comparison: &Comparison, is_proved: bool) -> String {
     if let Some(worst) = changes.first() {
         let _ = write!(out, ", costing up to {:.2} times as much", worst.ratio);
     }
-    match total {
+    let _ = write!(out, "; {}, {} recorded", counted(n_obligations.1, "obligation"), n_obligations.0);
+    match cost {
         Some((before, after)) => {
             let _ = write!(out, "; {after} resource units in total, {before} recorded");
         }

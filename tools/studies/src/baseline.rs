@@ -15,6 +15,7 @@
 pub mod compare;
 pub mod file;
 mod matching;
+pub mod requirements;
 
 use std::collections::BTreeMap;
 
@@ -55,7 +56,7 @@ pub struct Baseline {
 }
 
 /// A theorem with the obligations that its proof needs.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Theorem {
     /// Its name.
     pub name: String,
@@ -66,6 +67,8 @@ pub struct Theorem {
     pub is_helper: bool,
     /// Its scope, if it is proved. Baselines of earlier releases have none.
     pub scope: Option<Scope>,
+    /// Whether the kernel confirms it within its default budget; `None` if the kernel was not asked.
+    pub is_confirmed: Option<bool>,
     /// The obligations that its proof needs, in proof tree order.
     pub entries: Vec<Entry>,
 }
@@ -200,6 +203,8 @@ pub fn observe(run: &Run, solving: &Solving<'_>) -> Option<(Baseline, BTreeMap<S
     for theorem in theorems.iter_mut().filter(|it| !it.is_helper) {
         let plan = tree.theorems.iter().find(|plan| plan.name == theorem.name);
         theorem.scope = plan.and_then(|plan| scopes.of_theorem(plan.fact));
+        let mut results = proof.kernel.iter().flat_map(|kernel| &kernel.theorems);
+        theorem.is_confirmed = results.find(|it| it.name == theorem.name).map(|it| it.outcome.is_ok());
     }
 
     let baseline = Baseline {
@@ -279,18 +284,12 @@ fn theorem_of(tree: &ProofTree, proof: &Proof, mut node: NodeId) -> Theorem {
     }
     let mut plans = tree.theorems.iter().zip(&proof.verdicts.theorems);
     let found = plans.find(|(plan, _)| plan.node == node).and_then(|(plan, verdict)| {
-        let by = plan.alternatives.get(verdict.alternative?)?.name.clone();
-        Some(Theorem {
-            name: plan.name.clone(),
-            rule: by,
-            is_helper: false,
-            scope: None,
-            entries: Vec::new(),
-        })
+        let rule = plan.alternatives.get(verdict.alternative?)?.name.clone();
+        Some(Theorem { name: plan.name.clone(), rule, ..Theorem::default() })
     });
     found.unwrap_or_else(|| {
         let Node { path, title, .. } = &tree.nodes[node];
-        Theorem { name: path.clone(), rule: title.clone(), is_helper: true, scope: None, entries: Vec::new() }
+        Theorem { name: path.clone(), rule: title.clone(), is_helper: true, ..Theorem::default() }
     })
 }
 

@@ -33,18 +33,30 @@ const TIME_TO_FINISH: Duration = Duration::from_secs(1);
 const TICK: Duration = Duration::from_millis(20);
 
 const STOPPED: &str = "the kernel was stopped";
+const NOT_ATTEMPTED: &str = "the kernel has not attempted it";
 const OUT_OF_BUDGET: &str = "the kernel's default budget is used up; `--kernel` has no limit";
 
 /// How the kernel is run.
-pub(super) struct KernelRun<'a> {
+pub(in crate::commands) struct KernelRun<'a> {
     session: &'a Session,
     options: &'a Options,
     stop: &'a Stop,
     /// Whether all theorems must be confirmed.
     is_required: bool,
+    /// Whether the processor time is limited too, beside the budget.
+    has_watchdog: bool,
 }
 
 impl<'a> KernelRun<'a> {
+    /// The run within the default budget and without a watchdog, whose result is the same on every machine.
+    pub(in crate::commands) fn reproducible(
+        session: &'a Session,
+        options: &'a Options,
+        stop: &'a Stop,
+    ) -> Self {
+        Self { session, options, stop, is_required: false, has_watchdog: false }
+    }
+
     /// The run that a command asks for, if any. The kernel checks only whole theorems.
     pub(super) fn wanted(
         args: &Prove,
@@ -57,11 +69,11 @@ impl<'a> KernelRun<'a> {
         let is_required = args.kernel.is_required();
 
         let is_wanted = is_required || (is_whole && may_solve && !args.kernel.no_kernel);
-        is_wanted.then_some(Self { session, options, stop, is_required })
+        is_wanted.then_some(Self { session, options, stop, is_required, has_watchdog: true })
     }
 
     /// Confirms each theorem for its own family, and returns the certificates, that of the reported family first.
-    pub(super) fn confirm(&self, run: &mut Run) -> Result<Vec<Certificate>> {
+    pub(in crate::commands) fn confirm(&self, run: &mut Run) -> Result<Vec<Certificate>> {
         let mut certificates = Vec::from_iter(self.confirm_family(run)?);
         let Some(Proof { kernel: Some(own), wider, .. }) = &mut run.proof else { return Ok(certificates) };
 
@@ -89,6 +101,8 @@ impl<'a> KernelRun<'a> {
             return Ok(None);
         }
 
+        let is_standard = |file| engine::load::is_standard_file(&run.front.library, file);
+        let own: Vec<_> = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).collect();
         let unconfirmed = |reason: String| {
             let theorems = theorems().filter(|(plan, _)| plan.root).map(|(plan, _)| TheoremConfirmation {
                 name: plan.name.clone(),
@@ -101,8 +115,6 @@ impl<'a> KernelRun<'a> {
         let found = if self.is_required { BTreeMap::new() } else { run.confirmed_by_construction() };
         let by_steps: Vec<String> =
             run.front.confirmed_by_steps().into_iter().map(|(name, _)| name).collect();
-        let is_standard = |file| engine::load::is_standard_file(&run.front.library, file);
-        let own: Vec<_> = proved.iter().filter(|plan| plan.root || !is_standard(plan.span.file)).collect();
         let is_complete = !self.is_required
             && !own.is_empty()
             && own.iter().all(|plan| found.contains_key(&plan.name) || by_steps.contains(&plan.name));
@@ -114,6 +126,17 @@ impl<'a> KernelRun<'a> {
             Err(error) => unconfirmed(format!("{error:#}")),
         };
 
+        // The kernel's report leaves out the theorems of extended modules that it has not attempted.
+        for plan in &own {
+            if confirmation.theorems.iter().all(|it| it.name != plan.name) {
+                let outcome = Err(NOT_ATTEMPTED.to_owned());
+                confirmation.theorems.push(TheoremConfirmation {
+                    name: plan.name.clone(),
+                    proved_at: None,
+                    outcome,
+                });
+            }
+        }
         for (name, proof) in found {
             confirmation.add_untyped(name, proof, run);
         }
@@ -159,7 +182,7 @@ impl<'a> KernelRun<'a> {
         let (sender, receiver) = mpsc::channel();
         let search = move || drop(sender.send(confirm::search::search(&source, &outlines, &*solver)));
         budget::threads::builder().spawn(search).context("cannot start a thread")?;
-        let mut found = self.wait(&receiver, budget.map(watchdog_time));
+        let mut found = self.wait(&receiver, budget.filter(|_| self.has_watchdog).map(watchdog_time));
         let is_exhausted = pool.is_exhausted() || matches!(found, Ok(None));
         stop.set(Reason::Time);
         if matches!(found, Ok(None)) {

@@ -12,7 +12,7 @@
 //! A *cost* is a number of Z3 resource units. The *encoding* identifies the source code that translates
 //! verification conditions for the solver.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use engine::exit::ExitStatus;
 use serde::Serialize;
@@ -65,10 +65,16 @@ pub enum Kind {
     Gone,
     /// A theorem has another scope.
     Scope,
+    /// The kernel no longer confirms a theorem.
+    Unconfirmed,
+    /// The number of obligations or the cost of all of them increased.
+    Growth,
+    /// The baseline lacks what a required comparison needs.
+    NotRecorded,
     /// A verification condition costs more.
     #[serde(rename = "dearer")]
     Costlier,
-    /// The total cost increased.
+    /// The total cost of the recorded obligations increased.
     Total,
     /// Too many trials timed out to compute a median.
     NoMedian,
@@ -124,6 +130,11 @@ pub struct Comparison {
     /// The recorded and current sums of the medians, over the obligations that both have. `None` if the
     /// solver differs.
     pub total: Option<(u64, u64)>,
+    /// The recorded and current numbers of obligations.
+    pub n_obligations: (usize, usize),
+    /// The recorded and current costs of all obligations, new ones and the kernel's included. `None` if the solver
+    /// differs.
+    pub cost: Option<(u64, u64)>,
     /// The changed costs, largest ratio first.
     pub changes: Vec<Change>,
     /// The findings, most severe first.
@@ -134,7 +145,7 @@ impl Comparison {
     /// The exit status that the comparison contributes to a check.
     pub fn exit(&self) -> ExitStatus {
         let of_one = |finding: &Finding| match (finding.level, finding.kind) {
-            (Level::Error, Kind::NoMedian) => ExitStatus::Undecided,
+            (Level::Error, Kind::NoMedian | Kind::NotRecorded) => ExitStatus::Undecided,
             (Level::Error, _) => ExitStatus::Regressed,
             (Level::Warning | Level::Note, _) => ExitStatus::Proved,
         };
@@ -166,7 +177,15 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
         has_costs: old.has_same_solver(new),
         thresholds,
         total: (0, 0),
-        out: Comparison { n_same: 0, n_changed: 0, total: None, changes: Vec::new(), findings: Vec::new() },
+        out: Comparison {
+            n_same: 0,
+            n_changed: 0,
+            total: None,
+            n_obligations: (old.entries().count(), new.entries().count()),
+            cost: old.has_same_solver(new).then(|| costs_of_all(old, new, &matching)),
+            changes: Vec::new(),
+            findings: Vec::new(),
+        },
     };
     if !comparer.has_costs {
         let detail = format!(
@@ -191,6 +210,24 @@ pub fn compare(old: &Baseline, new: &Baseline, thresholds: &Thresholds) -> Compa
     });
     out.findings.sort_by_key(|finding| (finding.level, finding.kind));
     out
+}
+
+/// The recorded and current costs of all obligations. An unchanged query has its recorded median.
+fn costs_of_all(old: &Baseline, new: &Baseline, matching: &Matching<'_>) -> (u64, u64) {
+    let unchanged = matching.pairs.iter().filter(|(old, new)| old.has_same_key(new));
+    let recorded: BTreeMap<&str, &Entry> = unchanged.map(|(old, new)| (new.id.as_str(), *old)).collect();
+    let cost = |entry: &Entry| match &entry.method {
+        ProofMethod::Z3(cost) => cost.median.unwrap_or(cost.default_seed_cost),
+        ProofMethod::Kernel(cost) => *cost,
+        ProofMethod::Frame
+        | ProofMethod::Increment
+        | ProofMethod::Rewriting
+        | ProofMethod::ModelCheck
+        | ProofMethod::NotProved => 0,
+    };
+
+    let current = new.entries().map(|entry| recorded.get(entry.id.as_str()).copied().unwrap_or(entry));
+    (old.entries().map(cost).fold(0, u64::saturating_add), current.map(cost).fold(0, u64::saturating_add))
 }
 
 struct BaselineComparer<'a> {
@@ -350,7 +387,7 @@ impl BaselineComparer<'_> {
             let ratio = ratio(before, after);
             if ratio > max_total && after.saturating_sub(before) > floor {
                 let detail = format!(
-                    "total cost: {before} before, {after} now, {ratio:.2} times as much (limit {max_total})"
+                    "cost of the recorded obligations: {before} before, {after} now, {ratio:.2} times as much (limit {max_total})"
                 );
                 self.report(Level::Error, Kind::Total, "", detail);
             }
@@ -388,7 +425,7 @@ fn describe_method(entry: &Entry) -> String {
     }
 }
 
-fn ratio(before: u64, after: u64) -> f64 {
+pub(super) fn ratio(before: u64, after: u64) -> f64 {
     #[expect(clippy::cast_precision_loss, reason = "an approximate ratio suffices")]
     let ratio = after as f64 / before.max(1) as f64;
     ratio
@@ -415,7 +452,7 @@ mod tests {
             }),
         });
         let (name, by) = ("T".to_owned(), "direct".to_owned());
-        let theorem = Theorem { name, rule: by, is_helper: false, scope: None, entries: entries.collect() };
+        let theorem = Theorem { name, rule: by, entries: entries.collect(), ..Theorem::default() };
         let (solver, encoding) = ("Z3".to_owned(), "e".to_owned());
         Baseline {
             solver,

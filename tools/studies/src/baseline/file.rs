@@ -85,10 +85,13 @@ pub fn print(baseline: &Baseline) -> String {
         let _ = writeln!(out, "configuration {name}");
     }
     print_proof(&mut out, proof);
-    for Theorem { name, rule: by, is_helper, scope, entries } in theorems {
+    for Theorem { name, rule: by, is_helper, scope, is_confirmed, entries } in theorems {
         let _ = writeln!(out, "\n{} {name} by {by}", if *is_helper { HELPER } else { THEOREM });
         if let Some(scope) = scope {
             let _ = writeln!(out, "{SCOPE} {}", serde_json::to_string(scope).unwrap_or_default());
+        }
+        if let Some(is_confirmed) = is_confirmed {
+            let _ = writeln!(out, "{}", if *is_confirmed { CONFIRMED } else { NOT_CONFIRMED });
         }
         let mut action_name = "";
         for entry in entries {
@@ -130,6 +133,9 @@ const THEOREM: &str = "theorem";
 const HELPER: &str = "helper";
 /// The keyword of the line after that of a theorem.
 const SCOPE: &str = "scope";
+/// The lines with the kernel's result for a theorem.
+const CONFIRMED: &str = "confirmed";
+const NOT_CONFIRMED: &str = "not confirmed";
 
 /// The last line, which reveals truncation by its absence.
 const END: &str = "end";
@@ -222,6 +228,8 @@ pub fn parse(text: &str) -> Result<Baseline, BaselineSyntaxError> {
         } else if let Some((SCOPE, scope)) = line.split_once(' ') {
             let malformed = |error| syntax_error(number, &format!("the scope is malformed: {error}"));
             theorem.scope = Some(serde_json::from_str(scope).map_err(malformed)?);
+        } else if [CONFIRMED, NOT_CONFIRMED].contains(&line) {
+            theorem.is_confirmed = Some(line == CONFIRMED);
         } else if let Some(named) = line.strip_prefix(' ') {
             action_name = if named == NO_ACTION { String::new() } else { named.to_owned() };
         } else {
@@ -256,7 +264,7 @@ fn parse_heading(number: usize, line: &str) -> Result<Option<Theorem>, BaselineS
         .split_once(" by ")
         .ok_or_else(|| syntax_error(number, &format!("expected `{word} NAME by RULE`")))?;
     let (name, by) = (name.to_owned(), by.to_owned());
-    Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, scope: None, entries: Vec::new() }))
+    Ok(Some(Theorem { name, rule: by, is_helper: word == HELPER, ..Theorem::default() }))
 }
 
 fn parse_entry(number: usize, line: &str, action_name: &str) -> Result<Entry, BaselineSyntaxError> {
@@ -358,6 +366,7 @@ mod tests {
                     rule: "set induction".to_owned(),
                     is_helper: false,
                     scope: None,
+                    is_confirmed: None,
                     entries: vec![
                         entry("T.base.1", None, z3.clone()),
                         entry("T.1", about(""), ProofMethod::Rewriting),
@@ -372,6 +381,7 @@ mod tests {
                     rule: "termination".to_owned(),
                     is_helper: true,
                     scope: None,
+                    is_confirmed: Some(false),
                     entries: Vec::new(),
                 },
             ],

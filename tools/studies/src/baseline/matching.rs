@@ -261,9 +261,8 @@ mod tests {
         let theorem = Theorem {
             name: "T".to_owned(),
             rule: by.to_owned(),
-            is_helper: false,
-            scope: None,
             entries: entries.collect(),
+            ..Theorem::default()
         };
         Baseline {
             solver: String::new(),
