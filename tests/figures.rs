@@ -1,5 +1,5 @@
-//! Checks the tables in `specs/FIGURES.md` that are generated from the specs and their baselines, and
-//! that `docs/systems.md` lists every spec.
+//! Checks the tables in `specs/FIGURES.md` and `docs/systems.md` that are generated from the specs and their
+//! baselines, and that the latter page lists every spec.
 //!
 //! The prover is not run. With `INSTA_UPDATE=always`, which `cargo xtask bless` sets, the tables are
 //! regenerated.
@@ -8,21 +8,22 @@ use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use engine::scope::{Scope, ScopeKind};
 use studies::baseline::Baseline;
 use tests::{assert_up_to_date, read_file, root};
 
 const BEGIN_SPECS: &str =
     "<!-- specs: written by `cargo xtask bless` from the specs and their baselines -->\n";
-const BEGIN_COMPARISON: &str = "<!-- comparison: `cargo xtask bless` writes the last four columns -->\n";
+const BEGIN_COMPARISON: &str = "<!-- comparison: `cargo xtask bless` writes the last five columns -->\n";
 const END: &str = "<!-- end of table -->\n";
 
 const SPECS_HEADING: &str = "\
-| spec | lines | theorems | lemmas | conjuncts | obligations | proved by Z3 | resource units |
-| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
+| spec | lines | theorems | lemmas | conjuncts | obligations | proved by Z3 | resource units | scope | confirmed |
+| --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | --- | --- |
 ";
 
 /// The number of cells that [`Figures::shared_cells`] renders.
-const N_SHARED_CELLS: usize = 4;
+const N_SHARED_CELLS: usize = 5;
 
 /// The size and proof cost of a spec. `specs/FIGURES.md` defines each figure.
 struct Figures {
@@ -33,14 +34,15 @@ struct Figures {
     obligations: usize,
     proved_by_z3: usize,
     resource_units: u64,
+    scope: ScopeKind,
+    confirmed: String,
 }
 
 impl Figures {
     /// Reads the source and the baseline of a spec, such as `adore/sraft`.
     fn read(spec: &str) -> Self {
         let source = read_file(&root().join(format!("specs/{spec}.pax")));
-        let baseline_text = read_file(&root().join(format!("specs/{spec}.baseline")));
-        let baseline = studies::baseline::file::parse(&baseline_text).expect("a valid baseline");
+        let baseline = read_baseline(spec);
         let code: Vec<&str> = source
             .lines()
             .map(str::trim)
@@ -59,12 +61,41 @@ impl Figures {
             obligations: baseline.entries().count(),
             proved_by_z3: costs.len(),
             resource_units: costs.iter().sum(),
+            scope: narrowest_scope(&baseline),
+            confirmed: count_confirmed(&baseline),
         }
     }
 
     /// Renders the cells that both tables have.
     fn shared_cells(&self) -> String {
-        format!("{} | {} | {} | {}", self.theorems, self.lemmas, self.conjuncts, self.obligations)
+        let Self { lines, theorems, lemmas, conjuncts, obligations, .. } = self;
+        format!("{lines} | {theorems} | {lemmas} | {conjuncts} | {obligations}")
+    }
+}
+
+fn read_baseline(spec: &str) -> Baseline {
+    let text = read_file(&root().join(format!("specs/{spec}.baseline")));
+    studies::baseline::file::parse(&text).expect("a valid baseline")
+}
+
+/// The narrowest scope of a theorem. A lemma without parameters, as one of arithmetic is, limits nothing.
+fn narrowest_scope(baseline: &Baseline) -> ScopeKind {
+    let without_parameters = Scope { is_lemma: true, ..Scope::default() };
+    let scopes = baseline.theorems.iter().filter_map(|theorem| theorem.scope.as_ref());
+    let kinds = scopes.filter(|scope| **scope != without_parameters).map(Scope::kind);
+    kinds.max().expect("a theorem with a scope")
+}
+
+/// `all`, or how many of the theorems the kernel confirms.
+fn count_confirmed(baseline: &Baseline) -> String {
+    let theorems = baseline.theorems.iter().filter(|theorem| !theorem.is_helper);
+    let results: Option<Vec<bool>> = theorems.map(|theorem| theorem.is_confirmed).collect();
+    let results = results.expect("the kernel's result for each theorem, also of an extended module");
+    let n_confirmed = results.iter().filter(|is_confirmed| **is_confirmed).count();
+    if n_confirmed == results.len() {
+        "all".to_owned()
+    } else {
+        format!("{n_confirmed} of {}", results.len())
     }
 }
 
@@ -108,8 +139,12 @@ fn render_specs() -> String {
     for spec in spec_names(&root().join("specs")) {
         let figures = Figures::read(&spec);
         let shared = figures.shared_cells();
-        let Figures { lines, proved_by_z3, resource_units, .. } = figures;
-        let _ = writeln!(table, "| `{spec}` | {lines} | {shared} | {proved_by_z3} | {resource_units} |");
+        let Figures { proved_by_z3, resource_units, scope, confirmed, .. } = figures;
+        let scope = scope.name();
+        let _ = writeln!(
+            table,
+            "| `{spec}` | {shared} | {proved_by_z3} | {resource_units} | {scope} | {confirmed} |"
+        );
     }
     table
 }
@@ -139,10 +174,10 @@ fn replace_table(page: &str, begin: &str, render: impl Fn(&str) -> String) -> St
 #[test]
 fn the_tables_are_up_to_date() {
     let path = root().join("specs/FIGURES.md");
-    let page = read_file(&path);
-    let expected = replace_table(&page, BEGIN_SPECS, |_| render_specs());
-    let expected = replace_table(&expected, BEGIN_COMPARISON, render_comparison);
-    assert_up_to_date(&path, &expected);
+    assert_up_to_date(&path, &replace_table(&read_file(&path), BEGIN_SPECS, |_| render_specs()));
+
+    let path = root().join("docs/systems.md");
+    assert_up_to_date(&path, &replace_table(&read_file(&path), BEGIN_COMPARISON, render_comparison));
 }
 
 #[test]
@@ -150,4 +185,12 @@ fn the_systems_page_lists_exactly_the_proved_specs() {
     let page = read_file(&root().join("docs/systems.md"));
     let listed: BTreeSet<String> = page.lines().filter_map(spec_of_row).map(str::to_owned).collect();
     assert_eq!(listed, spec_names(&root().join("specs")));
+}
+
+/// The tier `large` runs only at night, so a change of the encoding would leave its baselines outdated unnoticed.
+#[test]
+fn each_baseline_has_the_costs_of_this_encoding() {
+    let mut outdated = spec_names(&root().join("specs"));
+    outdated.retain(|spec| read_baseline(spec).encoding != solver::canonical::ENCODING);
+    assert!(outdated.is_empty(), "write these again with `paxprove baseline write`: {outdated:?}");
 }
