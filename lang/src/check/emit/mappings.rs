@@ -20,7 +20,8 @@ impl Emit<'_> {
     pub(super) fn index(&mut self, function: Expr, argument: Expr, sort: &Sort) -> ExprKind {
         match (function.sort.clone(), &argument.kind) {
             (Sort::Tuple(_), ExprKind::Int(index)) => {
-                let position = usize::try_from(*index - 1).expect("inference has checked the index of a tuple");
+                let position =
+                    usize::try_from(*index - 1).expect("inference has checked the index of a tuple");
                 ExprKind::Component(function, position)
             }
             (Sort::Record(id), _) => self.index_record(&function, id, argument, sort),
