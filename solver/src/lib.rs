@@ -11,6 +11,7 @@ pub mod cvc5;
 pub mod depth;
 pub mod discharge;
 mod guided;
+mod memory;
 pub mod model;
 pub mod script;
 pub mod scripted;

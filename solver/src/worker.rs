@@ -24,6 +24,7 @@ use vcgen::vc::{Stage, Vc};
 
 use crate::backend::{Answer, Backend, Check, Limits, SolverError, UnknownReason};
 use crate::depth::DepthBoundedZ3;
+use crate::memory::check_within_limit;
 use crate::panic_text;
 use crate::script::Script;
 
@@ -112,10 +113,10 @@ fn handle_request(bytes: &[u8], make_backend: MakeBackend) -> Result<Check, Solv
     // The solver measures wall-clock time, so the parent enforces the limit.
     let limits = Limits { timeout: limits.timeout.saturating_mul(2 * WALL_CLOCK_FACTOR), ..limits };
     let mut backend = make_backend()?;
-    match request {
+    check_within_limit(limits, || match request {
         Request::Condition(vc, stage, _) => backend.check(&vc, &stage, limits),
         Request::Script(script, _) => backend.check_script(&script, limits),
-    }
+    })
 }
 
 /// Bounds this process's memory, as a backstop to the solver's own accounting.

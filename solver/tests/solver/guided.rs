@@ -1,21 +1,31 @@
 //! Tests of guided instantiation: true claims and their false twins, bad scripts, and random formulas that have a model.
 
+use std::cell::RefCell;
+
 use rand_xoshiro::SplitMix64;
 use rand_xoshiro::rand_core::{Rng, SeedableRng};
-use solver::backend::{Answer, Check, SolverError};
+use solver::backend::{Answer, Backend, Check, SolverError};
 use solver::script::Script;
+use solver::worker::Subprocess;
 
 use crate::build::limits;
+use crate::isolation::worker;
 
 const DECLARATIONS: &str = "(declare-sort U 0) (declare-const a U) (declare-const b U) (declare-const c U)
     (declare-fun f (U) U) (declare-fun p (U) Bool) (declare-fun r (U U) Bool) (declare-fun size (U) Int)
     (declare-const h0 Bool) (declare-const h2 Bool)\n";
 const BUDGET: u32 = 30_000;
 
+thread_local! {
+    /// A script sets Z3's thresholds for its whole process, where they would change the results of other tests.
+    static WORKER: RefCell<Subprocess> = RefCell::new(worker());
+}
+
 fn check(assertions: &str) -> Result<Check, SolverError> {
     let text = format!("{DECLARATIONS}{assertions}");
-    Script { text, rlimit: BUDGET, mbqi: false, is_guided: true, depth: [0, 0], n_assumptions: 3 }
-        .check(limits())
+    let script =
+        Script { text, rlimit: BUDGET, mbqi: false, is_guided: true, depth: [0, 0], n_assumptions: 3 };
+    WORKER.with_borrow_mut(|worker| worker.check_script(&script, limits()))
 }
 
 fn is_unsat(assertions: &str) -> bool {

@@ -117,6 +117,18 @@ fn a_worker_that_cannot_start_is_an_error() {
 }
 
 #[test]
+fn a_limit_too_small_for_a_context_is_no_error() {
+    for memory_mb in [1, 4, 10] {
+        let check = worker().check(&simple(), &stage(0), Limits { memory_mb, ..limits() }).unwrap();
+        assert!(
+            matches!(check.answer, Answer::Unknown(UnknownReason::Memory | UnknownReason::SolverDied(_))),
+            "{memory_mb} MB: {:?}",
+            check.answer
+        );
+    }
+}
+
+#[test]
 fn the_memory_limit_holds() {
     let mut worker = worker();
     let unbounded = Stage { rlimit: 0, ..stage(0) };
