@@ -167,6 +167,57 @@ fn pasted_assumptions_make_a_strict_proof() {
 }
 
 #[test]
+fn an_operator_that_is_only_used_as_a_formula_needs_no_assumption() {
+    let folder = folder("predicate");
+    let module = |rest: &str| format!("Integers\nCONSTANT P(_), S, a, b\nQ(x) == P(x)\nVARIABLE v\n{rest}");
+    for theorem in [
+        r"Q(a) \/ ~P(a)",
+        r"(P(a) <=> P(b)) /\ P(a) => P(b)",
+        r"(IF P(a) THEN P(b) ELSE Q(a)) => \E x \in {a, b} : P(x)",
+        r"\A x \in {y \in S : P(y)} : P(CHOOSE y \in S : P(y))",
+        r"v = a /\ P(a) /\ [][P(v') /\ v' \in S]_v => []P(v)",
+    ] {
+        assert_outcome(&folder, &module(&format!("THEOREM {theorem}")), STRICT, 0, "PROVED");
+    }
+    // Each of these is false if `P` has values such as 1 and 2.
+    for theorem in [
+        r"P(a) = TRUE \/ P(a) = FALSE",
+        r"(P(a) <=> P(b)) => P(a) = P(b)",
+        r"Q(a) \/ Q(a) = FALSE",
+        r"P(a) \/ (/\ P(a)) = FALSE",
+        r"P(a) \/ (IF a = b THEN P(a) ELSE P(a)) = FALSE",
+        r"P(a) \/ \A t \in {P(a)} : t = FALSE",
+        r"P(a) \/ {P(x) : x \in {a}} = {FALSE}",
+        r"P(a) \/ LET IsFalse(t) == t = FALSE IN IsFalse(P(a))",
+    ] {
+        assert_outcome(&folder, &module(&format!("THEOREM {theorem}")), STRICT, 3, "NOT PROVED");
+    }
+    expect_pasting_works(&folder, &module(r"THEOREM T == Q(a) \/ Q(a) = FALSE"));
+
+    write_module(&folder, "Base", "Integers\nCONSTANT P(_)\nTHEOREM Two == P(1) \\/ P(1) = FALSE");
+    let instance = "Integers\nCONSTANT R(_)\nB == INSTANCE Base WITH P <- R\nTHEOREM R(1) \\/ ~R(1)";
+    assert_outcome(&folder, instance, STRICT, 0, "PROVED");
+    assert_outcome(&folder, &format!("{instance}\nTHEOREM B!Two"), STRICT, 3, r"R(x1) \in BOOLEAN");
+}
+
+#[test]
+fn an_operator_with_a_stated_domain_is_a_number_only_there() {
+    let folder = folder("domain");
+    let module = |theorem: &str| {
+        format!("Integers\nCONSTANT F(_), S, c\nASSUME \\A x \\in S : F(x) \\in Nat\nTHEOREM {theorem}")
+    };
+    assert_outcome(&folder, &module(r"c \in S => F(c) + 1 > F(c)"), STRICT, 0, "PROVED");
+    let outside = module("F(c) + 1 > F(c)");
+    assert_outcome(&folder, &outside, STRICT, 3, "cannot show that `F(c)` is defined");
+    assert_outcome(&folder, &outside, STRICT, 3, r"needs `ASSUME \A x1 : F(x1) \in Int`");
+    assert_outcome(&folder, &outside, NO_SEARCH, 0, r"added `ASSUME \A x1 : F(x1) \in Int`");
+
+    // Nor is a constant a number because it equals such a value.
+    let derived = module("d + 0 = d").replace("S, c", "S, c, d\nASSUME d = F(c)");
+    assert_outcome(&folder, &derived, STRICT, 3, "NOT PROVED");
+}
+
+#[test]
 fn strict_adds_no_assumptions_from_a_configuration() {
     let folder = folder("configured");
     let config = "SPECIFICATION Spec\nINVARIANT Free\nCONSTANTS Nil = Nil Server = {s1, s2}\n";

@@ -1,8 +1,12 @@
 //! `--strict`: a proof without implicit assumptions.
 
+use std::collections::BTreeSet;
+
 use anyhow::Result;
-use lang::typed::{ImplicitAssumptionKind, Module};
+use lang::sort::Sort;
+use lang::typed::{ExprKind, FactKind, ImplicitAssumption, ImplicitAssumptionKind, Module};
 use vcgen::decompose::with_finiteness;
+use vcgen::expr::visit_reachable;
 
 use super::{Front, Run, families, prove_without_witnesses};
 use crate::assumptions;
@@ -29,6 +33,12 @@ pub(super) fn prove_strictly(
         front = with_module(&front, typed);
     }
 
+    let conditional = front.typed.as_ref().and_then(with_conditional_operators);
+    let has_conditions = conditional.is_some();
+    if let Some(typed) = conditional {
+        front = with_module(&front, typed);
+    }
+
     let is_open = std::cell::Cell::new(false);
     let withhold = |run: &mut Run| {
         is_open
@@ -38,7 +48,8 @@ pub(super) fn prove_strictly(
     let mut run = families::prove(front, selection, solving, &withhold, finish)?;
 
     let is_open = is_open.get() && !super::is_verified(&run);
-    let may_help = |typed: &Module| run.front.model.is_some() || with_finiteness(typed).is_some();
+    let may_help =
+        |typed: &Module| has_conditions || run.front.model.is_some() || with_finiteness(typed).is_some();
     if let Some(typed) = original.filter(|typed| is_open && !solving.stop.is_set() && may_help(typed)) {
         let lenient = Solving {
             is_strict: false,
@@ -54,6 +65,39 @@ pub(super) fn prove_strictly(
         assumptions::suggest_assumptions(&mut run, &second);
     }
     Ok(run)
+}
+
+/// The module without the implicit assumptions that the operators in its assumptions are number-valued everywhere, if
+/// it has any. Each use must then show that its value is a number: after `ASSUME \A d \in Data : Time(d) \in Nat`, by
+/// showing that its argument lies in `Data`, as for a function.
+///
+/// Sound: nothing is assumed of a conditionally typed constant, and by NOTE(strict operators) no other type was derived
+/// from such an assumption.
+fn with_conditional_operators(module: &Module) -> Option<Module> {
+    let assumptions = module.facts.iter().filter(|fact| fact.kind != FactKind::Theorem);
+    let mut applied = BTreeSet::new();
+    visit_reachable(module, assumptions.map(|fact| &fact.statement), |part| {
+        if let ExprKind::ConstantApply(id, _) = part.kind {
+            applied.insert(id);
+        }
+    });
+
+    // An implicit assumption has only the name of its constant, which a `NEW` of a theorem may share.
+    let is_replaced = |assumption: &ImplicitAssumption| {
+        let mut namesakes = module.constants.iter_enumerated().filter(|(_, it)| it.name == assumption.name);
+        assumption.about == ImplicitAssumptionKind::Constant
+            && namesakes.next().is_some_and(|(id, it)| applied.contains(&id) && it.sort == Sort::Int)
+            && namesakes.next().is_none()
+    };
+    let (replaced, kept): (Vec<_>, Vec<_>) =
+        module.implicit_assumptions.iter().cloned().partition(is_replaced);
+    if replaced.is_empty() {
+        return None;
+    }
+
+    applied.retain(|id| replaced.iter().any(|it| it.name == module.constants[*id].name));
+    let conditionally_typed = &module.conditionally_typed | &applied;
+    Some(Module { implicit_assumptions: kept, conditionally_typed, ..module.clone() })
 }
 
 /// A copy of `front` with another typed module.

@@ -4,6 +4,7 @@
 //! then `N \in Int` is an implicit assumption, which the report lists in TLA+ syntax. A constant is *typed*
 //! if an assumption or a premise states its type by a total expression. One that an assumption puts into a set that may
 //! be undefined is *conditionally typed*: nothing is assumed, and each use must show that the set is defined.
+//! An operator that is used only as a formula counts as typed.
 //!
 //! A theorem's implicit assumptions come from its own uses only, and not from other theorems or unused
 //! definitions. Borrowing an infinite sort from those is harmless: a theorem that mentions no numbers holds
@@ -16,6 +17,7 @@
 
 mod formulas;
 mod indirect;
+mod predicates;
 mod typed_symbols;
 
 use std::collections::BTreeSet;
@@ -281,7 +283,7 @@ pub(super) fn implicit_assumptions(infer: &Infer<'_>, kept: &[usize]) -> Assumed
                 && constant_formula(infer, *id).is_some()
         };
         let mut untyped: Vec<ConstantId> = mentioned.iter().copied().filter(is_untyped).collect();
-        remove_implied(module, &known, &mut untyped);
+        remove_implied(infer, &known, &mut untyped);
         // In a temporal theorem, the specification determines the values of the variables.
         let is_lemma = fact.statement.level < Level::Temporal;
         let mut known = typed_state.clone();

@@ -42,7 +42,7 @@ pub(super) fn add_sort_assumptions(
             Symbols::of(module, [&fact.statement]).constants.into_iter().collect();
         untyped.retain(|id| !known.constants.contains(id) && !conditional.contains(id));
         untyped.retain(|id| !is_bound(id) && sort_assumption(*id).is_some());
-        remove_implied(module, &known, &mut untyped);
+        remove_implied(infer, &known, &mut untyped);
         if untyped.is_empty() {
             continue;
         }

@@ -10,6 +10,7 @@ use indexmap::IndexSet;
 
 use super::formulas::{constant_sort_formula, sort_formula};
 use super::is_theorem;
+use super::predicates::predicates;
 use crate::check::infer::Infer;
 use crate::check::unify::{Node, SortVar, Store};
 use crate::check::{mark_dependencies, mark_mentioned};
@@ -43,6 +44,8 @@ pub(super) fn typed_symbols(infer: &Infer<'_>, kept: &[usize], sources: Sources)
             typed.constants.insert(id);
         }
     }
+    let facts = kept.iter().map(|position| &module.facts[*position].statement);
+    typed.constants.extend(predicates(module, facts));
     for (id, variable) in module.variables.iter_enumerated() {
         if sort_formula(infer, &variable.text, infer.variables[id.index()]).is_none() {
             typed.variables.insert(id);
@@ -82,12 +85,19 @@ fn add_typed_by_assumptions(module: &Module, typed: &mut Symbols) {
 }
 
 /// Removes the constants whose types follow from the others: `f \in [S -> Int]` types `f` once `S` is typed.
-pub(super) fn remove_implied(module: &Module, known: &Symbols, untyped: &mut Vec<ConstantId>) {
+///
+/// NOTE(strict operators): no type is derived from the implicit assumption about a number-valued operator, because a
+/// strict proof replaces that assumption by conditions of well-definedness.
+pub(super) fn remove_implied(infer: &Infer<'_>, known: &Symbols, untyped: &mut Vec<ConstantId>) {
+    let is_source = |id: &&ConstantId| {
+        let (args, result) = &infer.constants[id.index()];
+        args.is_empty() || *infer.store.node(*result) != Node::Int
+    };
     let mut position = 0;
     while let Some(constant) = untyped.get(position).copied() {
         let mut others = known.clone();
-        others.constants.extend(untyped.iter().filter(|id| **id != constant));
-        add_typed_by_assumptions(module, &mut others);
+        others.constants.extend(untyped.iter().filter(|id| **id != constant).filter(is_source));
+        add_typed_by_assumptions(infer.module, &mut others);
         if others.constants.contains(&constant) {
             untyped.remove(position);
         } else {
