@@ -176,6 +176,32 @@ fn a_bound_on_a_field_that_is_a_size_is_noticed() {
 }
 
 #[test]
+fn a_filter_bounds_the_parts_of_its_member_only_by_its_condition() {
+    let constants = ["C, Key", r"(1..C.size) \X Key"];
+    assert_scopes("filter", constants, "all-sizes", &[r"C \in {c \in [size : Nat] : c.size > 0}"]);
+    let assumptions =
+        [r"C \in {c \in [size : Nat] : c.size < 3}", r"C \in {c \in [size : 0..3] : c.size > 0}"];
+    assert_scopes("filter", constants, "bounded", &assumptions);
+}
+
+#[test]
+fn a_number_that_is_compared_with_the_last_item_of_a_queue_is_no_size() {
+    for (measure, scope) in [("x[Len(x)]", "all-sizes"), ("x[Len(x)] + Len(x)", "bounded")] {
+        let body = format!(
+            r"{EXTENDS}
+CONSTANTS Most, Client
+ASSUME Most = 2
+VARIABLE x
+Init == x = <<>>
+Measure == IF Len(x) = 0 THEN 0 ELSE {measure}
+Next == Measure < Most /\ \E c \in Client, n \in 0..2 : x' = Append(x, n)
+Inv == x \in Seq(0..2)"
+        );
+        assert_eq!(report(&with_theorem("last", &body))["theorems"][0]["scope"], scope);
+    }
+}
+
+#[test]
 fn a_range_of_fixed_length_is_bounded() {
     assert_scopes("window", ["Low, High", "Low..High"], "bounded", &[r"Low \in Nat /\ High = Low + 2"]);
 }

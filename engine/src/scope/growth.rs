@@ -304,7 +304,12 @@ impl<'p> Growth<'p> {
     }
 
     fn assume_member(&mut self, element: &Expr, set: &Expr) -> Option<()> {
-        if let ExprKind::Constant(id) = element.kind {
+        // These sets are reduced to others below, which then bound the parts.
+        let is_reduced =
+            matches!(set.kind, ExprKind::Apply(..) | ExprKind::SetFilter(Binder { domain: Some(_), .. }, _));
+        if let ExprKind::Constant(id) = element.kind
+            && !is_reduced
+        {
             self.assume_part_in(Unknown::Parts(id), set)?;
         }
 

@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use lang::sort::{RecordId, Sort};
 use lang::typed::{ConstantId, Expr, ExprKind, LocalId, Module, OperatorId};
 
+use vcgen::alpha::is_alpha_equivalent;
 use vcgen::expr::{any_reachable, visit_reachable};
 
 /// The statements of all assumptions and theorems.
@@ -59,9 +60,7 @@ impl Sizing {
 
     /// Also counts the numbers that are compared with the size of a part of the state, as in `Len(queue) < Room`.
     pub(crate) fn with_capacities(module: &Module) -> Self {
-        let mut is_count = |part: &Expr| matches!(part.kind, ExprKind::Len(_) | ExprKind::Cardinality(_));
-        let mut counts_state =
-            |side: &Expr| any_reachable(module, [side], &mut is_count) && !is_constant(module, side);
+        let counts_state = |side: &Expr| has_count(module, side) && !is_constant(module, side);
 
         let mut capacities = Vec::new();
         visit_reachable(module, statements(module), |expr| {
@@ -117,6 +116,32 @@ impl Sizing {
         }
         sizing
     }
+}
+
+/// Whether a length or a cardinality may be a part of a number. It is not if it only selects the last item of a
+/// sequence, or an arm of `IF`, whose condition is a comparison of its own.
+fn has_count(module: &Module, number: &Expr) -> bool {
+    let (mut pending, mut seen) = (vec![number], BTreeSet::new());
+    while let Some(part) = pending.pop() {
+        match &part.kind {
+            ExprKind::Len(_) | ExprKind::Cardinality(_) => return true,
+            ExprKind::If(_, then, otherwise) => pending.extend([then, otherwise]),
+            ExprKind::Index(sequence, position) if is_length_of(position, sequence) => pending.push(sequence),
+            kind => {
+                if let ExprKind::Apply(operator, ..) = kind
+                    && seen.insert(operator)
+                {
+                    pending.push(&module.operators[*operator].body);
+                }
+                part.for_each_child(&mut |child| pending.push(child));
+            }
+        }
+    }
+    false
+}
+
+fn is_length_of(number: &Expr, sequence: &Expr) -> bool {
+    matches!(&number.kind, ExprKind::Len(measured) if is_alpha_equivalent(measured, sequence))
 }
 
 /// The absolute values of the numbers that formulas depend on by name, in ascending order, each with a term for it:
