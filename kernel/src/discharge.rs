@@ -6,14 +6,15 @@
 mod interfaces;
 mod preparation;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
 
 pub use self::interfaces::{Advisor, Answer, GoalView, Query, Solver, goal_name};
 pub(crate) use self::preparation::Claim;
 use self::preparation::Prepared;
 use crate::Result;
 use crate::certificate::Attempt;
-use crate::rules::{Goal, Hypothesis, with_witness};
+use crate::rules::{Goal, Hypothesis, split_by_witness, with_witness};
 use crate::smt::{Encoder, Encoding, TriggerPolicy};
 use crate::term::Term;
 
@@ -53,7 +54,7 @@ struct Pending<'a> {
     /// The goal.
     goal: &'a Goal,
     /// The attempts that remain.
-    attempts: std::vec::IntoIter<Attempt>,
+    attempts: VecDeque<Attempt>,
 }
 
 impl<'a> Discharger<'a> {
@@ -67,7 +68,7 @@ impl<'a> Discharger<'a> {
     /// - Premises: a goal, with its hypotheses.
     /// - Side conditions:
     ///   1. The goal is [trivial](Self::is_trivial), or an attempt simplifies it to `TRUE`, or the solver
-    ///      answers unsat for the query of an attempt.
+    ///      answers unsat for the query of an attempt, or an attempt splits it and all parts are proved.
     ///   2. Every other goal is reported as open, even if the solver gives up before it is tried.
     /// - Conclusion: the hypotheses imply each goal that is not in [`Discharged::open`].
     /// - Soundness: see [`Self::prepare`]. A witness only strengthens a goal.
@@ -81,7 +82,7 @@ impl<'a> Discharger<'a> {
         let mut pending = self.pending_goals(goals, advisor);
         while !pending.is_empty() && !self.solver.is_exhausted() {
             let batch = pending.drain(..pending.len().min(BATCH)).collect();
-            pending.extend(self.attempt_each(batch, formula, &mut result));
+            pending.extend(self.attempt_each(batch, advisor, formula, &mut result));
         }
         // Side condition 2 covers the goals that an exhausted solver has left.
         result.open.extend(pending.into_iter().map(|untried| untried.goal.path.clone()));
@@ -109,7 +110,7 @@ impl<'a> Discharger<'a> {
                 formula: &goal.formula,
                 hypotheses: goal.hypotheses.iter().chain(&self.axioms).collect(),
             });
-            pending.push(Pending { name, goal, attempts: attempts.into_iter() });
+            pending.push(Pending { name, goal, attempts: attempts.into() });
         }
         pending
     }
@@ -119,18 +120,19 @@ impl<'a> Discharger<'a> {
     fn attempt_each<'g>(
         &mut self,
         batch: Vec<Pending<'g>>,
+        advisor: &dyn Advisor,
         translate: &mut Translate<'_>,
         result: &mut Discharged,
     ) -> Vec<Pending<'g>> {
         let mut queries = Vec::new();
         let mut asked = Vec::new();
         for mut pending in batch {
-            let Some((attempt, prepared)) = self.next_attempt(&mut pending, translate) else {
+            let Some((attempt, query)) = self.next_attempt(&mut pending, advisor, translate, result) else {
                 // Side condition 2 of `discharge` covers a goal whose attempts have all failed.
                 result.open.push(pending.goal.path.clone());
                 continue;
             };
-            if let Some(query) = prepared.query {
+            if let Some(query) = query {
                 queries.push(query);
                 asked.push((pending, attempt));
             } else {
@@ -140,9 +142,11 @@ impl<'a> Discharger<'a> {
 
         let answers = self.solver.solve(&queries);
         let mut failed = Vec::new();
-        for (position, (pending, attempt)) in asked.into_iter().enumerate() {
+        for (position, (mut pending, attempt)) in asked.into_iter().enumerate() {
             // Side condition 1 of `discharge` accepts only unsat; a missing answer is a failure.
-            if answers.get(position).is_some_and(|answer| answer.core.is_some()) {
+            let answer = answers.get(position).cloned().unwrap_or_default();
+            advisor.revise(&pending.name, &attempt, &answer, &mut pending.attempts);
+            if answer.core.is_some() {
                 result.hints.insert(pending.name, attempt);
             } else {
                 failed.push(pending);
@@ -151,14 +155,31 @@ impl<'a> Discharger<'a> {
         failed
     }
 
-    /// Takes the first remaining attempt at a goal that can be prepared.
+    /// Takes the first remaining attempt at a goal that has a query, or that proves the goal without one.
     fn next_attempt(
         &mut self,
         pending: &mut Pending<'_>,
+        advisor: &dyn Advisor,
         translate: &mut Translate<'_>,
-    ) -> Option<(Attempt, Prepared)> {
-        let goal = pending.goal;
-        pending.attempts.find_map(|attempt| {
+        result: &mut Discharged,
+    ) -> Option<(Attempt, Option<Query>)> {
+        let Pending { name, goal, attempts } = pending;
+        std::iter::from_fn(|| attempts.pop_front()).find_map(|attempt| {
+            if attempt.split {
+                let formulas = split_by_witness(goal, attempt.witness.as_ref()?, translate).ok()?;
+                let mut hints = BTreeMap::new();
+                // Side condition 1 of `discharge` needs all parts. A wrong witness costs only the first that fails.
+                for part in parts(name, goal, formulas) {
+                    let discharged = self.discharge(&[part], advisor, translate);
+                    if !discharged.open.is_empty() {
+                        return None;
+                    }
+                    hints.extend(discharged.hints);
+                }
+                result.hints.extend(hints);
+                return Some((attempt, None));
+            }
+
             let formula = match &attempt.witness {
                 Some(witness) => with_witness(goal, witness, translate).ok()?,
                 None => goal.formula.clone(),
@@ -166,7 +187,7 @@ impl<'a> Discharger<'a> {
             let hypotheses = goal.hypotheses.iter().collect();
             let claim = Claim { hypotheses, conjunct: &goal.path[2], formula: &formula };
             let prepared = self.prepare(&claim, &attempt, false).ok()?;
-            Some((attempt, prepared))
+            Some((attempt, prepared.query))
         })
     }
 
@@ -215,6 +236,23 @@ impl<'a> Discharger<'a> {
         }
         results
     }
+}
+
+/// A goal for each of the formulas into which the goal with this name is split, with the same hypotheses.
+fn parts(name: &str, goal: &Goal, formulas: Vec<Term>) -> Vec<Goal> {
+    let [kind, branch, conjunct] = &goal.path;
+    // This tells goals with the same path apart.
+    let suffix = name.strip_prefix(&goal_name(&goal.path)).unwrap_or_default();
+    let part = |(number, formula): (usize, Term)| Goal {
+        path: [kind.clone(), branch.clone(), format!("{conjunct}{suffix}#{number}")],
+        hypotheses: Rc::clone(&goal.hypotheses),
+        formula,
+        // A part is not split again.
+        claim: None,
+        variables: Vec::new(),
+        values: Rc::clone(&goal.values),
+    };
+    (1..).zip(formulas).map(part).collect()
 }
 
 /// The answer to an attempt, with the names of the hypotheses that simplification and the solver have used.

@@ -69,7 +69,7 @@ pub(crate) use self::statement::{Statement, cases, clauses, conjuncts};
 pub(crate) use self::step_lemmas::in_branch;
 pub(crate) use self::type_premises::{concluded_variables, is_type_premise};
 pub(crate) use self::well_founded::well_founded;
-pub(crate) use self::witness::with_witness;
+pub(crate) use self::witness::{split_by_witness, with_witness};
 use crate::term::{Op, Term};
 
 /// A proof obligation: the hypotheses imply the formula.

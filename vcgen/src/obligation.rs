@@ -192,6 +192,8 @@ pub struct Part {
 pub struct CandidateProof {
     /// The abstract step: `V!VoteFor(a = a, b = m.bal, v = m.val)`, or `unchanged`, or `any`.
     pub name: String,
+    /// The parameters of that step that have a witness, each with it.
+    pub witnesses: Vec<(LocalId, Expr)>,
     /// Its obligations.
     pub obligations: Vec<ObligationIdx>,
 }

@@ -187,6 +187,10 @@ pub struct Attempt {
     /// For a step of a refinement: the abstract action that it simulates.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub witness: Option<Witness>,
+    /// Whether each conjunct of the witness's action is a goal with a hint of its own, in place of one query. The other
+    /// settings then have no effect.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub split: bool,
     /// Whether predicates with quantifiers are expanded, rather than kept as symbols with defining axioms.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub unfold: bool,

@@ -1,6 +1,6 @@
 //! The interfaces through which goals are discharged: the trusted [`Solver`] and the untrusted [`Advisor`].
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 
 use crate::certificate::Attempt;
 use crate::rules::Hypothesis;
@@ -55,6 +55,9 @@ pub trait Solver: Sync {
 pub trait Advisor {
     /// The attempts for a goal, in order.
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt>;
+
+    /// Receives the solver's answer to an attempt at the goal with this name, and may change the attempts that remain.
+    fn revise(&self, _goal: &str, _attempt: &Attempt, _answer: &Answer, _remaining: &mut VecDeque<Attempt>) {}
 }
 
 /// The hints of a certificate give one attempt for each goal.

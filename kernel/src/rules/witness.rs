@@ -3,8 +3,8 @@
 
 use indexmap::IndexMap;
 
-use super::Goal;
 use super::branches::{Branch, branches};
+use super::{Goal, cases};
 use crate::Result;
 use crate::binding::{name_of, open_fresh, substitute};
 use crate::certificate::Witness;
@@ -39,6 +39,62 @@ pub(crate) fn with_witness(
     witness: &Witness,
     formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
 ) -> Result<Term> {
+    let (bounds, chosen) = chosen_branches(goal, witness, formula)?;
+    Ok(substitute(&implies(&bounds, or(chosen.into_iter().map(as_formula))), &goal.values))
+}
+
+/// Like [`with_witness`], but splits the named branches into conjuncts, each of which must hold unless `v` is
+/// unchanged. If the hint names no branch, it splits the formula that `v` is unchanged.
+///
+/// # Premises
+///
+/// Each formula of the result follows from the hypotheses of the goal.
+///
+/// # Side conditions
+///
+/// 1. A conjunct is taken out of the branches only if it is in all of them, and mentions none of their existential
+///    variables.
+/// 2. The disjunction of what remains of the branches is a part of the result.
+///
+/// # Conclusion
+///
+/// The formula of the goal follows from its hypotheses.
+///
+/// # Soundness
+///
+/// If `x \in S` and `v` changes, the formulas together imply one of the branches. The rest is as for [`with_witness`].
+pub(crate) fn split_by_witness(
+    goal: &Goal,
+    witness: &Witness,
+    formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
+) -> Result<Vec<Term>> {
+    let (bounds, mut chosen) = chosen_branches(goal, witness, formula)?;
+    let is_named = chosen.iter().any(|branch| branch.name != STUTTER);
+    let stutters = or(chosen.extract_if(.., |branch| is_named && branch.name == STUTTER).map(as_formula));
+
+    // Side condition 1.
+    let is_free_conjunct = |conjunct: &Term, branch: &Branch| {
+        branch.conjuncts.contains(conjunct)
+            && !conjunct.subterms().iter().any(|term| branch.variables.contains(term))
+    };
+    let mut parts = chosen.first().map(|branch| branch.conjuncts.clone()).unwrap_or_default();
+    parts.retain(|conjunct| chosen.iter().all(|branch| is_free_conjunct(conjunct, branch)));
+    for branch in &mut chosen {
+        branch.conjuncts.retain(|conjunct| !parts.contains(conjunct));
+    }
+    // Side condition 2.
+    parts.push(or(chosen.into_iter().map(as_formula)));
+
+    let in_goal = |part| substitute(&implies(&bounds, or([part, stutters.clone()])), &goal.values);
+    Ok(parts.iter().flat_map(cases).map(in_goal).collect())
+}
+
+/// The bounds `x \in S` of the goal's universal variables, and the branches that the hint names or that stutter.
+fn chosen_branches(
+    goal: &Goal,
+    witness: &Witness,
+    formula: &mut dyn FnMut(&str, &[Term]) -> Result<Term>,
+) -> Result<(Term, Vec<Branch>)> {
     let mut action = goal.claim.clone().ok_or("the goal is not a step of a refinement")?;
     let mut scope = goal.variables.clone();
     let mut bounds = Vec::new();
@@ -57,7 +113,7 @@ pub(crate) fn with_witness(
             chosen.push(instantiate(branch, witness, &mut |text| formula(text, &scope))?);
         }
     }
-    Ok(substitute(&implies(&and(bounds), or(chosen)), &goal.values))
+    Ok((and(bounds), chosen))
 }
 
 /// A branch with the hint's values for its variables. Those without a value stay existentially quantified.
@@ -65,7 +121,7 @@ fn instantiate(
     branch: Branch,
     witness: &Witness,
     translate: &mut dyn FnMut(&str) -> Result<Term>,
-) -> Result<Term> {
+) -> Result<Branch> {
     let mut values = IndexMap::new();
     let mut remaining = Vec::new();
     for variable in branch.variables {
@@ -76,6 +132,11 @@ fn instantiate(
         }
     }
     // Side condition 2: all conjuncts stay.
-    let instance = substitute(&and(branch.conjuncts), &values);
-    Ok(not(&forall(&remaining, not(&instance))))
+    let conjuncts = branch.conjuncts.iter().map(|conjunct| substitute(conjunct, &values)).collect();
+    Ok(Branch { name: branch.name, variables: remaining, conjuncts })
+}
+
+/// `\E variables : conjuncts`
+fn as_formula(branch: Branch) -> Term {
+    not(&forall(&branch.variables, not(&and(branch.conjuncts))))
 }

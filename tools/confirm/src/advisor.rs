@@ -1,16 +1,16 @@
 //! Proposes solver queries for a goal of the kernel: a portfolio of hypothesis selections, trigger policies
-//! and budgets, cheapest first.
+//! and budgets, cheapest first. An attempt that runs out of instances brings forward those that make more.
 //!
 //! The `path` of a goal holds its kind, its *branch* (a case of the next-state action) and its conjunct. A
 //! refinement *witness* is the abstract action that a branch simulates, with its arguments.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use kernel::certificate::{Attempt, Extensionality, Triggers, Witness};
-use kernel::{Advisor, GoalView, Hypothesis, Role};
+use kernel::{Advisor, Answer, GoalView, Hypothesis, Role};
 use untyped::symbols::{EQUATION, LISTING, is_law_of_order, is_typing, symbols};
 
-use crate::cores::{Citations, Cores, are_related, definition};
+use crate::cores::{Citations, Cores, are_related, definition, have_same_position};
 
 /// Proposes queries from the unsat cores and refinement witnesses of the prover's run.
 #[derive(Clone, Copy)]
@@ -47,7 +47,7 @@ impl Advisor for Repetition<'_> {
     }
 }
 
-/// A premise selection. Each but `Slice` includes the hypotheses of those before it.
+/// A premise selection. Each but `Slice` and `Lean` includes the hypotheses of those before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Selection {
     /// The prover's unsat core, the goal's own conjunct before the step, and membership facts such as
@@ -60,6 +60,8 @@ enum Selection {
     Near,
     /// The hypotheses about the state before the step that mention only variables of the goal and its premises.
     Slice,
+    /// Like `Slice`, without the facts about constants that no core cites. One of them may have a matching loop.
+    Lean,
     /// All hypotheses about the state before the step.
     Before,
     /// All hypotheses.
@@ -74,6 +76,10 @@ enum Tactic {
     Counting,
     /// Like `Members`, after simplification, as in the kernel's own search.
     Simplified,
+    /// Like `Plain`, without the equations and laws of recursive definitions, so that only lemmas describe them.
+    Opaque,
+    /// Like `Plain`, with the memberships in constructed sets as triggers, and a member in which unequal sets differ.
+    Sets,
     Members,
     Integers,
     Guards,
@@ -87,7 +93,11 @@ enum Tactic {
 }
 
 impl Tactic {
-    fn uses(self, hypothesis: &str) -> bool {
+    fn uses(self, hypothesis: &str, goal: &GoalView<'_>) -> bool {
+        if self == Self::Opaque {
+            let is_definition = |it: &&Hypothesis| it.name == hypothesis && is_about_recursion(it);
+            return !is_law_of_order(hypothesis) && !goal.hypotheses.iter().any(is_definition);
+        }
         let relates_members = ["axiom Pigeonhole", "axiom OneMore", "axiom SubsetSize"].contains(&hypothesis)
             || hypothesis.starts_with("selection ");
         self != Self::Counting || !relates_members
@@ -96,14 +106,15 @@ impl Tactic {
 
 /// The attempts: hypotheses, tactic, depths of eager and of lazy quantifier instantiation, and budget in
 /// thousands of resource units. Shallow attempts suit large formulas, whose deep instances use up the budget.
-const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 23] = [
+const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 29] = [
     (Selection::Core, Tactic::Counting, [24, 24], 150),
     (Selection::Core, Tactic::Simplified, [12, 24], 150),
     (Selection::Core, Tactic::Plain, [24, 24], 150),
     (Selection::Core, Tactic::Plain, [4, 12], 400),
-    (Selection::Core, Tactic::Members, [8, 40], 200),
-    (Selection::Core, Tactic::Guards, [12, 12], 200),
     (Selection::Slice, Tactic::Plain, [8, 40], 600),
+    (Selection::Slice, Tactic::Opaque, [8, 40], 600),
+    (Selection::Core, Tactic::Guards, [12, 12], 200),
+    (Selection::Core, Tactic::Members, [8, 40], 200),
     (Selection::Core, Tactic::Guided, [0, 0], 800),
     (Selection::Core, Tactic::Integers, [22, 22], 300),
     (Selection::Core, Tactic::Members, [12, 12], 400),
@@ -111,26 +122,33 @@ const ATTEMPTS: [(Selection, Tactic, [u32; 2], u32); 23] = [
     (Selection::Core, Tactic::Extensional, [26, 26], 300),
     (Selection::Before, Tactic::Plain, [8, 40], 300),
     (Selection::Typed, Tactic::Plain, [8, 40], 700),
+    (Selection::Lean, Tactic::Plain, [8, 40], 600),
     (Selection::Typed, Tactic::Guided, [0, 0], 2_000),
     (Selection::Core, Tactic::Integers, [35, 35], 1_000),
     (Selection::Near, Tactic::Plain, [4, 12], 1_500),
     (Selection::Core, Tactic::Successors, [19, 19], 300),
+    (Selection::Core, Tactic::Sets, [8, 40], 300),
     (Selection::Near, Tactic::Members, [9, 9], 1_000),
     (Selection::Core, Tactic::Pairs, [18, 18], 500),
     (Selection::Core, Tactic::Models, [16, 16], 300),
+    (Selection::Before, Tactic::Plain, [4, 12], 6_000),
+    (Selection::Before, Tactic::Guided, [0, 0], 1_000),
     (Selection::Core, Tactic::Guards, [8, 40], 1_500),
     (Selection::Core, Tactic::Guards, [20, 20], 2_000),
+    (Selection::Typed, Tactic::Plain, [8, 40], 3_000),
 ];
 const MAX_CHOICE_LEMMAS: usize = 4;
 /// The number of [`ATTEMPTS`] that a brief portfolio makes.
-const N_BRIEF: usize = 7;
+const N_BRIEF: usize = 8;
+/// The greatest budget of a cheap attempt, in resource units.
+const CHEAP: u32 = 300_000;
 
 impl Advisor for Portfolio<'_> {
     fn attempts(&self, goal: &GoalView<'_>) -> Vec<Attempt> {
         let mut witnesses: Vec<Option<Witness>> = Vec::new();
-        for (_, witness) in
-            self.witnesses.iter().filter(|(branch, _)| goal.is_step && are_related(branch, &goal.path[1]))
-        {
+        let is_own =
+            |branch: &str| are_related(branch, &goal.path[1]) || have_same_position(branch, &goal.path[1]);
+        for (_, witness) in self.witnesses.iter().filter(|(branch, _)| goal.is_step && is_own(branch)) {
             if !witnesses.contains(&Some(witness.clone())) {
                 witnesses.push(Some(witness.clone()));
             }
@@ -138,22 +156,25 @@ impl Advisor for Portfolio<'_> {
         witnesses.push(None);
         let [core, near] =
             self.cores.cited_labels(goal.path, self.labels).map(|cited| Citations::new(&cited, self.labels));
-        let mut selected: BTreeMap<Selection, Vec<String>> = BTreeMap::new();
+        let mut selected: BTreeMap<Selection, Vec<Vec<String>>> = BTreeMap::new();
         let mut attempts = Vec::new();
         let n_attempts = if self.is_brief { N_BRIEF } else { ATTEMPTS.len() };
         for (selection, tactic, depth, budget) in ATTEMPTS.into_iter().take(n_attempts) {
             let cited = if selection <= Selection::Typed { &core } else { &near };
-            let using = &*selected.entry(selection).or_insert_with(|| using(goal, selection, cited));
-            let extras = if selection == Selection::Typed { choice_lemmas(goal, using) } else { vec![None] };
-            for (extra, witness) in
-                extras.iter().flat_map(|extra| witnesses.iter().map(move |witness| (extra, witness)))
+            let choices = selected.entry(selection).or_insert_with(|| {
+                let names = using(goal, selection, cited);
+                if selection == Selection::Typed { with_choice_lemmas(goal, names) } else { vec![names] }
+            });
+            for (using, witness) in
+                choices.iter().flat_map(|using| witnesses.iter().map(move |witness| (using, witness)))
             {
                 let attempt = Attempt {
                     thresholds: false,
                     linear: false,
                     ends: tactic == Tactic::Guided,
-                    using: using.iter().chain(extra).filter(|it| tactic.uses(it)).cloned().collect(),
+                    using: using.iter().filter(|it| tactic.uses(it, goal)).cloned().collect(),
                     witness: witness.clone(),
+                    split: false,
                     finiteness: mentions(goal, using, &["IsFinite", "Cardinality"]),
                     laws: tactic != Tactic::Guards && mentions(goal, using, &["Choose", "%"]),
                     unfold: matches!(tactic, Tactic::Unfolded | Tactic::Guided),
@@ -161,26 +182,30 @@ impl Advisor for Portfolio<'_> {
                     focus: false,
                     names: false,
                     predecessors: false,
-                    sets: false,
+                    sets: tactic == Tactic::Sets,
                     triggers: match tactic {
                         Tactic::Guards | Tactic::Unfolded | Tactic::Guided => Triggers::Bounds,
                         Tactic::Integers => Triggers::Integers,
                         Tactic::Simplified | Tactic::Members | Tactic::Pairs | Tactic::Extensional => {
                             Triggers::Members
                         }
-                        Tactic::Plain | Tactic::Counting | Tactic::Models | Tactic::Successors => {
-                            Triggers::Selective
-                        }
+                        Tactic::Plain
+                        | Tactic::Counting
+                        | Tactic::Opaque
+                        | Tactic::Sets
+                        | Tactic::Models
+                        | Tactic::Successors => Triggers::Selective,
                     },
                     successors: tactic == Tactic::Successors,
                     mbqi: tactic == Tactic::Models,
                     guided: tactic == Tactic::Guided,
                     extensionality: match tactic {
-                        Tactic::Extensional => Extensionality::Equations,
+                        Tactic::Extensional | Tactic::Sets => Extensionality::Equations,
                         Tactic::Pairs => Extensionality::Pairs,
                         Tactic::Plain
                         | Tactic::Counting
                         | Tactic::Simplified
+                        | Tactic::Opaque
                         | Tactic::Members
                         | Tactic::Integers
                         | Tactic::Guards
@@ -196,8 +221,28 @@ impl Advisor for Portfolio<'_> {
                     attempts.push(attempt);
                 }
             }
+            // The parts of a step each repeat the portfolio, so it is split only if the usual attempts fail.
+            if (selection, tactic) == (Selection::Core, Tactic::Guided) {
+                let split = |witness| Attempt { witness, split: true, ..Attempt::default() };
+                attempts.extend(witnesses.iter().filter(|it| it.is_some()).cloned().map(split));
+            }
         }
         attempts
+    }
+
+    fn revise(&self, goal: &str, attempt: &Attempt, answer: &Answer, remaining: &mut VecDeque<Attempt>) {
+        tracing::debug!(goal, is_unsat = answer.core.is_some(), answer.rlimit, ?attempt, "kernel attempt");
+
+        // A query that ends early has run out of instances. Triggers on all bounds would use up their budgets on
+        // any goal, so the attempts with a few more terms or hypotheses come first.
+        let is_saturated = answer.rlimit < u64::from(attempt.rlimit) / 2;
+        if is_saturated && remaining.front().is_some_and(|next| next.triggers == Triggers::Bounds) {
+            let adds_little = |it: &Attempt| {
+                let is_cheap = !it.split && !it.mbqi && it.rlimit <= CHEAP;
+                it.triggers == Triggers::Integers || (it.triggers == Triggers::Selective && is_cheap)
+            };
+            remaining.make_contiguous().sort_by_key(|it| !adds_little(it));
+        }
     }
 }
 
@@ -209,6 +254,13 @@ fn mentions(goal: &GoalView<'_>, using: &[String], names: &[&str]) -> bool {
     formulas.any(|it| names.iter().any(|name| symbols(it).contains(*name)))
 }
 
+/// Whether a hypothesis is the equation of a recursive definition, or a law of it as a sum or a selection.
+fn is_about_recursion(hypothesis: &Hypothesis) -> bool {
+    let name = hypothesis.name.strip_suffix('\'').unwrap_or(&hypothesis.name);
+    let recursive = name.strip_prefix("sum ").or_else(|| name.strip_prefix("selection ")).unwrap_or(name);
+    symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"))
+}
+
 /// The names of the hypotheses and axioms for an attempt.
 fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Vec<String> {
     let typing = goal.hypotheses.iter().copied().filter(|it| is_typing(&it.formula) && it.role == Role::Fact);
@@ -217,6 +269,7 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
     let in_goal: Vec<_> = premises().map(|it| &it.formula).chain([goal.formula]).map(symbols).collect();
     let is_in_slice =
         |symbol: &String| !symbol.starts_with("variable") || in_goal.iter().any(|it| it.contains(symbol));
+    let is_sliced = matches!(selection, Selection::Slice | Selection::Lean);
     let sums: BTreeSet<&str> = goal.hypotheses.iter().filter_map(|it| it.name.strip_prefix("sum ")).collect();
     let is_selected = |hypothesis: &&Hypothesis| {
         let (name, is_primed) =
@@ -226,17 +279,15 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
         let is_unlabeled = (name.starts_with('(') && !cited.labels.contains_key(name))
             || name == "hypothesis"
             || name == "model values";
-        let recursive = name.strip_prefix("sum ").or_else(|| name.strip_prefix("selection ")).unwrap_or(name);
-        let is_recursion = symbols(&hypothesis.formula).contains(&format!("recursive {recursive}"));
+        let is_recursion = is_about_recursion(hypothesis);
         match hypothesis.role {
             Role::Premise | Role::Axiom => false,
             _ if name.starts_with(EQUATION) => false,
             // Each unfolding of a sum gives its laws further terms.
             _ if selection < Selection::Slice && sums.contains(name) => false,
             Role::Constant if is_law_of_order(name) => selection > Selection::Core || goal.path[0] != "step",
-            _ if selection == Selection::Slice && !symbols(&hypothesis.formula).iter().all(is_in_slice) => {
-                false
-            }
+            Role::Constant if selection == Selection::Lean => is_cited || is_recursion,
+            _ if is_sliced && !symbols(&hypothesis.formula).iter().all(is_in_slice) => false,
             _ if is_cited || name == "tail" || selection == Selection::All => true,
             Role::Fact if selection == Selection::Typed && type_invariants.contains(definition(name)) => true,
             Role::Fact | Role::Constant | Role::Lemma if !is_primed && selection >= Selection::Slice => true,
@@ -272,17 +323,17 @@ fn using(goal: &GoalView<'_>, selection: Selection, cited: &Citations<'_>) -> Ve
     names.into_iter().map(str::to_owned).collect()
 }
 
-/// The lemmas and axioms to add one at a time if the goal or its hypotheses use `CHOOSE`; otherwise only
-/// `None`.
-fn choice_lemmas(goal: &GoalView<'_>, using: &[String]) -> Vec<Option<String>> {
+/// The hypotheses, with each lemma and axiom about `CHOOSE` in turn if they or the goal use it.
+fn with_choice_lemmas(goal: &GoalView<'_>, using: Vec<String>) -> Vec<Vec<String>> {
     let is_used = |it: &Hypothesis| it.role == Role::Premise || using.contains(&it.name);
     let choosing = || goal.hypotheses.iter().copied().filter(|it| symbols(&it.formula).contains("Choose"));
     if !symbols(goal.formula).contains("Choose") && !choosing().any(is_used) {
-        return vec![None];
+        return vec![using];
     }
     let lemmas = choosing().filter(|it| matches!(it.role, Role::Constant | Role::Lemma) && !is_used(it));
     let mut names: Vec<&str> = lemmas.map(|it| it.name.as_str()).collect();
     names.dedup();
     names.truncate(MAX_CHOICE_LEMMAS);
-    names.into_iter().chain(["axiom Greatest", "axiom Least"]).map(|name| Some(name.to_owned())).collect()
+    names.extend(["axiom Greatest", "axiom Least"]);
+    names.into_iter().map(|name| [&using[..], &[name.to_owned()]].concat()).collect()
 }

@@ -128,11 +128,27 @@ fn has_component(path: &str, part: &str) -> bool {
 
 /// Whether the prover's and the kernel's name for a branch are about the same action.
 pub(crate) fn are_related(prover: &str, kernel: &str) -> bool {
-    let last_name = |name: &'_ str| {
-        name.split('.')
-            .rfind(|it| it.parse::<u32>().is_err() && !matches!(*it, "then" | "else"))
-            .map(str::to_owned)
-    };
-    last_name(prover).is_some_and(|name| has_component(kernel, &name))
-        || last_name(kernel).is_some_and(|name| has_component(prover, &name))
+    last_name(prover).is_some_and(|name| has_component(kernel, name))
+        || last_name(kernel).is_some_and(|name| has_component(prover, name))
+}
+
+/// Whether the prover's name for a branch has only positions, as `3.else` has, with which the kernel's ends, as
+/// `Next.3.Send.2` does.
+pub(crate) fn have_same_position(prover: &str, kernel: &str) -> bool {
+    let positions = |branch: &str| branch.split('.').filter_map(position).collect::<Vec<_>>();
+    last_name(prover).is_none() && positions(kernel).ends_with(&positions(prover))
+}
+
+/// The position of a disjunct, or of an arm of `IF`, if a component of the name of a branch is one.
+fn position(component: &str) -> Option<u32> {
+    match component {
+        "then" => Some(1),
+        "else" => Some(2),
+        _ => component.parse().ok(),
+    }
+}
+
+/// The innermost definition in the name of a branch.
+pub(crate) fn last_name(branch: &str) -> Option<&str> {
+    branch.split('.').rfind(|it| position(it).is_none())
 }

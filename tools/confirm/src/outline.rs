@@ -14,14 +14,14 @@ use engine::verdict::{TheoremStatus, TheoremVerdict};
 use kernel::certificate::{Tactic, Witness};
 use lang::sort::Sort;
 use lang::source::Span;
-use lang::typed::walk::any_reachable;
+use lang::typed::walk::{any_reachable, free_locals};
 use lang::typed::{self, Expr, ExprKind, ImplicitAssumptionKind, LocalId, OperatorId, TemporalOp};
 use vcgen::alpha::Key;
 use vcgen::decompose::{BY_MODEL_CHECK, Decomposition, Postcondition, UNTYPED};
-use vcgen::obligation::{ObligationIdx, ObligationKind, Source, TheoremPlan, TypePremise};
+use vcgen::obligation::{CandidateProof, ObligationIdx, ObligationKind, Source, TheoremPlan, TypePremise};
 use vcgen::program::{Equation, Recursion};
 
-use crate::cores::{Core, Cores};
+use crate::cores::{Core, Cores, last_name};
 use crate::tactics::tactics;
 use crate::type_invariants::type_invariants;
 
@@ -272,6 +272,13 @@ impl Reader<'_> {
         let attempts =
             verdict.needed.iter().filter_map(|idx| Some((*idx, self.proof.attempts.get(idx)?.clone())));
         let is_inherited = matches!(statement.kind, ExprKind::Apply(id, ..) if self.module.inherited.iter().any(|it| it.operator == id));
+        // The kernel may need a fact that the author cites, although the prover has not.
+        let with_cited = |mut core: Core| {
+            if let typed::Proof::By(hints) = &self.module.facts[plan.fact].proof {
+                core.labels.extend(hints.facts.iter().map(|fact| self.module.facts[*fact].name.clone()));
+            }
+            core
+        };
         TheoremOutline {
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
@@ -292,10 +299,11 @@ impl Reader<'_> {
             inferred: self.auxiliary_invariants(plan),
             measures: self.measures(&leading_variables(statement)),
             tactics: tactics(self.decomposition, plan.fact),
-            cores: verdict.needed.iter().map(|idx| self.core(*idx)).collect(),
+            cores: verdict.needed.iter().map(|idx| with_cited(self.core(*idx))).collect(),
             witnesses: parts
-                .filter_map(|(part, candidate)| {
-                    Some((part.branch.clone(), self.witness(&part.candidates.get(candidate)?.name)?))
+                .filter_map(|(part, candidate)| Some((&part.branch, part.candidates.get(candidate)?)))
+                .flat_map(|(branch, chosen)| {
+                    self.witnesses(chosen).into_iter().map(|it| (branch.clone(), it))
                 })
                 .collect(),
         }
@@ -384,32 +392,33 @@ impl Reader<'_> {
         variables.iter().filter_map(measure).collect()
     }
 
-    /// Parses the name `Action(x = e, ...)` of a simulated abstract action. Each value becomes a `LAMBDA` of
-    /// the bound variables that it mentions.
-    fn witness(&self, candidate_name: &str) -> Option<Witness> {
-        let (action, arguments) = candidate_name
-            .strip_suffix(')')
-            .and_then(|it| it.split_once('('))
-            .unwrap_or((candidate_name, ""));
-        let module = self.module;
-        let is_declared = |name: &str| {
-            module.constants.iter().chain(module.variables.iter()).any(|symbol| symbol.name == name)
-                || module.operators.iter().any(|operator| operator.name == name)
+    /// The abstract action that a candidate proof simulates, unless it names none. Each value is a `LAMBDA` of the
+    /// bound variables that it mentions.
+    ///
+    /// The prover may take an element that the step adds to a set, under a name that the source lacks. So there is also
+    /// a witness with each parameter of the step in its place.
+    fn witnesses(&self, candidate: &CandidateProof) -> Vec<Witness> {
+        let Decomposition { program, tree, .. } = self.decomposition;
+        let Some(action) = candidate.name.split('(').next().and_then(last_name).filter(|it| *it != "any")
+        else {
+            return Vec::new();
         };
-        let is_bound =
-            |name: &&str| !is_declared(name) && module.locals.iter().any(|local| local.name == *name);
-        let lambda = |value: &str| {
-            let words = value.split(|c: char| !c.is_alphanumeric() && !"_.".contains(c));
-            let bound: BTreeSet<&str> =
-                words.filter_map(|word| word.split('.').next()).filter(is_bound).collect();
-            if bound.is_empty() {
-                value.to_owned()
-            } else {
-                format!("LAMBDA {} : {value}", Vec::from_iter(bound).join(", "))
-            }
+        let mut originals = candidate.obligations.iter().flat_map(|idx| &tree.obligations[*idx].original);
+        let params = originals.find_map(|it| it.branch.as_ref()).map_or(&[][..], |branch| &branch.params);
+
+        let witness = |replacement: Option<&LocalId>| {
+            let as_text = |(param, value): &(LocalId, Expr)| {
+                let is_unnamed = matches!(value.kind, ExprKind::Local(id) if !params.contains(&id));
+                let fitting = replacement.filter(|it| is_unnamed && program.local(**it).sort == value.sort);
+                let value = fitting.map_or_else(|| value.clone(), |it| program.local_expr(*it));
+                let text = vcgen::print::source_lambda(program, &Vec::from_iter(free_locals(&value)), &value);
+                (program.local(*param).name.clone(), text)
+            };
+            Witness { action: action.to_owned(), values: candidate.witnesses.iter().map(as_text).collect() }
         };
-        let values = equations(arguments).into_iter().map(|(name, value)| (name, lambda(&value))).collect();
-        (action != "any").then(|| Witness { action: action.to_owned(), values })
+        let mut all: Vec<Witness> = [None].into_iter().chain(params.iter().map(Some)).map(witness).collect();
+        all.dedup();
+        all
     }
 
     fn is_temporal(&self, expr: &Expr) -> bool {
@@ -432,21 +441,4 @@ fn leading_variables(formula: &Expr) -> Vec<LocalId> {
     } else {
         Vec::new()
     }
-}
-
-/// Splits `x = e, y = f` at the commas outside brackets.
-fn equations(arguments: &str) -> BTreeMap<String, String> {
-    let mut depth = 0_i32;
-    let arguments = arguments.replace("<<", "\u{27e8}").replace(">>", "\u{27e9}");
-    let is_separator = |c: char| {
-        depth += i32::from("([{\u{27e8}".contains(c)) - i32::from(")]}\u{27e9}".contains(c));
-        c == ',' && depth == 0
-    };
-    arguments
-        .split(is_separator)
-        .filter_map(|argument| argument.split_once(" = "))
-        .map(|(name, value)| {
-            (name.trim().to_owned(), value.replace('\u{27e8}', "<<").replace('\u{27e9}', ">>"))
-        })
-        .collect()
 }

@@ -11,6 +11,7 @@ use kernel::certificate::{Certificate, FORMAT, ModuleProof, Rule, Step, Tactic};
 use kernel::check::{Checker, Kernel, LoadError, Report};
 use kernel::{Advisor, Solver, Source};
 use vcgen::alpha::Key;
+use vcgen::decompose::BY_STEPS;
 
 use crate::advisor::{Portfolio, Repetition};
 use crate::cores::Cores;
@@ -64,6 +65,9 @@ fn search_without(
                 tried: BTreeSet::new(),
             };
             search.module();
+            if outline.module == source.root.name.text {
+                search.written_proofs(source);
+            }
             steps = search.steps;
         })?;
         modules.push(ModuleProof {
@@ -132,7 +136,7 @@ impl Search<'_, '_> {
         // Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> =
-            outline.theorems.iter().filter(|it| !it.method.starts_with(vcgen::decompose::BY_STEPS)).collect();
+            outline.theorems.iter().filter(|it| !it.method.starts_with(BY_STEPS)).collect();
         theorems.sort_by_key(|it| {
             (it.is_temporal && !it.needs_repetition, !it.tactics.is_empty() && !is_used(&it.name))
         });
@@ -158,6 +162,17 @@ impl Search<'_, '_> {
             if !self.steps.last().is_some_and(is_its_step) {
                 unconfirmed.insert(theorem.name.clone());
             }
+        }
+    }
+
+    /// Deduces the theorems whose written proofs have not confirmed them, because they cite theorems that had no such
+    /// proof. Those are confirmed by now.
+    fn written_proofs(&mut self, source: &Source) {
+        let Outline { theorems, labels, .. } = self.outline;
+        let is_open = |it: &&TheoremOutline| source.proved.iter().all(|(name, _)| *name != it.name);
+        for theorem in theorems.iter().filter(|it| it.method.starts_with(BY_STEPS)).filter(is_open) {
+            let brief = Portfolio { cores: &theorem.cores, witnesses: &[], labels, is_brief: true };
+            let _ = self.step(&theorem.name, Rule::Deduction, &[], brief);
         }
     }
 

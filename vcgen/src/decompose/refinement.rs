@@ -365,7 +365,7 @@ impl Simulation<'_> {
             let number = (position + 1).to_string();
             obligations.extend(self.add_action_formula(out, child, &number, &same, &claim, &context));
         }
-        CandidateProof { name: "unchanged".to_owned(), obligations }
+        CandidateProof { name: "unchanged".to_owned(), witnesses: Vec::new(), obligations }
     }
 
     /// Builds the candidate proof for one guess, which proves the conjuncts of its disjunct one by one.
@@ -389,7 +389,11 @@ impl Simulation<'_> {
         let conditions = conditions.map(|condition| choice.instantiate(self.program, &condition)).collect();
         let kind = ObligationKind::Simulation { branch: self.branch.name.clone() };
         obligations.extend(self.conditions.obligations(out, child, context, "values", conditions, &kind));
-        CandidateProof { name: choice.display(self.program), obligations }
+        CandidateProof {
+            name: choice.display(self.program),
+            witnesses: choice.witnesses().collect(),
+            obligations,
+        }
     }
 
     /// Returns the well-definedness conditions of a disjunct of the abstract action, in terms of its
@@ -424,7 +428,7 @@ impl Simulation<'_> {
         let mut obligations =
             self.add_action_formula(out, node, "any", &one, &self.original_formula(), context);
         obligations.extend(termination_obligations);
-        CandidateProof { name: "any".to_owned(), obligations }
+        CandidateProof { name: "any".to_owned(), witnesses: Vec::new(), obligations }
     }
 
     /// Adds the obligations of an action formula.

@@ -52,10 +52,15 @@ impl WitnessGuess {
         (n_equations, !self.takes_changed, n_conjuncts)
     }
 
+    /// The parameters that have a witness, each with it.
+    pub(super) fn witnesses(&self) -> impl Iterator<Item = (LocalId, Expr)> {
+        self.arguments.iter().filter_map(|(param, value)| Some((*param, value.clone()?)))
+    }
+
     /// Instantiates a well-definedness condition with the witnesses. Parameters without one are quantified
     /// universally.
     pub(super) fn instantiate(&self, program: &Program, condition: &Condition) -> Condition {
-        let map = self.arguments.iter().filter_map(|(param, value)| Some((*param, value.clone()?))).collect();
+        let map = self.witnesses().collect();
         let open = self.arguments.iter().filter(|(_, value)| value.is_none()).map(|(param, _)| *param);
         condition.instantiate(program, &map, Time::Now).for_all(&open.collect::<Vec<_>>())
     }
