@@ -6,6 +6,7 @@
 //! Invariant: code restores every register that it binds, also when it fails.
 
 mod actions;
+mod alternatives;
 mod binders;
 mod candidates;
 mod conjuncts;
@@ -25,15 +26,16 @@ use lang::ids::Id as _;
 use lang::source::Span;
 use lang::typed::Comparison;
 
+pub(crate) use self::alternatives::{Alternative, InstanceFormula};
 pub(crate) use self::conjuncts::{Conjunct, Target};
 pub(crate) use self::increments::LastTrue;
 pub(crate) use self::index::Index;
 use self::operand::Form;
 pub(crate) use self::operand::Operand;
-pub(crate) use self::tlc::HASH_BITS;
+pub(crate) use self::tlc::{HASH_BITS, salt_of};
 use crate::heap::{Heap, Id};
 use crate::ir::{Graph, Node, NodeId, Op};
-use crate::machine::{Budget, Eval, Failure, Machine, Reg, Routine};
+use crate::machine::{Budget, Code, Eval, Failure, Machine, Reg, Routine};
 use crate::memo::{Memo, MemoSite, memoize};
 use crate::options::Settings;
 use crate::report::ErrorKind;
@@ -59,12 +61,17 @@ pub(crate) struct Compiler<'a> {
     memoized: IndexMap<NodeId, Operand>,
     /// The recursive operators that are compiled as actions, or are being compiled.
     stepped: Vec<(usize, Target)>,
+    /// While the next-state action is compiled: its last continuation, and the code of the parts that end in it.
+    last_continuation: Option<Code<bool>>,
+    tails: IndexMap<NodeId, Code<bool>>,
     /// The number of named actions that have been compiled.
     n_named: usize,
     /// The number of binders that have an [`Index`].
     n_indexes: usize,
     /// The number of those that have a [`LastTrue`].
     n_increments: usize,
+    /// The lines that the folded constants have printed.
+    pub(crate) printed: Vec<String>,
 }
 
 impl<'a> Compiler<'a> {
@@ -81,9 +88,12 @@ impl<'a> Compiler<'a> {
             plain,
             memoized,
             stepped: Vec::new(),
+            last_continuation: None,
+            tails: IndexMap::new(),
             n_named: 0,
             n_indexes: 0,
             n_increments: 0,
+            printed: Vec::new(),
         };
         for (routine, code) in graph.routines.iter().zip(routines) {
             if let Some(body) = routine.body {
@@ -166,8 +176,12 @@ impl<'a> Compiler<'a> {
         if node.inputs.is_empty() && !node.is_volatile && !node.is_infinite {
             self.machine.budget.steps = (self.machine.n_steps + FOLDING_STEPS).min(ALL_FOLDING_STEPS);
             // An error is no error yet: the expression may never be evaluated.
+            self.machine.effects.held_lines = Some(Vec::new());
             match operand.value(&mut self.machine) {
-                Ok(value) => operand.form = Form::Const(value),
+                Ok(value) => {
+                    operand.form = Form::Const(value);
+                    self.printed.extend(self.machine.effects.held_lines.take().unwrap_or_default());
+                }
                 Err(_) => drop(self.machine.recover()),
             }
         }
@@ -326,7 +340,7 @@ struct CallSite {
 }
 
 impl CallSite {
-    fn run<T>(&self, m: &mut Machine<'_>, code: Option<&crate::machine::Code<T>>) -> Eval<T> {
+    fn run<T>(&self, m: &mut Machine<'_>, code: Option<&Code<T>>) -> Eval<T> {
         m.tick()?;
         let Some(code) = code.filter(|_| m.depth < MAX_CALL_DEPTH) else {
             m.fail(format!("the recursion does not end within {MAX_CALL_DEPTH} calls"));

@@ -364,11 +364,12 @@ impl<'a> Evaluator<'a> {
     /// invalid, and the registers are emptied.
     pub fn collect_garbage(&mut self, roots: &mut [Handle]) {
         let mut ids: Vec<Id> = roots.iter().map(|root| root.0).collect();
-        let Machine { heap, memos, indexes, last_true, registers, .. } = &mut self.machine;
+        let Machine { heap, memos, indexes, last_true, registers, effects, .. } = &mut self.machine;
         last_true.clear();
         indexes.clear();
         registers.fill(Id::UNSET);
         let mut live: Vec<&mut [Id]> = vec![&mut ids];
+        live.extend(effects.registers.roots());
         live.extend(memos.iter_mut().filter_map(Memo::clear_unless_constant).map(std::slice::from_mut));
         heap.collect_garbage(&self.program.heap, &mut live);
         roots.iter_mut().zip(ids).for_each(|(root, id)| *root = Handle(id));

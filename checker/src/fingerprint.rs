@@ -2,12 +2,12 @@
 //!
 //! A search that may learn uses *additive* fingerprints, which come from the sums of [`PathHasher`]. They do
 //! not depend on how a state is stored, so the closures and the learned diagrams fill one table. Any other
-//! search combines the fingerprints that the heap has for the variables.
+//! search, unless it sorts the model values of its symmetry, combines the fingerprints that the heap has for the variables.
 
 use std::sync::Arc;
 
 use crate::compile::Operand;
-use crate::heap::{GOLDEN, Heap, Id, PathHasher, Symmetry, hash_step, mix};
+use crate::heap::{GOLDEN, Heap, Id, PathHasher, Sorter, Symmetry, hash_step, mix};
 use crate::machine::{Eval, Machine};
 use crate::model::Model;
 
@@ -23,6 +23,7 @@ pub(crate) struct Fingerprinter {
     pub(crate) symmetry: Option<Arc<Symmetry>>,
     pub(crate) sums: Option<Sums>,
     scratch: Vec<u64>,
+    sorter: Sorter,
     /// Under both a symmetry and a view: recent orbits, each with the fingerprint of the view of its least
     /// state.
     views: Vec<(u64, u64)>,
@@ -30,7 +31,7 @@ pub(crate) struct Fingerprinter {
 
 /// Computes the sums of states from those of a similar one, the *base*.
 ///
-/// The variables of the view have one sum for each permutation. TLC applies a view to the least state of an
+/// The variables of the view have one sum for each map of the symmetry. TLC applies a view to the least state of an
 /// orbit, and the other variables before the last one of the view affect which that is. So under a symmetry
 /// they have sums too.
 pub(crate) struct Sums {
@@ -49,16 +50,17 @@ pub(crate) struct Sums {
 impl Fingerprinter {
     /// It is additive if it has [`PathHasher::depths`], which may not be set yet.
     pub(crate) fn new(model: &Model, symmetry: Option<Arc<Symmetry>>, depths: Option<Vec<usize>>) -> Self {
-        Self {
-            sums: depths.map(|it| Sums::new(model, PathHasher::new(symmetry.clone(), it))),
-            symmetry,
-            ..Self::default()
-        }
+        let needs_sums = symmetry.as_ref().is_some_and(|it| it.members.is_some());
+        let hasher = depths.or(needs_sums.then(Vec::new)).map(|it| PathHasher::new(symmetry.clone(), it));
+        let sums =
+            hasher.map(|it| Sums::new(&model.source.viewed_variables(), model.source.graph.n_variables, it));
+        Self { symmetry, sums, ..Self::default() }
     }
 
-    /// One that computes the same fingerprints.
-    pub(crate) fn for_another_heap(&self, model: &Model) -> Self {
-        Self::new(model, self.symmetry.clone(), self.depths())
+    /// One for rows of states that need no fingerprints.
+    pub(crate) fn without_sums(model: &Model) -> Self {
+        let sums = Sums::new(&[], model.source.graph.n_variables, PathHasher::new(None, Vec::new()));
+        Self { sums: Some(sums), ..Self::default() }
     }
 
     pub(crate) fn depths(&self) -> Option<Vec<usize>> {
@@ -70,8 +72,20 @@ impl Fingerprinter {
     #[inline]
     pub(crate) fn rebase(&mut self, heap: &mut Heap, state: &[Id]) -> Option<u64> {
         let sums = self.sums.as_mut()?;
-        let order = sums.hasher.order;
-        of_sums(sums.rebase(heap, state), order)
+        of_sums(sums.rebase(heap, state), self.symmetry.as_deref(), &mut self.sorter)
+    }
+
+    /// The fingerprint of a state with these sums, unless the state itself is needed.
+    #[inline]
+    pub(crate) fn of_sums(&mut self, sums: &[u64]) -> Option<u64> {
+        of_sums(sums, self.symmetry.as_deref(), &mut self.sorter)
+    }
+
+    /// The fingerprint of the state whose sums have just not sufficed, if the model values are sorted.
+    pub(crate) fn of_links(&mut self, heap: &Heap, state: &[Id]) -> Option<u64> {
+        let (members, sums) = (self.symmetry.as_ref()?.members.as_ref()?, self.sums.as_ref()?);
+        let viewed = (0..state.len()).filter(|variable| sums.offsets[*variable].is_some());
+        Some(self.sorter.of_state(members, heap, viewed.map(|it| (it, state[it], sums.hasher.depths[it]))))
     }
 
     /// Forgets all ids, for a garbage collection.
@@ -99,7 +113,7 @@ impl Fingerprinter {
                 let orbit = m.heap.orbit_fingerprint(state, symmetry, &mut self.scratch);
                 let slot = orbit as usize % N_VIEWS;
                 self.views.resize(N_VIEWS, (0, 0));
-                if self.views[slot].0 != orbit || model.is_view_volatile {
+                if self.views[slot].0 != orbit || model.source.is_view_volatile() {
                     let least = m.heap.least_of_orbit(state, symmetry);
                     let known = self.of_least_view(&mut m.heap, &least);
                     self.views[slot] = (orbit, known.map_or_else(|| view_fingerprint(m, view, &least), Ok)?);
@@ -113,7 +127,8 @@ impl Fingerprinter {
     fn additive(&mut self, heap: &mut Heap, state: &[Id]) -> Option<u64> {
         let sums = self.sums.as_mut()?;
         sums.of(heap, state, &mut self.scratch);
-        of_sums(&self.scratch, sums.hasher.order)
+        of_sums(&self.scratch, self.symmetry.as_deref(), &mut self.sorter)
+            .or_else(|| self.of_links(heap, state))
     }
 
     /// The additive fingerprint of a view that is the least in its own orbit. Exactly those views are also
@@ -131,16 +146,16 @@ impl Fingerprinter {
     }
 }
 
-/// The fingerprint of a state with these sums, unless its view has to be evaluated.
+/// The fingerprint of a state with these sums, unless its view has to be evaluated or its links have to be read.
 #[inline]
-pub(crate) fn of_sums(sums: &[u64], order: usize) -> Option<u64> {
-    if let [sum] = sums {
-        return Some(mix(*sum).max(1));
+fn of_sums(sums: &[u64], symmetry: Option<&Symmetry>, sorter: &mut Sorter) -> Option<u64> {
+    let Some(symmetry) = symmetry else { return sums.first().map(|sum| mix(*sum).max(1)) };
+    if let Some(members) = &symmetry.members {
+        return sorter.of_sums(members, sums);
     }
 
-    let (viewed, others) = sums.split_at_checked(order)?;
-    let least = viewed.iter().fold(u64::MAX, |least, it| least.min(*it));
-    others.iter().all(|it| *it == others[0]).then(|| mix(least).max(1))
+    let (viewed, others) = sums.split_at_checked(symmetry.n_maps())?;
+    others.iter().all(|it| *it == others[0]).then(|| mix(symmetry.combine(viewed)).max(1))
 }
 
 fn view_fingerprint(m: &mut Machine<'_>, view: &Operand, state: &[Id]) -> Eval<u64> {
@@ -152,22 +167,22 @@ fn view_fingerprint(m: &mut Machine<'_>, view: &Operand, state: &[Id]) -> Eval<u
 }
 
 impl Sums {
-    fn new(model: &Model, hasher: PathHasher) -> Self {
-        let viewed = model.source.viewed_variables();
-        let (order, n) = (hasher.order, model.source.graph.n_variables);
+    /// The sums of some of `n` variables.
+    fn new(viewed: &[usize], n: usize, hasher: PathHasher) -> Self {
+        let n_maps = hasher.n_maps;
         let offset = |variable: usize| match viewed.iter().max() {
             _ if viewed.contains(&variable) => Some(0),
-            Some(last) if variable < *last && order > 1 => Some(order),
+            Some(last) if variable < *last && n_maps > 1 => Some(n_maps),
             _ => None,
         };
         let offsets: Vec<Option<usize>> = (0..n).map(offset).collect();
 
-        let n_rows = (MAX_CACHED_WORDS / order).next_power_of_two().min(MAX_CACHED_ROWS);
+        let n_rows = (MAX_CACHED_WORDS / n_maps).next_power_of_two().min(MAX_CACHED_ROWS);
         Self {
-            total: vec![0; offsets.iter().flatten().max().map_or(0, |last| last + order)],
+            total: vec![0; offsets.iter().flatten().max().map_or(0, |last| last + n_maps)],
             base: vec![Id::UNSET; n],
-            shares: vec![0; n * order],
-            cache: vec![0; n_rows * (order + 1)],
+            shares: vec![0; n * n_maps],
+            cache: vec![0; n_rows * (n_maps + 1)],
             last_row: n_rows - 1,
             hasher,
             offsets,
@@ -182,13 +197,13 @@ impl Sums {
     /// Makes a state the base, and returns its sums.
     pub(crate) fn rebase(&mut self, heap: &mut Heap, state: &[Id]) -> &[u64] {
         self.hasher.measure(heap, state);
-        let order = self.hasher.order;
+        let n_maps = self.hasher.n_maps;
         for (variable, value) in state.iter().enumerate() {
             if *value != self.base[variable]
                 && let Some(offset) = self.offsets[variable]
             {
                 let start = self.cached_share(heap, variable, *value);
-                let shares = self.shares[variable * order..][..order].iter_mut().zip(&self.cache[start..]);
+                let shares = self.shares[variable * n_maps..][..n_maps].iter_mut().zip(&self.cache[start..]);
                 for (sum, (old, new)) in self.total[offset..].iter_mut().zip(shares) {
                     (*sum, *old) = (sum.wrapping_sub(*old).wrapping_add(*new), *new);
                 }
@@ -201,7 +216,7 @@ impl Sums {
     #[inline]
     fn of(&mut self, heap: &mut Heap, state: &[Id], sums: &mut Vec<u64>) {
         self.hasher.measure(heap, state);
-        let order = self.hasher.order;
+        let n_maps = self.hasher.n_maps;
         sums.resize(self.total.len(), 0);
         copy(sums, &self.total);
         for (variable, value) in state.iter().enumerate() {
@@ -210,8 +225,8 @@ impl Sums {
             {
                 let start = self.cached_share(heap, variable, *value);
                 exchange(
-                    &mut sums[offset..][..order],
-                    &self.shares[variable * order..],
+                    &mut sums[offset..][..n_maps],
+                    &self.shares[variable * n_maps..],
                     &self.cache[start..],
                 );
             }
@@ -221,13 +236,13 @@ impl Sums {
     /// The position in the cache of the share of a variable with this value.
     #[inline]
     fn cached_share(&mut self, heap: &mut Heap, variable: usize, value: Id) -> usize {
-        let (order, key) = (self.hasher.order, (variable as u64) << 32 | u64::from(value.0));
+        let (n_maps, key) = (self.hasher.n_maps, (variable as u64) << 32 | u64::from(value.0));
         let start =
-            ((hash_step(GOLDEN + variable as u64, value) >> 40) as usize & self.last_row) * (order + 1) + 1;
+            ((hash_step(GOLDEN + variable as u64, value) >> 40) as usize & self.last_row) * (n_maps + 1) + 1;
         if self.cache[start - 1] != key {
             self.cache[start - 1] = key;
-            let share = &mut self.cache[start..][..order];
-            copy(share, &self.shares[variable * order..][..order]);
+            let share = &mut self.cache[start..][..n_maps];
+            copy(share, &self.shares[variable * n_maps..][..n_maps]);
             self.hasher.start(variable);
             self.hasher.replace(heap, self.base[variable], value, share);
         }

@@ -13,6 +13,7 @@
 //! Invariant: sets and domains are sorted in TLC's order without duplicates, and a function on `1..n` is a
 //! sequence.
 
+mod canonical;
 mod collect;
 mod convert;
 mod functions;
@@ -26,8 +27,9 @@ use std::sync::Arc;
 
 use indexmap::IndexSet;
 
+pub(crate) use self::canonical::{Members, Sorter};
 pub(crate) use self::paths::PathHasher;
-pub(crate) use self::symmetry::Symmetry;
+pub(crate) use self::symmetry::{OrbitHash, Symmetry};
 use self::trees::Flattened;
 pub(crate) use self::trees::Tree;
 
@@ -187,6 +189,8 @@ impl Symbols {
 pub(crate) struct Arena {
     pub(crate) words: Vec<Id>,
     flattened: Flattened,
+    /// Selects one of many independent functions for the fingerprints.
+    pub(crate) seed: u64,
 }
 
 /// An arena with its interning table.
@@ -344,7 +348,7 @@ impl Arena {
             let words = &self.words[id.offset()..][..3];
             u64::from(words[1].0) << 32 | u64::from(words[2].0)
         } else {
-            mix(u64::from(id.0).wrapping_add(GOLDEN))
+            mix(u64::from(id.0).wrapping_add(GOLDEN) ^ self.seed)
         }
     }
 
@@ -465,6 +469,22 @@ impl Heap {
 
     fn n_value_bytes(&self) -> usize {
         4 * (self.n_words() + self.images.len()) + 8 * self.permuted.len() + self.arena.flattened.n_bytes()
+    }
+
+    /// Computes all fingerprints anew, with another seed. None may be cached under a symmetry yet.
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        let (arena, mut offset) = (&mut self.arena, 0);
+        if std::mem::replace(&mut arena.seed, seed) == seed {
+            return;
+        }
+        while offset < arena.words.len() {
+            let (kind, words) = arena.entry(Id(ARENA + offset as u32)).expect("an offset is in the arena");
+            let fingerprint = arena.combine(kind, words, |child| arena.fingerprint(child));
+            let end = offset + HEADER + words.len();
+            arena.words[offset + 1] = Id((fingerprint >> 32) as u32);
+            arena.words[offset + 2] = Id(fingerprint as u32);
+            offset = end;
+        }
     }
 
     /// Adds an entry of the interning table that is not there yet.

@@ -8,6 +8,7 @@
 //!
 //! Invariant: a node's `inputs` are all the registers that its value depends on, unless it is volatile.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -38,6 +39,8 @@ pub(crate) enum Binder {
     Let,
     /// `\A` over the values of a function.
     ForallValues,
+    /// `SelectSeq`, over the items of a sequence.
+    Select,
 }
 
 /// An infinite set.
@@ -95,6 +98,8 @@ pub(crate) enum Primitive {
     /// The operands are the sets for the keys of this domain: a set of records, or a Cartesian product.
     Product(Id),
     Cardinality,
+    /// The sum of the values of a function.
+    BagCardinality,
     SubsetEq,
     IsSet,
     IsSequence,
@@ -137,6 +142,8 @@ pub(crate) enum Primitive {
     Level {
         is_primed: bool,
     },
+    /// The operand, which is a constant but for the lines that it prints. As in TLC, it prints them once.
+    Once,
     /// Whether the operand is undefined, which is then no error.
     Fails,
     /// An operator of a community module.
@@ -204,6 +211,8 @@ pub(crate) struct Node {
     pub(crate) cost: u32,
     /// Whether it has side effects, or depends on the progress of the search.
     pub(crate) is_volatile: bool,
+    /// Whether it may set a register, print, or use a file.
+    pub(crate) has_effect: bool,
     /// Whether it is a set that should be tested for members, not built.
     pub(crate) is_lazy: bool,
     /// Whether it is a set that cannot be built.
@@ -346,6 +355,14 @@ impl Graph {
         };
         let is_observable =
             matches!(op, Op::Primitive(P::AssertionFailed | P::Print { .. })) || any(|it| it.is_observable);
+        let has_effect = any(|it| it.has_effect)
+            || match op {
+                Op::Primitive(P::SetRegister | P::Print { .. }) => true,
+                Op::Primitive(P::Native(native)) => native.is_volatile(),
+                Op::Call(routine) => self.routines[routine].is_volatile,
+                _ => false,
+            };
+        let is_plain = op == Op::Primitive(P::Once);
         let is_temporal = matches!(op, Op::Temporal(_)) || any(|it| it.is_temporal);
         for arg in &args {
             self.nodes[*arg].n_uses += 1;
@@ -356,11 +373,12 @@ impl Graph {
             span,
             inputs,
             cost,
-            is_volatile,
+            is_volatile: is_volatile && !is_plain,
+            has_effect: has_effect && !is_plain,
             is_lazy,
             is_infinite,
             is_infinite_function,
-            is_observable,
+            is_observable: is_observable && !is_plain,
             is_temporal,
             n_uses: 0,
         })
@@ -393,6 +411,39 @@ impl Graph {
         };
         self.primed.insert(id, primed);
         primed
+    }
+
+    /// Whether a formula is a *statement*: it is true whenever it has a value, so only its effects matter.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "any other formula may be false")]
+    pub(crate) fn is_statement(&self, id: NodeId) -> bool {
+        let args = &self[id].args;
+        let is_statement = |arg: &NodeId| crate::stack::with_stack(|| self.is_statement(*arg));
+        match self[id].op {
+            Op::Const(value) => value == Id::TRUE,
+            _ if !self[id].has_effect => false,
+            Op::Primitive(Primitive::SetRegister) => true,
+            Op::And => args.iter().all(is_statement),
+            Op::Or => args.iter().any(is_statement),
+            Op::If | Op::Bind(Binder::Forall | Binder::Let, _) | Op::Primitive(Primitive::Print { .. }) => {
+                args[1..].iter().all(is_statement)
+            }
+            _ => false,
+        }
+    }
+
+    /// Whether a node is volatile for no other reason than that it prints.
+    pub(crate) fn only_prints(&self, id: NodeId) -> bool {
+        let (mut waiting, mut seen) = (vec![id], BTreeSet::new());
+        while let Some(part) = waiting.pop() {
+            let Node { op, args, .. } = &self[part];
+            if matches!(op, Op::Primitive(it) if it.is_volatile() && !matches!(it, Primitive::Print { .. }))
+                || matches!(op, Op::Call(it) if self.routines[*it].is_volatile)
+            {
+                return false;
+            }
+            waiting.extend(args.iter().filter(|arg| self[**arg].is_volatile && seen.insert(**arg)));
+        }
+        self[id].is_volatile
     }
 
     /// Whether an equation is `e' = e`.

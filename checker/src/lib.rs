@@ -13,7 +13,7 @@
 //! 3. `machine`: the state of one thread, above all the *registers*, which hold the ids of the variables.
 //! 4. `ir` and `lower`: an expression becomes a graph of operations on registers, with definitions inlined.
 //! 5. `compile` and `memo`: each operation becomes a Rust closure, and costly ones cache their results.
-//! 6. `search`: breadth-first search and random walks.
+//! 6. `search`: breadth-first search, guided search and random walks.
 //! 7. `learned`: decision diagrams that take the place of the closures in a large search.
 //! 8. `liveness`: the search for a fair loop that violates a temporal property.
 //! 9. `reference`: a slow, independent interpreter, which confirms each violation.
@@ -42,6 +42,7 @@ mod model;
 mod options;
 pub mod output;
 mod reference;
+mod registers;
 mod report;
 mod search;
 mod stack;
@@ -56,7 +57,7 @@ pub use model::description::Location;
 pub use model::{Behavior, Deadlock, FairAction, Model, Named, Task};
 pub use options::{
     Arrival, Choice, Corruption, Fallback, Files, Learning, Limit, Limits, Options, Progress, Settings,
-    Storage, Traversal, Walks,
+    Stepping, Storage, Traversal, Walks,
 };
 pub use reference::interpret;
 pub use report::{

@@ -12,7 +12,7 @@ use lang::source::{FileId, SourceMap};
 pub use self::json::to_json;
 pub(crate) use self::native::Native;
 
-const OVERRIDES: [(&str, &str); 8] = [
+const OVERRIDES: [(&str, &str); 9] = [
     ("BagsExt", include_str!("../overrides/BagsExt.tla")),
     ("DyadicRationals", include_str!("../overrides/DyadicRationals.tla")),
     ("Graphs", include_str!("../overrides/Graphs.tla")),
@@ -20,6 +20,7 @@ const OVERRIDES: [(&str, &str); 8] = [
     ("TLC", include_str!("../overrides/TLC.tla")),
     ("Functions", include_str!("../overrides/Functions.tla")),
     ("FiniteSetsExt", include_str!("../overrides/FiniteSetsExt.tla")),
+    ("Sequences", include_str!("../overrides/Sequences.tla")),
     ("SequencesExt", include_str!("../overrides/SequencesExt.tla")),
 ];
 
@@ -35,10 +36,12 @@ pub fn override_standard_modules(library: &mut [Module], sources: &mut SourceMap
         let known = sources.files.iter_enumerated().find(|(_, file)| file.name == path).map(|(id, _)| id);
         let file = known.unwrap_or_else(|| sources.add(path, *text));
         files.push(file);
-        for new in lang::parse::parse(file, text).value.units {
+        // A new definition goes before the replaced ones that follow it.
+        let mut first_user = module.units.len();
+        for new in lang::parse::parse(file, text).value.units.into_iter().rev() {
             match module.units.iter().position(|old| defined_name(old) == defined_name(&new)) {
-                Some(position) => module.units[position] = new,
-                None => module.units.insert(0, new),
+                Some(position) => (module.units[position], first_user) = (new, first_user.min(position)),
+                None => module.units.insert(first_user, new),
             }
         }
     }

@@ -22,7 +22,7 @@ use lang::typed::{Arithmetic, BuiltinSet, ConstantId, Quantifier, Time};
 pub(crate) use self::actions::ActionTable;
 use self::recursion::{Footprint, Specialization};
 use crate::heap::{Heap, Id};
-use crate::ir::{Binder, Graph, Infinite, Modality, NodeId, Op, Primitive};
+use crate::ir::{Binder, Graph, Infinite, Modality, Node, NodeId, Op, Primitive};
 use crate::machine::Reg;
 use crate::options::Settings;
 use crate::report::ErrorKind;
@@ -38,8 +38,8 @@ pub(crate) struct Lowering<'m> {
     pub(crate) graph: Graph,
     pub(crate) heap: Heap,
     pub(crate) actions: ActionTable,
-    /// Whether the module reads or writes registers or statistics, which takes a sequential search.
-    pub(crate) is_sequential: bool,
+    /// Whether the module uses registers, statistics or files.
+    pub(crate) has_hidden_state: bool,
     constants: IndexMap<ConstantId, Id>,
     /// The copy of each definition for each list of arguments.
     inlined: IndexMap<(DefId, Vec<NodeId>), NodeId>,
@@ -85,7 +85,7 @@ impl<'m> Lowering<'m> {
             graph: Graph::new(module.variables.iter().map(|name| name.text.as_str())),
             heap,
             actions: ActionTable::default(),
-            is_sequential: false,
+            has_hidden_state: false,
             constants,
             inlined: IndexMap::new(),
             substituted: IndexMap::new(),
@@ -392,7 +392,17 @@ impl<'m> Lowering<'m> {
             return *node;
         }
         self.open.insert(id);
-        let node = self.expr(&def.body, &mut env);
+        let mut node = self.expr(&def.body, &mut env);
+        let Node { inputs, is_lazy, is_infinite_function, .. } = &self.graph[node];
+        let is_constant = def.owner.is_none() && def.params.is_empty() && def.body.level == Level::Constant;
+        if is_constant
+            && inputs.is_empty()
+            && !is_lazy
+            && !is_infinite_function
+            && self.graph.only_prints(node)
+        {
+            node = self.primitive(Primitive::Once, [node], span);
+        }
         self.open.pop();
         self.inlined.insert((id, key), node);
         node

@@ -11,13 +11,13 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 use std::time::Instant;
 
-use indexmap::IndexMap;
 use lang::source::Span;
 
 use crate::compile::{Index, LastTrue};
 use crate::heap::{Class, Heap, Id, MAX_WORDS};
 use crate::memo::Memo;
 use crate::options::Limit;
+use crate::registers::{Exported, Registers};
 use crate::report::{ErrorKind, EvaluationError};
 use crate::value::Value;
 
@@ -91,10 +91,13 @@ pub(crate) struct Counters {
 #[derive(Debug, Default)]
 pub(crate) struct Effects {
     pub(crate) counters: Counters,
-    /// The registers of `TLCSet`.
-    pub(crate) registers: IndexMap<Value, Value>,
-    /// The registers that the last expansion has set, with their values before it.
-    pub(crate) overwritten: IndexMap<Value, Option<Value>>,
+    /// The registers of `TLCSet`, and after the search those of the other threads.
+    pub(crate) registers: Registers,
+    pub(crate) other_registers: Vec<Exported>,
+    /// The number of the thread.
+    pub(crate) worker: usize,
+    /// If present, printed lines are collected here, since they may be withdrawn.
+    pub(crate) held_lines: Option<Vec<String>>,
     /// The value of `TLCGet("spec")`.
     pub(crate) description: Option<Value>,
     /// Whether a trace is being rebuilt, so that nothing is printed or written again.

@@ -3,6 +3,8 @@
 mod configured;
 pub(crate) mod description;
 mod fair_actions;
+pub(crate) mod side_effects;
+mod symmetry;
 mod temporal;
 mod unchanged;
 
@@ -14,20 +16,18 @@ use lang::resolved::{Expr, ExprKind, Module};
 use lang::source::{SourceMap, Span};
 
 pub use self::fair_actions::FairAction;
-use crate::compile::{Compiler, Operand, Target};
-use crate::heap::{Class, Heap, Id, Symbols, Symmetry};
-use crate::ir::NodeId;
+use self::side_effects::SideEffects;
+use crate::compile::{Alternative, Compiler, Operand, Target};
+use crate::heap::{Heap, Id, Symbols};
+use crate::ir::{NodeId, Op};
 use crate::learned::{Source, add_operations};
 use crate::liveness::Liveness;
 use crate::lower::{ActionTable, Lowering};
-use crate::machine::{Budget, Code, Eval, Machine, Routine};
+use crate::machine::{Budget, Code, Machine, Routine};
 use crate::memo::Memo;
 use crate::options::{Choice, Settings};
 use crate::report::EvaluationError;
 use crate::value::Value;
-
-/// Larger groups cost more for each state than they can save.
-const MAX_PERMUTATIONS: usize = 1_000_000;
 
 /// A formula with the name under which it is reported.
 #[derive(Clone, Debug)]
@@ -86,12 +86,16 @@ pub struct Task {
     pub postconditions: Vec<Named>,
     /// Predicates that some state or step must satisfy.
     pub possible: Vec<Named>,
+    /// A formula that is evaluated every [`crate::Options::period`], and ends the search if it is false.
+    pub periodic: Option<Named>,
     /// Constant expressions whose values are reported.
     pub constants: Vec<Named>,
     /// A set of permutations of model values.
     pub symmetry: Option<Expr>,
     /// States with the same value of this are identified.
     pub view: Option<Expr>,
+    /// A guided search takes states with the same value of this to be of one kind. By default it chooses itself.
+    pub cell: Option<Expr>,
     /// A record that traces show instead of the variables.
     pub alias: Option<Expr>,
     /// How deadlock is treated.
@@ -125,9 +129,11 @@ pub(crate) struct Formulas<T> {
     pub(crate) action_constraints: Vec<T>,
     pub(crate) postconditions: Vec<T>,
     pub(crate) possible: Vec<T>,
+    pub(crate) periodic: Option<T>,
     pub(crate) constants: Vec<T>,
     pub(crate) symmetry: Option<T>,
     pub(crate) view: Option<T>,
+    pub(crate) cell: Option<T>,
     pub(crate) alias: Option<T>,
 }
 
@@ -144,8 +150,10 @@ impl<T> Formulas<T> {
             postconditions: all(self.postconditions),
             possible: all(self.possible),
             constants: all(self.constants),
+            periodic: self.periodic.map(&mut map),
             symmetry: self.symmetry.map(&mut map),
             view: self.view.map(&mut map),
+            cell: self.cell.map(&mut map),
             alias: self.alias.map(&mut map),
         }
     }
@@ -159,15 +167,17 @@ pub struct Model {
     pub(crate) source: Source,
     /// The code of the initial predicate and of the next-state action.
     pub(crate) generators: Option<[Code<bool>; 2]>,
+    /// The parts of the next-state action, among which a random walk chooses.
+    pub(crate) alternatives: Option<Alternative>,
     /// The liveness properties, or the reason why they cannot be checked.
     pub(crate) liveness: Result<Liveness, EvaluationError>,
     pub(crate) actions: ActionTable,
-    /// Whether `TLCGet` or `TLCSet` makes the order of evaluation matter, so that one thread must search.
-    pub(crate) is_sequential: bool,
-    /// Whether the `VIEW` depends on more than the state.
-    pub(crate) is_view_volatile: bool,
+    /// Whether any formula uses a register, a statistic or a file, and so may have another value in a replay.
+    pub(crate) has_hidden_state: bool,
     /// The texts that `TLCGet("spec")` refers to, if the module may read that.
     sources: Option<SourceMap>,
+    /// The lines that the constant definitions print.
+    pub(crate) printed: Vec<String>,
     /// The heap with the constants that the code mentions.
     pub(crate) heap: Heap,
     pub(crate) routines: Vec<Routine>,
@@ -212,29 +222,33 @@ impl Model {
             postconditions: exprs(&task.postconditions),
             possible: exprs(&task.possible),
             constants: exprs(&task.constants),
+            periodic: task.periodic.as_ref().map(|it| it.formula.clone()),
             symmetry: task.symmetry.clone(),
             view: task.view.clone(),
+            cell: task.cell.clone(),
             alias: task.alias.clone(),
         };
         let nodes: Formulas<NodeId> = formulas.map(|expr| lowering.root(&expr));
         let properties: Vec<NodeId> = task.liveness.iter().map(|it| lowering.root(&it.formula)).collect();
         let fairness = task.fairness.iter().filter(|_| !properties.is_empty());
         let fairness: Vec<NodeId> = fairness.map(|formula| lowering.root(formula)).collect();
-        let Lowering { mut graph, heap, actions, is_sequential, .. } = lowering;
+        let Lowering { mut graph, heap, actions, has_hidden_state, .. } = lowering;
+        let next = behavior.map(|it| it[1]);
+        let side_effects =
+            SideEffects::new(&graph, &heap, next, &nodes, &[&fairness[..], &properties].concat());
         let operations = add_operations(&mut graph);
         let routines: Vec<Routine> = graph.routines.iter().map(|_| Routine::default()).collect();
         let mut compiler = Compiler::new(&graph, settings, heap, &routines);
-        let generators = behavior.map(|[init, next]| {
-            [compiler.generator(init, Target::Initial), compiler.generator(next, Target::Next)]
-        });
-        let is_view_volatile = nodes.view.is_some_and(|view| graph[view].is_volatile);
+        let init = behavior.map(|it| compiler.generator(it[0], Target::Initial));
+        let alternatives = next.map(|it| compiler.alternatives(it));
+        let generators = init.zip(alternatives.as_ref()).map(|(init, next)| [init, next.code()]);
         let code = nodes.clone().map(|node| compiler.root(node));
         let liveness = compiler.liveness(&fairness, &properties);
         for node in operations.values() {
             compiler.root(*node);
         }
 
-        let closures = compiler.take_closures();
+        let (closures, printed) = (compiler.take_closures(), std::mem::take(&mut compiler.printed));
         let (heap, n_memos) = compiler.finish();
         let n_registers = graph.register_names.len();
         Self {
@@ -242,8 +256,10 @@ impl Model {
             task,
             code,
             source: Source {
+                has_composition: graph.nodes.iter().any(|it| it.op == Op::Compose),
                 graph,
-                next: behavior.map(|it| it[1]),
+                next,
+                side_effects,
                 formulas: nodes,
                 closures,
                 operations,
@@ -252,13 +268,14 @@ impl Model {
             generators,
             liveness,
             actions,
-            is_sequential,
-            is_view_volatile,
+            alternatives,
+            has_hidden_state,
             sources: settings
                 .sources
                 .as_ref()
-                .filter(|it| is_sequential && description::is_named_in(it))
+                .filter(|it| has_hidden_state && description::is_named_in(it))
                 .cloned(),
+            printed,
             heap,
             routines,
             n_registers,
@@ -274,6 +291,17 @@ impl Model {
     /// The formulas that are checked.
     pub fn task(&self) -> &Task {
         &self.task
+    }
+
+    /// Whether a guided search can find a violation, and only one that a breadth-first search would find too.
+    pub fn suits_guidance(&self) -> bool {
+        let (task, effects) = (&self.task, &self.source.side_effects);
+        let has_properties = !task.invariants.is_empty()
+            || !task.action_properties.is_empty()
+            || matches!(task.deadlock, Deadlock::Forbid(_));
+        has_properties
+            && !(effects.reads_statistics || effects.reads_level)
+            && effects.depends_on_threads.or(effects.needs_one_thread).is_none()
     }
 
     /// The liveness properties, if there are any and they could be compiled.
@@ -303,34 +331,6 @@ impl Model {
         values
             .filter_map(|(named, code)| Some((named.name.as_str(), self.heap.export(code.constant()?))))
             .collect()
-    }
-
-    /// The group that the `SYMMETRY` generates, unless it is trivial.
-    pub(crate) fn symmetry(&self, m: &mut Machine<'_>) -> Eval<Option<Symmetry>> {
-        let Some(code) = &self.code.symmetry else { return Ok(None) };
-        let set = code.value(m)?;
-        let (arena, n_model_values) = (&m.heap.arena, m.heap.symbols.model_values.len());
-        let permutation = |function: &Id| {
-            let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
-            for (from, to) in arena.pairs(*function) {
-                images[from.as_model_value()?] = to;
-            }
-            let mut sorted = images.clone();
-            sorted.sort_unstable();
-            let is_function = arena.class(*function) == Class::Function;
-            (is_function && sorted.into_iter().eq((0..n_model_values).map(Id::model_value))).then_some(images)
-        };
-        let generators: Option<Vec<Vec<Id>>> =
-            arena.set(set).and_then(|set| set.iter().map(permutation).collect());
-        let Some(generators) = generators else {
-            let found = m.show(set);
-            return Err(m.fail(format!(
-                "a symmetry must be a set of permutations of model values, but this is {found}"
-            )));
-        };
-        let group = Symmetry::generate(n_model_values, &generators, MAX_PERMUTATIONS)
-            .ok_or_else(|| m.fail(format!("the symmetry has more than {MAX_PERMUTATIONS} permutations")))?;
-        Ok(Some(group).filter(|group| group.order() > 1))
     }
 
     pub(crate) fn machine<'a>(&'a self, budget: Budget<'a>) -> Machine<'a> {

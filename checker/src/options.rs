@@ -6,6 +6,7 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::ops::RangeInclusive;
 use std::sync::Arc;
+use std::time::Duration;
 
 use lang::source::{FileId, SourceMap};
 use lang::typed::ConstantId;
@@ -104,16 +105,22 @@ pub trait Storage: Sync {
 pub struct Options<'a> {
     /// When to give up.
     pub limits: Limits,
-    /// The number of threads. The result does not depend on it.
+    /// The most threads. The result does not depend on their number, unless [`Self::allows_races`].
     pub threads: usize,
+    /// Whether several threads are used even if a formula depends on a register of its thread, as in TLC.
+    pub allows_races: bool,
+    /// Selects one of many fingerprint functions. A resumed search keeps that of its checkpoint.
+    pub fingerprint_seed: u64,
+    /// The time between two evaluations of [`crate::Task::periodic`].
+    pub period: Duration,
     /// Random walks instead of a breadth-first search.
     pub walks: Option<Walks>,
     /// Whether [`crate::Report::walks`] is wanted.
     pub keeps_walks: bool,
     /// Called with each random walk, in order.
     pub walk_observer: Option<&'a (dyn Fn(&Trace) + Sync)>,
-    /// Whether a step of a random walk generates and checks one random successor, instead of all.
-    pub samples_steps: bool,
+    /// The successors that a step of a random walk generates and checks.
+    pub stepping: Stepping,
     /// The order of a search of all states.
     pub traversal: Traversal,
     /// Polled every few thousand evaluation steps, from any thread; this is where time limits and interrupts
@@ -131,7 +138,7 @@ pub struct Options<'a> {
     pub continues: bool,
     /// Without it, a search stops at [`Limits::memory`].
     pub storage: Option<&'a dyn Storage>,
-    /// When a breadth-first search uses learned diagrams. The result does not depend on it.
+    /// When a breadth-first search or a random walk uses learned diagrams. The result does not depend on it.
     pub learning: Learning,
 }
 
@@ -142,6 +149,22 @@ pub enum Traversal {
     BreadthFirst,
     /// The newest. That search takes one thread, learns nothing and writes no checkpoints.
     DepthFirst,
+    /// One of a kind that is rare so far, which finds deep violations early. That search is limited likewise, and
+    /// checks no liveness.
+    Guided,
+    /// The oldest; but while the search is large and grows, a guided one gets a small share of the work.
+    Mixed,
+}
+
+/// The successors among which a step of a random walk chooses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stepping {
+    /// All. Each enabled action is equally likely.
+    All,
+    /// Those of one instance of an action, as in TLC.
+    Instance,
+    /// One that is generated at random.
+    Sampled,
 }
 
 /// When a search uses learned diagrams in the place of the closures.
@@ -191,10 +214,13 @@ impl Default for Options<'_> {
         Self {
             limits: Limits::default(),
             threads: 1,
+            allows_races: false,
+            fingerprint_seed: 0,
+            period: Duration::MAX,
             walks: None,
             keeps_walks: false,
             walk_observer: None,
-            samples_steps: false,
+            stepping: Stepping::All,
             traversal: Traversal::BreadthFirst,
             stop: &|| None,
             progress: &|_| {},

@@ -97,7 +97,7 @@ pub(crate) fn confirm_from(
         match answer {
             Ok(truth) if truth == expected => {}
             // Registers and statistics may have led the replay elsewhere than the search.
-            Ok(_) if model.is_sequential => verdict = Confirmation::Partial(span),
+            Ok(_) if model.has_hidden_state => verdict = Confirmation::Partial(span),
             Ok(_) => return (Confirmation::Denied(span), None),
             Err(span) => verdict = Confirmation::Partial(span),
         }

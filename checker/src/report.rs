@@ -34,6 +34,8 @@ pub struct Report {
     pub is_liveness_checked: bool,
     /// Whether a constraint kept states or steps from the liveness check.
     pub may_hide_loops: bool,
+    /// Whether a guided search has found the trace, so that there may be a shorter one.
+    pub is_trace_guided: bool,
     /// The order of the symmetry group.
     pub n_permutations: usize,
     /// The figures at the end of the search.
@@ -63,6 +65,10 @@ pub struct Effort {
     pub time: Duration,
     /// The part of it that was spent in phases on several threads.
     pub parallel_time: Duration,
+    /// The use of a register or a file for which the search took only one of its threads.
+    pub needs_one_thread: Option<Span>,
+    /// The use of one that the diagrams had to leave to the closures.
+    pub needs_closures: Option<Span>,
 }
 
 /// How a search ended.
@@ -308,6 +314,14 @@ impl Violation {
 }
 
 impl Report {
+    /// An estimate of the probability that a search of distinct states has missed one, because it had the fingerprint
+    /// of another. It is TLC's: any state that was taken for a duplicate may have met any distinct one.
+    #[expect(clippy::cast_precision_loss, reason = "it is an estimate")]
+    pub fn collision_probability(&self) -> f64 {
+        let Progress { n_states, n_generated, .. } = self.progress;
+        (n_states as f64 * n_generated.saturating_sub(n_states as u64) as f64 / 2_f64.powi(64)).min(1.0)
+    }
+
     /// The trace of a violation or an evaluation error.
     pub fn trace(&self) -> Option<&Trace> {
         match &self.outcome {
@@ -321,6 +335,13 @@ impl Report {
     pub fn diagnostics(&self, model: &Model) -> Vec<Diagnostic> {
         let mut found = Vec::new();
         match &self.outcome {
+            Outcome::Violation(violation) if self.is_trace_guided => {
+                return vec![
+                    violation
+                        .diagnostic()
+                        .note("a guided search found this trace; there may be a shorter one"),
+                ];
+            }
             Outcome::Violation(violation) => {
                 let unused = model.task.unused_fairness.as_ref().filter(|_| violation.trace.cycle.is_some());
                 return vec![unused.map_or(violation.diagnostic(), |Named { name, formula }| {

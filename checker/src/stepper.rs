@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use lang::source::Span;
 
-use crate::heap::{Heap, Id, Symmetry};
+use crate::heap::{Heap, Id, OrbitHash, Symmetry};
 use crate::machine::{Budget, Eval, Machine, Sampling};
 use crate::memo::Memo;
 use crate::model::{Model, Named};
@@ -67,7 +67,7 @@ impl Stepper {
     pub fn new(model: Arc<Model>) -> Self {
         let Machine { heap, memos, registers, .. } = model.machine(budget(0));
         let mut stepper = Self { model, symmetry: None, parked: Some((heap, memos, registers)) };
-        stepper.symmetry = stepper.run(&[], |m, model| model.symmetry(m)).flatten();
+        stepper.symmetry = stepper.run(&[], |m, model| model.symmetry(m, OrbitHash::Extremes)).flatten();
         stepper
     }
 

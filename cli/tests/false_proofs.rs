@@ -62,7 +62,7 @@ const CONFIGURED: [Case; 8] = [
 CONSTANT N
 VARIABLES step, lane
 vars == <<step, lane>>
-Work(i) == i > 0 /\ step < 210 /\ lane' = lane /\ step' = IF step = 200 /\ N < 2 THEN HOLE ELSE step + 1
+Work(i) == i > 0 /\ step < 2000000010 /\ lane' = lane /\ step' = IF step = 2000000000 /\ N < 2 THEN HOLE ELSE step + 1
 Spec == step = 0 /\ lane \in 1..2000 /\ [][\E i \in 1..N : Work(i)]_vars
 Inv == step >= 0
 THEOREM \A i \in 2..N : Spec /\ WF_vars(Work(i)) => []Inv",

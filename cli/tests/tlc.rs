@@ -75,6 +75,44 @@ fn each_result_has_the_exit_code_and_the_line_of_tlc() {
 }
 
 #[test]
+fn the_modules_of_a_trace_reproduce_it() {
+    let folder = clock("trace-modules", "INVARIANT Early");
+    let tlc = |words: &str| run_in(&folder, &words.split(' ').collect::<Vec<_>>());
+    let formats =
+        "tla Graph.tla,tlcplain States.tla,tlcTESpec Replay.tla,tlcaction Actions.tla,dot trace.dot";
+    assert_eq!(tlc(&format!("tlc -dumpTrace {} Clock", formats.replace(',', " -dumpTrace "))).0, 12);
+
+    let check = "---- MODULE Check ----\nEXTENDS Graph, States\nASSUME <<3, Trace[3]>> \\in CounterExample.state\n====";
+    let files = [
+        ("Check.tla", check),
+        ("Check.cfg", ""),
+        ("Replay.cfg", "SPECIFICATION _spec INVARIANT Early"),
+        ("Actions.cfg", "SPECIFICATION Spec ACTION_CONSTRAINT _actionConstraint"),
+    ];
+    for (name, text) in files {
+        fs::write(folder.join(name), text).unwrap();
+    }
+    let rows = [("Check", 0, "No error"), ("Replay", 12, "State 3:"), ("Actions", 0, "3 distinct states")];
+    for (module, exit_code, line) in rows {
+        let (code, text) = tlc(&format!("tlc {module}"));
+        assert!(code == exit_code && text.contains(line), "{module}: {code}\n{text}");
+    }
+    assert_eq!(fs::read_to_string(folder.join("trace.dot")).unwrap().matches("[label=\"Tick\"]").count(), 2);
+}
+
+#[test]
+fn messages_are_suppressed_or_made_errors_by_their_codes() {
+    let folder = clock("message-codes", "INVARIANT Valid");
+    let tlc =
+        |option, codes| run_in(&folder, &["tlc", "-deadlock", "-generateSpecTE", option, codes, "Clock"]);
+
+    let (code, text) = tlc("-suppressMessages", "2185, 2189");
+    assert!(code == 0 && !text.contains("Starting...") && text.contains("Warning: No trace"), "{text}");
+    let (code, text) = tlc("-messagesAsErrors", "1000");
+    assert!(code == 255 && text.contains("Starting...") && text.contains("Error: No trace"), "{text}");
+}
+
+#[test]
 fn states_and_traces_are_written() {
     let folder = clock("written", "INVARIANT Early");
     let words = "tlc -deadlock -continue -difftrace -dump dot graph -dumpTrace json trace.json Clock.tla";

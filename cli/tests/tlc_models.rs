@@ -126,7 +126,7 @@ fn the_options_that_change_a_result_are_honored() {
         ("-Dtlc2.tool.queue.IStateQueue=StateDeque", 12, "120 distinct states"),
         ("-Dtlc2.TLC.stopAfter=1", 0, "stopped early"),
         ("-Dtlc2.TLC.stopAfter=1 -postCondition M!Never", 10, "Postcondition Never"),
-        ("-simulate num=5 -depth 4 -workers 2", 0, "81 states checked, 10 traces generated"),
+        ("-simulate num=5 -depth 4 -workers 2", 0, "41 states checked, 10 traces generated"),
         ("-generate num=5 -depth 4", 0, "21 states checked"),
         ("-generate", 12, "State 61: <Turn("),
         ("-inv Len(path)<1 -Dtlc2.Unheard=1", 12, "-Dtlc2.Unheard=1 is not supported"),

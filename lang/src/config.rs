@@ -42,6 +42,8 @@ pub struct Config {
     pub postconditions: Vec<Name>,
     /// `_POSSIBLE Done`: predicates that some reachable state or step must satisfy.
     pub possible: Vec<Name>,
+    /// `_PERIODIC GoOn`: a constant formula that a long search evaluates from time to time, and that may end it.
+    pub periodic: Option<Name>,
     /// `CHECK_DEADLOCK TRUE`, with the span of the line.
     pub check_deadlock: Option<(bool, Span)>,
     /// The assignments and overrides under `CONSTANTS`, at most one for each name and list of arguments.
@@ -49,6 +51,28 @@ pub struct Config {
 }
 
 impl Config {
+    /// The names of the formulas to use or to check.
+    pub fn formulas(&self) -> impl Iterator<Item = &Name> {
+        let single = [
+            &self.specification,
+            &self.init,
+            &self.next,
+            &self.view,
+            &self.symmetry,
+            &self.alias,
+            &self.periodic,
+        ];
+        let lists = [
+            &self.invariants,
+            &self.properties,
+            &self.constraints,
+            &self.action_constraints,
+            &self.postconditions,
+            &self.possible,
+        ];
+        single.into_iter().flatten().chain(lists.into_iter().flatten())
+    }
+
     /// Adds a binding, replacing those of the same name.
     pub fn bind(&mut self, binding: Binding) {
         self.bindings.retain(|old| !old.has_same_target(&binding));

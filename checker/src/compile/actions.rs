@@ -27,6 +27,9 @@ use crate::stack::with_stack;
 /// The rest of an action; it returns true to stop the enumeration.
 type Rest = Code<bool>;
 
+/// The code within the scope of some witnesses.
+type Body<'b> = &'b dyn Fn(&mut Machine<'_>) -> Eval<bool>;
+
 /// A conjunct that does not branch.
 enum Simple {
     Guard(Operand),
@@ -39,35 +42,33 @@ impl Compiler<'_> {
     /// Code that appends each state that the formula allows to [`Machine::produced`].
     pub(crate) fn generator(&mut self, id: NodeId, target: Target) -> Code<bool> {
         let (registers, n) = (self.registers(target), self.graph.n_variables);
-        self.step(
-            id,
-            target,
-            Arc::new(move |m| {
-                let mut is_enough = false;
-                if target == Target::Initial {
-                    m.n_initial += 1;
-                    if m.n_initial <= m.wanted_initial.start {
-                        return Ok(false);
-                    }
-                    is_enough = m.n_initial == m.wanted_initial.end;
+        let last: Rest = Arc::new(move |m| {
+            let mut is_enough = false;
+            if target == Target::Initial {
+                m.n_initial += 1;
+                if m.n_initial <= m.wanted_initial.start {
+                    return Ok(false);
                 }
+                is_enough = m.n_initial == m.wanted_initial.end;
+            }
 
-                if let Some(sampling) = &mut m.sampling {
-                    let is_stuttering = target == Target::Next && m.registers[..n] == m.registers[n..2 * n];
-                    if is_stuttering || sampling.action.is_some_and(|wanted| wanted != m.action) {
-                        return Ok(false);
-                    }
-                    sampling.n_wanted -= 1;
-                    is_enough = sampling.n_wanted == 0;
+            if let Some(sampling) = &mut m.sampling {
+                let is_stuttering = target == Target::Next && m.registers[..n] == m.registers[n..2 * n];
+                if is_stuttering || sampling.action.is_some_and(|wanted| wanted != m.action) {
+                    return Ok(false);
                 }
-                if let Some((in_scope, of_states)) = &mut m.witnesses {
-                    of_states.push(in_scope.clone());
-                }
-                m.produced.extend_from_slice(&m.registers[registers.clone()]);
-                m.produced.push(Id(m.action));
-                Ok(is_enough)
-            }),
-        )
+                sampling.n_wanted -= 1;
+                is_enough = sampling.n_wanted == 0;
+            }
+            if let Some((in_scope, of_states)) = &mut m.witnesses {
+                of_states.push(in_scope.clone());
+            }
+            m.produced.extend_from_slice(&m.registers[registers.clone()]);
+            m.produced.push(Id(m.action));
+            Ok(is_enough)
+        });
+        self.last_continuation = (target == Target::Next).then(|| Arc::clone(&last));
+        self.step(id, target, last)
     }
 
     /// `ENABLED action`: it assigns the registers `next` afresh, and stops at its first solution.
@@ -101,6 +102,7 @@ impl Compiler<'_> {
 
     /// Code that runs `rest` once for each way to satisfy the formula.
     fn step(&mut self, id: NodeId, target: Target, rest: Rest) -> Rest {
+        let is_tail = self.last_continuation.as_ref().is_some_and(|last| Arc::ptr_eq(last, &rest));
         let mut conjuncts = Vec::new();
         self.flatten(id, target, &mut conjuncts);
         let (mut rest, mut simple) = (rest, Vec::new());
@@ -115,7 +117,11 @@ impl Compiler<'_> {
                 rest = with_stack(|| self.branching(&self.graph[conjunct], target, after));
             }
         }
-        sequence(&mut simple, rest)
+        let code = sequence(&mut simple, rest);
+        if is_tail {
+            self.tails.insert(id, Arc::clone(&code));
+        }
+        code
     }
 
     fn flatten(&self, id: NodeId, target: Target, conjuncts: &mut Vec<NodeId>) {
@@ -165,7 +171,7 @@ impl Compiler<'_> {
                         return candidates.unwrap_or(&domain).choose(m, register, |m, _| body(m));
                     }
                     domain.choose(m, register, |m, value| {
-                        with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &body)
+                        with_witnesses(m, [Witness { name: name.clone(), value, action: None }], &*body)
                     })
                 })
             }
@@ -365,7 +371,7 @@ impl Compiler<'_> {
 
             let outer = std::mem::replace(&mut m.action, action);
             let result =
-                if m.witnesses.is_some() { with_arguments(m, action, &args, &body) } else { body(m) };
+                if m.witnesses.is_some() { with_arguments(m, action, &args, &*body) } else { body(m) };
             m.action = outer;
             result
         })
@@ -451,7 +457,12 @@ fn unassigned(m: &mut Machine<'_>, message: &str, span: Span) -> Abort {
 }
 
 #[cold]
-fn with_arguments(m: &mut Machine<'_>, action: u32, args: &[Operand], body: &Rest) -> Eval<bool> {
+pub(super) fn with_arguments(
+    m: &mut Machine<'_>,
+    action: u32,
+    args: &[Operand],
+    body: Body<'_>,
+) -> Eval<bool> {
     let mark = m.heap.stack.len();
     let witness = |arg: &Operand| Witness {
         name: "".into(),
@@ -464,10 +475,10 @@ fn with_arguments(m: &mut Machine<'_>, action: u32, args: &[Operand], body: &Res
 }
 
 #[cold]
-fn with_witnesses(
+pub(super) fn with_witnesses(
     m: &mut Machine<'_>,
     witnesses: impl IntoIterator<Item = Witness>,
-    body: &Rest,
+    body: Body<'_>,
 ) -> Eval<bool> {
     let Some((in_scope, _)) = &mut m.witnesses else { return body(m) };
     let outer = in_scope.len();

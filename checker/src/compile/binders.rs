@@ -182,6 +182,13 @@ impl Compiler<'_> {
                     Ok(m.heap.finish(Kind::Set, mark))
                 })
             }
+            Binder::Select => {
+                let sequence = self.operand(node, 0);
+                Form::value(move |m| {
+                    let sequence = sequence.value(m)?;
+                    select(m, sequence, register, &body).map_err(|_| m.locate(span))
+                })
+            }
             Binder::Map => {
                 let domain = domain(self);
                 Form::value(move |m| {
@@ -224,6 +231,24 @@ fn push_each(m: &mut Machine<'_>, domain: &Domain, register: Reg, body: &Operand
         m.heap.stack.push(value);
         Ok(false)
     })
+}
+
+fn select(m: &mut Machine<'_>, sequence: Id, register: Reg, test: &Operand) -> Eval<Id> {
+    if !m.heap.arena.is_sequence(sequence) {
+        return Err(m.expected("a sequence", sequence));
+    }
+    let mark = m.heap.stack.len();
+    Domain::Values(Operand { form: Form::Const(sequence), span: test.span }).any(
+        m,
+        register,
+        |m, item| {
+            if test.test(m)? {
+                m.heap.stack.push(item);
+            }
+            Ok(false)
+        },
+    )?;
+    Ok(m.heap.finish(Kind::Sequence, mark))
 }
 
 fn choose(m: &mut Machine<'_>, domain: &Domain, register: Reg, body: &Operand, choice: Choice) -> Eval<Id> {

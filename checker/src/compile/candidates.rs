@@ -26,7 +26,12 @@ impl Compiler<'_> {
         let conjunction = match binder {
             Binder::Exists | Binder::Filter | Binder::Choose => node.args[1],
             Binder::Forall if is_implication => body.args[0],
-            Binder::Forall | Binder::ForallValues | Binder::Function | Binder::Let | Binder::Map => {
+            Binder::Forall
+            | Binder::ForallValues
+            | Binder::Function
+            | Binder::Let
+            | Binder::Map
+            | Binder::Select => {
                 return None;
             }
         };

@@ -55,7 +55,9 @@ impl Compiler<'_> {
         let decisive = match binder {
             Binder::Exists | Binder::Filter | Binder::Choose => true,
             Binder::Forall => false,
-            Binder::ForallValues | Binder::Function | Binder::Let | Binder::Map => return None,
+            Binder::ForallValues | Binder::Function | Binder::Let | Binder::Map | Binder::Select => {
+                return None;
+            }
         };
         let mut query = Query { register, tests: Vec::new(), keys: Vec::new() };
         self.add_conditions(node.args[1], decisive, &mut query);

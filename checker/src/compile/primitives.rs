@@ -247,6 +247,16 @@ impl Compiler<'_> {
             P::Level { is_primed } => {
                 Form::value(move |m| Ok(Id::count(m.effects.counters.level + usize::from(is_primed))))
             }
+            P::BagCardinality => self.strict(node, |m, [bag]| {
+                if m.heap.arena.class(bag) != Class::Function {
+                    return Err(m.expected("a bag", bag));
+                }
+                let mut positions = m.heap.arena.item_positions(bag);
+                positions.try_fold(Id::count(0), |sum, it| {
+                    arithmetic(m, Arithmetic::Add, sum, m.heap.arena.word(it))
+                })
+            }),
+            P::Once => self.plain(node.args[0]).form,
             P::Fails => {
                 let [operand] = self.array(node);
                 Form::test(move |m| tlc::fails(m, &operand))

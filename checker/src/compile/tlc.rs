@@ -1,5 +1,7 @@
 //! The run-time part of the module `TLC`: assertions, printing, registers, statistics and random choices.
 
+use indexmap::IndexMap;
+
 use super::Operand;
 use super::primitives::elements;
 use crate::heap::{Id, mix_pair};
@@ -18,9 +20,11 @@ pub(super) fn hash(m: &Machine<'_>, values: &[Id]) -> Id {
 
 /// A number that depends on the current state and on the step of a random walk.
 pub(super) fn state_salt(m: &Machine<'_>) -> Id {
-    Id::count(
-        (mix_pair(m.effects.walk, m.heap.state_fingerprint(&m.registers[..m.n_variables])) >> 36) as usize,
-    )
+    salt_of(m, &m.registers[..m.n_variables])
+}
+
+pub(crate) fn salt_of(m: &Machine<'_>, state: &[Id]) -> Id {
+    Id::count((mix_pair(m.effects.walk, m.heap.state_fingerprint(state)) >> 36) as usize)
 }
 
 /// `count` elements of a set, by a partial Fisher-Yates shuffle.
@@ -41,13 +45,16 @@ pub(super) fn fail_assertion(m: &mut Machine<'_>, [message]: [Id; 1]) -> Eval<Id
 }
 
 /// `Print(message, value)`, or `PrintT(message)`.
-pub(super) fn print(m: &Machine<'_>, args: &[Id], is_text: bool) -> Id {
+pub(super) fn print(m: &mut Machine<'_>, args: &[Id], is_text: bool) -> Id {
     if !m.effects.is_repeating {
         let mut texts: Vec<String> = args.iter().map(|arg| m.heap.export(*arg).to_string()).collect();
         if is_text {
             texts[0] = m.heap.text(args[0]).unwrap_or_default();
         }
-        (m.print)(&texts.join("  "));
+        match &mut m.effects.held_lines {
+            Some(lines) => lines.push(texts.join("  ")),
+            None => (m.print)(&texts.join("  ")),
+        }
     }
     args.get(1).copied().unwrap_or(Id::TRUE)
 }
@@ -69,11 +76,7 @@ pub(super) fn set(m: &mut Machine<'_>, [key, value]: [Id; 2]) -> Eval<Id> {
     match m.heap.text(key).as_deref() {
         Some("exit") => m.effects.wants_exit |= m.bool(value)?,
         Some("pause") => {}
-        _ => {
-            let key = m.heap.export(key);
-            let old = m.effects.registers.insert(key.clone(), m.heap.export(value));
-            m.effects.overwritten.entry(key).or_insert(old);
-        }
+        _ => m.effects.registers.set(key, value),
     }
     Ok(Id::TRUE)
 }
@@ -86,6 +89,11 @@ pub(super) fn get(
     given: &[(&'static str, Value)],
 ) -> Eval<Id> {
     let (counters, name) = (m.effects.counters, m.heap.text(key));
+    if name.is_none()
+        && let Some(value) = m.effects.registers.get(key)
+    {
+        return Ok(value);
+    }
     let statistics = [
         ("level", counters.level as i64),
         ("diameter", counters.diameter as i64),
@@ -94,7 +102,7 @@ pub(super) fn get(
         ("queue", counters.queue as i64),
         ("initial", counters.initial as i64),
         ("traces", counters.walks.cast_signed()),
-        ("worker", 0),
+        ("worker", m.effects.worker as i64),
         ("duration", m.effects.started.map_or(0, |started| started.elapsed().as_secs().cast_signed())),
     ];
     let statistics = statistics.map(|(name, number)| (name, Value::Int(number)));
@@ -112,22 +120,12 @@ pub(super) fn get(
         }
         Some("spec") => m.effects.description.clone(),
         Some("revision") => Some(revision()),
-        // Each register has a value for each worker, and a search that uses registers has one worker.
-        Some(all @ ("all" | "all:named")) => {
-            let registers =
-                m.effects.registers.iter().filter(|(key, _)| matches!(key, Value::Str(_)) == (all != "all"));
-            Some(Value::Function(
-                registers.map(|(key, it)| (key.clone(), Value::sequence([it.clone()]))).collect(),
-            ))
-        }
+        Some(all @ ("all" | "all:named")) => Some(all_registers(m, all != "all")),
         // TLC needs this Java property for `\cdot`, so modules that use the operator assume it.
         Some("-Dtlc2.tool.impl.Tool.cdot") => Some(Value::Str("true".to_owned())),
-        name => {
-            let statistic = statistics.into_iter().find(|(known, _)| Some(*known) == name);
-            statistic.map(|found| found.1).or_else(|| m.effects.registers.get(&m.heap.export(key)).cloned())
-        }
+        name => statistics.into_iter().find(|(known, _)| Some(*known) == name).map(|found| found.1),
     };
-    value.map(|value| m.heap.import(&value)).or(default).ok_or_else(|| {
+    value.map(|value| m.heap.import(&value)).or(m.effects.registers.get(key)).or(default).ok_or_else(|| {
         let (kind, problem) = if name.is_some() {
             (ErrorKind::Unsupported, "is not supported")
         } else {
@@ -136,6 +134,18 @@ pub(super) fn get(
         let message = format!("`TLCGet({})` {problem}", m.show(key));
         m.abort(Failure::Error { kind, message, span: None })
     })
+}
+
+/// For each register with a name, or with a number, its values in the threads that have set it.
+fn all_registers(m: &Machine<'_>, are_named: bool) -> Value {
+    let own = m.effects.registers.export(&m.heap);
+    let mut values: IndexMap<&Value, Vec<Value>> = IndexMap::new();
+    for (key, value) in own.iter().chain(m.effects.other_registers.iter().flatten()) {
+        if matches!(key, Value::Str(_)) == are_named {
+            values.entry(key).or_default().push(value.clone());
+        }
+    }
+    Value::Function(values.into_iter().map(|(key, it)| (key.clone(), Value::sequence(it))).collect())
 }
 
 /// The revision of TLC that the model checker follows. Modules assume one that is recent enough for them.

@@ -304,6 +304,7 @@ impl Flow<'_> {
             Binder::ForallValues => (Part::Values(None), BOOL),
             Binder::Choose => (Part::Elements, bound),
             Binder::Filter => (Part::Elements, domain),
+            Binder::Select => (Part::Values(None), domain),
             Binder::Map => (Part::Elements, self.set(body)),
             Binder::Function => (Part::Elements, self.function(bound, body)),
             Binder::Let => (Part::Whole, body),
@@ -334,7 +335,7 @@ impl Flow<'_> {
                 self.set(function)
             }
             P::Union | P::Merge => self.union(args),
-            P::Intersect | P::Minus => args[0],
+            P::Intersect | P::Minus | P::Once => args[0],
             P::RandomSubset => args[1],
             P::Flatten => self.part(args[0], Part::Elements),
             P::Range => self.set(INT),
@@ -361,6 +362,7 @@ impl Flow<'_> {
             P::Arithmetic(_)
             | P::Saturating(_)
             | P::Cardinality
+            | P::BagCardinality
             | P::Len
             | P::Max
             | P::Min

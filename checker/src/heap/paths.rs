@@ -3,13 +3,13 @@
 //! A *path* is a variable followed by keys, as in `log[s][2]`. A function adds the hashes of its values at
 //! the longer paths, a set adds one term for each element, and any other value adds one term. Each term mixes
 //! in its path, so two different states differ by a sum of independent terms (Zobrist hashing). There is one
-//! sum for each permutation.
+//! sum for each map of the symmetry.
 //!
 //! Only the paths that a layout may need are followed: those of the first initial state, and one more key.
 
 use std::sync::Arc;
 
-use super::{GOLDEN, Heap, Id, Kind, Symmetry, mix, mix_pair};
+use super::{GOLDEN, Heap, Id, Kind, Members, Symmetry, mix, mix_pair};
 
 /// No path has more keys.
 const MAX_DEPTH: usize = 6;
@@ -20,7 +20,7 @@ const MINUS: u64 = u64::MAX;
 
 /// What a term says about its path.
 #[derive(Clone, Copy)]
-enum Role {
+pub(super) enum Role {
     Value = 1,
     Element,
     Function,
@@ -31,12 +31,12 @@ enum Role {
 pub(crate) struct PathHasher {
     symmetry: Option<Arc<Symmetry>>,
     /// The number of sums.
-    pub(crate) order: usize,
+    pub(crate) n_maps: usize,
     /// For each variable, the number of keys after which a value is a single term. Its first value decides
     /// that.
     pub(crate) depths: Vec<usize>,
     depth: usize,
-    /// For each prefix of the path, its hash under each permutation.
+    /// For each prefix of the path, its hash under each map.
     prefixes: Vec<u64>,
     n_keys: usize,
     images: Vec<u64>,
@@ -44,15 +44,15 @@ pub(crate) struct PathHasher {
 
 impl PathHasher {
     pub(crate) fn new(symmetry: Option<Arc<Symmetry>>, depths: Vec<usize>) -> Self {
-        let order = symmetry.as_ref().map_or(1, |it| it.order());
+        let n_maps = symmetry.as_ref().map_or(1, |it| it.n_maps());
         Self {
             symmetry,
-            order,
+            n_maps,
             depths,
             depth: 0,
-            prefixes: vec![0; (MAX_DEPTH + 1) * order],
+            prefixes: vec![0; (MAX_DEPTH + 1) * n_maps],
             n_keys: 0,
-            images: vec![0; order],
+            images: vec![0; n_maps],
         }
     }
 
@@ -72,7 +72,7 @@ impl PathHasher {
     /// Makes a variable the current path.
     #[inline]
     pub(crate) fn start(&mut self, variable: usize) {
-        self.prefixes[..self.order].fill(mix(GOLDEN ^ variable as u64));
+        self.prefixes[..self.n_maps].fill(mix(GOLDEN ^ variable as u64));
         (self.n_keys, self.depth) = (0, self.depths[variable]);
     }
 
@@ -87,7 +87,7 @@ impl PathHasher {
         };
 
         heap.permuted_fingerprints(key, symmetry, &mut self.images);
-        let (outer, inner) = self.prefixes[(self.n_keys - 1) * self.order..].split_at_mut(self.order);
+        let (outer, inner) = self.prefixes[(self.n_keys - 1) * self.n_maps..].split_at_mut(self.n_maps);
         for ((path, prefix), key) in inner.iter_mut().zip(outer).zip(&self.images) {
             *path = mix_pair(*prefix, *key);
         }
@@ -227,32 +227,36 @@ impl PathHasher {
         };
 
         heap.permuted_fingerprints(value, symmetry, &mut self.images);
-        for ((sum, path), image) in
-            sums.iter_mut().zip(&self.prefixes[self.n_keys * self.order..]).zip(&self.images)
-        {
-            *sum = sum.wrapping_add(term(*path, *image));
+        for (image, path) in self.images.iter_mut().zip(&self.prefixes[self.n_keys * self.n_maps..]) {
+            *image = term(*path, *image);
+        }
+        if symmetry.members.is_some() {
+            Members::keep_only_links(&mut self.images);
+        }
+        for (sum, term) in sums.iter_mut().zip(&self.images) {
+            *sum = sum.wrapping_add(*term);
         }
     }
 }
 
 /// A position among the keys and values of a function, which does not borrow the heap.
-struct Pairs {
+pub(super) struct Pairs {
     /// Absent for a sequence.
     first_key: Option<usize>,
     values: std::ops::Range<usize>,
-    next: usize,
+    pub(super) next: usize,
 }
 
 impl Pairs {
     #[inline]
-    fn of(heap: &Heap, function: Id) -> Self {
+    pub(super) fn of(heap: &Heap, function: Id) -> Self {
         let domain = heap.arena.words_of(function, Kind::Function).map(|words| words[0]);
         let first_key = domain.map(|it| it.offset() + super::HEADER);
         Self { first_key, values: heap.arena.item_positions(function), next: 0 }
     }
 
     #[inline]
-    fn first(&self, heap: &Heap) -> Option<(Id, Id)> {
+    pub(super) fn first(&self, heap: &Heap) -> Option<(Id, Id)> {
         let (words, position) = (&heap.arena.words, self.values.start + self.next);
         let key = || self.first_key.map_or(Id::count(self.next + 1), |first| words[first + self.next]);
         (position < self.values.end).then(|| (key(), words[position]))

@@ -1,28 +1,54 @@
 //! Symmetry reduction. The *orbit* of a state is the set of its images under a group of permutations of model
-//! values. The search keeps one state of each orbit, and identifies the orbit by the least fingerprint in it.
+//! values. The search keeps one state of each orbit, and identifies the orbit by hashing that state under some
+//! *maps* of the model values: each permutation of a small group, or the few that [`super::canonical`] needs.
 //!
 //! No permuted state is built for this. For each value, a *row* of [`Heap::permuted`] caches its fingerprint
-//! under each permutation, and is computed from the rows of its children.
+//! under each map, and is computed from the rows of its children.
 
 use indexmap::IndexSet;
+use serde::{Deserialize, Serialize};
 
-use super::{Arena, Heap, Id, Kind, mix_pair};
+use super::canonical::Members;
+use super::{Arena, Heap, Id, Kind, mix, mix_pair};
 use crate::stack::with_stack;
 
 /// The last header word is 0 for a value without model values, 1 before its fingerprints are cached, and
 /// afterwards this plus their row in the cache.
 const FIRST_ROW: u32 = 2;
 
-/// A group of permutations of the model values. The first is the identity.
+/// How the fingerprint of an orbit is computed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum OrbitHash {
+    /// From the least hash under any permutation, as in the checkpoints up to release 0.3.0. With `G`
+    /// permutations, that collides `G / 2` times as often as a uniform hash.
+    Least,
+    /// From the least and the greatest hash, which together have more than 64 bits of entropy.
+    Extremes,
+    /// By sorting the model values.
+    Sorted,
+}
+
+/// A group of permutations of the model values.
 #[derive(Debug)]
 pub(crate) struct Symmetry {
-    permutations: Vec<Vec<Id>>,
+    /// For each map, the images of all model values.
+    maps: Vec<Vec<Id>>,
+    pub(crate) hash: OrbitHash,
+    /// The order of the group, which saturates.
+    pub(crate) n_permutations: usize,
+    /// Present for [`OrbitHash::Sorted`].
+    pub(crate) members: Option<Members>,
 }
 
 impl Symmetry {
     /// The group that these permutations generate, each given as the images of all model values; `None` if it
-    /// has more than `max_order` elements.
-    pub(crate) fn generate(n_model_values: usize, generators: &[Vec<Id>], max_order: usize) -> Option<Self> {
+    /// has more than `max_order` elements. Its maps are its permutations, the identity first.
+    pub(crate) fn generate(
+        n_model_values: usize,
+        generators: &[Vec<Id>],
+        max_order: usize,
+        hash: OrbitHash,
+    ) -> Option<Self> {
         let mut group = IndexSet::from([(0..n_model_values).map(Id::model_value).collect::<Vec<Id>>()]);
         let mut needed: Vec<&Vec<Id>> = Vec::new();
         for generator in generators {
@@ -41,11 +67,25 @@ impl Symmetry {
                 next += 1;
             }
         }
-        Some(Self { permutations: group.into_iter().collect() })
+        Some(Self { n_permutations: group.len(), maps: group.into_iter().collect(), hash, members: None })
     }
 
-    pub(crate) fn order(&self) -> usize {
-        self.permutations.len()
+    /// The group of all permutations within each of some sets, which is not enumerated.
+    pub(crate) fn sorted(members: Members) -> Self {
+        let (maps, n_permutations) = (members.maps(), members.n_permutations());
+        Self { maps, hash: OrbitHash::Sorted, n_permutations, members: Some(members) }
+    }
+
+    pub(crate) fn n_maps(&self) -> usize {
+        self.maps.len()
+    }
+
+    /// Combines the hashes of a state under all permutations, in a way that does not depend on their order.
+    #[inline]
+    pub(crate) fn combine(&self, hashes: &[u64]) -> u64 {
+        let (least, greatest) =
+            hashes.iter().fold((u64::MAX, 0), |(least, greatest), it| (least.min(*it), greatest.max(*it)));
+        if self.hash == OrbitHash::Least { least } else { least ^ mix(greatest) }
     }
 }
 
@@ -74,25 +114,25 @@ impl Heap {
         terms.fold(0, u64::wrapping_add).max(1)
     }
 
-    /// The fingerprint of the orbit of a state: never 0. `sums` is scratch space.
+    /// The fingerprint of the orbit of a state under an enumerated group: never 0. `sums` is scratch space.
     pub(crate) fn orbit_fingerprint(
         &mut self,
         state: &[Id],
         symmetry: &Symmetry,
         sums: &mut Vec<u64>,
     ) -> u64 {
-        let order = symmetry.order();
+        let n_maps = symmetry.n_maps();
         sums.clear();
-        sums.resize(order, 0);
+        sums.resize(n_maps, 0);
         let mut fixed: u64 = 0;
         for (position, id) in (1..).zip(state) {
             self.cache_permuted(*id, symmetry);
             if let Some(row) = self.arena.row(*id) {
-                for (sum, permuted) in sums.iter_mut().zip(&self.permuted[row * order..][..order]) {
+                for (sum, permuted) in sums.iter_mut().zip(&self.permuted[row * n_maps..][..n_maps]) {
                     *sum = sum.wrapping_add(mix_pair(position, *permuted));
                 }
             } else if id.as_model_value().is_some() {
-                for (sum, permutation) in sums.iter_mut().zip(&symmetry.permutations) {
+                for (sum, permutation) in sums.iter_mut().zip(&symmetry.maps) {
                     *sum =
                         sum.wrapping_add(mix_pair(position, self.arena.fingerprint(image(permutation, *id))));
                 }
@@ -100,17 +140,16 @@ impl Heap {
                 fixed = fixed.wrapping_add(mix_pair(position, self.arena.fingerprint(*id)));
             }
         }
-        // The minimum has few high bits set; mixing spreads it over the whole range again.
-        mix_pair(fixed, sums.iter().copied().min().unwrap_or(0)).max(1)
+        mix_pair(fixed, symmetry.combine(sums)).max(1)
     }
 
-    /// The fingerprint of a value under each permutation.
+    /// The fingerprint of a value under each map.
     pub(super) fn permuted_fingerprints(&mut self, id: Id, symmetry: &Symmetry, fingerprints: &mut [u64]) {
         self.cache_permuted(id, symmetry);
         if let Some(row) = self.arena.row(id) {
-            fingerprints.copy_from_slice(&self.permuted[row * symmetry.order()..][..symmetry.order()]);
+            fingerprints.copy_from_slice(&self.permuted[row * symmetry.n_maps()..][..symmetry.n_maps()]);
         } else if id.as_model_value().is_some() {
-            for (fingerprint, permutation) in fingerprints.iter_mut().zip(&symmetry.permutations) {
+            for (fingerprint, permutation) in fingerprints.iter_mut().zip(&symmetry.maps) {
                 *fingerprint = self.arena.fingerprint(image(permutation, id));
             }
         } else {
@@ -132,20 +171,20 @@ impl Heap {
             self.cache_permuted(self.arena.word(position), symmetry);
         }
         let Self { arena, permuted, .. } = self;
-        let (order, words) = (symmetry.order(), arena.entry(id).map_or(&[][..], |entry| entry.1));
-        let row = permuted.len() / order;
-        permuted.resize((row + 1) * order, 0);
-        let (cached, new) = permuted.split_at_mut(row * order);
+        let (n_maps, words) = (symmetry.n_maps(), arena.entry(id).map_or(&[][..], |entry| entry.1));
+        let row = permuted.len() / n_maps;
+        permuted.resize((row + 1) * n_maps, 0);
+        let (cached, new) = permuted.split_at_mut(row * n_maps);
         let under = |column: usize, child: Id| match arena.row(child) {
-            Some(row) => cached[row * order + column],
-            None => arena.fingerprint(image(&symmetry.permutations[column], child)),
+            Some(row) => cached[row * n_maps + column],
+            None => arena.fingerprint(image(&symmetry.maps[column], child)),
         };
         if kind == Kind::Set {
             // Sets are large and often new, so their sums are taken row by row.
             for child in words {
                 if let Some(row) = arena.row(*child) {
                     new.iter_mut()
-                        .zip(&cached[row * order..])
+                        .zip(&cached[row * n_maps..])
                         .for_each(|(sum, term)| *sum = sum.wrapping_add(*term));
                 } else {
                     new.iter_mut()
@@ -168,7 +207,7 @@ impl Heap {
     ///
     /// Each variable in turn leaves the permutations that make it least.
     pub(crate) fn least_of_orbit(&mut self, state: &[Id], symmetry: &Symmetry) -> Vec<Id> {
-        let mut columns: Vec<usize> = (0..symmetry.order()).collect();
+        let mut columns: Vec<usize> = (0..symmetry.n_maps()).collect();
         let mut least = Vec::with_capacity(state.len());
         for id in state {
             if !self.arena.has_model_values(*id) {
@@ -188,8 +227,8 @@ impl Heap {
 
     /// The image of a value that has a row under one permutation.
     fn permute(&mut self, id: Id, symmetry: &Symmetry, column: usize) -> Id {
-        let Some(row) = self.arena.row(id) else { return image(&symmetry.permutations[column], id) };
-        let slot = row * symmetry.order() + column;
+        let Some(row) = self.arena.row(id) else { return image(&symmetry.maps[column], id) };
+        let slot = row * symmetry.n_maps() + column;
         if self.images.len() <= slot {
             self.images.resize(self.permuted.len(), Id::UNSET);
         }

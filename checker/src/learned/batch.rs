@@ -10,6 +10,7 @@ use super::layout::Collection;
 use super::specialize::Specializer;
 use super::terms::{Instance, List, Operation, Part, Term, TermId};
 use super::{Codec, Lanes, Learned, N_LANES, Retreat, Rows, Source};
+use crate::compile::salt_of;
 use crate::heap::Id;
 use crate::ir::{NodeId, Op};
 use crate::machine::{Machine, Reg};
@@ -125,6 +126,10 @@ impl<'b, 'm> Batch<'b, 'm> {
 
     /// Those of the lanes in which a term is true.
     pub(super) fn test(&mut self, term: TermId, lanes: Lanes) -> Learned<Lanes> {
+        if self.diagram.terms[term].has_effect && !lanes.is_empty() {
+            self.tick()?;
+            return with_stack(|| self.compute_truth(term, lanes));
+        }
         let (position, mut missing) = self.diagram.answer(term, Question::Truth, lanes);
         if !missing.is_empty() {
             self.tick()?;
@@ -154,6 +159,7 @@ impl<'b, 'm> Batch<'b, 'm> {
                 }
                 return Ok(if decisive { lanes - open } else { open });
             }
+            Term::Effect(instance) => return self.record(instance, lanes).map(|()| lanes),
             Term::Unchanged(place) => return Ok(lanes - self.changed(place)),
             Term::Enabled(instance) => return self.enabled(instance, lanes),
             Term::Either(term, instance) => return self.either(term, instance, lanes, Self::test),
@@ -200,6 +206,9 @@ impl<'b, 'm> Batch<'b, 'm> {
     ) -> Learned<Range<usize>> {
         let (position, mut missing) = self.diagram.answer(term, question, lanes);
         if !missing.is_empty() {
+            if self.diagram.terms[term].has_effect {
+                return Err(Retreat::Undecided);
+            }
             self.tick()?;
             let mark = self.diagram.pending.len();
             with_stack(|| compute(self, &mut missing))?;
@@ -285,6 +294,13 @@ impl<'b, 'm> Batch<'b, 'm> {
             Term::Level { is_primed } => {
                 self.push(Id::count(self.m.effects.counters.level + usize::from(is_primed)), lanes);
             }
+            // In a random walk, it differs from step to step.
+            Term::Salt if self.m.effects.walk != 0 => return Err(Retreat::Undecided),
+            Term::Salt => lanes.for_each(|lane| {
+                let Selection { rows, positions } = self.states[0];
+                let state = self.codec.decode_state(&mut self.m.heap, rows.row(positions[lane] as usize));
+                self.push(salt_of(self.m, &state), Lanes::only(lane));
+            }),
             Term::Apply(operation, operands) => {
                 self.apply(operation, operands, lanes, |this, value, lanes| {
                     this.push(value, lanes);

@@ -113,7 +113,7 @@ impl Codec {
         };
 
         for place in layout.places.iter() {
-            let sums = sums.offsets[place.variable].map_or(0..0, |first| first..first + sums.hasher.order);
+            let sums = sums.offsets[place.variable].map_or(0..0, |first| first..first + sums.hasher.n_maps);
             let mut column = Column { sums, ..Column::default() };
             match place.shape {
                 Shape::Split(mut domain, _) => {
@@ -148,7 +148,7 @@ impl Codec {
 
     /// Its memory outside the heap.
     pub(crate) fn n_bytes(&self) -> usize {
-        2 * self.n_entries * (24 + 8 * self.hasher.order)
+        2 * self.n_entries * (24 + 8 * self.hasher.n_maps)
     }
 
     fn new_field(&mut self, n_bits: u32) -> Field {
@@ -233,7 +233,7 @@ impl Codec {
         self.go_to(heap, place);
         let Column { hashes, keys, .. } = &mut self.columns[place];
         let start = hashes.len();
-        hashes.resize(start + self.hasher.order, 0);
+        hashes.resize(start + self.hasher.n_maps, 0);
 
         let (earlier, sums) = hashes.split_at_mut(start);
         match self.places[place].shape {
@@ -333,6 +333,11 @@ impl Codec {
             }
         }
         Ok(())
+    }
+
+    /// The variables of a row.
+    pub(crate) fn decode_state(&self, heap: &mut Heap, row: &[u64]) -> Vec<Id> {
+        (0..self.hasher.depths.len()).map(|variable| self.decode(heap, variable, row)).collect()
     }
 
     /// The value of a place in a row.

@@ -12,6 +12,9 @@ use super::{Lanes, Learned, N_LANES, Retreat};
 use crate::heap::Id;
 use crate::ir::Binder;
 
+/// A bag with more copies of an element is left to the closures.
+const MAX_COPIES: i64 = 1 << 10;
+
 impl Batch<'_, '_> {
     /// The entries of a term, in TLC's order of their keys. It fails if a value is of another kind.
     pub(super) fn entries(&mut self, id: TermId, kind: Collection, lanes: Lanes) -> Learned<Range<usize>> {
@@ -71,12 +74,9 @@ impl Batch<'_, '_> {
                     Ok(())
                 })
             }
-            Term::Tail(sequence) => self.for_each_entry(sequence, kind, lanes, |this, entry| {
-                if entry.key != Id::count(1) {
-                    this.push_entry(Id(entry.key.0 - 1), entry.value, entry.lanes);
-                }
-                Ok(())
-            }),
+            Term::Shift(sequence, offset) => self.push_shifted(sequence, offset, lanes),
+            Term::Prefix(sequence, last) => self.push_prefix(sequence, last, lanes),
+            Term::Bind(Binder::Select, sequence, _) => self.push_selected(id, sequence, lanes),
             Term::Edit(edit, _, base, changes) => {
                 self.require(id, lanes)?;
                 let (first, second) = if edit == Edit::Add { (base, changes) } else { (changes, base) };
@@ -372,7 +372,7 @@ impl Batch<'_, '_> {
                     this.push_lookup(function, key, lanes).map(|found| undefined |= lanes - found)
                 })?;
             }
-            Term::Cardinality(set) => self.push_sizes(set, lanes)?,
+            Term::Cardinality(kind, set) => self.push_sizes(kind, set, lanes)?,
             term => {
                 self.push_collections(id, term.entry_kind().expect("other terms need no entries"), lanes)?;
             }
@@ -381,15 +381,23 @@ impl Batch<'_, '_> {
     }
 
     /// Counts in all lanes at once, with a plane for each binary digit.
-    fn push_sizes(&mut self, set: TermId, lanes: Lanes) -> Learned<()> {
-        let (entries, mut digits) = (self.entries(set, Collection::Set, lanes)?, Vec::<Lanes>::new());
+    fn push_sizes(&mut self, kind: Collection, term: TermId, lanes: Lanes) -> Learned<()> {
+        let (entries, mut digits) = (self.entries(term, kind, lanes)?, Vec::<Lanes>::new());
         for entry in &self.diagram.groups[entries] {
-            let mut carry = entry.lanes & lanes;
-            for digit in &mut digits {
-                (*digit, carry) = (*digit ^ carry, *digit & carry);
-            }
-            if !carry.is_empty() {
-                digits.push(carry);
+            let n_copies = if kind == Collection::Set { Some(1) } else { self.m.heap.arena.int(entry.value) };
+            let n_copies = match n_copies {
+                Some(few @ 0..=MAX_COPIES) => few,
+                _ if (entry.lanes & lanes).is_empty() => continue,
+                _ => return Err(Retreat::Undecided),
+            };
+            for _ in 0..n_copies {
+                let mut carry = entry.lanes & lanes;
+                for digit in &mut digits {
+                    (*digit, carry) = (*digit ^ carry, *digit & carry);
+                }
+                if !carry.is_empty() {
+                    digits.push(carry);
+                }
             }
         }
 

@@ -3,6 +3,7 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use super::effects::EffectLog;
 use super::fallback::Timings;
 use super::layout::Place;
 use super::specialize::part_term;
@@ -25,6 +26,9 @@ pub(crate) struct Diagram {
     pub(super) steps: Steps,
     /// The first step of the next-state action and of each `ENABLED`.
     pub(super) roots: Map<Instance, StepId>,
+    /// The first step of each instance of the next-state action that a walk has tried.
+    pub(super) instances: Vec<Option<StepId>>,
+    pub(crate) log: EffectLog,
     pub(super) timings: Map<NodeId, Timings>,
     /// The term of each place of the current state, and of each variable of the next.
     pub(super) places: Vec<TermId>,
@@ -90,6 +94,8 @@ impl Diagram {
             terms,
             steps: Steps::new(),
             roots: Map::default(),
+            instances: Vec::new(),
+            log: EffectLog::default(),
             timings: Map::default(),
             places,
             primed,
@@ -114,6 +120,7 @@ impl Diagram {
         let n_groups = self.groups.len() + self.pending.len();
         2 * (self.terms.n_bytes()
             + self.steps.n_bytes()
+            + self.log.n_bytes()
             + size_of_val(&self.answers[..])
             + n_groups * size_of::<Group>())
     }

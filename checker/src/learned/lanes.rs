@@ -18,6 +18,17 @@ impl Lanes {
         Self(std::array::from_fn(|word| !u64::MAX.unbounded_shl(n.saturating_sub(64 * word) as u32)))
     }
 
+    pub(crate) fn only(lane: usize) -> Self {
+        let mut lanes = Self::NONE;
+        lanes.insert(lane);
+        lanes
+    }
+
+    #[inline]
+    pub(crate) fn insert(&mut self, lane: usize) {
+        self.0[lane / 64 % N_WORDS] |= 1 << (lane % 64);
+    }
+
     #[inline]
     pub(crate) fn is_empty(&self) -> bool {
         self.0.iter().fold(0, |all, word| all | word) == 0

@@ -87,3 +87,49 @@ impl Rows {
         Self { width: words.next().unwrap_or(1) as usize, words: words.collect() }
     }
 }
+
+/// Rows of which each has only the words that differ from those of the one before, after a mask for every 64 words.
+/// Neighbors in the queue are mostly successors of one state, so they differ little.
+pub(crate) struct PackedRows {
+    width: usize,
+    len: usize,
+    pub(crate) words: Vec<u64>,
+}
+
+impl PackedRows {
+    pub(crate) fn new(rows: &Rows) -> Self {
+        let (mut words, mut n_words) =
+            (vec![0; rows.words.len() + rows.len() * rows.width.div_ceil(64) + 1], 0);
+        let mut last = &vec![0; rows.width][..];
+        for row in rows.words.chunks_exact(rows.width) {
+            for (new, old) in row.chunks(64).zip(last.chunks(64)) {
+                let (position, mut mask) = (n_words, 0);
+                n_words += 1;
+                for (bit, (new, old)) in new.iter().zip(old).enumerate() {
+                    words[n_words] = *new;
+                    n_words += usize::from(new != old);
+                    mask |= u64::from(new != old) << bit;
+                }
+                words[position] = mask;
+            }
+            last = row;
+        }
+        Self { width: rows.width, len: rows.len(), words: words[..n_words].to_vec() }
+    }
+
+    pub(crate) fn unpack(&self) -> Rows {
+        let (mut words, mut row) = (Vec::with_capacity(self.len * self.width), vec![0; self.width]);
+        let mut packed = self.words.iter().copied();
+        for _ in 0..self.len {
+            for part in row.chunks_mut(64) {
+                let mut mask = packed.next().unwrap_or(0);
+                while mask != 0 {
+                    part[mask.trailing_zeros() as usize] = packed.next().unwrap_or(0);
+                    mask &= mask - 1;
+                }
+            }
+            words.extend_from_slice(&row);
+        }
+        Rows { width: self.width, words }
+    }
+}

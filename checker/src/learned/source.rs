@@ -6,6 +6,7 @@ use super::Map;
 use crate::compile::Operand;
 use crate::ir::{Graph, NodeId, Op, Primitive};
 use crate::model::Formulas;
+use crate::model::side_effects::SideEffects;
 use crate::options::Choice;
 
 /// For an operation and a number of operands, a node that applies it to registers of its own.
@@ -15,10 +16,13 @@ pub(crate) struct Source {
     pub(crate) graph: Graph,
     pub(crate) next: Option<NodeId>,
     pub(crate) formulas: Formulas<NodeId>,
+    pub(crate) side_effects: SideEffects,
     /// The code of each node that was compiled for its value.
     pub(crate) closures: Vec<Option<Operand>>,
     pub(crate) operations: Operations,
     pub(crate) choice: Choice,
+    /// Whether it has a `\cdot`, whose second action starts from another state than the batch has.
+    pub(crate) has_composition: bool,
 }
 
 /// Adds a node for each operation of the graph that needs only the values of its operands.
@@ -55,8 +59,18 @@ pub(crate) fn add_operations(graph: &mut Graph) -> Operations {
 
 impl Source {
     /// The code of a node, if it has some and that depends on its inputs alone.
-    pub(super) fn closure(&self, id: NodeId) -> Option<&Operand> {
-        self.closures[id.index()].as_ref().filter(|_| !self.graph[id].is_volatile)
+    pub(crate) fn closure(&self, id: NodeId) -> Option<&Operand> {
+        self.any_closure(id).filter(|_| !self.graph[id].is_volatile)
+    }
+
+    /// The code of a node, if it has some.
+    pub(crate) fn any_closure(&self, id: NodeId) -> Option<&Operand> {
+        self.closures[id.index()].as_ref()
+    }
+
+    /// Whether the `VIEW` depends on more than the state.
+    pub(crate) fn is_view_volatile(&self) -> bool {
+        self.formulas.view.is_some_and(|view| self.graph[view].is_volatile)
     }
 
     /// The variables that identify a state; none if the `VIEW` is more than a tuple or a record of variables.

@@ -7,13 +7,16 @@ use super::layout::{Collection, MAX_KEYS, Shape};
 use super::terms::{Instance, Operation, Part, Support, Term, TermId, Terms};
 use super::{Codec, Source};
 use crate::heap::Id;
-use crate::ir::{Binder, Node, NodeId, Op, Primitive};
+use crate::ir::{Binder, Node, NodeId, Op, Primitive, Recursive};
 use crate::machine::{Failure, Machine, Reg};
 use crate::options::Choice;
 use crate::stack::with_stack;
 
 /// After this many nodes, quantifiers are deferred until a state reaches them.
 const MAX_EAGER_NODES: usize = 2000;
+/// Recursive operators are unfolded to this depth, and until this many nodes are visited.
+const MAX_NESTED_CALLS: usize = 32;
+const MAX_UNFOLDED_NODES: usize = 10 * MAX_EAGER_NODES;
 /// A constant that takes more steps is computed when a state needs it.
 const FOLDING_STEPS: u64 = 20_000;
 /// The nodes that are visited to find out whether a binder reads a single slot.
@@ -29,6 +32,8 @@ pub(super) struct Specializer<'s, 'm> {
     pub(super) required: Vec<TermId>,
     /// The nodes that were visited.
     pub(super) n_nodes: usize,
+    /// The recursive calls that are being unfolded.
+    pub(super) n_calls: usize,
     /// Whether an enclosing term can fall back on its closure.
     pub(super) has_fallback: bool,
 }
@@ -117,8 +122,9 @@ impl Specializer<'_, '_> {
         self.n_nodes += 1;
         match node.op {
             Op::Const(value) => return self.constant(value),
-            Op::Read(register) if self.env[register] == TermId::UNSET => return TermId::RETREAT,
-            Op::Read(register) => return self.env[register],
+            Op::Read(register) | Op::Param(register) => {
+                return Some(self.env[register]).filter(|it| *it != TermId::UNSET).unwrap_or(TermId::RETREAT);
+            }
             _ => {}
         }
         if node.inputs.iter().all(|it| self.terms.constant(self.env[*it]).is_some())
@@ -138,6 +144,16 @@ impl Specializer<'_, '_> {
 
     fn form(&mut self, id: NodeId, node: &Node) -> TermId {
         let args = &node.args[..];
+        if node.has_effect
+            && let Some(term) = self.effect(id, node)
+        {
+            return term;
+        }
+        if let Op::Call(routine) = node.op
+            && let Some(term) = self.unfolded(routine, args)
+        {
+            return term;
+        }
         match node.op {
             Op::Not => {
                 let operand = self.operand(args[0]);
@@ -174,12 +190,84 @@ impl Specializer<'_, '_> {
                 this.terms.add(Term::Enabled(instance))
             }),
             Op::Primitive(Primitive::Level { is_primed }) => self.terms.add(Term::Level { is_primed }),
+            Op::Primitive(Primitive::StateSalt) if !self.source.has_composition => self.terms.add(Term::Salt),
+            Op::Primitive(Primitive::GetRegister) => self.reading(id, node),
             _ if self.source.operations.contains_key(&(node.op.clone(), args.len())) => {
                 let operands: Vec<TermId> = args.iter().map(|arg| self.operand(*arg)).collect();
                 self.operation(&node.op, &operands)
             }
             _ => self.closure(id),
         }
+    }
+
+    /// The body of a recursive operator for some arguments, if the test with which it begins needs no state. A fold
+    /// over the nodes then reads only the places that it needs, as if it were written out.
+    fn unfolded(&mut self, routine: usize, args: &[NodeId]) -> Option<TermId> {
+        let graph = &self.source.graph;
+        let Recursive { params, body: Some(body), is_volatile: false, .. } = &graph.routines[routine] else {
+            return None;
+        };
+        if graph[*body].op != Op::If || self.n_calls >= MAX_NESTED_CALLS || self.n_nodes > MAX_UNFOLDED_NODES
+        {
+            return None;
+        }
+
+        // An undefined argument is an error only if it is read.
+        let mut values: Vec<TermId> = args.iter().map(|it| self.term(*it)).collect();
+        let mut exchange = |this: &mut Self| {
+            params
+                .iter()
+                .zip(&mut values)
+                .for_each(|(param, value)| std::mem::swap(&mut this.env[*param], value));
+        };
+        exchange(self);
+        self.n_calls += 1;
+        let instance = self.instance(*body);
+        let term = self.terms.specialized.get(&instance).copied().or_else(|| {
+            let test = self.term(graph[*body].args[0]);
+            matches!(self.terms.without_requirements(test), TermId::TRUE | TermId::FALSE)
+                .then(|| self.term(*body))
+        });
+        self.terms.specialized.extend(term.map(|it| (instance, it)));
+        self.n_calls -= 1;
+        exchange(self);
+        term.map(|it| self.opened(it))
+    }
+
+    /// The term of a formula with a side effect, unless it is a connective whose guards the diagram evaluates.
+    fn effect(&mut self, id: NodeId, node: &Node) -> Option<TermId> {
+        let graph = &self.source.graph;
+        let guards: Vec<&Node> = match node.op {
+            Op::Not | Op::And | Op::Or | Op::Action(_) => {
+                node.args.iter().map(|it| &graph[*it]).filter(|it| !it.has_effect).collect()
+            }
+            Op::If | Op::Bind(Binder::Forall | Binder::Exists | Binder::Let, _) => vec![&graph[node.args[0]]],
+            _ => vec![node],
+        };
+
+        // What is written to a file cannot be withdrawn if the job is repeated.
+        let is_recorded = guards.iter().any(|it| it.is_volatile)
+            && graph.is_statement(id)
+            && !self.source.side_effects.uses_files
+            && self.source.any_closure(id).is_some();
+        if is_recorded {
+            let instance = self.instance(id);
+            return Some(self.terms.add(Term::Effect(instance)));
+        }
+        guards.iter().any(|it| it.has_effect).then_some(TermId::RETREAT)
+    }
+
+    /// The term of a `TLCGet`. Recorded statements take effect later, so it must not read what they write.
+    fn reading(&mut self, id: NodeId, node: &Node) -> TermId {
+        let source = self.source;
+        if source.side_effects.may_change(&source.graph, &self.m.heap, node.args[0])
+            || node.args.iter().any(|it| source.graph[*it].is_volatile)
+            || source.any_closure(id).is_none()
+        {
+            return TermId::RETREAT;
+        }
+        let Instance { inputs, .. } = self.instance(id);
+        self.terms.add(Term::Apply(Operation::Reading(id), inputs))
     }
 
     /// The closure of a node, applied to its inputs.
@@ -276,6 +364,11 @@ impl Specializer<'_, '_> {
             graph[graph[id].args[0]].op,
             Op::Primitive(Primitive::Powerset | Primitive::FunctionSet | Primitive::Product(_))
         );
+        if binder == Binder::Select {
+            self.require_sequence(domain);
+            let instance = self.instance(id);
+            return self.supported(id, Term::Bind(binder, domain, instance));
+        }
         let items = if binder == Binder::ForallValues {
             self.parts(domain).map(|it| it.1)
         } else {
@@ -314,6 +407,7 @@ impl Specializer<'_, '_> {
     fn supported(&mut self, id: NodeId, term: Term) -> TermId {
         let (support, term) = (self.support(id, &mut 0), self.terms.add(term));
         self.terms[term].support = support;
+        self.terms[term].has_effect = self.source.graph[id].has_effect;
         term
     }
 

@@ -6,15 +6,15 @@ use std::ops::Range;
 
 use super::layout::Shape;
 use super::specialize::Specializer;
-use super::terms::{Instance, Term, TermId};
+use super::terms::{Instance, TermId};
 use super::{Codec, Map};
 use crate::compile::{Conjunct, Target};
 use crate::heap::Id;
-use crate::ir::{Binder, NodeId, Op};
+use crate::ir::{Binder, NodeId, Op, Recursive};
 use crate::machine::Reg;
 
 /// A position in [`Steps::nodes`].
-pub(super) type StepId = usize;
+pub(crate) type StepId = usize;
 
 /// The position of a [`Step::Disabled`].
 pub(super) const DISABLED: StepId = 0;
@@ -36,11 +36,28 @@ pub(super) enum Step {
     Yield(u32, Range<usize>),
 }
 
+/// A recursive action that is unfolded more often in one step is left to the closures.
+const MAX_CALLS: usize = 200;
+
+/// Something that a branch has yet to do.
+#[derive(Clone, Copy)]
+enum Pending {
+    Conjunct(Instance),
+    /// The second action of a `\cdot`, which reads what the first has assigned.
+    Second(Instance),
+}
+
 /// The rest of an action.
 #[derive(Clone)]
 pub(super) struct Branch {
     /// The conjuncts, last to first.
-    conjuncts: Vec<Instance>,
+    conjuncts: Vec<Pending>,
+    /// For each open `\cdot`, the terms of the target's registers before it.
+    outer: Vec<Vec<TermId>>,
+    /// The recursive actions that were unfolded.
+    n_calls: usize,
+    /// Whether the second action of a `\cdot` reads a variable that the first has not assigned.
+    is_undefined: bool,
     target: Target,
     /// The term of each of the target's registers.
     assigned: Vec<TermId>,
@@ -63,12 +80,24 @@ pub(super) struct Steps {
 
 impl Branch {
     pub(super) fn new(action: Instance, target: Target, n_targets: usize, name: Option<u32>) -> Self {
-        Self { conjuncts: vec![action], target, assigned: vec![TermId::UNSET; n_targets], action: name }
+        Self {
+            conjuncts: vec![Pending::Conjunct(action)],
+            outer: Vec::new(),
+            n_calls: 0,
+            is_undefined: false,
+            target,
+            assigned: vec![TermId::UNSET; n_targets],
+            action: name,
+        }
+    }
+
+    fn push(&mut self, conjunct: Instance) {
+        self.conjuncts.push(Pending::Conjunct(conjunct));
     }
 
     fn then(&self, conjunct: Instance) -> Self {
         let mut branch = self.clone();
-        branch.conjuncts.push(conjunct);
+        branch.push(conjunct);
         branch
     }
 }
@@ -109,6 +138,9 @@ impl StepLearner<'_, '_> {
     /// Follows a branch up to its first step that depends on the state.
     pub(super) fn learn(&mut self, mut branch: Branch) -> Step {
         while let Some(conjunct) = self.take_conjunct(&mut branch) {
+            if branch.is_undefined || branch.n_calls > MAX_CALLS {
+                return Step::Require(TermId::RETREAT, DISABLED);
+            }
             if let Some(step) = self.follow(conjunct, &mut branch) {
                 return step;
             }
@@ -132,11 +164,14 @@ impl StepLearner<'_, '_> {
                 let Some(items) = self.specializer.m.heap.arena.set(value).map(<[Id]>::to_vec) else {
                     return Step::Require(TermId::RETREAT, DISABLED);
                 };
-                branch
-                    .conjuncts
-                    .extend(items.into_iter().rev().map(|it| self.body(node.args[1], register, it)));
+                branch.conjuncts.extend(
+                    items
+                        .into_iter()
+                        .rev()
+                        .map(|it| Pending::Conjunct(self.body(node.args[1], register, it))),
+                );
             }
-            Op::Bind(_, register) => branch.conjuncts.push(self.body(node.args[1], register, value)),
+            Op::Bind(_, register) => branch.push(self.body(node.args[1], register, value)),
             _ => {
                 let register = branch.target.assignee(graph, node.args[1]).expect("it is `x' \\in S`");
                 branch.assigned[register - branch.target.registers(graph).start] =
@@ -153,10 +188,21 @@ impl StepLearner<'_, '_> {
 
     /// Removes the next conjunct, and sets its inputs.
     fn take_conjunct(&mut self, branch: &mut Branch) -> Option<Instance> {
-        let conjunct = branch.conjuncts.pop()?;
-        self.specializer.load(conjunct);
-        self.specializer.env[branch.target.registers(&self.specializer.source.graph)]
-            .copy_from_slice(&branch.assigned);
+        let (specializer, pending) = (&mut self.specializer, branch.conjuncts.pop()?);
+        let (Pending::Conjunct(mut conjunct) | Pending::Second(mut conjunct)) = pending;
+        specializer.load(conjunct);
+        if let Pending::Second(_) = pending {
+            let outer = branch.outer.pop().expect("a composition is open");
+            let intermediate = std::mem::replace(&mut branch.assigned, outer);
+            for variable in
+                specializer.source.graph[conjunct.node].inputs.iter().filter(|it| **it < intermediate.len())
+            {
+                specializer.env[*variable] = intermediate[*variable];
+                branch.is_undefined |= intermediate[*variable] == TermId::UNSET;
+            }
+            conjunct = specializer.instance(conjunct.node);
+        }
+        specializer.env[branch.target.registers(&specializer.source.graph)].copy_from_slice(&branch.assigned);
         Some(conjunct)
     }
 
@@ -177,7 +223,7 @@ impl StepLearner<'_, '_> {
         let old = specializer.env[register];
         if old == TermId::UNSET {
             branch.assigned[register - branch.target.registers(graph).start] =
-                self.without_requirements(value);
+                self.specializer.terms.without_requirements(value);
             return self.require(value, branch);
         }
         let is_same = specializer.enclosed(|it| {
@@ -193,11 +239,47 @@ impl StepLearner<'_, '_> {
         let args = &graph[conjunct.node].args[..];
         let choices =
             |branch: &Branch| Box::new(Choices { branch: branch.then(conjunct), steps: Map::default() });
+        // The closures find all solutions of these before they go on, so their effects come in another order.
+        let is_staged = matches!(
+            graph[conjunct.node].op,
+            Op::Bind(Binder::Let | Binder::Forall, _) | Op::Compose | Op::Call(_)
+        );
+        let has_effect = |it: &Pending| {
+            let (Pending::Conjunct(instance) | Pending::Second(instance)) = it;
+            graph[instance.node].has_effect
+        };
         match graph[conjunct.node].op {
-            Op::And => branch.conjuncts.extend(args.iter().rev().map(|it| specializer.instance(*it))),
+            Op::Bind(Binder::Let, _) if !branch.conjuncts.iter().any(has_effect) => {
+                return self.binding(conjunct, branch);
+            }
+            _ if is_staged && graph[conjunct.node].has_effect => {
+                return Some(Step::Require(TermId::RETREAT, DISABLED));
+            }
+            Op::Bind(Binder::Let, _) => return self.binding(conjunct, branch),
+            Op::Compose => {
+                let unassigned = vec![TermId::UNSET; branch.assigned.len()];
+                branch.outer.push(std::mem::replace(&mut branch.assigned, unassigned));
+                branch.conjuncts.push(Pending::Second(specializer.instance(args[1])));
+                branch.push(specializer.instance(args[0]));
+            }
+            Op::Call(routine) => {
+                let Recursive { params, body: Some(body), .. } = &graph.routines[routine] else {
+                    return Some(Step::Require(TermId::RETREAT, DISABLED));
+                };
+                // An undefined argument is an error only if it is read.
+                let values: Vec<TermId> = args.iter().map(|it| specializer.term(*it)).collect();
+                for (register, value) in params.iter().zip(values) {
+                    specializer.env[*register] = value;
+                }
+                branch.n_calls += 1;
+                branch.push(specializer.instance(*body));
+            }
+            Op::And => branch
+                .conjuncts
+                .extend(args.iter().rev().map(|it| Pending::Conjunct(specializer.instance(*it)))),
             Op::Action(action) => {
                 branch.action = branch.action.map(|_| action);
-                branch.conjuncts.push(specializer.instance(args[0]));
+                branch.push(specializer.instance(args[0]));
             }
             Op::Or => {
                 let first = self.steps.nodes.len();
@@ -207,20 +289,14 @@ impl StepLearner<'_, '_> {
                 return Some(Step::Fork(first..self.steps.nodes.len()));
             }
             Op::If => match specializer.term(args[0]) {
-                TermId::TRUE => branch.conjuncts.push(specializer.instance(args[1])),
-                TermId::FALSE => branch.conjuncts.push(specializer.instance(args[2])),
+                TermId::TRUE => branch.push(specializer.instance(args[1])),
+                TermId::FALSE => branch.push(specializer.instance(args[2])),
                 condition => {
                     let [then, otherwise] =
                         [1, 2].map(|arm| self.steps.add(branch.then(specializer.instance(args[arm]))));
                     return Some(Step::If(condition, then, otherwise));
                 }
             },
-            Op::Bind(Binder::Let, register) => {
-                let value = specializer.term(args[0]);
-                let bound = self.without_requirements(value);
-                branch.conjuncts.push(self.specializer.with(register, bound, |it| it.instance(args[1])));
-                return self.require(value, branch);
-            }
             Op::Bind(Binder::Exists, _) => {
                 return Some(Step::Each(specializer.term(args[0]), choices(branch)));
             }
@@ -244,8 +320,14 @@ impl StepLearner<'_, '_> {
         None
     }
 
-    fn without_requirements(&self, term: TermId) -> TermId {
-        if let Term::After(_, inner) = self.specializer.terms[term].term { inner } else { term }
+    /// Applies a conjunct that binds a name to a value.
+    fn binding(&mut self, conjunct: Instance, branch: &mut Branch) -> Option<Step> {
+        let node = &self.specializer.source.graph[conjunct.node];
+        let Op::Bind(_, register) = node.op else { unreachable!("only a binder binds") };
+        let value = self.specializer.term(node.args[0]);
+        let bound = self.specializer.terms.without_requirements(value);
+        branch.push(self.specializer.with(register, bound, |it| it.instance(node.args[1])));
+        self.require(value, branch)
     }
 
     fn guard(&mut self, guard: TermId, branch: &Branch) -> Option<Step> {

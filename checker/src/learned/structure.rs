@@ -99,7 +99,8 @@ impl Specializer<'_, '_> {
             }
             (P::Intersect, &[left, right]) if has_set => Term::Edit(Edit::Retain, Set, right, left),
             (P::SubsetEq, &[left, right]) if has_set => Term::Subset(left, right),
-            (P::Cardinality, &[set]) if has_set => Term::Cardinality(set),
+            (P::Cardinality, &[set]) if has_set => Term::Cardinality(Set, set),
+            (P::BagCardinality, &[bag]) if self.is(Function, bag) => Term::Cardinality(Function, bag),
             (P::Merge, &[left, right]) if self.is(Function, left) => {
                 Term::Edit(Edit::Add, Function, left, right)
             }
@@ -111,9 +112,10 @@ impl Specializer<'_, '_> {
                 let keys = self.terms.add(Term::Keys(function));
                 Term::SameEntries { kind: Set, sides: [keys, domain], is_strict: false }
             }
-            (P::IsSequence | P::Len | P::Append | P::Head | P::Tail, &[function, ..])
-                if self.is(Function, function) =>
-            {
+            (
+                P::IsSequence | P::Len | P::Append | P::Head | P::Tail | P::SubSeq | P::Concat,
+                &[function, ..],
+            ) if self.is(Function, function) => {
                 return Some(self.on_sequence(primitive, operands));
             }
             (P::IsSet, &[set]) if has_set => {
@@ -127,14 +129,13 @@ impl Specializer<'_, '_> {
 
     /// An operation on a function with entries, which should be a sequence.
     fn on_sequence(&mut self, primitive: P, operands: &[TermId]) -> TermId {
-        let (function, keys) = (operands[0], self.terms.add(Term::Keys(operands[0])));
-        let (is_sequence, length) =
-            (self.terms.add(Term::IsIndexSet(keys)), self.terms.add(Term::Cardinality(keys)));
+        let function = operands[0];
         if primitive == P::IsSequence {
-            return is_sequence;
+            return self.is_sequence(function);
         }
-        let checked = self.terms.add(Term::If(is_sequence, TermId::TRUE, TermId::RETREAT));
-        self.require(checked);
+        self.require_sequence(function);
+        let keys = self.terms.add(Term::Keys(function));
+        let length = self.terms.add(Term::Cardinality(Collection::Set, keys));
 
         let head = Term::Lookup { function, key: self.constant(Id::count(1)) };
         let term = match primitive {
@@ -143,7 +144,18 @@ impl Specializer<'_, '_> {
             P::Tail => {
                 let head = self.terms.add(head);
                 self.require(head);
-                Term::Tail(function)
+                let offset = self.m.heap.int(-1);
+                Term::Shift(function, self.constant(offset))
+            }
+            P::SubSeq => {
+                let offset = self.apply(Operation::Offset, &[length, operands[1], operands[2]]);
+                let prefix = self.terms.add(Term::Prefix(function, operands[2]));
+                Term::Shift(prefix, offset)
+            }
+            P::Concat => {
+                self.require_sequence(operands[1]);
+                let shifted = self.terms.add(Term::Shift(operands[1], length));
+                Term::Edit(Edit::Add, Collection::Function, function, shifted)
             }
             _ => {
                 let key = self.apply(Operation::Successor, &[length]);
@@ -156,6 +168,20 @@ impl Specializer<'_, '_> {
             }
         };
         self.terms.add(term)
+    }
+
+    fn is_sequence(&mut self, term: TermId) -> TermId {
+        if !self.is(Collection::Function, term) {
+            return self.apply(Operation::IsSequence, &[term]);
+        }
+        let keys = self.terms.add(Term::Keys(term));
+        self.terms.add(Term::IsIndexSet(keys))
+    }
+
+    pub(super) fn require_sequence(&mut self, term: TermId) {
+        let is_sequence = self.is_sequence(term);
+        let checked = self.terms.add(Term::If(is_sequence, TermId::TRUE, TermId::RETREAT));
+        self.require(checked);
     }
 
     fn index(&mut self, function: TermId, key: TermId) -> TermId {
@@ -192,8 +218,7 @@ impl Specializer<'_, '_> {
     fn by_arms(&mut self, arms: &[TermId], choose: &dyn Fn(&mut Self, &[TermId]) -> Term) -> TermId {
         let whole = choose(self, arms);
         let whole = self.terms.add(whole);
-        let inner = |it: &TermId| if let Term::After(_, inner) = self.terms[*it].term { inner } else { *it };
-        let arms: Vec<TermId> = arms.iter().map(inner).collect();
+        let arms: Vec<TermId> = arms.iter().map(|it| self.terms.without_requirements(*it)).collect();
 
         let by_keys = self.by_keys(&arms, choose);
         if by_keys.is_some() {

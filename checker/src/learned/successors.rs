@@ -9,7 +9,7 @@ use super::specialize::Specializer;
 use super::steps::{Branch, DISABLED, Step, StepId, StepLearner};
 use super::terms::{Edit, Instance, Operation, Term, TermId};
 use super::{Lanes, Learned, N_LANES, Retreat, Rows};
-use crate::compile::Target;
+use crate::compile::{InstanceFormula, Target};
 use crate::fingerprint::exchange;
 use crate::heap::Id;
 use crate::ir::Op;
@@ -30,16 +30,25 @@ pub(crate) struct Successors {
 }
 
 impl Successors {
+    /// Prepares for the successors of some rows.
+    pub(crate) fn clear(&mut self, parents: &Rows) {
+        self.rows.words.clear();
+        self.rows.width = parents.width;
+        self.origins.clear();
+        self.positions.resize(N_LANES, 0);
+        self.parents.resize(N_LANES, 0);
+    }
+
     /// Writes a code to a slot with one field and this many sums.
     #[inline(never)]
-    fn write_field<const ORDER: usize>(&mut self, column: &Column, field: Field, code: usize, lanes: Lanes) {
-        let (hashes, first_sum) = (column.hashes.as_chunks::<ORDER>().0, column.sums.start);
+    fn write_field<const N_MAPS: usize>(&mut self, column: &Column, field: Field, code: usize, lanes: Lanes) {
+        let (hashes, first_sum) = (column.hashes.as_chunks::<N_MAPS>().0, column.sums.start);
         let (mask, shift, new) = (field.mask(), field.shift % 64, hashes[code]);
         self.for_each_row(lanes, move |row| {
             let old = row[field.word] >> shift & mask;
             row[field.word] ^= (old ^ code as u64) << shift;
             let old = hashes[old as usize];
-            exchange(&mut row[first_sum..][..ORDER], &old, &new);
+            exchange(&mut row[first_sum..][..N_MAPS], &old, &new);
         });
     }
 
@@ -64,19 +73,47 @@ impl Successors {
 impl<'m> Batch<'_, 'm> {
     /// Replaces the successors by those of this batch, and returns the lanes that have any.
     pub(crate) fn successors(&mut self, successors: &mut Successors) -> Learned<Lanes> {
-        successors.rows.words.clear();
-        successors.rows.width = self.states[0].rows.width;
-        successors.origins.clear();
-        successors.positions.resize(N_LANES, 0);
-        successors.parents.resize(N_LANES, 0);
-
+        successors.clear(self.states[0].rows);
         let next = self.root(self.source.next.ok_or(Retreat::Undecided)?, &[]);
         let (Diagram { roots, steps, .. }, n) = (&mut *self.diagram, self.source.graph.n_variables);
         let root =
             *roots.entry(next).or_insert_with(|| steps.add(Branch::new(next, Target::Next, n, Some(0))));
+        self.add_successors(root, self.all, successors)
+    }
 
+    /// The first step of the instance of the next-state action with this number.
+    pub(crate) fn root_of_instance(
+        &mut self,
+        number: usize,
+        formula: impl FnOnce() -> InstanceFormula,
+    ) -> StepId {
+        if let Some(Some(known)) = self.diagram.instances.get(number) {
+            return *known;
+        }
+        let InstanceFormula { node, bound, action } = formula();
+        let (instance, n) = (self.root(node, &bound), self.source.graph.n_variables);
+        let Diagram { instances, steps, .. } = &mut *self.diagram;
+        instances.resize(instances.len().max(number + 1), None);
+        *instances[number].insert(steps.add(Branch::new(instance, Target::Next, n, Some(action))))
+    }
+
+    /// Those of some lanes that pass the first guards of a step. The others have no successors by it.
+    pub(crate) fn passing_guards(&mut self, mut step: StepId, mut lanes: Lanes) -> Learned<Lanes> {
+        while let &Step::If(guard, then, DISABLED) = &self.diagram.steps.nodes[step] {
+            (step, lanes) = (then, self.test(guard, lanes)?);
+        }
+        Ok(if matches!(self.diagram.steps.nodes[step], Step::Disabled) { Lanes::NONE } else { lanes })
+    }
+
+    /// Adds the successors of some lanes by a step, and returns the lanes that have any.
+    pub(crate) fn add_successors(
+        &mut self,
+        root: StepId,
+        lanes: Lanes,
+        successors: &mut Successors,
+    ) -> Learned<Lanes> {
         let mut enabled = Lanes::NONE;
-        self.run(root, self.all, &mut |this, action, writes, lanes| {
+        self.run(root, lanes, &mut |this, action, writes, lanes| {
             enabled |= lanes;
             this.copy_parents(action, lanes, successors)?;
             writes.into_iter().try_for_each(|position| {
@@ -128,6 +165,7 @@ impl<'m> Batch<'_, 'm> {
             env,
             required: Vec::new(),
             n_nodes: 1,
+            n_calls: 0,
             has_fallback,
         };
         Ok(work(&mut StepLearner { specializer, steps, codec: self.codec, places }))
@@ -315,17 +353,17 @@ impl<'m> Batch<'_, 'm> {
     fn write_code(&self, place: usize, code: usize, lanes: Lanes, successors: &mut Successors) {
         successors.rows.widen(self.codec.width());
         let column = &self.codec.columns[place];
-        let (hashes, order) = (&column.hashes[..], column.sums.len());
+        let (hashes, n_maps) = (&column.hashes[..], column.sums.len());
 
         // Most slots have one field, and most models few permutations.
-        match (&column.fields[..], order) {
+        match (&column.fields[..], n_maps) {
             (&[field], 1) => successors.write_field::<1>(column, field, code, lanes),
             (&[field], 2) => successors.write_field::<2>(column, field, code, lanes),
             (&[field], 6) => successors.write_field::<6>(column, field, code, lanes),
             _ => successors.for_each_row(lanes, |row| {
                 let old = column.code(row);
                 column.set_code(row, code);
-                exchange(&mut row[column.sums.clone()], &hashes[old * order..], &hashes[code * order..]);
+                exchange(&mut row[column.sums.clone()], &hashes[old * n_maps..], &hashes[code * n_maps..]);
             }),
         }
     }

@@ -61,6 +61,10 @@ pub(super) enum Term {
     Level {
         is_primed: bool,
     },
+    /// The number from which the random choices in the current state are derived.
+    Salt,
+    /// A statement. It is true, and is recorded for each lane that reaches it.
+    Effect(Instance),
     Apply(Operation, List),
     Not(TermId),
     /// A disjunction if the decisive value is true, and otherwise a conjunction.
@@ -72,8 +76,10 @@ pub(super) enum Term {
     After(List, TermId),
     /// The domain of a function that is evaluated by entries.
     Keys(TermId),
-    /// The tail of a nonempty sequence that is evaluated by entries.
-    Tail(TermId),
+    /// The entries of a sequence with a number added to their keys, as far as those stay positive.
+    Shift(TermId, TermId),
+    /// Those of its entries whose keys are at most a number.
+    Prefix(TermId, TermId),
     /// A collection, changed by the entries of another.
     Edit(Edit, Collection, TermId, TermId),
     Contains {
@@ -85,7 +91,8 @@ pub(super) enum Term {
         function: TermId,
         key: TermId,
     },
-    Cardinality(TermId),
+    /// The sum of the values of a bag, or the size of a set.
+    Cardinality(Collection, TermId),
     /// Whether a set is `1..n`.
     IsIndexSet(TermId),
     Subset(TermId, TermId),
@@ -109,16 +116,23 @@ pub(super) enum Term {
 pub(super) enum Operation {
     /// The closure of a node, on the values of its inputs.
     Closure(NodeId),
+    /// The same for a `TLCGet`, whose value is the same only within a batch.
+    Reading(NodeId),
     /// The function with this domain.
     Function(Id),
     /// `a :> b`.
     Pair,
     /// `a + 1`, for a length.
     Successor,
+    /// From the length of a sequence and the bounds of a `SubSeq`, the shift of its keys. It fails as that does.
+    Offset,
+    IsSequence,
     /// `b \in DOMAIN a`.
     HasKey,
     /// If strict, it fails on values that are not comparable.
-    Equal { is_strict: bool },
+    Equal {
+        is_strict: bool,
+    },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -155,6 +169,8 @@ pub(super) struct TermInfo {
     pub(super) support: Support,
     /// Whether it has a value in every state.
     pub(super) is_total: bool,
+    /// Whether it has a statement. It is then evaluated each time, and only for its truth.
+    pub(super) has_effect: bool,
     /// Present if it derives from a place with facts, so that it has too many values to tell them apart.
     pub(super) collection: Option<Collection>,
     /// For each kind of question, where a batch has put its answer.
@@ -221,6 +237,10 @@ impl Terms {
         if let Term::Const(value) = self[id].term { Some(value) } else { None }
     }
 
+    pub(super) fn without_requirements(&self, id: TermId) -> TermId {
+        if let Term::After(_, inner) = self[id].term { inner } else { id }
+    }
+
     pub(super) fn list(&mut self, items: &[TermId]) -> List {
         if let Some(known) = self.lists.get(items) {
             return *known;
@@ -245,8 +265,9 @@ impl Terms {
         let support = match term {
             Term::Const(_) | Term::Retreat => Support::Nothing,
             Term::Slot(_) => Support::Slot(id),
+            Term::Apply(Operation::Reading(_), _) => Support::More,
             Term::Apply(_, list) | Term::Junction(_, list) => self.support(&self[list]),
-            Term::Not(it) | Term::Cardinality(it) | Term::Either(it, _) => self[it].support,
+            Term::Not(it) | Term::Cardinality(_, it) | Term::Either(it, _) => self[it].support,
             Term::If(condition, then, otherwise) => self.support(&[condition, then, otherwise]),
             Term::Select(it, _, list) | Term::After(list, it) => {
                 self.support(&self[list]).and(self[it].support)
@@ -265,11 +286,20 @@ impl Terms {
             _ => false,
         };
 
+        let has_effect = match term {
+            Term::Effect(_) => true,
+            Term::Not(it) | Term::After(_, it) => self[it].has_effect,
+            Term::If(_, then, otherwise) => self[then].has_effect || self[otherwise].has_effect,
+            Term::Junction(_, list) => self[list].iter().any(|it| self[*it].has_effect),
+            _ => false,
+        };
+
         let (collection, table) = (self.collection(term), Vec::new());
         self.infos.push(TermInfo {
             term,
             support,
             is_total,
+            has_effect,
             collection,
             answers: [0; 5],
             table,
@@ -291,7 +321,7 @@ impl Terms {
         match term {
             Term::Facts(_, kind) | Term::Edit(_, kind, ..) => Some(kind),
             Term::Keys(_) => Some(Collection::Set),
-            Term::Tail(_) => Some(Collection::Function),
+            Term::Shift(..) | Term::Prefix(..) => Some(Collection::Function),
             Term::Bind(_, domain, _) => self[domain].collection.and(term.entry_kind()),
             Term::After(_, it) => self[it].collection,
             Term::If(_, then, otherwise) => common(&[then, otherwise]),
@@ -323,7 +353,9 @@ impl Term {
         match self {
             Self::Facts(_, kind) | Self::Edit(_, kind, ..) => Some(kind),
             Self::Keys(_) | Self::Bind(Binder::Filter | Binder::Map, ..) => Some(Collection::Set),
-            Self::Tail(_) | Self::Bind(Binder::Function, ..) => Some(Collection::Function),
+            Self::Shift(..) | Self::Prefix(..) | Self::Bind(Binder::Function | Binder::Select, ..) => {
+                Some(Collection::Function)
+            }
             _ => None,
         }
     }
@@ -339,14 +371,20 @@ impl Operation {
     #[inline]
     pub(super) fn apply(self, source: &Source, m: &mut Machine<'_>, values: &[Id]) -> Eval<Id> {
         match self {
-            Self::Closure(node) => {
+            Self::Closure(node) | Self::Reading(node) => {
                 for (register, value) in source.graph[node].inputs.iter().zip(values) {
                     m.registers[*register] = *value;
                 }
-                source.closure(node).expect("only compiled nodes are applied").value(m)
+                source.any_closure(node).expect("only compiled nodes are applied").value(m)
             }
             Self::Function(domain) => Ok(m.heap.function_on(domain, values.iter().copied())),
             Self::Successor => Ok(Id(values[0].0 + 1)),
+            Self::Offset => match (m.int(values[0])?, m.int(values[1])?, m.int(values[2])?) {
+                (length, first, last) if first > last => Ok(m.heap.int(-length)),
+                (length, first, last) if first >= 1 && last <= length => Ok(m.heap.int(1 - first)),
+                _ => Err(m.expected("a position in the sequence", values[1])),
+            },
+            Self::IsSequence => Ok(Id::bool(m.heap.arena.is_sequence(values[0]))),
             Self::Pair => Ok(Collection::Function.build(&mut m.heap, &[(values[0], values[1])])),
             Self::HasKey if !Collection::Function.has(&m.heap, values[0]) => {
                 Err(m.expected("a function", values[0]))

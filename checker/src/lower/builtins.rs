@@ -39,7 +39,16 @@ impl Lowering<'_> {
             ("Sequences!Append", _) => P::Append,
             ("Sequences!\\o", _) => P::Concat,
             ("Sequences!SubSeq", _) => P::SubSeq,
+            ("Sequences!Keep", &[sequence, kept]) => {
+                let Op::Bind(Binder::Filter, register) = self.graph[kept].op else { return None };
+                return Some(self.add(
+                    Op::Bind(Binder::Select, register),
+                    [sequence, self.graph[kept].args[1]],
+                    span,
+                ));
+            }
             ("SequencesExt!SetToSeq" | "Functions!InOrder", _) => P::SetToSeq,
+            ("Bags!BagCardinality", _) => P::BagCardinality,
             ("Functions!Size", _) => P::Cardinality,
             ("FiniteSetsExt!kSubset", _) => P::SubsetsOfSize,
             ("FiniteSetsExt!Max", _) => P::Max,
@@ -58,7 +67,7 @@ impl Lowering<'_> {
                 if name != "TLC!TLCSet" && key.as_deref() == Some("level") {
                     return Some(self.primitive(P::Level { is_primed: false }, [], span));
                 }
-                self.is_sequential |= key.as_deref() != Some("config");
+                self.has_hidden_state |= key.as_deref() != Some("config");
                 if name == "TLC!TLCSet" { P::SetRegister } else { P::GetRegister }
             }
             ("TLC!Any", _) => return Some(self.add(Op::Infinite(Infinite::Any), [], span)),
@@ -98,7 +107,7 @@ impl Lowering<'_> {
             }
             _ => P::Native(Native::named(name)?),
         };
-        self.is_sequential |= matches!(primitive, P::Native(native) if native.is_volatile());
+        self.has_hidden_state |= matches!(primitive, P::Native(native) if native.is_volatile());
         Some(self.primitive(primitive, args, span))
     }
 

@@ -33,6 +33,7 @@ impl Task {
             ),
             postconditions: reader.list(&config.postconditions, Level::Constant, "a postcondition"),
             possible: reader.list(&config.possible, Level::Action, "a predicate under `_POSSIBLE`"),
+            periodic: reader.list(config.periodic.as_slice(), Level::Constant, "a periodic formula").pop(),
             symmetry: config
                 .symmetry
                 .as_ref()

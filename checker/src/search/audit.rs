@@ -7,6 +7,7 @@ use super::batches::{BatchExpander, BatchResult};
 use super::worker::{Event, Finding};
 use crate::heap::mix;
 use crate::learned::{Learned, Retreat};
+use crate::model::Model;
 use crate::report::{ErrorKind, EvaluationError};
 
 /// Whenever the number of states doubles, about this many are audited, but at least one in this many.
@@ -14,6 +15,15 @@ const AUDITS_PER_DOUBLING: usize = 16;
 const MAX_INTERVAL: usize = 4096;
 /// A search that always learns audits this many times as often.
 const TESTING_FACTOR: usize = 16;
+
+/// The finding of an audit that has failed.
+pub(super) fn difference_on(model: &Model, subject: &str) -> Finding {
+    let message = format!(
+        "internal error: the learned diagrams and the closures differ on {subject} in a step from the last state"
+    );
+    let span = model.task.behavior.as_ref().expect("there are states").next.span;
+    Finding::Error(EvaluationError::new(ErrorKind::Internal, message, span))
+}
 
 impl BatchExpander<'_, '_> {
     /// Audits the states of a batch, and returns the first difference.
@@ -32,9 +42,9 @@ impl BatchExpander<'_, '_> {
             }
 
             let deadline = self.worker.m.deadline.take();
-            self.worker.m.effects.is_repeating = true;
+            let effects = self.worker.suspend_effects();
             let difference = self.difference(position, result);
-            self.worker.m.effects.is_repeating = false;
+            self.worker.resume_effects(effects);
             self.worker.m.deadline = deadline;
             self.worker.found.n_audited += 1;
 
@@ -42,14 +52,17 @@ impl BatchExpander<'_, '_> {
                 Ok(None) => continue,
                 Ok(Some(subject)) => subject,
                 Err(Finding::Limit(_)) => return Err(Retreat::Undecided),
+                // The statements of this job are not executed yet, so a register may have no value.
+                Err(Finding::Error(_)) if self.worker.model.source.side_effects.has_any => {
+                    return Err(Retreat::Undecided);
+                }
                 Err(_) => "a violation or an error",
             };
-            let message = format!(
-                "internal error: the learned diagrams and the closures differ on {subject} in a step from the last state"
-            );
-            let span = self.worker.model.task.behavior.as_ref().expect("there are states").next.span;
-            let finding = Finding::Error(EvaluationError::new(ErrorKind::Internal, message, span));
-            return Ok(Err(Event { finding, parent, successor: None }));
+            return Ok(Err(Event {
+                finding: difference_on(self.worker.model, subject),
+                parent,
+                successor: None,
+            }));
         }
         Ok(Ok(()))
     }

@@ -4,20 +4,21 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use lang::resolved::Level;
+
 use super::expansion::Discovery;
 use super::learning::Plan;
 use super::memory::DIAGRAM_DIVISOR;
 use super::queue::{Form, Job};
 use super::seen::{Seen, retain_by};
 use super::worker::{Event, Worker};
-use crate::fingerprint::of_sums;
 use crate::heap::Id;
 use crate::ir::NodeId;
 use crate::learned::{
-    Batch, Codec, Diagram, Lanes, Layout, Learned, N_LANES, Retreat, Rows, Selection, Successors,
+    Batch, Codec, Diagram, Effect, Lanes, Layout, Learned, N_LANES, Retreat, Rows, Selection, Successors,
 };
 use crate::liveness::{AtomKind, Liveness};
-use crate::model::Deadlock;
+use crate::model::{Deadlock, Formulas};
 use crate::options::Learning;
 
 /// What is known about the successors of one batch. Lists of successors have their positions.
@@ -65,6 +66,23 @@ impl Worker<'_> {
     ) -> Learned<Result<Rows, Event>> {
         let codec = self.codec(&plan.layout);
         let parents = self.rows_of(job, codec)?;
+        let (mut result, first_number) = (std::mem::take(&mut self.batch_result), job.numbers.start);
+        let rows = self.with_diagram(codec, &parents, |expander| {
+            expander.first_number = first_number;
+            expander.expand_all(&mut result, seen)
+        });
+        self.batch_result = result;
+        rows
+    }
+
+    /// Evaluates the steps from some rows with the diagram for a codec.
+    pub(super) fn with_diagram<T>(
+        &mut self,
+        codec: usize,
+        parents: &Rows,
+        evaluate: impl FnOnce(&mut BatchExpander<'_, '_>) -> T,
+    ) -> T {
+        let level = self.m.effects.counters.level;
         let known = self.diagram.take().filter(|it| it.is_for(&self.codecs[codec]));
         let mut diagram = known.unwrap_or_else(|| Diagram::new(&self.model.source, &self.codecs[codec]));
         if let Learning::Corrupted(corruption) = self.options.learning {
@@ -72,21 +90,19 @@ impl Worker<'_> {
         }
 
         diagram.max_bytes = self.m.budget.bytes / DIAGRAM_DIVISOR;
-        let (mut result, first_number) = (std::mem::take(&mut self.batch_result), job.numbers.start);
-        let mut expander = BatchExpander {
+        diagram.log.clear();
+        let result = evaluate(&mut BatchExpander {
             worker: self,
             diagram: &mut diagram,
             codec,
-            parents: &parents,
-            first_number,
+            parents,
+            first_number: 0,
             positions: 0..0,
-        };
-        let rows = expander.expand_all(&mut result, seen);
+        });
 
         self.m.discard_partial_results();
-        self.m.effects.counters.level = job.level();
-        (self.diagram, self.batch_result) = (Some(diagram), result);
-        rows
+        (self.diagram, self.m.effects.counters.level) = (Some(diagram), level);
+        result
     }
 
     fn rows_of(&mut self, job: &Job, codec: usize) -> Learned<Rows> {
@@ -116,28 +132,45 @@ impl<'a> BatchExpander<'_, 'a> {
         }
 
         // A violation that the audit has met is a difference only if the diagram misses it.
-        self.require_invariants(&result.rows, &(0..result.rows.len() as u32).collect::<Vec<_>>())?;
+        if !self.have_invariants_effects() {
+            self.require_invariants(&result.rows, &(0..result.rows.len() as u32).collect::<Vec<_>>())?;
+        }
+        if audited.is_ok() {
+            self.diagram.log.execute(&self.worker.model.source, &mut self.worker.m)?;
+        }
         Ok(audited.map(|()| result.rows.clone()))
     }
 
-    fn batch<'b>(&'b mut self, states: [Selection<'b>; 2]) -> Batch<'b, 'a> {
+    /// Whether the diagram has recorded a statement.
+    pub(super) fn has_effects(&self) -> bool {
+        !self.diagram.log.effects.is_empty()
+    }
+
+    /// If they have, they are checked in each batch, where the order of their effects is known.
+    fn have_invariants_effects(&self) -> bool {
+        let source = &self.worker.model.source;
+        source.formulas.invariants.iter().any(|it| source.graph[*it].has_effect)
+    }
+
+    pub(super) fn batch<'b>(&'b mut self, states: [Selection<'b>; 2]) -> Batch<'b, 'a> {
         let Worker { model, m, codecs, .. } = &mut *self.worker;
         Batch::new(&model.source, m, &mut codecs[self.codec], self.diagram, states)
     }
 
     pub(super) fn decode(&mut self, row: &[u64]) -> Vec<Id> {
         let Worker { m, codecs, .. } = &mut *self.worker;
-        (0..m.n_variables).map(|variable| codecs[self.codec].decode(&mut m.heap, variable, row)).collect()
+        codecs[self.codec].decode_state(&mut m.heap, row)
     }
 
     fn expand_batch(&mut self, result: &mut BatchResult, seen: &Seen) -> Learned<()> {
         let (model, first_number) = (self.worker.model, self.first_number + self.positions.start);
         let positions = (self.positions.start as u32..self.positions.end as u32).collect::<Vec<_>>();
+        let first_effect = self.diagram.log.effects.len();
         let mut batch = self.batch([Selection { rows: self.parents, positions: &positions }; 2]);
         let stuck = batch.all - batch.successors(&mut result.successors)?;
         let labels = model.liveness().map(|it| state_labels(&mut batch, it)).transpose()?;
 
-        let found = &mut self.worker.found;
+        let (found, first_of_successors) = (&mut self.worker.found, self.diagram.log.effects.len());
         match (model.task.deadlock, stuck.first()) {
             (Deadlock::Forbid(_), Some(_)) => return Err(Retreat::Undecided),
             (Deadlock::Warn, Some(lane)) => found.deadlock = found.deadlock.or(Some(first_number + lane)),
@@ -161,18 +194,55 @@ impl<'a> BatchExpander<'_, 'a> {
         rows.gather(&successors.rows, new);
 
         self.require_invariants(&successors.rows, outside)?;
-        let properties = &model.source.formulas.action_properties;
-        if !properties.is_empty()
-            && !self
-                .violating_steps(properties, successors, &(0..fingerprints.len() as u32).collect::<Vec<_>>())?
-                .is_empty()
-        {
-            return Err(Retreat::Undecided);
+        if self.have_invariants_effects() {
+            self.require_invariants(&successors.rows, new)?;
         }
+        self.check_steps(successors)?;
+        self.order_effects(first_effect, first_of_successors, successors);
         model
             .liveness()
             .zip(labels)
             .map_or(Ok(()), |(liveness, labels)| self.record_edges(liveness, &labels, result))
+    }
+
+    /// Checks the action properties in the steps to all successors, and counts what is possible.
+    pub(super) fn check_steps(&mut self, successors: &Successors) -> Learned<()> {
+        let model = self.worker.model;
+        let Formulas { action_properties, possible, .. } = &model.source.formulas;
+        if action_properties.is_empty() && possible.is_empty() {
+            return Ok(());
+        }
+
+        let all: Vec<u32> = (0..successors.origins.len() as u32).collect();
+        if !self.violating_steps(action_properties, successors, &all)?.is_empty() {
+            return Err(Retreat::Undecided);
+        }
+        for (position, (formula, named)) in possible.iter().zip(&model.task.possible).enumerate() {
+            let violating = if named.formula.level < Level::Action {
+                self.violating_states(&[*formula], &successors.rows, &all)?
+            } else {
+                self.violating_steps(&[*formula], successors, &all)?
+            };
+            self.worker.found.witnessed[position] += (all.len() - violating.len()) as u64;
+        }
+        Ok(())
+    }
+
+    /// Sorts the effects of this batch as the closures would meet them: state by state, first those of its actions,
+    /// and then those of each successor.
+    fn order_effects(&mut self, first: usize, first_of_successors: usize, successors: &Successors) {
+        let effects = &mut self.diagram.log.effects[first..];
+        let key = |(position, effect): (usize, &Effect)| {
+            if first + position < first_of_successors {
+                (effect.row - self.positions.start as u32, 0, position)
+            } else {
+                (successors.origins[effect.row as usize].0, effect.row + 1, position)
+            }
+        };
+        let mut keys: Vec<_> = effects.iter().enumerate().map(key).collect();
+        keys.sort_unstable();
+        let ordered: Vec<Effect> = keys.into_iter().map(|(.., position)| effects[position]).collect();
+        effects.copy_from_slice(&ordered);
     }
 
     #[inline(never)]
@@ -181,19 +251,22 @@ impl<'a> BatchExpander<'_, 'a> {
         BatchResult { successors, fingerprints, .. }: &mut BatchResult,
     ) -> Learned<()> {
         let sums = self.worker.fingerprinter.sums.as_ref().expect("a search with rows has sums");
-        let (n_sums, order, rows) = (sums.len(), sums.hasher.order, &successors.rows);
+        let (n_sums, rows) = (sums.len(), &successors.rows);
         fingerprints.clear();
-        fingerprints.extend(
-            rows.words.chunks_exact(rows.width).map(|row| of_sums(&row[..n_sums], order).unwrap_or(0)),
-        );
-
-        if self.worker.model.code.view.is_some() {
-            for (position, fingerprint) in fingerprints.iter_mut().enumerate().filter(|it| *it.1 == 0) {
-                let state = self.decode(rows.row(position));
-                *fingerprint = self.worker.fingerprint(&state).map_err(|_| Retreat::Undecided)?;
-            }
+        fingerprints.reserve(rows.len());
+        for row in rows.words.chunks_exact(rows.width) {
+            let known = self.worker.fingerprinter.of_sums(&row[..n_sums]);
+            fingerprints.push(known.map_or_else(|| self.fingerprint_of_values(row), Ok)?);
         }
         Ok(())
+    }
+
+    /// The fingerprint of a row whose sums have just not sufficed.
+    #[inline(never)]
+    fn fingerprint_of_values(&mut self, row: &[u64]) -> Learned<u64> {
+        let state = self.decode(row);
+        let of_links = self.worker.fingerprinter.of_links(&self.worker.m.heap, &state);
+        of_links.map_or_else(|| self.worker.fingerprint(&state).map_err(|_| Retreat::Undecided), Ok)
     }
 
     /// Finds the successors outside the constraints, and the new ones inside.
@@ -234,14 +307,19 @@ impl<'a> BatchExpander<'_, 'a> {
         Ok(())
     }
 
-    fn require_invariants(&mut self, rows: &Rows, positions: &[u32]) -> Learned<()> {
+    pub(super) fn require_invariants(&mut self, rows: &Rows, positions: &[u32]) -> Learned<()> {
         let violating =
             self.violating_states(&self.worker.model.source.formulas.invariants, rows, positions)?;
         if violating.is_empty() { Ok(()) } else { Err(Retreat::Undecided) }
     }
 
     /// Those of some successors in which one of the formulas is false.
-    fn violating_states(&mut self, formulas: &[NodeId], rows: &Rows, positions: &[u32]) -> Learned<Vec<u32>> {
+    pub(super) fn violating_states(
+        &mut self,
+        formulas: &[NodeId],
+        rows: &Rows,
+        positions: &[u32],
+    ) -> Learned<Vec<u32>> {
         let mut violating = Vec::new();
         self.worker.m.effects.counters.level += 1;
         for positions in positions.chunks(N_LANES).filter(|_| !formulas.is_empty()) {
@@ -253,7 +331,7 @@ impl<'a> BatchExpander<'_, 'a> {
     }
 
     /// Those of some successors in whose steps one of the formulas is false.
-    fn violating_steps(
+    pub(super) fn violating_steps(
         &mut self,
         formulas: &[NodeId],
         successors: &Successors,
@@ -378,7 +456,7 @@ fn label_steps(
 }
 
 /// Removes a sorted sublist from a sorted list.
-fn remove_sorted(list: &mut Vec<u32>, removed: &[u32]) {
+pub(super) fn remove_sorted(list: &mut Vec<u32>, removed: &[u32]) {
     if !removed.is_empty() {
         let mut removed = removed.iter().peekable();
         list.retain(|it| removed.next_if_eq(&it).is_none());
@@ -386,7 +464,7 @@ fn remove_sorted(list: &mut Vec<u32>, removed: &[u32]) {
 }
 
 /// Sorts successors by their parents, with a stable counting sort.
-fn by_parent(positions: &[u32], successors: &Successors) -> Vec<u32> {
+pub(super) fn by_parent(positions: &[u32], successors: &Successors) -> Vec<u32> {
     let lane = |position: &u32| successors.origins[*position as usize].0 as usize % N_LANES;
     let mut starts = [0_u32; N_LANES];
     for position in positions {

@@ -1,7 +1,8 @@
 //! Writes a search between two rounds as a stream of bytes, and restores it from one.
 //!
-//! The stream is a list of records, each after its length: an empty one, the header, the graph, the pieces of
-//! the fingerprints, the volumes of the origins, and the queue. Queued states are written as parcels, so
+//! The stream is a list of records, each after its length: two empty ones, the supplement, the header, the graph, the
+//! pieces of the fingerprints, the volumes of the origins, and the queue. Release 0.3.0 wrote neither the second
+//! empty record nor the supplement. Queued states are written as parcels, so
 //! nothing depends on what was learned. The [`Storage`](crate::Storage) makes sure that a stream is complete,
 //! and is for the same model and the same build.
 
@@ -21,7 +22,8 @@ use super::origins::Block;
 use super::queue::{Form, Job};
 use super::runs::{N_PIECES, decode};
 use super::worker::Worker;
-use crate::value::Value;
+use crate::heap::OrbitHash;
+use crate::registers::{Exported, Registers};
 
 /// Each thread packs this many parcels before they are written.
 const PARCELS_PER_THREAD: usize = 4;
@@ -35,9 +37,31 @@ struct Header {
     n_states: usize,
     totals: Totals,
     witnessed: Vec<u64>,
-    /// What the workers have noted.
-    registers: Vec<(Value, Value)>,
+    /// The registers of the first worker.
+    registers: Exported,
     bounded: Vec<Span>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Supplement {
+    /// How the fingerprints are computed.
+    orbit_hash: OrbitHash,
+    fingerprint_seed: u64,
+    /// The registers of a new worker, and those of each worker but the first.
+    initial_registers: Exported,
+    other_registers: Vec<Exported>,
+}
+
+impl Supplement {
+    /// That of the checkpoints which have none. Their searches had one worker if they used registers.
+    fn implied_by(header: &Header) -> Self {
+        Self {
+            orbit_hash: OrbitHash::Least,
+            fingerprint_seed: 0,
+            initial_registers: header.registers.clone(),
+            other_registers: Vec::new(),
+        }
+    }
 }
 
 impl Search<'_> {
@@ -51,6 +75,8 @@ impl Search<'_> {
 
     fn save(&mut self, out: &mut dyn Write) -> io::Result<()> {
         write_record(out, &[])?;
+        write_record(out, &[])?;
+        write_value(out, &self.supplement())?;
         write_value(out, &self.header())?;
         if let Some(graph) = &mut self.ledger.graph {
             graph.resolve_edges(&self.threads);
@@ -82,19 +108,25 @@ impl Search<'_> {
         self.ledger.disk.failure().map_or(Ok(()), |error| Err(error.kind().into()))
     }
 
+    fn supplement(&self) -> Supplement {
+        let first = &self.workers[0];
+        Supplement {
+            orbit_hash: first.fingerprinter.symmetry.as_ref().map_or(OrbitHash::Sorted, |it| it.hash),
+            fingerprint_seed: first.m.heap.arena.seed,
+            initial_registers: self.initial_registers.clone(),
+            other_registers: self.other_registers(),
+        }
+    }
+
     fn header(&self) -> Header {
-        // A model with registers has one worker, whose last expansion may not be committed.
-        let (first, effects) = (&self.workers[0], &self.workers[0].m.effects);
-        let committed = |(key, value): (&Value, &Value)| {
-            Some((key.clone(), effects.overwritten.get(key).map_or(Some(value), Option::as_ref)?.clone()))
-        };
+        let first = &self.workers[0];
         Header {
             symbols: symbols(first),
             depths: first.fingerprinter.depths(),
             n_states: self.ledger.origins.len(),
             totals: self.ledger.totals.clone(),
             witnessed: self.ledger.witnessed.clone(),
-            registers: effects.registers.iter().filter_map(committed).collect(),
+            registers: first.m.effects.registers.committed().export(&first.m.heap),
             bounded: self.workers.iter().flat_map(|worker| worker.m.effects.bounded.clone()).collect(),
         }
     }
@@ -105,9 +137,14 @@ impl Search<'_> {
         if !first.is_empty() {
             return self.restore_first_format(&first, input);
         }
-        let header: Header = read_value(input)?;
+        let second = read_record(input)?;
+        let (supplement, header): (_, Header) = if second.is_empty() {
+            (Some(read_value(input)?), read_value(input)?)
+        } else {
+            (None, postcard::from_bytes(&second).map_err(io::Error::other)?)
+        };
         let (n_states, disk) = (header.n_states, self.ledger.disk);
-        self.restore_header(header)?;
+        self.restore_header(header, supplement)?;
         self.ledger.graph = read_value(input)?;
 
         let pieces = (0..N_PIECES).map_while(|_| disk.checked(read_record(input))).map(|it| decode(&it));
@@ -126,10 +163,14 @@ impl Search<'_> {
         Ok(())
     }
 
-    fn restore_header(&mut self, header: Header) -> io::Result<()> {
+    fn restore_header(&mut self, header: Header, supplement: Option<Supplement>) -> io::Result<()> {
         if header.symbols != symbols(&self.workers[0]) {
             return Err(io::Error::other("the checkpoint is of a model with other strings or model values"));
         }
+        let supplement = supplement.unwrap_or_else(|| Supplement::implied_by(&header));
+        self.workers[0].m.heap.reseed(supplement.fingerprint_seed);
+        self.choose_symmetry(supplement.orbit_hash)
+            .map_err(|_| io::Error::other("the symmetry of the checkpoint cannot be computed"))?;
         self.choose_fingerprints(header.depths);
         self.queue.advance(header.totals.n_expanded);
         (self.ledger.totals, self.ledger.witnessed) = (header.totals, header.witnessed);
@@ -139,8 +180,11 @@ impl Search<'_> {
         totals.transitions.resize(self.model.actions.len(), 0);
         totals.discoveries.resize(self.model.actions.len(), 0);
 
-        let effects = &mut self.workers[0].m.effects;
-        (effects.registers, effects.bounded) = (header.registers.into_iter().collect(), header.bounded);
+        let m = &mut self.workers[0].m;
+        (m.effects.registers, m.effects.bounded) =
+            (Registers::import(&mut m.heap, &header.registers), header.bounded);
+        (self.initial_registers, self.resumed_registers) =
+            (supplement.initial_registers, supplement.other_registers);
         Ok(())
     }
 

@@ -1,14 +1,17 @@
 //! The end of a search: postconditions, the trace, its confirmation, and the report.
 
-use super::Search;
+use lang::source::Span;
+
 use super::ledger::Passed;
 use super::worker::{Event, Finding};
-use crate::heap::Symmetry;
+use super::{Search, needs_one_thread};
 use crate::liveness::{Lasso, Property};
+use crate::machine::Machine;
 use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Named};
-use crate::options::Limit;
+use crate::options::{Learning, Limit};
 use crate::reference::confirm;
+use crate::registers::Registers;
 use crate::report::{
     Confirmation, Coverage, Effort, ErrorKind, EvaluationError, Outcome, Report, Violation, ViolationKind,
 };
@@ -69,7 +72,8 @@ impl Search<'_> {
             walks: Vec::new(),
             is_liveness_checked,
             may_hide_loops: self.ledger.graph.as_ref().is_some_and(|graph| graph.is_constrained),
-            n_permutations: self.workers[0].fingerprinter.symmetry.as_deref().map_or(1, Symmetry::order),
+            n_permutations: self.workers[0].fingerprinter.symmetry.as_ref().map_or(1, |it| it.n_permutations),
+            is_trace_guided: false,
             progress: self.ledger.progress(),
             passed: self.ledger.totals.passed.iter().map(|it| self.passed_violation(it)).collect(),
             n_passed: self.ledger.totals.n_passed,
@@ -80,9 +84,18 @@ impl Search<'_> {
                 n_layouts: self.learning.n_layouts,
                 time: self.started.elapsed(),
                 parallel_time: self.threads.parallel_time.get(),
+                needs_one_thread: needs_one_thread(self.model, self.options)
+                    .filter(|_| self.options.threads > 1),
+                needs_closures: self.needs_closures(),
             },
             bounded,
         }
+    }
+
+    fn needs_closures(&self) -> Option<Span> {
+        let effects = &self.model.source.side_effects;
+        let place = effects.prevents_learning.or(effects.needs_closures);
+        place.filter(|_| self.options.learning != Learning::Never)
     }
 
     fn coverage(&self) -> Vec<Coverage> {
@@ -100,13 +113,17 @@ impl Search<'_> {
         let n_transitions: u64 = actions.iter().map(|action| action.n_transitions).sum();
         let initial = (counters.generated.saturating_sub(n_transitions), counters.initial as u64);
 
-        let effects = &mut self.workers[0].m.effects;
-        effects.counters = counters;
+        self.registers().for_each(Registers::commit);
+        let others = self.other_registers();
+        let Machine { effects, heap, .. } = &mut self.workers[0].m;
+        (effects.counters, effects.other_registers) = (counters, others);
         effects.description = self.model.describe(Some(&SearchCounts { initial, actions: &actions }));
         if !counts.is_empty() {
             let names = self.model.task.possible.iter().map(|it| it.name.as_str());
             let record = Value::record(names.zip(counts.iter().map(|it| Value::Int(it.cast_signed()))));
-            effects.registers.insert(Value::Str(POSSIBLE_REGISTER.to_owned()), record);
+            effects
+                .registers
+                .set(heap.import(&Value::Str(POSSIBLE_REGISTER.to_owned())), heap.import(&record));
         }
 
         self.workers[0].require(&self.model.code.postconditions, ViolationKind::Postcondition)?;
@@ -124,7 +141,9 @@ impl Search<'_> {
                     ..Violation::new(kind, "deadlock".to_owned(), span, trace)
                 };
             }
-            (ViolationKind::Assumption, _) => &task.assumptions[position],
+            (ViolationKind::Assumption, _) => {
+                task.assumptions.iter().chain(&task.periodic).nth(position).expect("the assumption exists")
+            }
             (ViolationKind::InitialProperty, _) => &task.initial_properties[position],
             (ViolationKind::ActionProperty, _) => &task.action_properties[position],
             (ViolationKind::Liveness, _) => &task.liveness[position],

@@ -54,7 +54,7 @@ impl Search<'_> {
             descent.path.truncate(level - 1);
             descent.path.push(Waypoint::Check(fingerprint as u32));
 
-            self.check_limits(descent).map_err(Event::stateless)?;
+            self.check_limits(descent).and_then(|()| self.check_periodic()).map_err(Event::stateless)?;
             let edges = self.expand_top(descent)?;
             if self.ledger.graph.is_some() {
                 descent.n_edge_bytes += edges.n_bytes();

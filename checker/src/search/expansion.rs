@@ -149,7 +149,6 @@ impl Worker<'_> {
         ledger: &Ledger<'_>,
         cost: &mut Cost,
     ) -> Result<Option<Rows>, Event> {
-        self.m.effects.overwritten.clear();
         if job.level() > self.options.limits.depth {
             return Err(Event::stateless(Finding::Limit(Limit::Depth)));
         }
@@ -160,8 +159,7 @@ impl Worker<'_> {
         }
         self.last_job = (round.index, job.numbers.start);
 
-        let queue = ledger.origins.len() - job.numbers.end;
-        self.m.effects.counters = Counters { level: job.level(), queue, ..ledger.counters() };
+        self.m.effects.counters = Counters { level: job.level(), ..ledger.statistics };
         self.plan_memory(round, ledger.origins.len());
         self.collect_garbage();
 

@@ -1,7 +1,7 @@
 //! Decides when a search uses learned diagrams, and with which layout. No result depends on these decisions.
 //!
 //! It keeps a *balance*: the time that the closures would have taken, less the time that was taken. Learning
-//! may lose a small share of the time so far, the *allowance*. When that is used up, even within a job, the
+//! may lose a small share of the time that the search is sure to take, the *allowance*. When that is used up, even within a job, the
 //! search returns to the closures until the allowance has grown. So it is never much slower than they are,
 //! whenever it ends.
 
@@ -19,11 +19,11 @@ use crate::learned::{Layout, Misfit};
 use crate::options::Learning;
 
 /// The allowance is this share of the first seconds, and then a smaller one.
-const FIRST_SHARE: f64 = 0.08;
+const FIRST_SHARE: f64 = 0.12;
 const FIRST_SECONDS: f64 = 1.0;
 const LATER_SHARE: f64 = 0.03;
 /// An attempt begins with at least this many seconds to lose, and a search that always learns has this many.
-const MIN_CREDIT: f64 = 0.005;
+const MIN_CREDIT: f64 = 0.003;
 const TESTING_CREDIT: f64 = 30.0;
 /// Earlier gains cover losses of at most this many allowances.
 const MAX_SAVINGS: f64 = 4.0;
@@ -34,8 +34,8 @@ const MIN_STATES_PER_ENTRY: usize = 32;
 /// Learning needs this many queued states for its batches, and this much memory for each thread.
 const MIN_QUEUED: usize = 256;
 const MIN_BYTES: usize = 48 << 20;
-/// With a larger symmetry group, the sums make the rows too long.
-const MAX_ORDER: usize = 1024;
+/// With more maps of a symmetry, the sums make the rows too long.
+const MAX_MAPS: usize = 1024;
 /// A dictionary only grows. If all its copies exceed this fraction of the memory, the search returns to
 /// the closures until no queued state needs it, and then begins a new one.
 const DICTIONARY_DIVISOR: usize = 8;
@@ -112,6 +112,12 @@ impl Controller {
         self.layouts.iter().filter_map(Weak::upgrade).map(|it| it.n_bytes()).sum()
     }
 
+    /// Besides the time so far, the closures would need some for the queued states.
+    fn allowance(&self, n_queued: usize) -> f64 {
+        let ahead = n_queued as f64 * self.closure_time / self.n_closure_states.max(1.0);
+        LATER_SHARE * self.spent + (FIRST_SHARE - LATER_SHARE) * (self.spent + ahead).min(FIRST_SECONDS)
+    }
+
     pub(super) fn record(&mut self, expansions: &[Expansion]) {
         let (spent_before, balance_before) = (self.spent, self.balance);
         for expansion @ Expansion { numbers, cost, form, found, .. } in expansions {
@@ -145,15 +151,8 @@ impl Controller {
 impl Search<'_> {
     /// Whether the model and the options allow learning.
     pub(super) fn may_learn(&self) -> bool {
-        let (model, options) = (self.model, self.options);
-        options.learning != Learning::Never
-            && !model.is_sequential
-            && !model.is_view_volatile
-            && model.code.possible.is_empty()
-            && model.source.graph.n_variables > 0
-            && options.observer.is_none()
-            && options.limits.steps == u64::MAX
-            && self.workers[0].fingerprinter.symmetry.as_ref().is_none_or(|it| it.order() <= MAX_ORDER)
+        let symmetry = self.workers[0].fingerprinter.symmetry.as_ref();
+        self.workers[0].may_learn() && symmetry.is_none_or(|it| it.n_maps() <= MAX_MAPS)
     }
 
     /// The plan for the next round, if that is to use diagrams.
@@ -162,9 +161,8 @@ impl Search<'_> {
             return None;
         }
         let (limits, controller) = (self.options.limits, &mut self.learning);
-        let n_queued = self.ledger.origins.len() - self.ledger.totals.n_expanded;
-        let allowance = LATER_SHARE * controller.spent
-            + (FIRST_SHARE - LATER_SHARE) * controller.spent.min(FIRST_SECONDS);
+        let n_queued = self.ledger.next_states().len();
+        let allowance = controller.allowance(self.ledger.progress().n_queued);
         controller.balance = controller.balance.min(MAX_SAVINGS * allowance);
 
         if !self.options.learning.is_forced()
@@ -216,7 +214,7 @@ impl Search<'_> {
         let Some(mut states) = worker.values_of(&job) else { return };
 
         worker.m.effects.counters.level = job.level();
-        worker.sample(&mut states, started + time);
+        worker.sample(&mut states, MAX_SAMPLING_STEPS, Some(started + time));
         let depths =
             &worker.fingerprinter.sums.as_ref().expect("a search that learns has sums").hasher.depths;
         let layout = Arc::new(Layout::new(&mut worker.m.heap, &states, depths, &controller.misfits));
@@ -231,14 +229,24 @@ impl Search<'_> {
 }
 
 impl Worker<'_> {
+    pub(super) fn may_learn(&self) -> bool {
+        let (source, options) = (&self.model.source, self.options);
+        options.learning != Learning::Never
+            && source.side_effects.prevents_learning.is_none()
+            && source.graph.n_variables > 0
+            && options.observer.is_none()
+            && options.limits.steps == u64::MAX
+    }
+
     /// Adds the states of random walks from some states, since deeper states have larger values.
-    fn sample(&mut self, states: &mut Vec<Id>, deadline: Instant) {
+    pub(super) fn sample(&mut self, states: &mut Vec<Id>, n_steps: usize, deadline: Option<Instant>) {
         let (n, n_given) = (self.m.n_variables, states.len() / self.m.n_variables);
         let (bounded, fallback) = (self.m.effects.bounded.clone(), self.fallback.take());
-        (self.m.effects.is_repeating, self.m.deadline) = (true, Some(deadline));
+        let effects = self.suspend_effects();
+        self.m.deadline = deadline;
 
         let mut n_left = 0;
-        for step in (1..=MAX_SAMPLING_STEPS as u64).take_while(|_| Instant::now() < deadline) {
+        for step in (1..=n_steps as u64).take_while(|_| deadline.is_none_or(|it| Instant::now() < it)) {
             if n_left == 0 {
                 (self.current, n_left) =
                     (states[mix(!step) as usize % n_given * n..][..n].to_vec(), WALK_STEPS);
@@ -261,6 +269,7 @@ impl Worker<'_> {
         }
 
         self.m.deadline = None;
-        (self.m.effects.is_repeating, self.m.effects.bounded, self.fallback) = (false, bounded, fallback);
+        self.resume_effects(effects);
+        (self.m.effects.bounded, self.fallback) = (bounded, fallback);
     }
 }

@@ -31,6 +31,11 @@ const LOOKAHEAD_STATES: usize = 32 * PROGRESS_STATES;
 /// factor, and at the end. So a lasso is found even in an infinite model.
 const FIRST_LASSO_CHECK: usize = 1 << 16;
 const LASSO_CHECK_FACTOR: usize = 8;
+/// The statistics of `TLCGet` are exact for this many states. Afterwards they are updated between blocks of states,
+/// which threads and batches can share. A block is at most this fraction of the search, and has this many states.
+const N_EXACT_STATES: usize = 1 << 14;
+const BLOCK_DIVISOR: usize = 16;
+const MAX_BLOCK_STATES: usize = 1 << 13;
 /// Of the violations after which a search goes on, this many get a trace.
 pub(super) const MAX_PASSED: usize = 1000;
 
@@ -72,7 +77,7 @@ pub(super) struct Totals {
     pub(super) passed: Vec<Passed>,
     pub(super) n_passed: usize,
     /// The distinct initial states, and the generated states besides those of `transitions`.
-    n_initial: usize,
+    pub(super) n_initial: usize,
     pub(super) n_other_states: u64,
     pub(super) n_walks: u64,
     next_lasso_check: usize,
@@ -95,10 +100,14 @@ pub(super) struct Ledger<'a> {
     pub(super) graph: Option<StateGraph>,
     /// For each predicate under `_POSSIBLE`, how often it was true.
     pub(super) witnessed: Vec<u64>,
+    /// The figures for `TLCGet` in the current block of states.
+    pub(super) statistics: Counters,
+    /// The memory of a guided search beside this one.
+    pub(super) n_reserved_bytes: usize,
 
     /// Once the limit on states is reached: the state at which the search ends.
     overflow: Option<usize>,
-    event: Option<Event>,
+    pub(super) event: Option<Event>,
 }
 
 impl<'a> Ledger<'a> {
@@ -122,6 +131,8 @@ impl<'a> Ledger<'a> {
             graph: liveness.map(|liveness| StateGraph::new(liveness.atoms.len())),
             overflow: None,
             witnessed: vec![0; model.code.possible.len()],
+            statistics: Counters::default(),
+            n_reserved_bytes: 0,
             event: None,
         }
     }
@@ -170,13 +181,40 @@ impl<'a> Ledger<'a> {
     /// The states that the next round may expand.
     pub(super) fn next_states(&self) -> Range<usize> {
         let lasso_check = if self.graph.is_some() { self.totals.next_lasso_check } else { usize::MAX };
-        self.totals.n_expanded..self.overflow.unwrap_or(usize::MAX).min(self.origins.len()).min(lasso_check)
+        let first = self.totals.n_expanded;
+        let block_end = self.block_size().map_or(usize::MAX, |size| (first + 1).next_multiple_of(size));
+        first..self.overflow.unwrap_or(usize::MAX).min(self.origins.len()).min(lasso_check).min(block_end)
+    }
+
+    /// The number of states that see the same statistics, if the model reads any.
+    fn block_size(&self) -> Option<usize> {
+        self.model.source.side_effects.reads_statistics.then(|| match self.totals.n_expanded {
+            ..N_EXACT_STATES => 1,
+            n_expanded => MAX_BLOCK_STATES.min(1 << (n_expanded / BLOCK_DIVISOR).ilog2()),
+        })
+    }
+
+    /// Updates the statistics if a block begins, or the search has just been resumed.
+    pub(super) fn update_statistics(&mut self) {
+        let is_due = self.block_size().is_some_and(|size| self.totals.n_expanded.is_multiple_of(size));
+        if is_due || self.statistics.distinct == 0 {
+            let counters = self.counters();
+            self.statistics = Counters { queue: counters.queue.saturating_sub(1), ..counters };
+        }
     }
 
     pub(super) fn is_over(&self) -> bool {
         self.event.is_some()
             || self.disk.failure().is_some()
             || self.totals.n_expanded >= self.overflow.unwrap_or(self.origins.len())
+    }
+
+    /// Whether the search is over, and not only by a limit.
+    pub(super) fn has_answer(&self) -> bool {
+        match &self.event {
+            Some(event) => !matches!(event.finding, Finding::Limit(limit) if limit != Limit::Exit),
+            None => self.overflow.is_none() && self.is_over(),
+        }
     }
 
     /// Makes room for the discoveries of a round.
@@ -189,6 +227,7 @@ impl<'a> Ledger<'a> {
     /// The memory that is left besides the ledger.
     pub(super) fn n_free_bytes(&self) -> usize {
         let n_bytes = self.seen.n_peak_bytes()
+            + self.n_reserved_bytes
             + self.origins.n_bytes()
             + self.graph.as_ref().map_or(0, StateGraph::n_peak_bytes);
         self.options.limits.memory.saturating_sub(n_bytes)
@@ -247,7 +286,8 @@ impl<'a> Ledger<'a> {
             .passed
             .retain(|(discovery, _)| discovery.is_none_or(|it| kept.binary_search(&(it as u32)).is_ok()));
         let positions = (kept.len() < discovered.len()).then_some(&kept[..]);
-        let n_bytes = lock(&expansion.states).keep(positions, self.model.source.graph.n_variables);
+        let n_kept_bytes = lock(&expansion.states).keep(positions, self.model.source.graph.n_variables);
+        let n_bytes = lock(&expansion.states).pack().unwrap_or(n_kept_bytes);
         Numbered { expansion, origins, discoveries, fingerprints, n_bytes, overflow }
     }
 
@@ -290,8 +330,12 @@ impl<'a> Ledger<'a> {
     pub(super) fn record_without_origins(&mut self, found: &Findings, level: usize, threads: &Threads) {
         self.make_room(threads);
         self.seen.add(&found.discovered.iter().map(|it| it.fingerprint).collect::<Vec<_>>(), threads);
-        self.origins.skip(found.discovered.len());
+        self.count_without_origins(found, level);
+    }
 
+    /// Does the same for a search that also keeps the fingerprints.
+    pub(super) fn count_without_origins(&mut self, found: &Findings, level: usize) {
+        self.origins.skip(found.discovered.len());
         let totals = &mut self.totals;
         totals.n_expanded += usize::from(level > 0);
         totals.n_passed += found.passed.len();

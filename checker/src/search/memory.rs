@@ -8,6 +8,7 @@ use super::Search;
 use super::batches::BatchResult;
 use super::expansion::Round;
 use super::queue::{Form, States};
+use super::walk_steps::Instances;
 use super::worker::Worker;
 use crate::heap::{Id, MAX_WORDS};
 use crate::learned::{Codec, Diagram};
@@ -84,8 +85,8 @@ impl Worker<'_> {
         let is_needed = |diagram: &Diagram| self.codecs.iter().any(|it| diagram.is_for(it));
         self.diagram.take_if(|it| !is_needed(it) || 2 * it.n_bytes() > round.n_bytes / DIAGRAM_DIVISOR);
 
-        let n_memo_bytes =
-            if self.model.is_sequential { 0 } else { self.m.memos.iter().map(Memo::n_bytes).sum() };
+        // It is not worth counting them for each single state.
+        let n_memo_bytes = if round.is_timed { self.m.memos.iter().map(Memo::n_bytes).sum() } else { 0 };
         let n_codec_bytes: usize = self.codecs.iter().map(Codec::n_bytes).sum();
         self.m.budget.bytes = round
             .n_bytes
@@ -147,8 +148,14 @@ impl Worker<'_> {
         let mut queued: Vec<_> = held.iter().map(|it| lock(it)).collect();
         let mut of_codecs: Vec<Vec<Id>> = self.codecs.iter().map(Codec::roots).collect();
 
-        let mut roots: Vec<&mut [Id]> =
-            vec![&mut self.parents, &mut self.discovered_values, &mut self.current];
+        let mut roots: Vec<&mut [Id]> = vec![
+            &mut self.parents,
+            &mut self.discovered_values,
+            &mut self.current,
+            &mut self.walk_learning.samples,
+        ];
+        roots.extend(self.m.effects.registers.roots());
+        roots.extend(self.instances.iter_mut().flat_map(Instances::roots));
         roots.extend(of_codecs.iter_mut().map(Vec::as_mut_slice));
         roots.extend(
             self.m.memos.iter_mut().filter_map(Memo::clear_unless_constant).map(std::slice::from_mut),

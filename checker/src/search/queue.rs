@@ -11,11 +11,13 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use super::disk::Extent;
 use super::worker::Worker;
 use crate::heap::{Arena, Heap, Id};
-use crate::learned::{Layout, Rows};
+use crate::learned::{Layout, PackedRows, Rows};
 use crate::threads::lock;
 
 /// The memory of a chunk besides its states.
 const CHUNK_BYTES: usize = 320;
+/// Rows with fewer words are not worth packing.
+const MIN_PACKED_WIDTH: usize = 16;
 
 #[derive(Default)]
 pub(super) struct Queue {
@@ -50,6 +52,7 @@ pub(super) enum States {
     Values(Vec<Id>),
     Parcel(Parcel),
     Rows(Rows),
+    Packed(PackedRows),
     /// The bytes of a parcel or of rows.
     Stored(Extent),
 }
@@ -154,8 +157,19 @@ impl States {
         match self {
             Self::Values(ids) => keep(ids, positions, n),
             Self::Rows(rows) => keep(&mut rows.words, positions, rows.width),
-            Self::Parcel(_) | Self::Stored(_) => unreachable!("an expansion builds values or rows"),
+            Self::Parcel(_) | Self::Packed(_) | Self::Stored(_) => {
+                unreachable!("an expansion builds values or rows")
+            }
         }
+    }
+
+    /// Packs wide rows, if that halves them, and then returns their memory.
+    pub(super) fn pack(&mut self) -> Option<usize> {
+        let Self::Rows(rows @ Rows { width: MIN_PACKED_WIDTH.., .. }) = self else { return None };
+        let packed = Some(PackedRows::new(rows)).filter(|it| 2 * it.words.len() < rows.words.len())?;
+        let n_bytes = size_of_val(&packed.words[..]);
+        *self = Self::Packed(packed);
+        Some(n_bytes)
     }
 }
 
@@ -209,7 +223,9 @@ impl Job {
     fn parts(&self) -> impl Iterator<Item = (MutexGuard<'_, States>, Range<usize>)> {
         self.chunks.iter().map(|Chunk { numbers, form, states, .. }| {
             let mut states = lock(states);
-            if let States::Stored(extent) = &*states
+            if let States::Packed(packed) = &*states {
+                *states = States::Rows(packed.unpack());
+            } else if let States::Stored(extent) = &*states
                 && let Some(bytes) = extent.read()
             {
                 *states = if *form == Form::Parcel {

@@ -1,7 +1,5 @@
 //! Rebuilds a trace by generating the successors of its states again, this time with labels.
 
-use std::time::Instant;
-
 use super::Search;
 use super::worker::{Finding, Worker};
 use crate::heap::Id;
@@ -12,13 +10,19 @@ use crate::trace::{Cycle, Label, Step, Trace};
 use crate::value::Value;
 
 /// Identifies a state among the successors of the one before.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq)]
 pub(super) enum Waypoint<'a> {
     /// By the low half of its fingerprint.
     Check(u32),
     State(&'a [Value]),
     /// By its position; the number seeds the random choices in that step.
     Position(usize, u64),
+    /// The same among the successors by one instance of an action.
+    ByInstance {
+        instance: u32,
+        position: u32,
+        random: u64,
+    },
 }
 
 /// The evaluation steps of the first attempt to find a waypoint.
@@ -61,10 +65,10 @@ impl Search<'_> {
         // The search has taken these steps already, and a violation needs its trace even after a limit.
         let limits = Limits { steps: u64::MAX, ..self.options.limits };
         let options = Options { limits, stop: &|| None, ..*self.options };
-        let mut worker = Worker::new(self.model, &options, Instant::now());
+        let first = &self.workers[0];
+        let mut worker =
+            Worker::like(&first.template(), &options, &first.m.effects.registers.export(&first.m.heap));
         worker.m.effects.is_repeating = true;
-        worker.fingerprinter = self.workers[0].fingerprinter.for_another_heap(self.model);
-        worker.m.effects.registers.clone_from(&self.workers[0].m.effects.registers);
         let (n, mut trace, mut states) = (worker.m.n_variables, Trace::default(), Vec::new());
         for (depth, waypoint) in path.iter().enumerate() {
             worker.m.effects.counters.level = depth.max(1);
@@ -103,6 +107,9 @@ impl Worker<'_> {
                     Ok(())
                 }
                 Waypoint::Position(_, random) => self.generate_for_walk(is_initial, random),
+                Waypoint::ByInstance { instance, random, .. } => {
+                    self.generate_by_first(std::iter::once(instance as usize), random).map(drop)
+                }
                 Waypoint::Check(_) | Waypoint::State(_) => self.generate(is_initial),
             };
             self.m.budget.steps = u64::MAX;
@@ -124,6 +131,7 @@ impl Worker<'_> {
         let (position, row) =
             produced.chunks_exact(n + 1).enumerate().find(|(position, row)| match waypoint {
                 Waypoint::Position(wanted, _) => *position == wanted,
+                Waypoint::ByInstance { position: wanted, .. } => *position == wanted as usize,
                 Waypoint::State(wanted) => {
                     wanted.iter().zip(*row).all(|(value, id)| self.m.heap.import(value) == *id)
                 }

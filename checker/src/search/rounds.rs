@@ -6,10 +6,12 @@ use std::time::Duration;
 
 use super::Search;
 use super::expansion::{Expansion, Round};
+use super::guided::Guide;
 use super::learning::Plan;
 use super::worker::{Event, Finding};
 use crate::learned::N_LANES;
 use crate::options::{Limit, Storage};
+use crate::registers::Registers;
 use crate::report::Report;
 
 /// The states of the first job, and the least for which threads divide one.
@@ -40,12 +42,19 @@ impl Search<'_> {
 
         let mut pace =
             Pace { n_successors: JOB_SUCCESSORS / MIN_JOB_STATES, time: Duration::ZERO, n_bytes: 0 };
-        let mut index = 0;
+        let (mut index, mut guide) = (0, Guide::new(&self));
         while !self.ledger.is_over() {
-            let expansions = self.expand_round(index, &pace);
-            pace = Pace::of(&expansions);
-            self.commit_round(expansions);
-            index += 1;
+            let found = guide.take_turn(&mut self, |search, end| {
+                while !search.ledger.is_over() && search.ledger.totals.n_expanded < end {
+                    let expansions = search.expand_round(index, &pace, end);
+                    pace = Pace::of(&expansions);
+                    search.commit_round(expansions);
+                    index += 1;
+                }
+            });
+            if let Some(found) = found {
+                return self.conclude_guided(found);
+            }
         }
 
         let can_save = self.ledger.can_save_at_limit() && disk.failure().is_none();
@@ -68,11 +77,15 @@ impl Search<'_> {
         let initial = self.workers[0].discover_initial(&self.ledger);
         self.ledger.totals.n_other_states = self.workers[0].n_initial;
         self.commit(vec![initial]);
+        self.keep_initial_registers();
         Ok(())
     }
 
-    fn expand_round(&mut self, index: usize, pace: &Pace) -> Vec<Expansion> {
+    /// Expands some of the states before `end`.
+    fn expand_round(&mut self, index: usize, pace: &Pace, end: usize) -> Vec<Expansion> {
+        self.ledger.update_statistics();
         let (mut numbers, n_threads) = (self.ledger.next_states(), self.threads.count);
+        numbers.end = numbers.end.min(end);
         let needs_all = self.large_state == Some(numbers.start);
         if let Some(large) = self.large_state.filter(|it| numbers.contains(it)) {
             numbers.end = large + usize::from(needs_all);
@@ -116,11 +129,6 @@ impl Search<'_> {
     }
 
     fn job_size(&self, pace: &Pace, plan: Option<&Plan>, n_queued: usize) -> usize {
-        // `TLCGet` must see the figures after each state.
-        if self.model.is_sequential {
-            return 1;
-        }
-
         let (unit, mut size) =
             if plan.is_some() { (N_LANES, LEARNED_JOB_STATES) } else { (MIN_JOB_STATES, CLOSURE_JOB_STATES) };
         if plan.is_some() || self.threads.count > 1 {
@@ -149,20 +157,37 @@ impl Search<'_> {
 
         self.postpone_large_state(&mut expansions);
 
+        // The registers of the workers fit only the states between two rounds.
+        let has_registers = self.model.source.side_effects.writes_registers();
+        if has_registers && self.ledger.can_save_at_limit() && self.may_reach_limit(&expansions) {
+            self.save_checkpoint();
+        }
+
         let is_beyond_limit = self.ledger.is_beyond_limit();
         while !expansions.is_empty() && is_beyond_limit == self.ledger.is_beyond_limit() {
             let n_ordinary = self.ledger.n_ordinary(&expansions);
-            if n_ordinary == 0 && self.ledger.can_save_at_limit() && self.ledger.reaches_limit(&expansions[0])
-            {
+            let may_save = n_ordinary == 0 && !has_registers && self.ledger.can_save_at_limit();
+            if may_save && self.ledger.reaches_limit(&expansions[0]) {
                 self.save_checkpoint();
             }
             let rest = expansions.split_off(n_ordinary.max(1));
             self.commit(std::mem::replace(&mut expansions, rest));
         }
 
+        self.registers().for_each(Registers::commit);
         self.ledger.end_round(&self.threads);
+        if !self.ledger.is_over() {
+            self.ledger.event = self.check_periodic().err().map(Event::stateless);
+        }
         if !self.ledger.is_over() && self.ledger.is_checkpoint_due() {
             self.save_checkpoint();
+        }
+    }
+
+    fn may_reach_limit(&self, expansions: &[Expansion]) -> bool {
+        match expansions {
+            [only] => self.ledger.reaches_limit(only),
+            _ => self.ledger.n_ordinary(expansions) < expansions.len(),
         }
     }
 
@@ -178,18 +203,19 @@ impl Search<'_> {
             return;
         };
         let state = Some(if numbers.contains(parent) { *parent } else { numbers.start });
-        if state != self.large_state
-            && self.options.storage.is_some()
-            && self.workers[0].m.effects.overwritten.is_empty()
-        {
-            self.large_state = state;
-            expansions.pop();
+        if state == self.large_state || self.options.storage.is_none() {
+            return;
+        }
+        self.large_state = state;
+        expansions.pop();
+        if self.model.source.side_effects.writes_registers() {
+            expansions.clear();
+            self.registers().for_each(|registers| *registers = registers.committed());
         }
     }
 
     fn commit(&mut self, expansions: Vec<Expansion>) {
         self.ledger.commit(expansions, &mut self.queue, &self.threads);
-        self.workers[0].m.effects.overwritten.clear();
     }
 }
 

@@ -1,52 +1,70 @@
-//! Random walks. Every successor is checked. As in TLC's simulation mode, a step first picks an action, and
-//! then one of its successors inside the constraints.
+//! Random walks. Each takes `walk_steps` on the closures, or in `walk_batches` on a learned diagram.
 //!
 //! A walk depends only on its number, and the results are taken in that order, so they do not depend on the
 //! threads.
 
 use std::ops::Range;
+use std::time::Instant;
 
 use super::cover::Cover;
 use super::ledger::add_counts;
 use super::replay::Waypoint;
 use super::worker::{Finding, Worker};
 use super::{Search, walk_graph};
-use crate::heap::{Id, mix, mix_pair};
-use crate::liveness::Allowance;
-use crate::machine::{Counters, Sampling};
+use crate::heap::{Id, mix_pair};
+use crate::learned::N_LANES;
+use crate::liveness::{Allowance, Edges};
+use crate::machine::Counters;
 use crate::model::Deadlock;
 use crate::options::{Limit, Progress, Walks};
+use crate::registers::Registers;
 use crate::report::{Report, ViolationKind};
 use crate::trace::Trace;
 
-/// The most walks that each of several threads takes before their results are collected.
-const MAX_BATCH: u64 = 256;
+/// The statistics of `TLCGet` are updated after each block of walks, which is this fraction of the earlier walks.
+const BLOCK_DIVISOR: u64 = 16;
+const MAX_BLOCK_WALKS: u64 = 1024;
+/// The walks of one thread that are recorded together have at most about this many steps.
+const MAX_SHARE_STEPS: usize = 1 << 20;
 
 /// The record of one walk.
-#[derive(Default)]
-struct Walk {
-    path: Vec<Waypoint<'static>>,
+#[derive(Clone, Default)]
+pub(super) struct Walk {
+    /// Determines its choices.
+    pub(super) seed: u64,
+    pub(super) path: Vec<Waypoint<'static>>,
     /// The action of each step.
-    actions: Vec<u32>,
+    pub(super) actions: Vec<u32>,
     /// The states that were generated but not taken, and the initial one.
-    n_other_states: u64,
+    pub(super) n_other_states: u64,
     /// For the liveness check: the fingerprint of each state, and the check of each state of a lasso.
-    visited: Vec<u64>,
+    pub(super) visited: Vec<u64>,
     checks: Vec<u32>,
-    is_stuck: bool,
-    finding: Option<Finding>,
+    /// Whether its last state has no successor at all.
+    pub(super) is_stuck: bool,
+    pub(super) finding: Option<Finding>,
+}
+
+impl Walk {
+    pub(super) fn new(seed: u64, number: u64) -> Self {
+        Self { seed: mix_pair(seed, number), ..Self::default() }
+    }
+
+    /// The number that determines its next step.
+    pub(super) fn random(&self) -> u64 {
+        mix_pair(self.seed, self.path.len() as u64)
+    }
 }
 
 impl Search<'_> {
     pub(super) fn walk(mut self, walks: Walks) -> Report {
         self.start_workers();
-        let n_threads = self.threads.count;
         let (mut n_states, mut deadlock, mut last) = (0, None, Walk::default());
         let mut cover = Cover::default();
 
         while self.ledger.totals.n_walks < walks.count && last.finding.is_none() {
             let first = self.ledger.totals.n_walks;
-            let size = if n_threads == 1 { 1 } else { first.clamp(1, MAX_BATCH) * n_threads as u64 };
+            let size = self.n_next_walks();
             for walk in self.take_walks(first..walks.count.min(first.saturating_add(size)), walks.seed) {
                 n_states += walk.path.len();
                 self.record(&walk);
@@ -70,10 +88,20 @@ impl Search<'_> {
                 }
             }
             (self.options.progress)(Progress { n_states, ..self.ledger.progress() });
+
+            self.registers().for_each(Registers::commit);
+            last.finding = last.finding.or_else(|| match self.check_periodic().err()? {
+                // As in TLC, that is how a simulation ends itself.
+                Finding::Violated(..) => Some(Finding::Limit(Limit::Exit)),
+                finding @ (Finding::Error(_) | Finding::Limit(_) | Finding::Lasso(_)) => Some(finding),
+            });
         }
 
         for worker in &self.workers {
             add_counts(&mut self.ledger.witnessed, &worker.found.witnessed);
+            self.learning.n_learned += worker.walk_learning.n_learned;
+            self.learning.n_audited += worker.walk_learning.n_audited;
+            self.learning.n_layouts += worker.walk_learning.n_layouts;
         }
 
         let trace = match &last.finding {
@@ -86,6 +114,26 @@ impl Search<'_> {
             last.finding.or_else(|| self.model.liveness.as_ref().err().cloned().map(Finding::Error));
         let walks = cover.into_paths().iter().map(|path| self.replay(path)).collect();
         Report { n_states, deadlock, walks, ..self.report(finding, trace) }
+    }
+
+    /// The number of walks that are taken before their results are collected.
+    fn n_next_walks(&self) -> u64 {
+        let (totals, n_threads) = (&self.ledger.totals, self.threads.count as u64);
+        if self.model.source.side_effects.reads_statistics {
+            return (totals.n_walks / BLOCK_DIVISOR).clamp(1, MAX_BLOCK_WALKS);
+        }
+        let may_batch = self.workers[0].may_batch_walks();
+        if n_threads == 1 && !may_batch {
+            return 1;
+        }
+
+        let most = (MAX_SHARE_STEPS / totals.depth.max(1)).clamp(1, N_LANES) as u64;
+        n_threads
+            * if may_batch && self.options.learning.is_forced() {
+                most
+            } else {
+                totals.n_walks.clamp(1, most)
+            }
     }
 
     fn record(&mut self, walk: &Walk) {
@@ -101,52 +149,77 @@ impl Search<'_> {
         let (counters, share) =
             (self.ledger.counters(), (numbers.end - numbers.start).div_ceil(self.workers.len() as u64));
         let take = |worker: &mut Worker<'_>| {
-            let mut taken: Vec<Walk> = Vec::new();
-            for number in numbers.clone().skip(worker.index * share as usize).take(share as usize) {
-                if taken.last().is_some_and(|it| it.finding.is_some()) {
-                    break;
-                }
-                worker.m.effects.counters = Counters { walks: number + 1, ..counters };
-                taken.push(worker.take_walk(number, mix_pair(seed, number)));
-            }
-            taken
+            let first = numbers.start + worker.index as u64 * share;
+            worker.take_walks(first..numbers.end.min(first + share), seed, counters)
         };
-
         self.threads.each(self.workers.iter_mut(), take).into_iter().flatten().collect()
     }
 }
 
 impl Worker<'_> {
-    fn take_walk(&mut self, number: u64, seed: u64) -> Walk {
-        let mut walk = Walk::default();
-        self.allow_garbage(0);
-        self.found.edges = crate::liveness::Edges::default();
-
-        let result = self.start(number, seed, &mut walk).and_then(|has_state| {
-            while has_state
-                && walk.path.len() <= self.options.limits.depth
-                && self.advance(seed, &mut walk)?
-            {}
-            if walk.is_stuck && matches!(self.model.task.deadlock, Deadlock::Forbid(_)) {
-                return Err(Finding::Violated(ViolationKind::Deadlock, 0));
+    fn take_walks(&mut self, mut numbers: Range<u64>, seed: u64, counters: Counters) -> Vec<Walk> {
+        let mut taken: Vec<Walk> = Vec::new();
+        while !numbers.is_empty() && taken.last().is_none_or(|it| it.finding.is_none()) {
+            self.allow_garbage(self.walk_learning.n_steps());
+            if let Some(walks) = self.take_batch(numbers.clone(), seed) {
+                numbers.start += walks.len() as u64;
+                taken.extend(walks);
+                continue;
             }
-            let Some(liveness) = self.model.liveness().filter(|_| has_state) else { return Ok(()) };
 
-            self.successors.clear();
-            self.record_edges(liveness, &[])?;
-            let allowance = Allowance { n_bytes: self.options.limits.memory, stop: self.options.stop };
-            walk_graph::find_lasso(liveness, &walk.visited, &self.found.edges, allowance, &mut walk.checks)
-        });
-        Walk { finding: result.err(), ..walk }
+            self.m.effects.counters = Counters { walks: numbers.start + 1, ..counters };
+            let mut walk = Walk::new(seed, numbers.start);
+            match self.start(numbers.start, &mut walk) {
+                Ok(true) => self.complete(&mut walk),
+                result => walk.finding = result.err(),
+            }
+            taken.push(walk);
+            numbers.start += 1;
+        }
+        taken
+    }
+
+    /// Takes the remaining steps of a walk on the closures, from [`Self::current`].
+    pub(super) fn complete(&mut self, walk: &mut Walk) {
+        let (started, n_before) = (Instant::now(), walk.path.len());
+        walk.finding = self.take_steps(walk).and_then(|()| self.check_end(walk)).err();
+        self.walk_learning.record_closures(started.elapsed(), walk.path.len() + 1 - n_before);
+    }
+
+    fn take_steps(&mut self, walk: &mut Walk) -> Result<(), Finding> {
+        self.found.edges = Edges::default();
+        while walk.path.len() <= self.options.limits.depth {
+            self.collect_garbage();
+            if !self.advance(walk)? {
+                break;
+            }
+            self.walk_learning.offer_sample(&self.current);
+        }
+        Ok(())
+    }
+
+    /// Checks for a deadlock and for a lasso.
+    pub(super) fn check_end(&mut self, walk: &mut Walk) -> Result<(), Finding> {
+        if walk.is_stuck && matches!(self.model.task.deadlock, Deadlock::Forbid(_)) {
+            return Err(Finding::Violated(ViolationKind::Deadlock, 0));
+        }
+        let Some(liveness) = self.model.liveness() else { return Ok(()) };
+
+        self.successors.clear();
+        self.record_edges(liveness, &[])?;
+        let allowance = Allowance { n_bytes: self.options.limits.memory, stop: self.options.stop };
+        walk_graph::find_lasso(liveness, &walk.visited, &self.found.edges, allowance, &mut walk.checks)
     }
 
     /// Picks an initial state, if there is one. They are the same in every walk, so they are generated once
     /// and kept in `parents`, each with its position.
-    fn start(&mut self, number: u64, seed: u64, walk: &mut Walk) -> Result<bool, Finding> {
+    pub(super) fn start(&mut self, number: u64, walk: &mut Walk) -> Result<bool, Finding> {
         let n = self.m.n_variables;
         (self.m.effects.counters.level, self.m.effects.walk) = (1, 0);
         if self.parents.is_empty() {
-            let (produced, inside) = self.checked_successors(walk, 0)?;
+            self.generate_for_walk(true, 0)?;
+            let inside = self.check_produced(walk, |position| Waypoint::Position(position, 0))?;
+            let produced = std::mem::take(&mut self.m.produced);
             walk.n_other_states = if number == 0 { (produced.len() / (n + 1)) as u64 } else { 0 };
             for position in inside {
                 self.parents.extend_from_slice(&produced[position * (n + 1)..][..n]);
@@ -155,7 +228,7 @@ impl Worker<'_> {
         }
 
         let n_initial = self.parents.len() / (n + 1);
-        let Some(row) = self.parents.chunks_exact(n + 1).nth(mix_pair(seed, 0) as usize % n_initial.max(1))
+        let Some(row) = self.parents.chunks_exact(n + 1).nth(walk.random() as usize % n_initial.max(1))
         else {
             return Ok(false);
         };
@@ -165,78 +238,5 @@ impl Worker<'_> {
             walk.visited.push(self.fingerprint(&self.current.clone())?);
         }
         Ok(true)
-    }
-
-    /// Takes a step, if there is one.
-    fn advance(&mut self, seed: u64, walk: &mut Walk) -> Result<bool, Finding> {
-        let (n, random, liveness) =
-            (self.m.n_variables, mix_pair(seed, walk.path.len() as u64), self.model.liveness());
-        self.m.tick().map_err(|_| self.limit())?;
-        self.collect_garbage();
-        self.m.effects.counters.level = walk.path.len();
-
-        let (produced, mut inside) = self.checked_successors(walk, random)?;
-        walk.is_stuck = produced.is_empty();
-        walk.n_other_states += (produced.len() / (n + 1)) as u64 - u64::from(!inside.is_empty());
-        let action_of = |position: &usize| produced[position * (n + 1) + n].0;
-        let mut actions: Vec<u32> = inside.iter().map(action_of).collect();
-        actions.sort_unstable();
-        actions.dedup();
-        let Some(&action) = actions.get(random as usize % actions.len().max(1)) else { return Ok(false) };
-
-        inside.retain(|position| action_of(position) == action);
-        let position = inside[mix(random) as usize % inside.len()];
-        let state = &produced[position * (n + 1)..][..n];
-        if let Some(liveness) = liveness {
-            let fingerprint = self.fingerprint(state)?;
-            self.successors = vec![(position, fingerprint)];
-            self.record_edges(liveness, &produced)?;
-            walk.visited.push(fingerprint);
-        }
-
-        walk.path.push(Waypoint::Position(position, random));
-        walk.actions.push(action);
-        self.current = state.to_vec();
-        Ok(true)
-    }
-
-    /// Generates the states among which a walk chooses.
-    pub(super) fn generate_for_walk(&mut self, is_initial: bool, random: u64) -> Result<(), Finding> {
-        // A loop can be repeated only if the draws in a state are the same at each visit.
-        self.m.effects.walk = if self.model.liveness().is_some() { 0 } else { random };
-
-        if self.options.samples_steps && !is_initial {
-            self.m.sampling = Some(Sampling { random, n_wanted: 1, action: None });
-            let result = self.generate(false);
-            self.m.sampling = None;
-            // A sample omits stuttering steps and most of a large set, so an empty one shows no deadlock.
-            if result.is_err() || !self.m.produced.is_empty() {
-                return result;
-            }
-        }
-        self.generate(is_initial)
-    }
-
-    /// Generates and checks the states that may come next. Returns them, and the positions of those that
-    /// satisfy the constraints.
-    fn checked_successors(&mut self, walk: &mut Walk, random: u64) -> Result<(Vec<Id>, Vec<usize>), Finding> {
-        let (n, is_initial) = (self.m.n_variables, walk.path.is_empty());
-        self.generate_for_walk(is_initial, random)?;
-        let produced = std::mem::take(&mut self.m.produced);
-
-        let mut inside = Vec::new();
-        for (position, row) in produced.chunks_exact(n + 1).enumerate() {
-            self.m.effects.counters.generated += 1;
-            let checked = self
-                .check(&row[..n], is_initial, true)
-                .and_then(|()| self.is_in_model(&row[..n], is_initial));
-            if checked.inspect_err(|_| walk.path.push(Waypoint::Position(position, random)))? {
-                inside.push(position);
-            }
-        }
-        if self.m.effects.wants_exit {
-            return Err(Finding::Limit(Limit::Exit));
-        }
-        Ok((produced, inside))
     }
 }

@@ -2,7 +2,7 @@
 //! order in which TLC does.
 
 use std::collections::VecDeque;
-use std::sync::{Mutex, Weak};
+use std::sync::{Arc, Mutex, Weak};
 use std::time::Instant;
 
 use lang::source::Span;
@@ -14,15 +14,18 @@ use super::ledger::Passed;
 use super::queue::States;
 use super::seen::Seen;
 use super::table::Recent;
+use super::walk_batches::WalkLearning;
+use super::walk_steps::Instances;
 use crate::compile::Operand;
 use crate::fingerprint::Fingerprinter;
-use crate::heap::{Id, Symmetry};
+use crate::heap::{Id, OrbitHash, Symmetry};
 use crate::learned::{Codec, Diagram};
 use crate::liveness::Lasso;
-use crate::machine::{Budget, Failure, Machine, Witness};
+use crate::machine::{Budget, Eval, Failure, Machine, Witness};
 use crate::model::description::SearchCounts;
 use crate::model::{Deadlock, Model};
 use crate::options::{Arrival, Fallback, Limit, Options};
+use crate::registers::{Exported, Registers};
 use crate::report::{ErrorKind, EvaluationError, ViolationKind};
 use crate::trace::Label;
 use crate::value::Value;
@@ -65,6 +68,8 @@ pub(super) struct Worker<'a> {
     pub(super) options: &'a Options<'a>,
     pub(super) fallback: Option<&'a dyn Fallback>,
     pub(super) fingerprinter: Fingerprinter,
+    /// Whether it records the edges that a liveness check needs.
+    pub(super) checks_liveness: bool,
     /// The queued states whose values are in its heap.
     pub(super) held: VecDeque<Weak<Mutex<States>>>,
     /// The variables of the states in the job that is being expanded.
@@ -96,15 +101,37 @@ pub(super) struct Worker<'a> {
     pub(super) current: Vec<Id>,
     /// The result of [`Self::prefetch`].
     pub(super) fingerprints: Vec<u64>,
+    /// For random walks: the instances of the actions once they are needed, and the use of diagrams.
+    pub(super) instances: Option<Instances>,
+    pub(super) walk_learning: WalkLearning,
+}
+
+/// The effects of a worker before an evaluation that is no part of the search.
+pub(super) struct SavedEffects {
+    is_repeating: bool,
+    wants_exit: bool,
+    registers: Registers,
+    witnessed: Vec<u64>,
+}
+
+/// What the workers of a search have in common.
+pub(super) struct Template<'a> {
+    model: &'a Model,
+    started: Instant,
+    seed: u64,
+    symmetry: Option<Arc<Symmetry>>,
+    depths: Option<Vec<usize>>,
 }
 
 impl<'a> Worker<'a> {
-    pub(super) fn new(model: &'a Model, options: &'a Options<'a>, started: Instant) -> Self {
+    /// A worker whose fingerprints have this seed.
+    pub(super) fn new(model: &'a Model, options: &'a Options<'a>, started: Instant, seed: u64) -> Self {
         let mut m = model.machine(Budget {
             steps: options.limits.steps,
             bytes: options.limits.memory,
             stop: options.stop,
         });
+        m.heap.reseed(seed);
         (m.effects.started, m.print) = (Some(started), options.print);
         Self {
             n_live_bytes: m.heap.n_used_bytes(),
@@ -115,6 +142,7 @@ impl<'a> Worker<'a> {
             index: 0,
             fallback: options.fallback,
             fingerprinter: Fingerprinter::default(),
+            checks_liveness: true,
             held: VecDeque::new(),
             parents: Vec::new(),
             last_job: (0, 0),
@@ -131,7 +159,46 @@ impl<'a> Worker<'a> {
             fallback_labels: Vec::new(),
             current: Vec::new(),
             fingerprints: Vec::new(),
+            instances: None,
+            walk_learning: WalkLearning::default(),
         }
+    }
+
+    pub(super) fn template(&self) -> Template<'a> {
+        Template {
+            model: self.model,
+            started: self.m.effects.started.expect("a worker has started"),
+            seed: self.m.heap.arena.seed,
+            symmetry: self.fingerprinter.symmetry.clone(),
+            depths: self.fingerprinter.depths(),
+        }
+    }
+
+    /// A worker with these registers that computes the same fingerprints as the one of the template.
+    pub(super) fn like(template: &Template<'a>, options: &'a Options<'a>, registers: &Exported) -> Self {
+        let Template { model, started, seed, symmetry, depths } = template;
+        let mut worker = Self::new(model, options, *started, *seed);
+        worker.fingerprinter = Fingerprinter::new(model, symmetry.clone(), depths.clone());
+        worker.m.effects.registers = Registers::import(&mut worker.m.heap, registers);
+        worker
+    }
+
+    /// Begins an evaluation that is no part of the search, and so must leave no effects and no counts. No garbage may
+    /// be collected until [`Self::resume_effects`].
+    pub(super) fn suspend_effects(&mut self) -> SavedEffects {
+        let effects = &mut self.m.effects;
+        SavedEffects {
+            is_repeating: std::mem::replace(&mut effects.is_repeating, true),
+            wants_exit: effects.wants_exit,
+            registers: effects.registers.clone(),
+            witnessed: self.found.witnessed.clone(),
+        }
+    }
+
+    pub(super) fn resume_effects(&mut self, saved: SavedEffects) {
+        let effects = &mut self.m.effects;
+        (effects.is_repeating, effects.wants_exit) = (saved.is_repeating, saved.wants_exit);
+        (effects.registers, self.found.witnessed) = (saved.registers, saved.witnessed);
     }
 
     /// The finding for the failure that the machine has recorded.
@@ -141,7 +208,7 @@ impl<'a> Worker<'a> {
     }
 
     #[inline]
-    fn test(&mut self, formula: &Operand) -> Result<bool, Finding> {
+    pub(super) fn test(&mut self, formula: &Operand) -> Result<bool, Finding> {
         formula.test(&mut self.m).map_err(|_| self.failure(formula.span))
     }
 
@@ -185,9 +252,9 @@ impl<'a> Worker<'a> {
         result
     }
 
-    pub(super) fn symmetry(&mut self) -> Result<Option<Symmetry>, Finding> {
+    pub(super) fn symmetry(&mut self, hash: OrbitHash) -> Result<Option<Symmetry>, Finding> {
         let Some(code) = &self.model.code.symmetry else { return Ok(None) };
-        self.model.symmetry(&mut self.m).map_err(|_| self.failure(code.span))
+        self.model.symmetry(&mut self.m, hash).map_err(|_| self.failure(code.span))
     }
 
     pub(super) fn export(&self, state: &[Id]) -> Vec<Value> {
@@ -197,14 +264,23 @@ impl<'a> Worker<'a> {
     /// Puts the successors of [`Self::current`], or the initial states, into [`Machine::produced`]. After a
     /// failure, the states that were produced before it are there.
     pub(super) fn generate(&mut self, is_initial: bool) -> Result<(), Finding> {
-        let (Some([init, next]), Some(behavior)) = (&self.model.generators, &self.model.task.behavior) else {
-            return Ok(());
-        };
+        let Some([init, next]) = &self.model.generators else { return Ok(()) };
+        self.generate_with(is_initial, |this| if is_initial { init(&mut this.m) } else { next(&mut this.m) })
+    }
+
+    /// Does the same with the code for some of these states.
+    #[inline]
+    pub(super) fn generate_with(
+        &mut self,
+        is_initial: bool,
+        code: impl FnOnce(&mut Self) -> Eval<bool>,
+    ) -> Result<(), Finding> {
+        let behavior = self.model.task.behavior.as_ref().expect("there are states");
         let n = self.m.n_variables;
         self.m.produced.clear();
         self.fallback_labels.clear();
         self.m.registers[..2 * n].fill(Id::UNSET);
-        let (code, span) = if is_initial { (init, behavior.init.span) } else { (next, behavior.next.span) };
+        let span = if is_initial { behavior.init.span } else { behavior.next.span };
         if !is_initial {
             self.m.registers[..n].copy_from_slice(&self.current);
         }
@@ -212,8 +288,7 @@ impl<'a> Worker<'a> {
         // As in TLC, the level is 0 until there is a state.
         let level = self.m.effects.counters.level;
         (self.m.effects.counters.level, self.m.n_initial) = (if is_initial { 0 } else { level }, 0);
-        let mut result =
-            self.m.tick().and_then(|()| code(&mut self.m)).map(drop).map_err(|_| self.failure(span));
+        let mut result = self.m.tick().and_then(|()| code(self)).map(drop).map_err(|_| self.failure(span));
         self.m.effects.counters.level = level;
 
         if let Some(row) = self.m.produced.chunks_exact(n + 1).position(|row| row[..n].contains(&Id::UNSET)) {
@@ -374,7 +449,7 @@ impl<'a> Worker<'a> {
         let generated = self.generate(is_initial);
         let witnesses = self.m.witnesses.take();
         let produced = std::mem::take(&mut self.m.produced);
-        let liveness = self.model.liveness().filter(|_| !is_initial);
+        let liveness = self.model.liveness().filter(|_| !is_initial && self.checks_liveness);
         self.successors.clear();
 
         for (position, row) in produced.chunks_exact(n + 1).enumerate() {

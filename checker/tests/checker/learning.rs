@@ -34,7 +34,7 @@ Others == <<s, n, g>>
 Derived == <<x % 2, f, Cardinality(s)>>
 ";
 
-fn random_model(seed: usize) -> (Model, String) {
+pub(crate) fn random_model(seed: usize) -> (Model, String) {
     let mut generator = Generator::new(seed as u64, &VARIABLES);
     generator.mixes_kinds = seed % 4 == 3;
     let mut body = format!("{PRELUDE}{SYSTEM}");
@@ -48,10 +48,13 @@ fn random_model(seed: usize) -> (Model, String) {
 
     let [action, first, second] = ['A', 'B', 'B'].map(|kind| generator.expression(kind, 3));
     let value = generator.value(2);
+    let composed = ["FALSE", r"(A0 \cdot A2)", "Repeat(2)", r"(A3 \cdot (Stir \cdot A1))", "FALSE"][seed % 5];
     write!(
         body,
         r"A3 == {action} /\ UNCHANGED <<p, q, m, n, f, r, g, h>>
-Spec == Init /\ [][Stir \/ A0 \/ A1 \/ A2 \/ A3]_vars /\ WF_vars(A0) /\ SF_vars(A1) /\ WF_vars(A3)
+RECURSIVE Repeat(_)
+Repeat(k) == IF k = 0 THEN A1 ELSE Repeat(k - 1) \/ (k = x /\ A0)
+Spec == Init /\ [][Stir \/ A0 \/ A1 \/ A2 \/ A3 \/ {composed}]_vars /\ WF_vars(A0) /\ SF_vars(A1) /\ WF_vars(A3)
 Small == Len(q) < 6 /\ Cardinality(s) < 9 /\ x \in -9..9 /\ (x < 3 \/ {first})
 Inv == Len(q) < 3 \/ {second}
 Calm == x' > 2 \/ ({value})' = {value} \/ {second}
@@ -169,7 +172,7 @@ fn each_line_is_printed_once() {
     let print = |line: &str| printed.lock().unwrap().push(line.to_owned());
 
     let report = check(&model, &Options { print: &print, learning: Learning::Always, ..Options::default() });
-    assert_eq!((printed.into_inner().unwrap(), report.effort.n_learned), (vec!["4".to_owned()], 9));
+    assert_eq!((printed.into_inner().unwrap(), report.effort.n_learned), (vec!["4".to_owned()], 10));
 }
 
 /// The entries of a set that is looked up by a slot come from several values, and must be merged before a

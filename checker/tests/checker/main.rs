@@ -3,11 +3,15 @@
 #![allow(clippy::unwrap_used, reason = "test helpers fail by panicking")]
 
 mod differential;
+mod effects;
 mod generator;
+mod guided;
 mod learning;
 mod liveness;
 mod semantics;
 mod storage;
+mod symmetry;
+mod walks;
 
 use checker::{Effort, Learning, Model, Named, Options, Report, Settings, Task, check};
 use lang::ast;

@@ -37,7 +37,7 @@ pub struct ModelCheck {
     /// Take N random walks instead of searching every state
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     pub walks: Option<u64>,
-    /// In each step of a walk, generate and check one random successor instead of all
+    /// In each step of a walk, generate and check one random successor, not all by one action
     #[arg(long, requires = "walks")]
     pub sample_steps: bool,
     /// Write each walk to a file whose name begins with PREFIX, as TLC does
@@ -46,6 +46,15 @@ pub struct ModelCheck {
     /// Search depth-first, on one thread; a trace is then no shortest one
     #[arg(long, conflicts_with_all = ["walks", "unroll", "depth", "checkpoint", "resume"])]
     pub depth_first: bool,
+    /// Only search for deep violations, on one thread: expand rare kinds of states first
+    #[arg(long, conflicts_with_all = ["walks", "unroll", "depth", "checkpoint", "resume", "depth_first", "continues"])]
+    pub guided: bool,
+    /// For the guided search: states are of one kind if this operator has the same value in them
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["walks", "unroll", "depth_first", "breadth_first"])]
+    pub cell: Option<String>,
+    /// Only search breadth-first, so that a trace is a shortest one; by default a large search is partly guided
+    #[arg(long, conflicts_with_all = ["walks", "unroll", "depth_first", "guided"])]
+    pub breadth_first: bool,
     /// Explore at most D steps from an initial state; default for walks: 100
     #[arg(long, value_name = "D")]
     pub depth: Option<usize>,
@@ -55,6 +64,9 @@ pub struct ModelCheck {
     /// Seed for the random walks, `RandomElement` and `RandomSubset`
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub seed: u64,
+    /// Use another fingerprint function, so that other states collide
+    #[arg(long, value_name = "N", default_value_t = 0, conflicts_with_all = ["walks", "unroll"])]
+    pub fingerprint_seed: u64,
     /// Give up after N states
     #[arg(long, value_name = "N", default_value_t = 50_000_000)]
     pub max_states: usize,

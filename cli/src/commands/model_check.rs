@@ -28,13 +28,15 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use checker::{Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Traversal, Walks};
+use checker::{
+    Confirmation, ErrorKind, Limit, Limits, Model, Outcome, Progress, Report, Stepping, Traversal, Walks,
+};
 use engine::configuration::module_path;
 use engine::exit::ExitStatus;
 use engine::load::{LoadedModule, load_configured};
 use engine::stop::Reason;
 use lang::diag::{Diagnostic, Severity};
-use lang::source::SourceMap;
+use lang::source::{SourceMap, Span};
 use refute::UnrollResult;
 use report::text::{Style, render_diagnostics};
 
@@ -48,6 +50,10 @@ use crate::supervisor::Supervisor;
 const WALK_DEPTH: usize = 100;
 /// The time between two updates of the progress line.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+/// The time between two evaluations of the formula under `_PERIODIC`.
+const PERIOD: Duration = Duration::from_secs(10);
+/// With fewer states, the speed of a search is not worth a remark.
+const LONG_SEARCH_STATES: usize = 10_000;
 /// The memory of the process besides a large search.
 const PROGRAM_BYTES: usize = 64 << 20;
 
@@ -166,6 +172,7 @@ fn search(
         return Ok(Err(SetupErrors { sources: loaded.sources, errors: loaded.diagnostics }));
     }
     let configured_options = [
+        ("--cell", args.cell.is_some()),
         ("--checkpoint", args.checkpoint.is_some()),
         ("--continue", args.continues),
         ("--deadlock", args.deadlock.is_some()),
@@ -209,8 +216,11 @@ fn search(
             .map_or_else(|| thread::available_parallelism().map_or(1, std::num::NonZero::get), usize::from),
         walks: args.walks.map(|count| Walks { count, seed: args.seed }),
         keeps_walks: args.tests.is_some() || args.itf.is_some() || args.format == TraceFormat::Itf,
-        samples_steps: args.sample_steps,
-        traversal: if args.depth_first { Traversal::DepthFirst } else { Traversal::BreadthFirst },
+        stepping: stepping(args),
+        traversal: traversal(args),
+        allows_races: args.jobs.is_some(),
+        fingerprint_seed: args.fingerprint_seed,
+        period: PERIOD,
         stop: &stop,
         progress: listeners.progress,
         print: listeners.print,
@@ -226,6 +236,27 @@ fn search(
             typed::check(loaded, request)
         }
     })
+}
+
+fn stepping(args: &ModelCheck) -> Stepping {
+    match (args.sample_steps, &args.tests) {
+        (true, _) => Stepping::Sampled,
+        // An action with few instances would be rare in the test cases.
+        (false, Some(_)) => Stepping::All,
+        (false, None) => Stepping::Instance,
+    }
+}
+
+fn traversal(args: &ModelCheck) -> Traversal {
+    if args.depth_first {
+        Traversal::DepthFirst
+    } else if args.guided {
+        Traversal::Guided
+    } else if args.breadth_first {
+        Traversal::BreadthFirst
+    } else {
+        Traversal::Mixed
+    }
 }
 
 /// The bytes for the search itself. The program needs some of the megabytes, and the allocator wastes a part.
@@ -277,6 +308,31 @@ impl ModelCheckResult {
             TraceFormat::Itf => self.itf_text()?,
         };
         Ok(Output { text, status: summary.status })
+    }
+
+    /// The probability of a collision of fingerprints, if a search has compared any and relies on them.
+    fn collision_probability(&self, args: &ModelCheck) -> Option<f64> {
+        let is_relevant = args.walks.is_none()
+            && self.unrolled.is_none()
+            && self.model.task().behavior.is_some()
+            && matches!(self.report.outcome, Outcome::Complete | Outcome::Stopped(_));
+        is_relevant.then(|| self.report.collision_probability())
+    }
+
+    /// For a long search, one line for each place in the model that has slowed it.
+    fn slowdowns(&self) -> Vec<String> {
+        let effort = self.report.effort;
+        let place = |span: Span| {
+            format!("line {} of {}", self.sources.line_col(span).0, self.sources.files[span.file].name)
+        };
+        let causes = [
+            (effort.needs_one_thread, "without `-j`, the search took one thread"),
+            (effort.needs_closures, "states were evaluated one by one"),
+        ];
+        let line = |(span, effect): (Option<Span>, &str)| {
+            Some(format!("{effect}, because of the side effect or the register at {}", place(span?)))
+        };
+        causes.into_iter().filter(|_| self.report.n_states >= LONG_SEARCH_STATES).filter_map(line).collect()
     }
 
     /// The names of the formulas that are checked.

@@ -13,7 +13,7 @@ use budget::clock::Stopwatch;
 pub(super) use checker::Value;
 use checker::{
     Confirmation, ErrorKind, Limit, Limits, Model, Named, Options, Order, Outcome, Report, Stepper, Storage,
-    Task, Violation, ViolationKind, Walks,
+    Task, Traversal, Violation, ViolationKind, Walks,
 };
 use lang::config::Config;
 use lang::diag::{Code, Diagnostic};
@@ -36,9 +36,12 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 /// That of the random walks that follow an incomplete check, since a breadth-first search sees only short traces.
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
+/// That of the guided search that follows them. After a longer check, it has a fraction of that check's budget.
+const GUIDED: Limits = Limits { states: 20_000, steps: BRIEF.steps / 4, ..BRIEF };
+const GUIDED_DIVISOR: u8 = 8;
 /// The processor time of the check, for work that the budget does not count, such as a large symmetry group.
 const TIME_LIMIT: Duration = Duration::from_secs(5);
-/// That of the check and the walks together. It is longer, so that a slow check does not leave the walks out.
+/// That of the check and the deeper searches together. It is longer, so that a slow check does not leave them out.
 const TIME_LIMIT_WITH_WALKS: Duration = Duration::from_secs(6);
 /// Divides the brief budgets, where a run checks many models.
 pub(super) const SHORT_DIVISOR: u8 = 10;
@@ -115,7 +118,12 @@ pub(super) fn check_within(
         &Options { limits, stop: &limit, storage: Some(storage), ..Options::default() },
     );
     Work::State.charge(report.n_states as u64);
-    result_of(model, &report)
+    let limits = Limits {
+        states: limits.states / usize::from(GUIDED_DIVISOR),
+        steps: limits.steps / u64::from(GUIDED_DIVISOR),
+        ..limits
+    };
+    result_of(model, &or_guided(model, report, &Options { limits, stop: &limit, ..Options::default() }))
 }
 
 /// The result of a search, as the prover sees it.
@@ -303,7 +311,7 @@ fn time_limit(allowed: Duration, stop: &Stop) -> impl Fn() -> Option<Limit> + Sy
     }
 }
 
-/// Searches breadth-first, and then by random walks if states remain. All budgets are divided by `divisor`.
+/// Searches breadth-first, and if states remain by random walks and with guidance. All budgets are divided by `divisor`.
 pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
     explore_with(model, divisor, None, stop)
 }
@@ -337,7 +345,23 @@ fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop:
     }
 
     report.coverage.extend(deep.coverage);
-    report
+    or_guided(model, report, &Options { limits: divided(GUIDED), stop: &total_limit, ..options })
+}
+
+/// If a search has reached a limit, the violation that a guided search finds, and otherwise the same report.
+fn or_guided(model: &Model, report: Report, options: &Options<'_>) -> Report {
+    if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory))
+        || !model.suits_guidance()
+    {
+        return report;
+    }
+    let deep = checker::check(model, &Options { traversal: Traversal::Guided, ..*options });
+    Work::State.charge(deep.n_states as u64);
+    if deep.is_trace_guided && matches!(deep.outcome, Outcome::Violation(_)) {
+        Report { n_states: report.n_states, ..deep }
+    } else {
+        report
+    }
 }
 
 fn diagnostics_with_traces(model: &Model, report: &Report) -> Vec<Diagnostic> {

@@ -172,7 +172,8 @@ impl Parser {
                 }
                 Ok(())
             }
-            "_PERIODIC" | "_RL_REWARD" => {
+            "_PERIODIC" => self.single(keyword, |config| &mut config.periodic),
+            "_RL_REWARD" => {
                 let message = format!("`{}` is not supported", keyword.text);
                 let error = invalid(message, keyword.span, "an experimental keyword of TLC");
                 Err(error.help("remove this line").into())
@@ -428,7 +429,7 @@ mod tests {
             ("CONSTANT S = {1", "expected `,` or `}`"),
             ("CHECK_DEADLOCK no", "expected `TRUE` or `FALSE`"),
             ("INVARIANT A (* B", "found `(*`"),
-            ("_PERIODIC P", "not supported"),
+            ("_RL_REWARD P", "not supported"),
         ] {
             let found = parsed(text).diagnostics;
             assert!(found.len() == 1 && found[0].message.contains(message), "{text}: {found:?}");

@@ -45,15 +45,10 @@ impl Search<'_> {
         let FirstHeader { symbols, n_states, mut totals, graph, parcels, witnessed, registers, bounded } =
             postcard::from_bytes(header).map_err(io::Error::other)?;
         totals.passed.iter_mut().for_each(|it| widen(&mut it.parent));
-        self.restore_header(Header {
-            symbols,
-            depths: None,
-            n_states,
-            totals,
-            witnessed,
-            registers,
-            bounded,
-        })?;
+        self.restore_header(
+            Header { symbols, depths: None, n_states, totals, witnessed, registers, bounded },
+            None,
+        )?;
         self.ledger.graph = graph;
 
         for _ in 0..n_states.div_ceil(RECORD_FINGERPRINTS) {

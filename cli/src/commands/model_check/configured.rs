@@ -144,6 +144,12 @@ pub(super) fn compile(
         (Some(DeadlockPolicy::Error), Deadlock::Warn, Some(behavior)) => Deadlock::Forbid(behavior.next.span),
         (_, configured, _) => configured,
     };
+    if let Some(name) = &args.cell {
+        let Some(cell) = module.names.get(name).filter(|it| it.level <= Level::State) else {
+            bail!("`--cell {name}`: no state function without parameters has this name");
+        };
+        task.cell = Some(cell.clone());
+    }
     settings.configuration = search_configuration(args, task.deadlock);
 
     Ok(match apply_check_option(&mut task, &mut module, args)? {
@@ -159,6 +165,8 @@ fn search_configuration(args: &ModelCheck, deadlock: Deadlock) -> Vec<(&'static 
         ("deadlock", Bool(deadlock != Deadlock::Allow)),
         ("seed", Str(args.seed.cast_signed().to_string())),
     ];
+    fields.push(("fingerprint", Str(args.fingerprint_seed.to_string())));
+    fields.extend(args.jobs.map(|n_workers| ("worker", Int(n_workers.into()))));
     if let Some(n_walks) = args.walks {
         // TLC has -1 for no limit.
         let depth = i64::try_from(args.depth.unwrap_or(WALK_DEPTH)).unwrap_or(-1);

@@ -31,6 +31,12 @@ pub(crate) struct Report<'a> {
     depth: usize,
     /// The order of the symmetry group.
     permutations: usize,
+    /// An estimate of the probability that a collision of fingerprints hid a state; none after a violation or walks.
+    collision_probability: Option<f64>,
+    /// The places in the model that slowed a long search.
+    slowdowns: Vec<String>,
+    /// Whether a guided search found the trace, so that there may be a shorter one.
+    trace_is_guided: bool,
     /// How often each action was fired.
     actions: BTreeMap<&'a str, u64>,
     /// Names of the formulas that were checked.
@@ -169,6 +175,9 @@ pub(super) fn render(summary: &Summary<'_>) -> serde_json::Result<String> {
         transitions: report.n_transitions,
         depth: report.depth,
         permutations: report.n_permutations,
+        collision_probability: checked.collision_probability(args),
+        slowdowns: checked.slowdowns(),
+        trace_is_guided: report.is_trace_guided,
         actions,
         checked: checked.checked_names(),
         not_evaluated: checked.not_evaluated.iter().map(String::as_str).collect(),

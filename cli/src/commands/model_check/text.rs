@@ -14,6 +14,8 @@ use super::{ModelCheckResult, Summary};
 
 /// Values of constants are truncated to this length.
 const MAX_VALUE_CHARS: usize = 400;
+/// A smaller probability of a collision is not worth a line.
+const MIN_SHOWN_PROBABILITY: f64 = 1e-12;
 
 pub(super) fn render(summary: &Summary<'_>, style: Style) -> String {
     let mut out = String::new();
@@ -104,6 +106,12 @@ fn render_statistics(out: &mut String, summary: &Summary<'_>) {
     }
     if report.n_permutations > 1 {
         let _ = writeln!(out, "symmetry: {} permutations", report.n_permutations);
+    }
+    if let Some(probability) = checked.collision_probability(args).filter(|it| *it >= MIN_SHOWN_PROBABILITY) {
+        let _ = writeln!(out, "probability that a collision of fingerprints hid a state: {probability:.1e}");
+    }
+    for line in checked.slowdowns() {
+        let _ = writeln!(out, "{line}");
     }
     if report.n_transitions > 0 && checked.unrolled.is_none() {
         let width =

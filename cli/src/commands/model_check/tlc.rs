@@ -5,6 +5,7 @@ mod messages;
 mod properties;
 mod results;
 mod setup;
+mod trace_files;
 
 use std::io::Write as _;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -62,7 +63,7 @@ pub(crate) fn run(options: &JvmOptions, words: &[String]) -> Result<u8> {
 
     let result = Arc::clone(&exit_code);
     waiting.supervise(move || {
-        let (console, started) = (invocation.console, Instant::now());
+        let (console, started) = (&invocation.console, Instant::now());
         let checked = check(&invocation, &supervisor);
         result.store(
             checked.unwrap_or_else(|error| {
@@ -103,7 +104,7 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     let (first, last_update) = (Once::new(), Mutex::new(Instant::now()));
     let progress = |progress: Progress| {
         if args.walks.is_none() && !args.resume {
-            first.call_once(|| initial_states(*console, progress.n_states));
+            first.call_once(|| initial_states(console, progress.n_states));
         }
         if let Some(mut last) = last_update.lock().ok().filter(|last| last.elapsed() > PROGRESS_INTERVAL) {
             *last = Instant::now();
@@ -142,7 +143,7 @@ fn check(invocation: &Invocation, supervisor: &Supervisor) -> Result<u8> {
     }
 }
 
-fn initial_states(console: Console, n_states: usize) {
+fn initial_states(console: &Console, n_states: usize) {
     let states = counted(n_states, "distinct state").replace(',', "");
     console.message(
         code::INITIAL_COMPUTED,

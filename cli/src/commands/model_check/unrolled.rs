@@ -57,6 +57,7 @@ pub(super) fn search(
         walks: Vec::new(),
         is_liveness_checked: false,
         may_hide_loops: false,
+        is_trace_guided: false,
         n_permutations: 1,
         progress: Progress::default(),
         passed: Vec::new(),

@@ -5,12 +5,14 @@
 use std::hash::{BuildHasher as _, RandomState};
 use std::num::NonZero;
 use std::path::{Path, PathBuf};
+use std::sync::atomic::AtomicBool;
 
 use anyhow::{Context as _, Result, anyhow, bail, ensure};
 use clap::Parser as _;
 
 use super::messages::{Console, now};
 use super::properties::Properties;
+use super::trace_files::TraceFormat;
 use crate::args::{Cli, Command, Global, ModelCheck};
 use crate::java_tools::asks_for_help;
 use crate::java_tools::jvm_options::JvmOptions;
@@ -28,6 +30,7 @@ Usage: paxprove tlc [OPTIONS] MODULE
   -generate [...]         The same, but each step generates only one successor
   -depth N                The steps of each walk; default: 100
   -seed N                 The seed of walks and random draws; default: a new one
+  -fp N                   The fingerprint function; default: 0
   -inv FORMULA            Check this invariant too
   -invlevel N             Report the first trace of N states
   -postCondition M!NAME   Check this postcondition too
@@ -35,7 +38,10 @@ Usage: paxprove tlc [OPTIONS] MODULE
   -coverage MINUTES       Print the counts of each action at the end
   -difftrace              Print only the variables that each step changes
   -dump [dot] FILE        Write every state, or the state graph; also dot,actionlabels,colorize
-  -dumpTrace json FILE    Write the trace of a violation
+  -dumpTrace FORMAT FILE  Write the trace of a violation: json, tla, tlcplain, tlcTESpec, tlcaction or dot
+  -nowarning              Print no warnings
+  -suppressMessages CODES Do not print the messages with these codes, such as 2200,2185
+  -messagesAsErrors CODES Fail on a warning with one of these codes; all our warnings have the code 1000
   -userFile FILE          Write the lines of Print there
   -metadir DIR            The parent of this run's folder for states; default: states
   -checkpoint MINUTES     The time between checkpoints; default: 30; 0 for none
@@ -64,8 +70,7 @@ const IGNORED_FLAGS: [&str; 10] = [
     "-nogeneratespectebin",
     "-notebin",
 ];
-const IGNORED_VALUES: [&str; 7] =
-    ["-lncheck", "-fp", "-fpmem", "-fpbits", "-maxsetsize", "-aril", "-tespecoutdir"];
+const IGNORED_VALUES: [&str; 6] = ["-lncheck", "-fpmem", "-fpbits", "-maxsetsize", "-aril", "-tespecoutdir"];
 /// The memory for a search if that of the machine is unknown, in megabytes.
 const DEFAULT_MEMORY_MB: u64 = 4096;
 const CHECKPOINT_MINUTES: u32 = 30;
@@ -80,12 +85,10 @@ pub(super) struct Invocation {
     /// The texts of further formulas to check.
     pub(super) invariants: Vec<String>,
     pub(super) postconditions: Vec<String>,
-    /// The file of `-dumpTrace tlc`, which is not written.
-    pub(super) binary_trace_file: Option<String>,
     pub(super) console: Console,
     pub(super) has_coverage: bool,
     pub(super) shows_changes_only: bool,
-    pub(super) trace_file: Option<PathBuf>,
+    pub(super) trace_files: Vec<(TraceFormat, PathBuf)>,
     pub(super) user_file: Option<PathBuf>,
     /// The options that are accepted, although a file that TLC would write is missing.
     pub(super) warnings: Vec<String>,
@@ -103,11 +106,13 @@ struct Reader<'w> {
     n_walks: Option<u64>,
     depth: Option<&'w str>,
     seed: Option<i64>,
+    fingerprint_function: u64,
     invariants: Vec<String>,
     postconditions: Vec<String>,
-    binary_trace_file: Option<String>,
+    suppressed_codes: Vec<u16>,
+    fatal_codes: Vec<u16>,
     folders: Folders<'w>,
-    trace_file: Option<PathBuf>,
+    trace_files: Vec<(TraceFormat, PathBuf)>,
     user_file: Option<PathBuf>,
     warnings: Vec<String>,
 }
@@ -157,13 +162,18 @@ impl Invocation {
             args: ModelCheck { is_timeout_planned: properties.stop_after_seconds.is_some(), ..args },
             jvm: jvm.clone(),
             global: parsed.global,
-            console: Console { is_tool: reader.has("-tool"), hides_warnings: reader.has("-nowarning") },
+            console: Console {
+                is_tool: reader.has("-tool"),
+                hides_warnings: reader.has("-nowarning"),
+                suppressed_codes: reader.suppressed_codes.clone(),
+                fatal_codes: reader.fatal_codes.clone(),
+                has_fatal_warning: AtomicBool::new(false),
+            },
             has_coverage: reader.has("-coverage"),
             shows_changes_only: reader.has("-difftrace"),
             invariants: reader.invariants,
             postconditions: reader.postconditions,
-            binary_trace_file: reader.binary_trace_file,
-            trace_file: reader.trace_file,
+            trace_files: reader.trace_files,
             user_file: reader.user_file,
             warnings: reader.warnings,
         }))
@@ -183,6 +193,11 @@ impl<'w> Reader<'w> {
 
     fn value(&mut self, option: &str) -> Result<&'w str> {
         self.next_if(|_| true).with_context(|| format!("{option} needs a value."))
+    }
+
+    fn codes(&mut self, option: &str) -> Result<Vec<u16>> {
+        let codes = self.value(option)?.split(',').map(|it| it.trim().parse()).collect::<Result<_, _>>();
+        codes.with_context(|| format!("{option} needs codes of messages, as in 2200,2185"))
     }
 
     fn set(&mut self, option: &str, value: &str) {
@@ -210,16 +225,20 @@ impl<'w> Reader<'w> {
             "-postcondition" => self.value(word).map(|name| self.postconditions.push(name.to_owned()))?,
             "-depth" => self.depth = Some(self.value(word)?),
             "-seed" => self.seed = Some(self.value(word)?.parse().context("-seed needs an integer")?),
+            "-fp" => {
+                self.fingerprint_function =
+                    self.value(word)?.parse().context("-fp needs a natural number")?;
+            }
             "-userfile" => self.user_file = Some(self.value(word)?.into()),
             "-coverage" => drop(self.value(word)?),
             "-simulate" | "-generate" => self.read_simulation()?,
             "-dump" => self.read_dump()?,
-            "-dumptrace" => match (self.value(word)?, self.value(word)?) {
-                ("json", file) => self.trace_file = Some(file.into()),
-                // The editor always asks for this format, which only TLC reads.
-                ("tlc", file) => self.binary_trace_file = Some(file.to_owned()),
-                (format, _) => bail!("-dumpTrace {format} is not supported; use json."),
-            },
+            "-dumptrace" => {
+                let (format, file) = (TraceFormat::named(self.value(word)?)?, self.value(word)?);
+                self.trace_files.push((format, file.into()));
+            }
+            "-suppressmessages" => self.codes(word).map(|codes| self.suppressed_codes.extend(codes))?,
+            "-messagesaserrors" => self.codes(word).map(|codes| self.fatal_codes.extend(codes))?,
             "-checkpoint" => {
                 let minutes = self.value(word)?.parse();
                 self.folders.checkpoint_minutes =
@@ -306,6 +325,7 @@ impl<'w> Reader<'w> {
             ("--allow-writes", self.has("-allowwrites")),
             ("--no-symmetry", properties.ignores_symmetry),
             ("--depth-first", properties.is_depth_first && !is_simulation),
+            ("--breadth-first", !properties.is_depth_first && !is_simulation),
             ("--sample-steps", is_simulation && (properties.samples_steps || self.has("-generate"))),
         ];
         words.extend(flags.into_iter().filter(|it| it.1).map(|it| it.0.to_owned()));
@@ -320,6 +340,7 @@ impl<'w> Reader<'w> {
                 if it == "-1" { format!("--depth={}", usize::MAX) } else { format!("--depth={it}") }
             }));
         } else {
+            words.push(format!("--fingerprint-seed={}", self.fingerprint_function));
             words.extend(self.folders.options(module, seed, !properties.is_depth_first));
         }
         Ok([&words[..], &self.options, &["--".to_owned(), module.to_owned()]].concat())

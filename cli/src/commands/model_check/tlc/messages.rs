@@ -1,6 +1,7 @@
 //! Writes messages as TLC does: plainly, or with `-tool` between two lines that give their code.
 
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, SystemTime};
 
 use checker::Progress;
@@ -60,20 +61,27 @@ enum Kind {
 }
 
 /// Standard output.
-#[derive(Clone, Copy, Default)]
+#[derive(Default)]
 pub(super) struct Console {
     pub(super) is_tool: bool,
     pub(super) hides_warnings: bool,
+    pub(super) suppressed_codes: Vec<u16>,
+    /// A warning with one of these codes is an error.
+    pub(super) fatal_codes: Vec<u16>,
+    pub(super) has_fatal_warning: AtomicBool,
 }
 
 impl Console {
     /// Writes a line that is no message. If standard output is gone, the exit code still gives the result.
     #[expect(clippy::unused_self, reason = "all output goes through the console")]
-    pub(super) fn line(self, text: &str) {
+    pub(super) fn line(&self, text: &str) {
         let _ = write_stdout(&format!("{text}\n"));
     }
 
-    fn write(self, kind: Kind, code: u16, text: &str) {
+    fn write(&self, kind: Kind, code: u16, text: &str) {
+        if self.suppressed_codes.contains(&code) {
+            return;
+        }
         self.line(&match kind {
             _ if self.is_tool => {
                 format!("@!@!@STARTMSG {code}:{} @!@!@\n{text}\n@!@!@ENDMSG {code} @!@!@", kind as u8)
@@ -84,34 +92,37 @@ impl Console {
         });
     }
 
-    pub(super) fn message(self, code: u16, text: &str) {
+    pub(super) fn message(&self, code: u16, text: &str) {
         self.write(Kind::Plain, code, text);
     }
 
-    pub(super) fn tool_only(self, code: u16, text: &str) {
+    pub(super) fn tool_only(&self, code: u16, text: &str) {
         if self.is_tool {
             self.message(code, text);
         }
     }
 
-    pub(super) fn error(self, code: u16, text: &str) {
+    pub(super) fn error(&self, code: u16, text: &str) {
         self.write(Kind::Error, code, text);
     }
 
-    pub(super) fn warning(self, code: u16, text: &str) {
-        if !self.hides_warnings {
+    pub(super) fn warning(&self, code: u16, text: &str) {
+        if self.fatal_codes.contains(&code) {
+            self.has_fatal_warning.store(true, Ordering::SeqCst);
+            self.error(code, text);
+        } else if !self.hides_warnings {
             self.write(Kind::Warning, code, text);
         }
     }
 
     /// A state of a trace, by its number from 1.
-    pub(super) fn state(self, code: u16, number: usize, text: &str) {
+    pub(super) fn state(&self, code: u16, number: usize, text: &str) {
         let prefix = if self.is_tool { "" } else { "State " };
         self.write(Kind::State, code, &format!("{prefix}{number}: {text}"));
     }
 
     /// The step that closes a loop.
-    pub(super) fn back_to_state(self, number: usize, action: &str) {
+    pub(super) fn back_to_state(&self, number: usize, action: &str) {
         let text = if self.is_tool {
             format!("{number}: Back to state: {action}\n")
         } else {
@@ -120,7 +131,7 @@ impl Console {
         self.write(Kind::State, code::BACK_TO_STATE, &text);
     }
 
-    pub(super) fn opening(self, args: &ModelCheck) {
+    pub(super) fn opening(&self, args: &ModelCheck) {
         self.message(code::VERSION, &format!("paxprove {}, in place of TLC", env!("CARGO_PKG_VERSION")));
         let workers = args
             .jobs
@@ -133,7 +144,10 @@ impl Console {
         self.message(code, &format!("Running {mode} with seed {} with {workers}.", args.seed.cast_signed()));
     }
 
-    pub(super) fn progress(self, Progress { n_states, n_generated, n_walks, n_queued, depth, .. }: Progress) {
+    pub(super) fn progress(
+        &self,
+        Progress { n_states, n_generated, n_walks, n_queued, depth, .. }: Progress,
+    ) {
         if n_walks > 0 {
             let text = format!("Progress: {n_generated} states checked, {n_walks} traces generated");
             return self.message(code::SIMULATION_PROGRESS, &text);
@@ -144,12 +158,12 @@ impl Console {
         self.message(code::PROGRESS, &format!("Progress({}) at {}: {figures}", depth + 1, now()));
     }
 
-    pub(super) fn checkpoint(self, folder: &Path) {
+    pub(super) fn checkpoint(&self, folder: &Path) {
         self.message(code::CHECKPOINT_STARTS, &format!("Checkpointing of run {}", folder.display()));
         self.message(code::CHECKPOINT_ENDS, &format!("Checkpointing completed at ({})", now()));
     }
 
-    pub(super) fn finished(self, time: Duration) {
+    pub(super) fn finished(&self, time: Duration) {
         let length = match time.as_secs() {
             _ if self.is_tool => format!("{}ms", time.as_millis()),
             seconds @ ..60 => format!("{seconds:02}s"),

@@ -1,16 +1,16 @@
 //! The result of a search in TLC's words: violations with their traces, coverage and statistics.
 
+use std::sync::atomic::Ordering;
+
 use anyhow::Result;
-use checker::{
-    Confirmation, Label, Limit, Location, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind,
-    to_json,
-};
+use checker::{Confirmation, Limit, Outcome, Progress, Step, Trace, Value, Violation, ViolationKind};
 use engine::files;
 use engine::load::JAVA_OVERRIDE;
 use report::text::render_diagnostics;
 
 use super::arguments::Invocation;
 use super::messages::{Console, code, now};
+use super::trace_files::{TraceExport, shown_fields};
 use super::{PLAIN, exit};
 use crate::commands::model_check::ModelCheckResult;
 use crate::commands::model_check::notation::{Notation, conjunction};
@@ -18,13 +18,13 @@ use crate::commands::model_check::notation::{Notation, conjunction};
 struct Writer<'a> {
     checked: &'a ModelCheckResult,
     invocation: &'a Invocation,
-    console: Console,
+    console: &'a Console,
     notation: Notation<'a>,
 }
 
 /// Writes the result, and returns the exit code.
 pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Result<u8> {
-    let (report, console) = (&checked.report, invocation.console);
+    let (report, console) = (&checked.report, &invocation.console);
     let writer = Writer {
         checked,
         invocation,
@@ -74,18 +74,33 @@ pub(super) fn report(checked: &ModelCheckResult, invocation: &Invocation) -> Res
     };
 
     let trace = report.trace().or(report.passed.first().map(|it| &it.trace));
-    if let Some((file, trace)) = invocation.trace_file.as_ref().zip(trace) {
-        files::write(file, to_json(&writer.trace_as_value(trace)))?;
-        console.line(&format!("\"CounterExample written: {}\"", file.display()));
+    if let Some(trace) = trace {
+        let export = TraceExport { checked, notation: writer.notation, trace };
+        for (format, file) in &invocation.trace_files {
+            match export.text(*format, file) {
+                Some(text) => {
+                    files::write(file, text)?;
+                    console.line(&format!("\"CounterExample written: {}\"", file.display()));
+                }
+                None => console.warning(
+                    code::GENERAL,
+                    &format!(
+                        "{} is not written: only TLC reads and writes its binary format.",
+                        file.display()
+                    ),
+                ),
+            }
+        }
     }
-    if let Some((file, _)) = invocation.binary_trace_file.as_ref().zip(trace) {
-        console.warning(code::GENERAL, &format!("{file} is not written: -dumpTrace supports only json."));
+    for line in checked.slowdowns() {
+        console.warning(code::GENERAL, &format!("This model is slow: {line}."));
     }
     if invocation.has_coverage {
         writer.coverage();
     }
     writer.statistics();
-    Ok(exit_code)
+    let fails_by_warning = exit_code == exit::SUCCESS && console.has_fatal_warning.load(Ordering::SeqCst);
+    Ok(if fails_by_warning { exit::OTHER } else { exit_code })
 }
 
 impl Writer<'_> {
@@ -110,7 +125,13 @@ impl Writer<'_> {
             self.console
                 .message(code::SUCCESS, "Model checking stopped early. No error has been found so far.");
         } else if args.walks.is_none() {
-            self.console.message(code::SUCCESS, "Model checking completed. No error has been found.");
+            let lines = [
+                "Model checking completed. No error has been found.",
+                "  Estimates of the probability that TLC did not check all reachable states",
+                "  because two distinct states had the same fingerprint:",
+                &format!("  calculated (optimistic):  val = {:.1E}", report.collision_probability()),
+            ];
+            self.console.message(code::SUCCESS, &lines.join("\n"));
         }
         exit::SUCCESS
     }
@@ -199,54 +220,13 @@ impl Writer<'_> {
         }
     }
 
-    fn fields<'s>(&'s self, step: &'s Step) -> Vec<(&'s str, &'s Value)> {
-        match &step.alias {
-            Some(fields) => fields.iter().map(|(name, value)| (name.as_str(), value)).collect(),
-            None => self.checked.model.variables().zip(&step.state).collect(),
-        }
-    }
-
     fn state(&self, before: Option<&Step>, step: &Step) -> String {
         let hidden = before
             .filter(|_| self.invocation.shows_changes_only)
-            .map(|it| self.fields(it))
+            .map(|it| shown_fields(self.checked, it))
             .unwrap_or_default();
-        let all = self.fields(step);
+        let all = shown_fields(self.checked, step);
         conjunction(all.iter().copied().filter(|it| !hidden.contains(it)), all.len())
-    }
-
-    /// A trace as the record that TLC writes as JSON.
-    fn trace_as_value(&self, Trace { steps, cycle }: &Trace) -> Value {
-        let number = |n: usize| Value::Int(i64::try_from(n).unwrap_or(i64::MAX));
-        let state = |position: usize| {
-            let fields = self.fields(&steps[position]).into_iter().map(|(name, value)| (name, value.clone()));
-            Value::sequence([number(position + 1), Value::record(fields)])
-        };
-        let edge = |from: usize, Label { action, args, .. }: &Label, to: usize| {
-            let (name, span) = self.notation.definition(action);
-            let location = Location::new(&self.checked.sources, span).to_value();
-            let mut action = vec![("name", Value::Str(name.to_owned())), ("location", location)];
-            if !args.is_empty() {
-                action.push((
-                    "context",
-                    Value::record(args.iter().map(|(name, value)| (name.as_str(), value.clone()))),
-                ));
-                action.push((
-                    "parameters",
-                    Value::sequence(args.iter().map(|(name, _)| Value::Str(name.clone()))),
-                ));
-            }
-            Value::sequence([state(from), Value::record(action), state(to)])
-        };
-
-        let mut edges: Vec<Value> = (1..steps.len()).map(|to| edge(to - 1, &steps[to].label, to)).collect();
-        edges.extend(
-            cycle.as_ref().and_then(|it| Some(edge(steps.len() - 1, &it.closing.as_ref()?.label, it.start))),
-        );
-        let behavior =
-            [("action", Value::sequence(edges)), ("state", Value::sequence((0..steps.len()).map(state)))];
-        let variables = self.checked.model.variables().map(|name| Value::Str(name.to_owned()));
-        Value::record([("counterexample", Value::record(behavior)), ("vars", Value::sequence(variables))])
     }
 
     fn coverage(&self) {
