@@ -147,7 +147,7 @@ impl Editor {
 
     fn rename(&mut self, line: u32, character: u32, name: &str) -> Value {
         let position = json!({ "line": line, "character": character });
-        let params = json!({ "textDocument": { "uri": URI }, "position": position, "newName": name });
+        let params = json!({ "textDocument": { "uri": self.uri }, "position": position, "newName": name });
         self.request("textDocument/rename", params)
     }
 
@@ -283,6 +283,76 @@ fn definition_rename_and_hover_work() {
     let position = json!({ "textDocument": { "uri": URI }, "position": { "line": 5, "character": 8 } });
     let items = editor.request("textDocument/completion", position);
     assert!(items.as_array().unwrap().iter().any(|item| item["label"] == "Inv"));
+    editor.end();
+}
+
+/// Applies edits within lines to ASCII text.
+fn edited(text: &str, edits: &Value) -> String {
+    let offset = |position: &Value| {
+        let number =
+            |field: &str| usize::try_from(position[field].as_u64().expect("a number")).expect("it is small");
+        text.split_inclusive('\n').take(number("line")).map(str::len).sum::<usize>() + number("character")
+    };
+    let mut edits: Vec<&Value> =
+        edits.as_array().unwrap_or_else(|| panic!("no edits: {edits}")).iter().collect();
+    edits.sort_by_key(|edit| (offset(&edit["range"]["start"]), offset(&edit["range"]["end"])));
+    let mut result = text.to_owned();
+    for edit in edits.into_iter().rev() {
+        let range = offset(&edit["range"]["start"])..offset(&edit["range"]["end"]);
+        result.replace_range(range, edit["newText"].as_str().expect("a text"));
+    }
+    result
+}
+
+#[test]
+fn rename_keeps_the_bullets_of_a_list_aligned() {
+    let mut editor = Editor::open(COUNTER);
+    for (name, expected) in [
+        ("I", "I == /\\ x >= 0\n     /\\ x < 3\n"),
+        ("Bounds", "Bounds == /\\ x >= 0\n          /\\ x < 3\n"),
+    ] {
+        let renamed = edited(COUNTER, &editor.rename(7, 0, name)["changes"][URI]);
+        assert!(renamed.contains(expected) && renamed.contains(&format!("[]{name}\n")), "{renamed}");
+    }
+    editor.end();
+}
+
+#[test]
+fn rename_reaches_proofs_and_recursive_declarations() {
+    let text = "---- MODULE Counter ----
+EXTENDS Integers
+RECURSIVE Sum(_)
+Sum(n) == IF n = 0 THEN 0 ELSE n + Sum(n - 1)
+THEOREM Zero == Sum(0) = 0
+<1>1. Sum(0) = 0 BY DEF Sum
+<1> QED BY <1>1
+====
+";
+    let mut editor = Editor::open(text);
+
+    assert_eq!(edited(text, &editor.rename(3, 0, "Total")["changes"][URI]), text.replace("Sum", "Total"));
+    editor.end();
+}
+
+#[test]
+fn rename_reaches_importing_modules_and_configurations() {
+    let folder = empty_folder("lsp-rename");
+    let model = "---- MODULE Model ----\nEXTENDS Counter\nBoth == Inv /\\ y = 0\n====\n";
+    let files = [
+        ("Counter.tla", COUNTER),
+        ("Model.tla", model),
+        ("Model.cfg", "SPECIFICATION Spec\nINVARIANT Inv\n"),
+    ];
+    let uri = |name: &str| platform::uri::from_path(&folder.join(name));
+    for (name, text) in files {
+        std::fs::write(folder.join(name), text).unwrap();
+    }
+    let mut editor = Editor::open_at(&uri("Counter.tla"), COUNTER, &["--cache", "off"]);
+
+    let answer = editor.rename(7, 0, "Low");
+    for (name, text) in files {
+        assert_eq!(edited(text, &answer["changes"][uri(name)]), text.replace("Inv", "Low"), "{name}");
+    }
     editor.end();
 }
 

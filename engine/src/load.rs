@@ -158,6 +158,12 @@ pub fn load_from(root: Text, texts: &dyn SourceProvider) -> Result<LoadedModule>
     Ok(ParsedFile::read(root, ModuleLookup::Texts(texts), None).main())
 }
 
+/// The same for each module in the source.
+pub fn load_each_from(root: Text, texts: &dyn SourceProvider) -> Vec<LoadedModule> {
+    let file = ParsedFile::read(root, ModuleLookup::Texts(texts), None);
+    (0..file.modules.len()).map(|position| file.load_module(position)).collect()
+}
+
 /// A source file with its parsed modules.
 struct ParsedFile<'t> {
     sources: SourceMap,

@@ -53,7 +53,7 @@ lalrpop_mod!(
 );
 
 pub use errors::{Nested, ParseError};
-pub(crate) use lexer::comment_length;
+pub(crate) use lexer::{comment_length, module_start};
 
 use build::{Builder, Item};
 use token::{Kind, Token};
@@ -101,7 +101,7 @@ fn first_module(file: FileId, text: &str) -> ParsedModule {
     if u32::try_from(text.len()).is_err() {
         return nothing(ParseError::FileTooLarge { at });
     }
-    match lexer::module_start(text) {
+    match module_start(text) {
         Some(begin) => module_at(file, text, begin),
         None => nothing(ParseError::ModuleNotFound { at: find_malformed_header(file, text).unwrap_or(at) }),
     }

@@ -11,6 +11,7 @@ use crate::source::{FileId, Span, with_line_feeds};
 mod actions;
 mod checksum;
 mod compare;
+pub mod editing;
 mod errors;
 mod expr;
 mod generate;

@@ -23,7 +23,7 @@ pub(super) struct Lexed<'s> {
 }
 
 /// The offset of the first `----` that is followed by `MODULE`; any text before it is a comment.
-pub(super) fn module_start(text: &str) -> Option<usize> {
+pub(crate) fn module_start(text: &str) -> Option<usize> {
     let mut from = 0;
     while let Some(found) = text[from..].find("----") {
         let start = from + found;

@@ -27,6 +27,11 @@ impl Origins {
         Self { pairs: collect_pairs(file, text).unwrap_or_default() }
     }
 
+    /// The number of parts of the translation that agree with the algorithm.
+    pub fn n_parts(&self) -> usize {
+        self.pairs.len()
+    }
+
     /// The label, statement, declaration or expression that a span of the translation stands for.
     pub fn find(&self, span: Span) -> Option<Span> {
         let containing = self.pairs.iter().filter(|(written, _)| {

@@ -35,7 +35,17 @@ pub(crate) fn path_of(uri: &Uri) -> PathBuf {
     platform::uri::to_path(&uri.0).unwrap_or_else(|| PathBuf::from(&uri.0))
 }
 
+/// Whether a file is a TLC configuration.
+pub(crate) fn is_configuration(path: &Path) -> bool {
+    path.extension().is_some_and(|it| it == "cfg")
+}
+
 impl Documents {
+    /// Gives a file another text, as if the editor had it open.
+    pub(crate) fn replace(&mut self, path: &Path, text: &str) {
+        self.open.insert(path.to_owned(), Document { uri: self.uri_of(path), version: 0, text: text.into() });
+    }
+
     /// The URI that the editor uses, or would use, for a file.
     pub(crate) fn uri_of(&self, path: &Path) -> Uri {
         match self.open.get(path) {
@@ -44,9 +54,10 @@ impl Documents {
         }
     }
 
-    /// An open document as the root module, with a loader for other modules that searches from its folder.
+    /// A document or a file as the root module, with a loader for other modules that searches from its folder.
     pub(crate) fn root_and_loader(&self, path: &Path) -> Option<(Text, DocumentLoader<'_>)> {
-        let root = Text::new(&path.to_string_lossy(), &self.open.get(path)?.text);
+        let open = self.open.get(path).map(|it| Text::new(&path.to_string_lossy(), &it.text));
+        let root = open.or_else(|| Text::from_file(path).ok())?;
         let folder = path.parent().unwrap_or(Path::new(""));
         let folders = std::iter::once(folder.to_owned()).chain(self.folders.iter().cloned());
         Some((root, DocumentLoader { documents: self, folders: folders.collect() }))

@@ -1,43 +1,30 @@
-//! The symbol index of a module, for go-to-definition, references, rename, hover, completion and the outline.
+//! The names of one open module, for go-to-definition, hover, completion and the outline.
 //!
-//! Invariant: a name is matched by its resolved declaration, not by its spelling. A name that is declared in
-//! another module can be looked up, but never renamed from here.
+//! Invariant: a name is matched by its declaration, not by its spelling.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use engine::driver::Front;
 use gen_lsp_types::{CompletionItem, CompletionItemKind, DocumentSymbol, SymbolKind};
 use lang::ast::{self, UnitKind};
-use lang::diag::Checked;
+use lang::pluscal::{Origins, editing};
 use lang::print_typed;
 use lang::resolve::{UnparsedNames, resolve};
-use lang::resolved::{Expr, ExprKind, Module};
+use lang::resolved::Module;
 use lang::source::{FileId, SourceMap, Span};
 use lang::typed;
-use report::picture::texts::declaration;
 
+use crate::index::{Index, Use};
 use crate::positions::range;
 
 /// The maximum number of lines of a definition shown on hover.
 const MAX_LINES: usize = 16;
-/// The codes of the diagnostics about a name that is declared twice.
-const CLASH_CODES: [&str; 2] = ["duplicate-name", "two-definitions"];
-
-/// An occurrence of a name.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Use {
-    /// The span of the occurrence.
-    at: Span,
-    /// The span of the name in its declaration.
-    declared: Span,
-}
 
 /// All occurrences of names in a root module.
 #[derive(Debug)]
 pub(crate) struct Names {
     module: Module,
     uses: BTreeSet<Use>,
-    n_clashes: usize,
 }
 
 /// Whether a character may occur in an identifier.
@@ -53,30 +40,11 @@ pub(crate) fn is_name(text: &str) -> bool {
 impl Names {
     /// Indexes an analyzed module, which may have errors.
     pub(crate) fn of(front: &Front) -> Self {
-        let Checked { value: module, diagnostics } =
-            resolve(&front.ast, &front.library, UnparsedNames::default());
-        let n_clashes = diagnostics.iter().filter(|found| CLASH_CODES.contains(&found.code.0)).count();
-        let mut finder = UseCollector {
-            module: &module,
-            sources: &front.sources,
-            file: front.ast.name.span.file,
-            uses: BTreeSet::new(),
-        };
-        module.defs.iter().for_each(|def| finder.expr(&def.body));
-        module.facts.iter().for_each(|fact| finder.expr(&fact.statement));
-        for declared in finder.declared() {
-            finder.add(declared, declared);
+        let module = resolve(&front.ast, &front.library, UnparsedNames::default()).value;
+        Self {
+            module,
+            uses: occurrences(&front.sources, &Index::new(&front.ast, &front.library), &front.ast),
         }
-        for (name, module) in modules(&front.ast, &front.library) {
-            finder.add(name, module);
-        }
-        let uses = finder.uses;
-        Self { module, uses, n_clashes }
-    }
-
-    /// The number of declarations whose name is already taken.
-    pub(crate) fn n_clashes(&self) -> usize {
-        self.n_clashes
     }
 
     /// The declaration of the name at a byte offset.
@@ -92,20 +60,15 @@ impl Names {
         self.uses.iter().filter(holds).min_by_key(|found| found.at.end - found.at.start).copied()
     }
 
-    /// The occurrences in the root module, in source order, of the name declared at a span. They include the
-    /// declaration if it is in the root module.
-    pub(crate) fn occurrences(&self, declared: Span) -> Vec<Span> {
-        self.uses.iter().filter(|found| found.declared == declared).map(|found| found.at).collect()
-    }
-
     /// The hover text for the name at a byte offset: its definition, and its sort if sort inference
     /// succeeded.
     pub(crate) fn hover_text(&self, front: &Front, file: FileId, offset: usize) -> Option<(Span, String)> {
         let Use { at, declared } = self.at(file, offset)?;
-        let text = words(front, declared).unwrap_or_else(|| front.sources.text(declared).to_owned());
+        let modules = front.library.iter().chain([&front.ast]);
+        let text = declaration_text(&front.sources, modules, declared);
         let sort = front.typed.as_ref().and_then(|typed| sort_of(typed, declared));
         let sort = sort.map(|sort| format!("\n\n{sort}")).unwrap_or_default();
-        Some((at, format!("```tlaplus\n{text}\n```{sort}")))
+        Some((at, text + &sort))
     }
 
     /// The completion items: constants, variables and top-level definitions.
@@ -131,121 +94,59 @@ impl Names {
     }
 }
 
-struct UseCollector<'m> {
-    module: &'m Module,
-    sources: &'m SourceMap,
-    /// The root module's file. Only occurrences in it are recorded.
-    file: FileId,
-    uses: BTreeSet<Use>,
+/// The occurrences of names in the file of a module, those in its PlusCal algorithm included.
+pub(crate) fn occurrences(sources: &SourceMap, index: &Index, module: &ast::Module) -> BTreeSet<Use> {
+    let (file, text) = (module.span.file, &sources.files[module.span.file].text);
+    let own = index.uses.iter().filter(|it| it.at.file == file && it.at.start < it.at.end);
+    if !lang::pluscal::has_algorithm(file, text) {
+        return own.copied().collect();
+    }
+
+    // A name that a translation in memory has made has the span of another text, and a declared one may have a longer
+    // span; see NOTE(pluscal-spans).
+    let trimmed = |span: Span| {
+        let n_bytes = sources.text(span).find(|it| !is_name_character(it)).filter(|it| *it > 0);
+        Span {
+            end: n_bytes.and_then(|it| u32::try_from(it).ok()).map_or(span.end, |it| span.start + it),
+            ..span
+        }
+    };
+    let origins = Origins::new(file, text);
+    let mut uses = BTreeSet::new();
+    for Use { at, declared } in own.copied() {
+        let declared = if declared.file == file { trimmed(declared) } else { declared };
+        let places = [Some(trimmed(at)), origins.find(at)].into_iter().flatten();
+        uses.extend(
+            places.filter(|it| sources.text(*it) == sources.text(declared)).map(|at| Use { at, declared }),
+        );
+    }
+
+    // TLA+ has no shadowing, so these also cover macros, and the parts that have changed since the translation.
+    let known: BTreeSet<Span> = uses.iter().map(|it| it.at).collect();
+    let top_level: BTreeMap<&str, Span> = index.top_level(&module.name.text).collect();
+    for at in editing::names_in_algorithm(file, text).into_iter().filter(|it| !known.contains(it)) {
+        let declared =
+            top_level.get(sources.text(at)).map(|it| if it.file == file { trimmed(*it) } else { *it });
+        uses.extend(declared.map(|declared| Use { at, declared }));
+    }
+    uses
 }
 
-impl UseCollector<'_> {
-    fn add(&mut self, at: Span, declared: Span) {
-        if at.file == self.file && at.start < at.end {
-            self.uses.insert(Use { at, declared });
-        }
-    }
-
-    /// The spans of all declared names, including bound variables.
-    fn declared(&self) -> Vec<Span> {
-        let constants = self.module.constants.iter().map(|declaration| declaration.name.span);
-        let variables = self.module.variables.iter().map(|declaration| declaration.span);
-        let defs = self.module.defs.iter().map(|def| def.span);
-        let facts = self.module.facts.iter().map(|fact| fact.span);
-        let locals = self.module.locals.iter().map(|declaration| declaration.span);
-        let all = constants.chain(variables).chain(defs).chain(facts).chain(locals);
-        // Skip unnamed items, whose span covers their text rather than a name.
-        all.filter(|span| is_name(self.sources.text(*span))).collect()
-    }
-
-    #[expect(clippy::wildcard_enum_match_arm, reason = "few forms are names")]
-    fn expr(&mut self, expr: &Expr) {
-        let module = self.module;
-        let found = match &expr.kind {
-            ExprKind::Local(local, _) => {
-                Some((module.locals[*local].text.as_str(), module.locals[*local].span))
-            }
-            ExprKind::Constant(id, _) => {
-                let name = &module.constants[*id].name;
-                Some((name.text.as_str(), name.span))
-            }
-            ExprKind::Variable(id, _) => {
-                Some((module.variables[*id].text.as_str(), module.variables[*id].span))
-            }
-            ExprKind::Apply(def, _, _) => Some((module.defs[*def].name.as_str(), module.defs[*def].span)),
-            ExprKind::Component(tuple, ..) => {
-                self.component(tuple, expr.span);
-                None
-            }
-            _ => None,
-        };
-        if let Some((name, declared)) = found {
-            let name = name.rsplit(['!', '.']).next().unwrap_or(name).to_owned();
-            let mut args = Vec::new();
-            expr.kind.for_each_child(|child| args.push(child.span));
-            if let Some(at) = self.head(expr.span, &name, &args) {
-                self.add(at, declared);
-            }
-        }
-        expr.kind.for_each_child(|child| self.expr(child));
-    }
-
-    /// Records a variable of a tuple pattern `<<x, y>>`, both at its use and at its binding.
-    fn component(&mut self, tuple: &Expr, at: Span) {
-        let ExprKind::Local(local, _) = tuple.kind else { return };
-        let name = self.sources.text(at);
-        if let Some(declared) = self.head(self.module.locals[local].span, name, &[]) {
-            self.add(at, declared);
-            self.add(declared, declared);
-        }
-    }
-
-    /// Locates `name` in an expression that applies it as a prefix or infix operator, skipping the arguments.
-    fn head(&self, span: Span, name: &str, args: &[Span]) -> Option<Span> {
-        let text = self.sources.text(span);
-        let is_in_args = |at: usize| {
-            let at = span.start as usize + at;
-            args.iter().any(|arg| arg.file == span.file && arg.start as usize <= at && at < arg.end as usize)
-        };
-        let is_whole = |at: usize| {
-            let before = text[..at].chars().next_back();
-            let after = text[at + name.len()..].chars().next();
-            !name.starts_with(is_name_character) || !before.into_iter().chain(after).any(is_name_character)
-        };
-        let (at, _) = text.match_indices(name).find(|(at, _)| is_whole(*at) && !is_in_args(*at))?;
-        let start = span.start + u32::try_from(at).ok()?;
-        Some(Span { start, end: start + u32::try_from(name.len()).ok()?, ..span })
-    }
-}
-
-/// The references to other modules in the root, each with the name in that module's header.
-fn modules(root: &ast::Module, library: &[ast::Module]) -> Vec<(Span, Span)> {
-    let instances = root.units.iter().filter_map(|unit| match &unit.kind {
-        UnitKind::Instance(instance) => Some(&instance.module),
-        UnitKind::InstanceDef(def) => Some(&def.instance.module),
-        UnitKind::Constants(_)
-        | UnitKind::Variables(_)
-        | UnitKind::Assume(_)
-        | UnitKind::Operator(_)
-        | UnitKind::Function(_)
-        | UnitKind::Theorem(_)
-        | UnitKind::Recursive(_)
-        | UnitKind::Module(_)
-        | UnitKind::Use(_) => None,
-    });
-    let names = root.extends.iter().chain(instances);
-    let declared = |name: &ast::Name| library.iter().find(|module| module.name.text == name.text);
-    names.filter_map(|name| Some((name.span, declared(name)?.name.span))).collect()
-}
-
-/// The source of the declaration that contains a name, truncated if it is long.
-fn words(front: &Front, declared: Span) -> Option<String> {
-    let text = front.sources.text(declaration(front, declared)?).trim_end();
+/// The source of the declaration that contains a name, as Markdown. A long one is truncated.
+pub(crate) fn declaration_text<'m>(
+    sources: &SourceMap,
+    modules: impl Iterator<Item = &'m ast::Module>,
+    declared: Span,
+) -> String {
+    let contains =
+        |it: &Span| it.file == declared.file && it.start <= declared.start && declared.end <= it.end;
+    let unit = modules.flat_map(|module| &module.units).map(|unit| unit.span).find(contains);
+    let text = sources.text(unit.unwrap_or(declared)).trim_end();
     let mut lines: Vec<&str> = text.lines().take(MAX_LINES).collect();
     if text.lines().count() > MAX_LINES {
         lines.push("...");
     }
-    Some(lines.join("\n"))
+    format!("```tlaplus\n{}\n```", lines.join("\n"))
 }
 
 /// Describes the sort of the name declared at a span.

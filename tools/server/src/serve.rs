@@ -10,33 +10,31 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use crossbeam_channel::{Receiver, select, unbounded};
 use engine::driver::{Front, Until};
 use engine::session::Session;
-use engine::texts::Text;
 use gen_lsp_types::{
     CodeAction, CodeActionKind, CodeActionParams, CompletionParams, Contents, DefinitionParams, Diagnostic,
     DidChangeTextDocumentParams, DidCloseTextDocumentParams, DidOpenTextDocumentParams,
     DidSaveTextDocumentParams, DocumentSymbolParams, ExecuteCommandParams, Hover, HoverParams, Location,
-    MarkupContent, MarkupKind, Position, PublishDiagnosticsParams, ReferenceParams, RenameParams,
-    TextDocumentContentChangeEvent, TextDocumentIdentifier, TextDocumentPositionParams, TextEdit,
-    WorkspaceEdit,
+    MarkupContent, MarkupKind, Position, PublishDiagnosticsParams, TextDocumentContentChangeEvent,
+    TextDocumentIdentifier, TextDocumentPositionParams, WorkspaceEdit,
 };
-use lang::source::Span;
 use lsp_server::{Connection, ErrorCode, Message, Notification, Request, RequestId, Response};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use crate::documents::{Document, Documents, path_of};
+use crate::documents::{Document, Documents, is_configuration, path_of};
 use crate::findings::{diagnostic, location};
 use crate::fixes;
 use crate::lifecycle::{Ending, wait_for_exit, wait_for_initialize};
 use crate::marks::{self, Mark};
-use crate::names::{Names, is_name, outline};
+use crate::names::{Names, outline};
 use crate::positions::{RangeShift, offset, range};
 use crate::proofs::{ProofEvent, ProofId, ProofResult, Proofs};
+use crate::workspace_requests;
 
 /// The paxprove command, and those that the official TLA+ extension sends to the TLAPS language server.
 const PROVE: &str = "paxprove.prove";
@@ -173,8 +171,10 @@ impl Server<'_> {
                 let given: DefinitionParams = params(given)?;
                 json!(self.definition(&given.text_document_position_params))
             }
-            "textDocument/references" => json!(self.references(&params(given)?)),
-            "textDocument/rename" => json!(self.rename(&params(given)?)?),
+            "textDocument/references" => {
+                json!(workspace_requests::references(&self.documents, &params(given)?))
+            }
+            "textDocument/rename" => json!(workspace_requests::rename(&self.documents, &params(given)?)?),
             "textDocument/documentSymbol" => {
                 let given: DocumentSymbolParams = params(given)?;
                 json!(self.analysis_of(&given.text_document).map(|known| outline(&known.front)))
@@ -262,7 +262,10 @@ impl Server<'_> {
 
     /// Analyzes a document and publishes its diagnostics.
     fn analyze(&mut self, path: &Path) -> Result<()> {
-        let Some((root, loader)) = self.documents.root_and_loader(path) else { return Ok(()) };
+        let Some((root, loader)) = self.documents.root_and_loader(path).filter(|_| !is_configuration(path))
+        else {
+            return Ok(());
+        };
         let front = self.proofs.session().analyse(root, &loader, Until::Typed)?;
         let names = Names::of(&front);
         let before = self.analysis_of.remove(path).map(|known| (known.found, known.marks));
@@ -300,7 +303,7 @@ impl Server<'_> {
     }
 
     fn prove(&mut self, path: &Path) -> Result<()> {
-        if !self.documents.open.contains_key(path) {
+        if !self.documents.open.contains_key(path) || is_configuration(path) {
             return Ok(());
         }
         self.stop_proof(path, "restarted")?;
@@ -398,88 +401,24 @@ impl Server<'_> {
     }
 
     fn definition(&self, at: &TextDocumentPositionParams) -> Option<Location> {
-        let (known, offset) = self.locate(at)?;
+        let Some((known, offset)) = self.locate(at) else {
+            return workspace_requests::definition(&self.documents, at);
+        };
         let declared = known.names.declared(known.front.ast.name.span.file, offset)?;
         location(&known.front.sources, &self.documents, declared)
     }
 
-    fn references(&self, given: &ReferenceParams) -> Option<Vec<Location>> {
-        let (known, offset) = self.locate(&given.text_document_position_params)?;
-        let Some(declared) = known.names.declared(known.front.ast.name.span.file, offset) else {
-            return Some(Vec::new());
-        };
-        let declaration = given.context.include_declaration.then_some(declared);
-        let uses = known.names.occurrences(declared).into_iter().filter(|span| *span != declared);
-        let spans = declaration.into_iter().chain(uses);
-        Some(spans.filter_map(|span| location(&known.front.sources, &self.documents, span)).collect())
-    }
-
-    fn rename(&self, given: &RenameParams) -> Result<WorkspaceEdit> {
-        let at = &given.text_document_position_params;
-        let (known, offset) = self.locate(at).context("the document is not open")?;
-        let file = known.front.ast.name.span.file;
-        let declared = known.names.declared(file, offset).context("there is no name at this position")?;
-        ensure!(declared.file == file, "this name is declared in another module: rename it there");
-        let new_name = &given.new_name;
-        ensure!(is_name(new_name), "`{new_name}` is not a valid identifier");
-        let (sources, uses) = (&known.front.sources, known.names.occurrences(declared));
-        let is_written = is_name(sources.text(declared))
-            && uses.iter().all(|it| sources.text(*it) == sources.text(declared));
-        let is_translated = lang::pluscal::has_algorithm(file, &sources.files[file].text);
-        ensure!(
-            is_written || !is_translated,
-            "the PlusCal translation makes this name, so it cannot be renamed"
-        );
-        self.check_new_name(&path_of(&at.text_document.uri), known, declared, new_name)?;
-        let edit = |span| TextEdit { range: range(&known.front.sources, span), new_text: new_name.clone() };
-        let edits: Vec<TextEdit> = known.names.occurrences(declared).into_iter().map(edit).collect();
-        Ok(WorkspaceEdit {
-            changes: Some([(at.text_document.uri.clone(), edits)].into()),
-            ..WorkspaceEdit::default()
-        })
-    }
-
-    /// Fails if a new name is reserved, clashes with another declaration, or captures the uses of one. It
-    /// resolves a renamed copy of the document, so that the scope rules are exactly those of the resolver.
-    fn check_new_name(
-        &self,
-        path: &Path,
-        known: &DocumentAnalysis,
-        declared: Span,
-        new_name: &str,
-    ) -> Result<()> {
-        let spans = known.names.occurrences(declared);
-        let source = &known.front.sources.files[declared.file].text;
-        let (mut renamed, mut n_copied, mut new_start) = (String::new(), 0, None);
-        for span in &spans {
-            renamed.push_str(source.get(n_copied..span.start as usize).unwrap_or_default());
-            if *span == declared {
-                new_start = Some(renamed.len());
-            }
-            renamed.push_str(new_name);
-            n_copied = span.end as usize;
-        }
-        renamed.push_str(source.get(n_copied..).unwrap_or_default());
-        let new_start = new_start.context("modules and operator symbols cannot be renamed")?;
-        let (root, loader) = self.documents.root_and_loader(path).context("the document is not open")?;
-        let front = self.proofs.session().analyse(Text::new(&root.name, &renamed), &loader, Until::Typed)?;
-        let names = Names::of(&front);
-        let (start, end) = (u32::try_from(new_start)?, u32::try_from(new_start + new_name.len())?);
-        let n_occurrences = names.occurrences(Span { file: front.ast.name.span.file, start, end }).len();
-        ensure!(
-            names.n_clashes() <= known.names.n_clashes() && n_occurrences <= spans.len(),
-            "`{new_name}` is already in use: choose another name"
-        );
-        ensure!(n_occurrences > 0, "`{new_name}` is reserved: choose another name");
-        Ok(())
-    }
-
     fn hover(&self, at: &TextDocumentPositionParams) -> Option<Hover> {
-        let (known, offset) = self.locate(at)?;
-        let (span, value) = known.names.hover_text(&known.front, known.front.ast.name.span.file, offset)?;
+        let (range, value) = if let Some((known, offset)) = self.locate(at) {
+            let (span, text) =
+                known.names.hover_text(&known.front, known.front.ast.name.span.file, offset)?;
+            (range(&known.front.sources, span), text)
+        } else {
+            workspace_requests::hover_text(&self.documents, at)?
+        };
         Some(Hover {
             contents: Contents::MarkupContent(MarkupContent { kind: MarkupKind::Markdown, value }),
-            range: Some(range(&known.front.sources, span)),
+            range: Some(range),
         })
     }
 
