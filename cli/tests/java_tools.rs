@@ -52,6 +52,25 @@ fn each_link_runs_its_tool_without_java() {
     assert_eq!(fs::read_to_string(folder.join("Counter.old")).unwrap(), COUNTER);
 }
 
+/// So a signal for the stand-in reaches Java.
+#[test]
+fn the_real_java_runs_in_the_process_of_the_stand_in() {
+    let folder = project("real-java", &[("real/java", "#!/bin/sh\necho $$\n")]);
+    fs::set_permissions(folder.join("real/java"), std::os::unix::fs::PermissionsExt::from_mode(0o755))
+        .unwrap();
+    assert_eq!(run_in(&folder, &["link", "bin"]).0, 0);
+
+    let stand_in = Command::new(folder.join("bin/java"))
+        .args(["-jar", "other.jar"])
+        .env("PATH", folder.join("real"))
+        .stdout(std::process::Stdio::piped())
+        .spawn()
+        .unwrap();
+    let id = stand_in.id();
+
+    assert_eq!(String::from_utf8(stand_in.wait_with_output().unwrap().stdout).unwrap(), format!("{id}\n"));
+}
+
 #[test]
 fn a_link_replaces_no_file() {
     let folder = project("taken-link", &[("bin/java", "mine")]);

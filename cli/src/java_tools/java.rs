@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use anyhow::{Context as _, Result};
+use platform::process::hand_over_to;
 
 use super::jvm_options::{JvmOptions, takes_value};
 use super::{FAILURE, TOOLS};
@@ -66,10 +67,7 @@ fn pass_on(words: &[String]) -> Result<u8> {
         "Only TLC, SANY and the PlusCal translator run without Java, and there is none on the PATH.",
     )?;
 
-    let status = Command::new(&java)
-        .args(words)
-        .env(STAND_INS, env::join_paths(stand_ins)?)
-        .status()
+    let status = hand_over_to(Command::new(&java).args(words).env(STAND_INS, env::join_paths(stand_ins)?))
         .with_context(|| format!("cannot run `{}`", java.display()))?;
     Ok(status.code().and_then(|code| u8::try_from(code).ok()).unwrap_or(FAILURE))
 }
