@@ -19,7 +19,7 @@ pub fn peak_of_children_kb() -> Option<u64> {
     system::peak_of_children_kb()
 }
 
-/// The memory of the machine, or that of the container if it has less.
+/// The memory of the machine, or that of the container or the batch job if it has less.
 pub fn total_mb() -> Option<u64> {
     system::total_bytes().map(|bytes| bytes >> 20)
 }
