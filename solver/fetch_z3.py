@@ -206,16 +206,26 @@ class Links(html.parser.HTMLParser):
 
 
 def open_url(url: str, context: ssl.SSLContext, timeout: float) -> Any:
-    """Opens `url`; a user and password in it are sent as basic authentication."""
+    """Opens `url`; a user and password in it are sent as basic authentication, to that server only."""
     parts = urllib.parse.urlsplit(url)
-    headers = {"Accept": "text/html, */*"}
+    request = urllib.request.Request(without_secret(url), headers={"Accept": "text/html, */*"})
     if parts.username:
         import base64
 
         pair = f"{urllib.parse.unquote(parts.username)}:{urllib.parse.unquote(parts.password or '')}"
-        headers["Authorization"] = "Basic " + base64.b64encode(pair.encode()).decode()
-    request = urllib.request.Request(without_secret(url), headers=headers)
-    return urllib.request.urlopen(request, timeout=timeout, context=context)
+        request.add_header("Authorization", "Basic " + base64.b64encode(pair.encode()).decode())
+    opener = urllib.request.build_opener(urllib.request.HTTPSHandler(context=context), Redirects)
+    return opener.open(request, timeout=timeout)
+
+
+class Redirects(urllib.request.HTTPRedirectHandler):
+    """Follows redirects, and drops the password if the scheme, the host or the port changes."""
+
+    def redirect_request(self, req: urllib.request.Request, *args: Any, **kwargs: Any) -> Any:
+        redirected = super().redirect_request(req, *args, **kwargs)
+        if redirected and (redirected.type, redirected.host) != (req.type, req.host):
+            redirected.remove_header("Authorization")
+        return redirected
 
 
 def without_secret(url: str) -> str:

@@ -85,3 +85,27 @@ fn a_platform_without_a_library_is_refused() {
     assert!(!output.status.success());
     assert_eq!(String::from_utf8_lossy(&output.stderr), "there is no prebuilt Z3 for macos on x86_64\n");
 }
+
+#[test]
+fn a_password_follows_a_redirect_on_the_same_server_only() {
+    let program = r#"
+import sys, urllib.request, fetch_z3
+request = urllib.request.Request("https://index.invalid/simple", headers={"Authorization": "secret"})
+for target in sys.argv[1:]:
+    print(fetch_z3.Redirects().redirect_request(request, None, 302, "", {}, target).has_header("Authorization"))
+"#;
+    let targets = [
+        "https://index.invalid/z3",
+        "https://other.invalid/",
+        "http://index.invalid/",
+        "https://index.invalid:8443/",
+    ];
+    let output = Command::new("python3")
+        .args(["-B", "-c", program])
+        .args(targets)
+        .current_dir(env!("CARGO_MANIFEST_DIR"))
+        .output()
+        .unwrap();
+
+    assert_eq!(String::from_utf8_lossy(&output.stdout), "True\nFalse\nFalse\nFalse\n", "{output:?}");
+}
