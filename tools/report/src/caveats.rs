@@ -163,5 +163,5 @@ pub fn deny_warnings(run: &mut Run, codes: &[String]) {
 /// The clause that names the denied warnings of a run, if it has any.
 pub(crate) fn denial(run: &Run) -> Option<String> {
     let denied = &run.proof.as_ref()?.denied;
-    (!denied.is_empty()).then(|| format!("`--deny` rejects {}", listed(denied)))
+    (!denied.is_empty()).then(|| format!("the options reject {}", listed(denied)))
 }

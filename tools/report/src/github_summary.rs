@@ -33,13 +33,13 @@ pub fn render(runs: &[Run], request: &Request) -> String {
 }
 
 fn cells(run: &Run, request: &Request) -> [String; 7] {
-    let module = run.front.ast.name.text.clone();
+    let module = escape_markup(&run.front.ast.name.text);
     let time = format_seconds(run.front.times.total());
     let none = String::new;
     let verdict = if request.is_check && !run.front.has_errors() {
         "no errors; nothing was proved".to_owned()
     } else {
-        verdict_line(run, exit_status(run, request))
+        escape_markup(&verdict_line(run, exit_status(run, request)))
     };
     let (Some(proof), Some(decomposition)) = (&run.proof, &run.front.decomposition) else {
         return [module, verdict, none(), none(), none(), time, none()];
@@ -71,7 +71,54 @@ fn code_span(text: &str) -> String {
     format!("`{}`", text.replace('`', "'").replace(['\r', '\n'], " "))
 }
 
+/// Escapes text that may quote the module, so that it is shown as it is. Pairs of backticks stay code spans, in
+/// which nothing is markup.
+fn escape_markup(text: &str) -> String {
+    let parts: Vec<&str> = text.split('`').collect();
+    let mut escaped = String::new();
+    for (position, part) in parts.iter().enumerate() {
+        let follows_opening_backtick = position % 2 == 1;
+        if follows_opening_backtick && position + 1 < parts.len() && !part.is_empty() {
+            // Two backticks in a row would be one longer delimiter.
+            let separator = if escaped.ends_with('`') { " " } else { "" };
+            let _ = write!(escaped, "{separator}`{part}`");
+            continue;
+        }
+        let characters: Vec<char> = part.chars().collect();
+        for (index, character) in characters.iter().enumerate() {
+            let follows_letter = index > 0 && characters[index - 1].is_alphanumeric();
+            let is_inside_word =
+                follows_letter && characters.get(index + 1).is_some_and(|it| it.is_alphanumeric());
+            if "\\*[]<>&~$".contains(*character) || (*character == '_' && !is_inside_word) {
+                escaped.push('\\');
+            }
+            escaped.push(*character);
+        }
+    }
+    escaped
+}
+
 /// Escapes text for a table cell.
 fn escape_cell(text: &str) -> String {
     text.replace('|', "\\|").replace(['\r', '\n'], " ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn text_of_a_module_is_no_markup() {
+        let rows = [
+            ("PROVED for all sizes: ring_buffer", "PROVED for all sizes: ring_buffer"),
+            ("`x[i] < 3` is false", "`x[i] < 3` is false"),
+            ("too <b>late</b>", r"too \<b\>late\</b\>"),
+            (r"[a](b) _c_ \*", r"\[a\](b) \_c\_ \\\*"),
+            ("`a``<b>`", "`a` `<b>`"),
+            ("a `<b>", r"a \<b\>"),
+        ];
+        for (text, expected) in rows {
+            assert_eq!(escape_markup(text), expected);
+        }
+    }
 }

@@ -210,6 +210,11 @@ mod tests {
     use super::*;
 
     #[test]
+    fn text_of_a_module_is_no_link() {
+        assert_eq!(Message::from("[here](x) and f[i]".to_owned()).text, "[here] (x) and f[i]");
+    }
+
+    #[test]
     fn every_code_has_a_rule_with_a_description() {
         let rules = rules();
         assert_eq!(rules.len(), stdlib::error_codes().len());

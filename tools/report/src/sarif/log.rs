@@ -80,8 +80,9 @@ pub(super) struct Message {
 }
 
 impl From<String> for Message {
+    /// In SARIF, `[text](target)` is a link even in plain text. A space ends that, and keeps a formula's meaning.
     fn from(text: String) -> Self {
-        Self { text }
+        Self { text: text.replace("](", "] (") }
     }
 }
 
