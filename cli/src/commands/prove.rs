@@ -255,6 +255,7 @@ pub fn prove_files(
             ..session.solving(&stop, &on_event)
         };
         let n_earlier = known.len();
+        known.begin_reading(file);
         let read = if *is_unconfigured { driver::read_unconfigured } else { driver::read_all };
         for front in read(file, wanted, Until::Typed)? {
             // The proof may be slow, so the result of the model check is printed first.

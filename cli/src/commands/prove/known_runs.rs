@@ -1,8 +1,11 @@
 //! The results of a command so far, from which it has a report even if it is abandoned.
 
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use engine::driver::Run;
+use engine::driver::{self, Front, Run, Until};
+use engine::load::load_text;
+use engine::resources::StageTimes;
 use engine::stop::Reason;
 
 /// The runs of some files. Its clones share them.
@@ -12,6 +15,8 @@ pub struct KnownRuns(Arc<Mutex<Runs>>);
 #[derive(Debug, Default)]
 struct Runs {
     finished: Vec<Run>,
+    /// The file that is being parsed and sorted.
+    reading: Option<PathBuf>,
     /// The module that is being proved, with the result of its model check.
     current: Option<Run>,
 }
@@ -21,9 +26,15 @@ impl KnownRuns {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    /// Records that nothing is known of a file yet.
+    pub(super) fn begin_reading(&self, file: &Path) {
+        self.runs().reading = Some(file.to_owned());
+    }
+
     /// Records what is known of a module before its proof.
     pub(super) fn begin(&self, unproved: Run) {
-        self.runs().current = Some(unproved);
+        let mut runs = self.runs();
+        (runs.reading, runs.current) = (None, Some(unproved));
     }
 
     /// Records the result for that module.
@@ -54,11 +65,37 @@ impl KnownRuns {
 
     /// Takes all runs. The unfinished one says why it has no result.
     pub(super) fn take_stopped(&self, reason: Reason) -> Vec<Run> {
-        let Runs { mut finished, current } = std::mem::take(&mut *self.runs());
-        if let Some(mut run) = current {
+        let Runs { mut finished, reading, current } = std::mem::take(&mut *self.runs());
+        if let Some(mut run) = current.or_else(|| unread_run(&reading?)) {
             run.record_stop(reason);
             finished.push(run);
         }
         finished
+    }
+}
+
+/// The run of a file whose modules are not known. An empty module of the file's name stands for them.
+fn unread_run(file: &Path) -> Option<Run> {
+    let stem = file.file_stem()?.to_string_lossy();
+    let loaded = load_text(&file.to_string_lossy(), format!("---- MODULE {stem} ----\n===="), &[]).ok()?;
+    let front = driver::front(file, loaded, StageTimes::default(), Until::Typed);
+    Some(Run { front: Front { diagnostics: Vec::new(), ..front }, proof: None, model: None })
+}
+
+#[cfg(test)]
+mod tests {
+    use engine::exit::ExitStatus;
+
+    use super::*;
+
+    #[test]
+    fn a_file_that_is_still_being_read_is_not_proved() {
+        let known = KnownRuns::default();
+        known.begin_reading(Path::new("specs/Large.tla"));
+
+        let runs = known.take_stopped(Reason::Memory);
+
+        assert_eq!(runs.iter().map(driver::exit).collect::<Vec<_>>(), [ExitStatus::Undecided]);
+        assert_eq!(runs[0].front.ast.name.text, "Large");
     }
 }
