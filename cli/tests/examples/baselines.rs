@@ -1,20 +1,24 @@
 //! Each spec outside `specs/broken` is proved as its baseline records. Under `cargo xtask bless`, the test writes the
 //! baseline instead.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use harness::examples::Example;
 
 use crate::program::GATE;
 use crate::{cached_command, files_below, test_name};
 
-pub(crate) fn all() -> Vec<Example> {
+/// The specs that must be proved.
+pub(crate) fn specs() -> Vec<PathBuf> {
     let mut specs = files_below(Path::new("specs"), "pax");
     specs.retain(|spec| !spec.starts_with("specs/broken"));
     specs.extend(files_below(Path::new("specs/inferred"), "tla"));
+    specs
+}
 
+pub(crate) fn all() -> Vec<Example> {
     let mut all = Vec::new();
-    for spec in specs {
+    for spec in specs() {
         let folder = spec.parent().expect("a folder").to_owned();
         let example = Example::new(test_name("baselines", &spec), move || check(&spec));
         all.push(if folder.ends_with("large") {

@@ -9,6 +9,7 @@ mod models;
 #[expect(dead_code, reason = "the other test program of this crate needs more of the helpers")]
 #[path = "../program.rs"]
 mod program;
+mod standard;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -29,6 +30,7 @@ fn main() -> ExitCode {
         false_successes::all(),
         falsehoods::all(),
         models::all(),
+        standard::all(),
     ];
     let times_file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("cli-example-times.txt");
     let code = harness::examples::run(suites.into_iter().flatten().collect(), &times_file);

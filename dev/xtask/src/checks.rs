@@ -48,7 +48,7 @@ pub(crate) fn long() -> Result<(), Problem> {
     stage("documentation", || cargo(&doc, &[("RUSTDOCFLAGS", "-D warnings")]))
 }
 
-/// Checks the large specs against their baselines.
+/// Checks the large specs against their baselines, and all specs with `--strict --kernel`.
 pub(crate) fn large() -> Result<(), Problem> {
     forget_answers()?;
     stage("tests of the tier `large`", || test_tier("large", "", &COMPARE_SNAPSHOTS))

@@ -27,7 +27,7 @@ type Problem = String;
 const USAGE: &str = "cargo xtask quick  run the lints and `cargo test --release`; use it before each commit
 cargo xtask ci [--after-tests] run all continuous integration checks, or those after `cargo test --release`
 cargo xtask long   run the tests that take too long for `ci`
-cargo xtask large  check the specs in directories named `large` against their baselines; takes minutes
+cargo xtask large  check the large specs against their baselines, and all with `--strict --kernel`; takes minutes
 cargo xtask test [FILTER...] run the tests whose names contain a filter
 cargo xtask build  build `paxprove`, and print its path
 cargo xtask tidy   check the repository's conventions; fast
