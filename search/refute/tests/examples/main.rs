@@ -63,8 +63,14 @@ fn misses(path: &Path) -> Vec<String> {
         })
     };
     for name in expected.into_iter().filter(|name| !is_refinement(name)) {
+        let named = |name: &str| questions.iter().find(|(other, ..)| other.starts_with(name));
+        // The name of an action within another has a second part.
+        let without_inner_action = || {
+            let (theorem, rest) = name.split_once(".step.")?;
+            named(&format!("{theorem}.step.{}", rest.split_once('.')?.1))
+        };
         let (_, module, question) =
-            questions.iter().find(|(other, ..)| other.starts_with(&name)).expect("a question of that name");
+            named(&name).or_else(without_inner_action).expect("a question of that name");
         let question = question(module);
         let stop = AtomicBool::new(false);
         let budget = SearchBudget::new(Duration::from_secs(300), &stop);
