@@ -141,6 +141,6 @@ fn color(position: usize) -> usize {
     (position + 1) % 12 + 1
 }
 
-fn escaped(text: &str) -> String {
+pub(super) fn escaped(text: &str) -> String {
     text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }

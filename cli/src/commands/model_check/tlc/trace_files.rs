@@ -8,6 +8,7 @@ use anyhow::{Result, bail};
 use checker::{Label, Location, Step, Trace, Value, to_json};
 
 use crate::commands::model_check::ModelCheckResult;
+use crate::commands::model_check::dump::escaped;
 use crate::commands::model_check::notation::{Notation, call};
 
 #[derive(Clone, Copy)]
@@ -181,17 +182,16 @@ impl TraceExport<'_> {
     }
 
     fn dot(&self) -> String {
-        let escape = |text: &str| text.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n");
         let mut text = "digraph Trace {\n".to_owned();
         for (number, step) in self.trace.steps.iter().enumerate() {
             let lines: Vec<String> = shown_fields(self.checked, step)
                 .iter()
                 .map(|(name, value)| format!("{name} = {value}"))
                 .collect();
-            let _ = writeln!(text, "  {number} [label=\"{}\"];", escape(&lines.join("\n")));
+            let _ = writeln!(text, "  {number} [label=\"{}\"];", escaped(&lines.join("\n")));
         }
         for Transition { from, label, to } in self.transitions() {
-            let _ = writeln!(text, "  {from} -> {to} [label=\"{}\"];", escape(&call(label)));
+            let _ = writeln!(text, "  {from} -> {to} [label=\"{}\"];", escaped(&call(label)));
         }
         text + "}\n"
     }
