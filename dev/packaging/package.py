@@ -10,9 +10,11 @@ The wheel holds no Python, and the program is built already: so it is written he
 rather than by a tool that would build everything again.
 """
 
+import argparse
 import base64
 import hashlib
 import io
+import json
 import pathlib
 import platform
 import re
@@ -38,9 +40,16 @@ class Failure(Exception):
 
 def main() -> None:
     """Writes both packages, and prints where they are."""
-    if len(sys.argv) != 4:
-        raise Failure("usage: package.py PROGRAM LIBRARY FOLDER")
-    program, library, folder = (pathlib.Path(argument) for argument in sys.argv[1:])
+    parser = argparse.ArgumentParser(description=__doc__)
+    for name in ("program", "library", "folder"):
+        parser.add_argument(name, type=pathlib.Path)
+    parser.add_argument("--auditwheel", help="the program that derives the manylinux tag; the default tag is linux")
+    parser.add_argument("--glibc", metavar="X.Y", help="fail if the manylinux tag needs a newer glibc")
+    options = parser.parse_args()
+    if options.glibc and not options.auditwheel:
+        parser.error("--glibc needs --auditwheel")
+
+    program, library, folder = options.program, options.library, options.folder
     folder.mkdir(parents=True, exist_ok=True)
     version = workspace_version()
     licenses = {path.name: path.read_bytes() for path in LICENSE_FILES}
@@ -55,6 +64,8 @@ def main() -> None:
     else:
         system = unix_system()
         files[f"lib/{loaded_name(program)}"] = library.read_bytes()
+        if options.auditwheel:
+            system = manylinux_tag(options.auditwheel, system, files, options.glibc)
         print(tarball(folder, f"{NAME}-{version}-{system}", files | licenses))
 
     print(wheel(folder, version, system, files, licenses))
@@ -113,6 +124,22 @@ def unix_system() -> str:
     return f"linux_{machine}"
 
 
+def manylinux_tag(auditwheel: str, system: str, files: dict[str, bytes], max_glibc: str | None) -> str:
+    """The most compatible tag that the files' symbol versions and needed libraries allow, according to auditwheel."""
+    with tempfile.TemporaryDirectory() as scratch:
+        draft = wheel(pathlib.Path(scratch), "0", system, files, {}, compression=zipfile.ZIP_STORED)
+        report = json.loads(run([auditwheel, "show", "--json", str(draft)]))
+
+    tag: str = report["overall_tag"]
+    needs = json.dumps({key: report[key] for key in ("external_libs", "versioned_symbols")}, indent=2)
+    glibc = re.match(r"manylinux_(\d+)_(\d+)_", tag)
+    if not glibc:
+        raise Failure(f"no manylinux tag fits the program and Z3, which need:\n{needs}")
+    if max_glibc and [int(part) for part in glibc.groups()] > [int(part) for part in max_glibc.split(".")]:
+        raise Failure(f"the packages should run on glibc {max_glibc}, but their tag is {tag}; they need:\n{needs}")
+    return tag
+
+
 def zip_archive(folder: pathlib.Path, stem: str, files: dict[str, bytes]) -> pathlib.Path:
     """Writes `STEM.zip`."""
     path = folder / f"{stem}.zip"
@@ -134,12 +161,21 @@ def tarball(folder: pathlib.Path, stem: str, files: dict[str, bytes]) -> pathlib
 
 
 def wheel(
-    folder: pathlib.Path, version: str, system: str, files: dict[str, bytes], licenses: dict[str, bytes]
+    folder: pathlib.Path,
+    version: str,
+    system: str,
+    files: dict[str, bytes],
+    licenses: dict[str, bytes],
+    compression: int = zipfile.ZIP_DEFLATED,
 ) -> pathlib.Path:
-    """Writes a wheel: `bin/` is where pip puts scripts, `lib/` lies beside it."""
+    """Writes a wheel, which pip unpacks into the `bin/` and `lib/` of an environment."""
     stem, tag = f"{NAME}-{version}", f"py3-none-{system}"
-    places = {"bin/": f"{stem}.data/scripts/", "lib/": f"{stem}.data/data/lib/"}
-    content = {places[name[:4]] + name[4:]: data for name, data in files.items()}
+    if system.startswith("win"):
+        content = {f"{stem}.data/scripts/{name.removeprefix('bin/')}": data for name, data in files.items()}
+    else:
+        # auditwheel follows the run path inside the wheel. From `scripts/`, it would not find the bundled Z3.
+        content = {f"{stem}.data/data/{name}": data for name, data in files.items()}
+
     metadata = f"Metadata-Version: 2.4\nName: {NAME}\nVersion: {version}\nSummary: {SUMMARY}\n"
     metadata += f"License-Expression: {LICENSE}\n" + "".join(f"License-File: {name}\n" for name in licenses)
     content |= {f"{stem}.dist-info/licenses/{name}": text for name, text in licenses.items()}
@@ -149,11 +185,11 @@ def wheel(
     record = "".join(f"{name},sha256={digest(data)},{len(data)}\n" for name, data in content.items())
     content[f"{stem}.dist-info/RECORD"] = f"{record}{stem}.dist-info/RECORD,,\n".encode()
     path = folder / f"{stem}-{tag}.whl"
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+    with zipfile.ZipFile(path, "w") as archive:
         for name, data in content.items():
             entry = zipfile.ZipInfo(name)
             entry.external_attr = (stat.S_IFREG | (0o755 if ".data/" in name else 0o644)) << 16
-            entry.compress_type = zipfile.ZIP_DEFLATED
+            entry.compress_type = compression
             archive.writestr(entry, data)
     return path
 
