@@ -22,7 +22,7 @@ jobs:
       RUSTUP_TOOLCHAIN: "1.95.0"
       CARGO_INCREMENTAL: "0"
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal --component clippy,rustfmt
       - uses: Swatinem/rust-cache@v2
@@ -37,7 +37,7 @@ jobs:
       # The minimum Rust version, `rust-version` in Cargo.toml.
       RUSTUP_TOOLCHAIN: "1.88.0"
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install Rust
         run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - uses: Swatinem/rust-cache@v2
@@ -46,7 +46,7 @@ jobs:
         run: |
           rm -r "${XDG_DATA_HOME:-$HOME/.local/share}/paxprove"
           python3 dev/packaging/trial.py dist specs/multipaxos.pax
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: paxprove-linux-x86_64
           path: dist/

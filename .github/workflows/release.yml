@@ -24,8 +24,8 @@ jobs:
       RUSTUP_TOOLCHAIN: "1.95.0"
       XDG_DATA_HOME: ${{ github.workspace }}/target/data
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-python@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
       - name: Install Rust
@@ -36,7 +36,7 @@ jobs:
         run: |
           rm -r target/data/paxprove
           python dev/packaging/trial.py dist specs/multipaxos.pax --thorough
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: packages-${{ matrix.system }}
           path: dist/
@@ -45,7 +45,7 @@ jobs:
   oldest-rust:
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Type-check with the oldest supported Rust
         run: |
           version=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
@@ -60,20 +60,39 @@ jobs:
     runs-on: ${{ matrix.system }}
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - uses: ./
         with:
           folder: specs/inferred
           options: --deny deadlock
 
+  action-with-package:
+    needs: package
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [ubuntu-24.04, macos-15, windows-2025]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
+        with:
+          name: packages-${{ matrix.system }}
+          path: dist
+      - uses: ./
+        with:
+          folder: specs/inferred
+          package: dist/paxprove-*.whl
+
   draft:
     if: github.ref_type == 'tag'
-    needs: [package, oldest-rust, action]
+    needs: [package, oldest-rust, action, action-with-package]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: packages-*
           merge-multiple: true
