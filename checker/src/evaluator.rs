@@ -111,6 +111,8 @@ pub struct Program {
     pub register_names: Vec<Arc<str>>,
     /// The number of variables.
     pub n_variables: usize,
+    /// Whether the module builds a variant of Apalache's module `Variants`.
+    pub has_variants: bool,
     code: Vec<Operand>,
     /// The code for [`Evaluator::solve`], by term and by whether it is part of the initial predicate.
     generators: IndexMap<(usize, bool), Code<bool>>,
@@ -194,6 +196,7 @@ impl Program {
             invariants,
             register_names: graph.register_names.clone(),
             n_variables: graph.n_variables,
+            has_variants: crate::itf_types::has_variants(module),
             code,
             generators,
             candidates,

@@ -83,7 +83,8 @@ impl Fingerprinter {
 
     /// The fingerprint of the state whose sums have just not sufficed, if the model values are sorted.
     pub(crate) fn of_links(&mut self, heap: &Heap, state: &[Id]) -> Option<u64> {
-        let (members, sums) = (self.symmetry.as_ref()?.members.as_ref()?, self.sums.as_ref()?);
+        let members = self.symmetry.as_ref()?.members.as_ref()?;
+        let sums = self.sums.as_ref()?;
         let viewed = (0..state.len()).filter(|variable| sums.offsets[*variable].is_some());
         Some(self.sorter.of_state(members, heap, viewed.map(|it| (it, state[it], sums.hasher.depths[it]))))
     }
@@ -236,7 +237,8 @@ impl Sums {
     /// The position in the cache of the share of a variable with this value.
     #[inline]
     fn cached_share(&mut self, heap: &mut Heap, variable: usize, value: Id) -> usize {
-        let (n_maps, key) = (self.hasher.n_maps, (variable as u64) << 32 | u64::from(value.0));
+        let n_maps = self.hasher.n_maps;
+        let key = (variable as u64) << 32 | u64::from(value.0);
         let start =
             ((hash_step(GOLDEN + variable as u64, value) >> 40) as usize & self.last_row) * (n_maps + 1) + 1;
         if self.cache[start - 1] != key {

@@ -473,7 +473,8 @@ impl Heap {
 
     /// Computes all fingerprints anew, with another seed. None may be cached under a symmetry yet.
     pub(crate) fn reseed(&mut self, seed: u64) {
-        let (arena, mut offset) = (&mut self.arena, 0);
+        let arena = &mut self.arena;
+        let mut offset = 0;
         if std::mem::replace(&mut arena.seed, seed) == seed {
             return;
         }

@@ -433,7 +433,8 @@ impl Graph {
 
     /// Whether a node is volatile for no other reason than that it prints.
     pub(crate) fn only_prints(&self, id: NodeId) -> bool {
-        let (mut waiting, mut seen) = (vec![id], BTreeSet::new());
+        let mut waiting = vec![id];
+        let mut seen = BTreeSet::new();
         while let Some(part) = waiting.pop() {
             let Node { op, args, .. } = &self[part];
             if matches!(op, Op::Primitive(it) if it.is_volatile() && !matches!(it, Primitive::Print { .. }))

@@ -176,6 +176,7 @@ pub struct Model {
     pub(crate) has_hidden_state: bool,
     /// The texts that `TLCGet("spec")` refers to, if the module may read that.
     sources: Option<SourceMap>,
+    pub(crate) itf_types: crate::ItfTypes,
     /// The lines that the constant definitions print.
     pub(crate) printed: Vec<String>,
     /// The heap with the constants that the code mentions.
@@ -248,7 +249,8 @@ impl Model {
             compiler.root(*node);
         }
 
-        let (closures, printed) = (compiler.take_closures(), std::mem::take(&mut compiler.printed));
+        let closures = compiler.take_closures();
+        let printed = std::mem::take(&mut compiler.printed);
         let (heap, n_memos) = compiler.finish();
         let n_registers = graph.register_names.len();
         Self {
@@ -270,6 +272,7 @@ impl Model {
             actions,
             alternatives,
             has_hidden_state,
+            itf_types: settings.itf_types.clone(),
             sources: settings
                 .sources
                 .as_ref()
@@ -295,7 +298,8 @@ impl Model {
 
     /// Whether a guided search can find a violation, and only one that a breadth-first search would find too.
     pub fn suits_guidance(&self) -> bool {
-        let (task, effects) = (&self.task, &self.source.side_effects);
+        let task = &self.task;
+        let effects = &self.source.side_effects;
         let has_properties = !task.invariants.is_empty()
             || !task.action_properties.is_empty()
             || matches!(task.deadlock, Deadlock::Forbid(_));

@@ -47,6 +47,8 @@ pub struct Settings {
     /// Whether a result that depends on the difference between a string and a sequence is an error. In TLA+ a string
     /// is a sequence, but here the two are of different kinds.
     pub guards_strings: bool,
+    /// The types by which traces are written in ITF.
+    pub itf_types: crate::ItfTypes,
 }
 
 /// The files of the modules `Json`, `CSV` and `IOUtils`, by the paths that a module gives.

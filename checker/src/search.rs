@@ -42,6 +42,7 @@ mod runs;
 mod seen;
 mod shortening;
 mod table;
+mod time_account;
 mod walk_batches;
 mod walk_graph;
 mod walk_steps;
@@ -191,13 +192,15 @@ impl<'a> Search<'a> {
 
     /// Gives each thread a worker. See NOTE(false sharing).
     fn start_workers(&mut self) {
-        let (n_started, options) = (self.workers.len(), self.options);
+        let n_started = self.workers.len();
+        let options = self.options;
         if n_started < self.threads.count {
             let resumed: Vec<Exported> = self
                 .resumed_registers
                 .drain(..self.resumed_registers.len().min(self.threads.count - 1))
                 .collect();
-            let (template, initial) = (self.workers[0].template(), &self.initial_registers);
+            let template = self.workers[0].template();
+            let initial = &self.initial_registers;
             let new = |index: usize| {
                 let mut worker = Worker::like(&template, options, resumed.get(index - 1).unwrap_or(initial));
                 (worker.index, worker.m.effects.worker) = (index, index);

@@ -49,7 +49,8 @@ impl Compiler<'_> {
 
     #[expect(clippy::wildcard_enum_match_arm, reason = "TLC splits no other formula")]
     fn alternative(&mut self, id: NodeId) -> Alternative {
-        let (graph, code) = (self.graph, Arc::clone(&self.tails[&id]));
+        let graph = self.graph;
+        let code = Arc::clone(&self.tails[&id]);
         let args = &graph[id].args[..];
         let is_constant = |id: NodeId| {
             let reads_variable = graph[id].inputs.first().is_some_and(|it| *it < 2 * graph.n_variables);
@@ -132,7 +133,8 @@ impl Alternative {
     /// Appends the successors by one instance to [`Machine::produced`].
     #[inline]
     pub(crate) fn run(&self, m: &mut Machine<'_>, mut choices: &[Id]) -> Eval<bool> {
-        let (mut part, outer) = (self, m.action);
+        let mut part = self;
+        let outer = m.action;
         let result = loop {
             match (&part.split, choices) {
                 (Split::Named { action, args, body }, [_, ..]) => {
@@ -160,7 +162,9 @@ impl Alternative {
 
     /// The formula that [`Self::run`] evaluates.
     pub(crate) fn formula(&self, mut choices: &[Id]) -> InstanceFormula {
-        let (mut part, mut bound, mut action) = (self, Vec::new(), 0);
+        let mut part = self;
+        let mut bound = Vec::new();
+        let mut action = 0;
         loop {
             match (&part.split, choices) {
                 (Split::Named { action: inner, body, .. }, [_, ..]) => (part, action) = (body, *inner),

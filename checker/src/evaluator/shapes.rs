@@ -97,6 +97,14 @@ impl<'p> Shape<'p> {
         })
     }
 
+    /// Whether a value may be a record with this field.
+    pub fn has_field(&self, name: &str) -> bool {
+        let is_field = |pair: &Pair| matches!(&pair.literal, Some(Value::Str(key)) if key == name);
+        self.sites.iter().any(
+            |site| matches!(&self.shapes.sites[*site], Site::Function(pairs) if pairs.iter().any(is_field)),
+        )
+    }
+
     /// The elements of the sets.
     #[must_use]
     pub fn elements(&self) -> Self {

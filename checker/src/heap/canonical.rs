@@ -303,7 +303,9 @@ impl Labeling<'_> {
     /// Singles out each tied member of the least color in turn, but only one of any twins.
     fn break_tie(&self, tied: &[usize], colors: &[u64]) -> u64 {
         let color = tied.iter().map(|it| colors[*it]).min();
-        let (mut done, mut least, mut greatest) = (0_u64, u64::MAX, 0);
+        let mut done = 0_u64;
+        let mut least = u64::MAX;
+        let mut greatest = 0;
         for member in tied.iter().copied().filter(|it| Some(colors[*it]) == color) {
             if done >> self.twins[member] & 1 == 0 {
                 done |= 1 << self.twins[member];

@@ -72,7 +72,8 @@ impl Symmetry {
 
     /// The group of all permutations within each of some sets, which is not enumerated.
     pub(crate) fn sorted(members: Members) -> Self {
-        let (maps, n_permutations) = (members.maps(), members.n_permutations());
+        let maps = members.maps();
+        let n_permutations = members.n_permutations();
         Self { maps, hash: OrbitHash::Sorted, n_permutations, members: Some(members) }
     }
 
@@ -171,7 +172,8 @@ impl Heap {
             self.cache_permuted(self.arena.word(position), symmetry);
         }
         let Self { arena, permuted, .. } = self;
-        let (n_maps, words) = (symmetry.n_maps(), arena.entry(id).map_or(&[][..], |entry| entry.1));
+        let n_maps = symmetry.n_maps();
+        let words = arena.entry(id).map_or(&[][..], |entry| entry.1);
         let row = permuted.len() / n_maps;
         permuted.resize((row + 1) * n_maps, 0);
         let (cached, new) = permuted.split_at_mut(row * n_maps);

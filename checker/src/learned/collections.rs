@@ -382,7 +382,8 @@ impl Batch<'_, '_> {
 
     /// Counts in all lanes at once, with a plane for each binary digit.
     fn push_sizes(&mut self, kind: Collection, term: TermId, lanes: Lanes) -> Learned<()> {
-        let (entries, mut digits) = (self.entries(term, kind, lanes)?, Vec::<Lanes>::new());
+        let entries = self.entries(term, kind, lanes)?;
+        let mut digits = Vec::<Lanes>::new();
         for entry in &self.diagram.groups[entries] {
             let n_copies = if kind == Collection::Set { Some(1) } else { self.m.heap.arena.int(entry.value) };
             let n_copies = match n_copies {

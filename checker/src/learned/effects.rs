@@ -67,9 +67,11 @@ impl EffectLog {
 impl Batch<'_, '_> {
     /// Records a statement for some lanes.
     pub(super) fn record(&mut self, Instance { node, inputs }: Instance, lanes: Lanes) -> Learned<()> {
-        let (n_inputs, level) = (inputs.positions().len(), self.m.effects.counters.level);
+        let n_inputs = inputs.positions().len();
+        let level = self.m.effects.counters.level;
         let mut first_inputs = vec![0; if n_inputs == 0 { 0 } else { N_LANES }];
-        let (log, rows) = (&mut self.diagram.log, self.states[1].positions);
+        let log = &mut self.diagram.log;
+        let rows = self.states[1].positions;
         lanes.for_each(|lane| {
             let first_input = log.inputs.len();
             log.effects.push(Effect { row: rows[lane], node, level, first_input });

@@ -98,12 +98,13 @@ pub(crate) struct PackedRows {
 
 impl PackedRows {
     pub(crate) fn new(rows: &Rows) -> Self {
-        let (mut words, mut n_words) =
-            (vec![0; rows.words.len() + rows.len() * rows.width.div_ceil(64) + 1], 0);
+        let mut words = vec![0; rows.words.len() + rows.len() * rows.width.div_ceil(64) + 1];
+        let mut n_words = 0;
         let mut last = &vec![0; rows.width][..];
         for row in rows.words.chunks_exact(rows.width) {
             for (new, old) in row.chunks(64).zip(last.chunks(64)) {
-                let (position, mut mask) = (n_words, 0);
+                let position = n_words;
+                let mut mask = 0;
                 n_words += 1;
                 for (bit, (new, old)) in new.iter().zip(old).enumerate() {
                     words[n_words] = *new;
@@ -118,7 +119,8 @@ impl PackedRows {
     }
 
     pub(crate) fn unpack(&self) -> Rows {
-        let (mut words, mut row) = (Vec::with_capacity(self.len * self.width), vec![0; self.width]);
+        let mut words = Vec::with_capacity(self.len * self.width);
+        let mut row = vec![0; self.width];
         let mut packed = self.words.iter().copied();
         for _ in 0..self.len {
             for part in row.chunks_mut(64) {

@@ -188,7 +188,8 @@ impl StepLearner<'_, '_> {
 
     /// Removes the next conjunct, and sets its inputs.
     fn take_conjunct(&mut self, branch: &mut Branch) -> Option<Instance> {
-        let (specializer, pending) = (&mut self.specializer, branch.conjuncts.pop()?);
+        let specializer = &mut self.specializer;
+        let pending = branch.conjuncts.pop()?;
         let (Pending::Conjunct(mut conjunct) | Pending::Second(mut conjunct)) = pending;
         specializer.load(conjunct);
         if let Pending::Second(_) = pending {

@@ -42,7 +42,8 @@ impl Successors {
     /// Writes a code to a slot with one field and this many sums.
     #[inline(never)]
     fn write_field<const N_MAPS: usize>(&mut self, column: &Column, field: Field, code: usize, lanes: Lanes) {
-        let (hashes, first_sum) = (column.hashes.as_chunks::<N_MAPS>().0, column.sums.start);
+        let hashes = column.hashes.as_chunks::<N_MAPS>().0;
+        let first_sum = column.sums.start;
         let (mask, shift, new) = (field.mask(), field.shift % 64, hashes[code]);
         self.for_each_row(lanes, move |row| {
             let old = row[field.word] >> shift & mask;
@@ -91,7 +92,8 @@ impl<'m> Batch<'_, 'm> {
             return *known;
         }
         let InstanceFormula { node, bound, action } = formula();
-        let (instance, n) = (self.root(node, &bound), self.source.graph.n_variables);
+        let instance = self.root(node, &bound);
+        let n = self.source.graph.n_variables;
         let Diagram { instances, steps, .. } = &mut *self.diagram;
         instances.resize(instances.len().max(number + 1), None);
         *instances[number].insert(steps.add(Branch::new(instance, Target::Next, n, Some(action))))
@@ -353,7 +355,8 @@ impl<'m> Batch<'_, 'm> {
     fn write_code(&self, place: usize, code: usize, lanes: Lanes, successors: &mut Successors) {
         successors.rows.widen(self.codec.width());
         let column = &self.codec.columns[place];
-        let (hashes, n_maps) = (&column.hashes[..], column.sums.len());
+        let hashes = &column.hashes[..];
+        let n_maps = column.sums.len();
 
         // Most slots have one field, and most models few permutations.
         match (&column.fields[..], n_maps) {

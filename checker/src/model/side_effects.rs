@@ -66,7 +66,8 @@ impl SideEffects {
         };
         let Formulas { invariants, constraints, action_constraints, action_properties, possible, .. } =
             formulas;
-        let (next, view) = (next.as_slice(), formulas.view.as_slice());
+        let next = next.as_slice();
+        let view = formulas.view.as_slice();
         let all = uses_of(&[
             next,
             invariants,
@@ -185,7 +186,8 @@ impl Uses {
     }
 
     fn add(&mut self, graph: &Graph, heap: &Heap, id: NodeId, primitive: Primitive) {
-        let (span, key) = (graph[id].span, || Key::of(graph, heap, graph[id].args[0]));
+        let span = graph[id].span;
+        let key = || Key::of(graph, heap, graph[id].args[0]);
         self.reads_level |= matches!(primitive, Primitive::Level { .. });
         if primitive == Primitive::GetRegister {
             match key() {

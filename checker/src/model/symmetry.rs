@@ -63,7 +63,8 @@ impl Model {
     fn enumerated_symmetry(&self, m: &mut Machine<'_>, hash: OrbitHash) -> Eval<Option<Symmetry>> {
         let Some(code) = &self.code.symmetry else { return Ok(None) };
         let set = code.value(m)?;
-        let (arena, n_model_values) = (&m.heap.arena, m.heap.symbols.model_values.len());
+        let arena = &m.heap.arena;
+        let n_model_values = m.heap.symbols.model_values.len();
         let permutation = |function: &Id| {
             let mut images: Vec<Id> = (0..n_model_values).map(Id::model_value).collect();
             for (from, to) in arena.pairs(*function) {

@@ -66,7 +66,8 @@ impl Worker<'_> {
     ) -> Learned<Result<Rows, Event>> {
         let codec = self.codec(&plan.layout);
         let parents = self.rows_of(job, codec)?;
-        let (mut result, first_number) = (std::mem::take(&mut self.batch_result), job.numbers.start);
+        let mut result = std::mem::take(&mut self.batch_result);
+        let first_number = job.numbers.start;
         let rows = self.with_diagram(codec, &parents, |expander| {
             expander.first_number = first_number;
             expander.expand_all(&mut result, seen)
@@ -170,7 +171,8 @@ impl<'a> BatchExpander<'_, 'a> {
         let stuck = batch.all - batch.successors(&mut result.successors)?;
         let labels = model.liveness().map(|it| state_labels(&mut batch, it)).transpose()?;
 
-        let (found, first_of_successors) = (&mut self.worker.found, self.diagram.log.effects.len());
+        let found = &mut self.worker.found;
+        let first_of_successors = self.diagram.log.effects.len();
         match (model.task.deadlock, stuck.first()) {
             (Deadlock::Forbid(_), Some(_)) => return Err(Retreat::Undecided),
             (Deadlock::Warn, Some(lane)) => found.deadlock = found.deadlock.or(Some(first_number + lane)),
@@ -251,7 +253,8 @@ impl<'a> BatchExpander<'_, 'a> {
         BatchResult { successors, fingerprints, .. }: &mut BatchResult,
     ) -> Learned<()> {
         let sums = self.worker.fingerprinter.sums.as_ref().expect("a search with rows has sums");
-        let (n_sums, rows) = (sums.len(), &successors.rows);
+        let n_sums = sums.len();
+        let rows = &successors.rows;
         fingerprints.clear();
         fingerprints.reserve(rows.len());
         for row in rows.words.chunks_exact(rows.width) {

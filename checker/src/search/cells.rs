@@ -115,7 +115,8 @@ pub(super) fn choose(worker: &Worker<'_>, samples: &[Id]) -> Vec<Projection> {
 /// Those of a list of variables that any property reads, and that some single ones do. A property that reads nearly
 /// all, as a type invariant does, says nothing about which matter.
 fn read_by_properties(worker: &Worker<'_>, variables: &[usize]) -> Vec<Vec<usize>> {
-    let (source, n) = (&worker.model.source, variables.len());
+    let source = &worker.model.source;
+    let n = variables.len();
     let properties = source.formulas.invariants.iter().chain(&source.formulas.action_properties);
     let inputs =
         properties.map(|it| source.graph[*it].inputs.iter().filter(|it| **it < 2 * n).map(|it| it % n));
@@ -130,7 +131,8 @@ fn read_by_properties(worker: &Worker<'_>, variables: &[usize]) -> Vec<Vec<usize
 
 /// The nodes are the domain that most variables have in all samples.
 fn of_nodes(worker: &Worker<'_>, samples: &[Id]) -> Option<Projection> {
-    let (n, arena) = (worker.m.n_variables, &worker.m.heap.arena);
+    let n = worker.m.n_variables;
+    let arena = &worker.m.heap.arena;
     let keys = |value: Id| arena.pairs(value).into_iter().map(|it| it.0).collect::<Vec<Id>>();
     let mut by_domain: IndexMap<Vec<Id>, Vec<usize>> = IndexMap::new();
     for variable in 0..n {

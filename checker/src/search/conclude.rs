@@ -79,9 +79,9 @@ impl Search<'_> {
             n_passed: self.ledger.totals.n_passed,
             disk_error: None,
             effort: Effort {
-                n_learned: self.learning.n_learned,
-                n_audited: self.learning.n_audited,
-                n_layouts: self.learning.n_layouts,
+                n_learned: self.learning.counts.learned_states,
+                n_audited: self.learning.counts.audited_states,
+                n_layouts: self.learning.counts.layouts,
                 time: self.started.elapsed(),
                 parallel_time: self.threads.parallel_time.get(),
                 needs_one_thread: needs_one_thread(self.model, self.options)

@@ -129,8 +129,8 @@ impl GuidedSearch {
     /// The next state of the projection whose turn it is.
     fn take_next(&mut self, max_depth: usize) -> Option<usize> {
         let turn = self.n_expanded % self.frontiers.len();
-        let (n_rounds, random) =
-            (self.n_expanded / self.frontiers.len(), mix(self.n_expanded as u64) as usize);
+        let n_rounds = self.n_expanded / self.frontiers.len();
+        let random = mix(self.n_expanded as u64) as usize;
         let n_candidates = if n_rounds.is_multiple_of(RANDOM_INTERVAL) { N_RECENT } else { 1 };
         let stacks = &mut self.frontiers[turn].stacks;
         while let Some(stack) = stacks.iter_mut().find(|it| !it.is_empty()) {
@@ -163,7 +163,8 @@ impl GuidedSearch {
 
     /// Numbers and queues the discoveries of a step.
     fn add(&mut self, worker: &mut Worker<'_>, found: &Findings, origin: Origin) -> Result<(), Found> {
-        let (n, states) = (worker.m.n_variables, std::mem::take(&mut worker.discovered_values));
+        let n = worker.m.n_variables;
+        let states = std::mem::take(&mut worker.discovered_values);
         if self.frontiers.is_empty() {
             self.choose_projections(worker, &states);
         }
@@ -171,7 +172,8 @@ impl GuidedSearch {
             .add(&found.discovered.iter().map(|it| it.fingerprint).collect::<Vec<_>>(), &Threads::new(1));
 
         for position in 0..found.discovered.len() {
-            let (number, state) = (self.origins.len(), &states[position * n..][..n]);
+            let number = self.origins.len();
+            let state = &states[position * n..][..n];
             self.origins.push(origin);
             worker.parents.extend_from_slice(state);
             let queued = self.frontiers.iter_mut().try_for_each(|Frontier { cells, stacks }| {
@@ -199,7 +201,8 @@ impl GuidedSearch {
 
     /// The states from an initial one to this one.
     fn path_to(&self, worker: &Worker<'_>, mut number: usize) -> Vec<Vec<Id>> {
-        let (n, mut path) = (worker.m.n_variables, Vec::new());
+        let n = worker.m.n_variables;
+        let mut path = Vec::new();
         while number != NO_PARENT {
             path.push(worker.parents[number * n..][..n].to_vec());
             number = self.origins[number].parent;
@@ -232,8 +235,8 @@ impl Search<'_> {
     pub(super) fn explore_guided(mut self) -> Report {
         self.choose_fingerprints(None);
         (self.workers[0].checks_liveness, self.ledger.graph) = (false, None);
-        let (mut search, mut deadlock) =
-            (GuidedSearch::new(self.options.limits.memory, N_SAMPLED_STEPS), None);
+        let mut search = GuidedSearch::new(self.options.limits.memory, N_SAMPLED_STEPS);
+        let mut deadlock = None;
         let found = loop {
             self.workers[0].m.effects.counters = self.ledger.counters();
             let (found, level) = match search.step(&mut self.workers[0]) {

@@ -1,9 +1,4 @@
 //! Decides when a search uses learned diagrams, and with which layout. No result depends on these decisions.
-//!
-//! It keeps a *balance*: the time that the closures would have taken, less the time that was taken. Learning
-//! may lose a small share of the time that the search is sure to take, the *allowance*. When that is used up, even within a job, the
-//! search returns to the closures until the allowance has grown. So it is never much slower than they are,
-//! whenever it ends.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
@@ -13,20 +8,12 @@ use std::time::{Duration, Instant};
 use super::Search;
 use super::expansion::Expansion;
 use super::queue::Form;
+use super::time_account::TimeAccount;
 use super::worker::Worker;
 use crate::heap::{Id, mix};
 use crate::learned::{Layout, Misfit};
 use crate::options::Learning;
 
-/// The allowance is this share of the first seconds, and then a smaller one.
-const FIRST_SHARE: f64 = 0.12;
-const FIRST_SECONDS: f64 = 1.0;
-const LATER_SHARE: f64 = 0.03;
-/// An attempt begins with at least this many seconds to lose, and a search that always learns has this many.
-const MIN_CREDIT: f64 = 0.003;
-const TESTING_CREDIT: f64 = 30.0;
-/// Earlier gains cover losses of at most this many allowances.
-const MAX_SAVINGS: f64 = 4.0;
 /// When the search has taken this many times as long as before a layout was made, it has better samples. It
 /// replaces the layout if that is unused, or its dictionary has an entry for every few states.
 const LAYOUT_LIFETIME: f64 = 6.0;
@@ -38,10 +25,8 @@ const MIN_BYTES: usize = 48 << 20;
 const MAX_MAPS: usize = 1024;
 /// A dictionary only grows. If all its copies exceed this fraction of the memory, the search returns to
 /// the closures until no queued state needs it, and then begins a new one.
-const DICTIONARY_DIVISOR: usize = 8;
-/// The time of the closures is averaged over about this many seconds.
-const RECENT_TIME: f64 = 0.02;
-/// That time is at first too high, while the memo tables fill. Unless the diagrams seem this many times as
+pub(super) const DICTIONARY_DIVISOR: usize = 8;
+/// The time of the closures is at first too high, while the memo tables fill. Unless the diagrams seem this many times as
 /// fast, the closures take over whenever their share of the time has fallen to this, until it has doubled.
 const CERTAIN_RATIO: f64 = 6.0;
 const MIN_CLOSURE_SHARE: f64 = 0.015;
@@ -90,61 +75,62 @@ pub(super) struct Controller {
     /// All layouts that may still have queued states.
     layouts: Vec<Weak<Layout>>,
     misfits: BTreeSet<Misfit>,
-    /// In seconds: the time of all jobs, that of the closures, the first of these when the layout was made,
-    /// and the balance.
-    spent: f64,
-    spent_on_closures: f64,
+    account: TimeAccount,
+    /// The seconds that the search had taken when the layout was made.
     spent_before_layout: f64,
-    balance: f64,
-    /// The recent time of the closures, the states that they expanded in it, and those with their successors.
-    closure_time: f64,
-    n_closure_states: f64,
-    n_closure_visits: f64,
-    pub(super) n_learned: usize,
-    pub(super) n_audited: usize,
-    pub(super) n_layouts: usize,
+    pub(super) counts: LearningCounts,
 }
 
-#[expect(clippy::cast_precision_loss, reason = "these are estimates")]
+/// How much use a search has made of diagrams.
+#[derive(Clone, Copy, Default)]
+pub(super) struct LearningCounts {
+    pub(super) learned_states: usize,
+    pub(super) audited_states: usize,
+    pub(super) layouts: usize,
+}
+
+impl LearningCounts {
+    pub(super) fn add(&mut self, other: Self) {
+        self.learned_states += other.learned_states;
+        self.audited_states += other.audited_states;
+        self.layouts += other.layouts;
+    }
+}
+
 impl Controller {
     /// The memory of the dictionaries.
     pub(super) fn n_bytes(&self) -> usize {
         self.layouts.iter().filter_map(Weak::upgrade).map(|it| it.n_bytes()).sum()
     }
 
-    /// Besides the time so far, the closures would need some for the queued states.
-    fn allowance(&self, n_queued: usize) -> f64 {
-        let ahead = n_queued as f64 * self.closure_time / self.n_closure_states.max(1.0);
-        LATER_SHARE * self.spent + (FIRST_SHARE - LATER_SHARE) * (self.spent + ahead).min(FIRST_SECONDS)
-    }
-
     pub(super) fn record(&mut self, expansions: &[Expansion]) {
-        let (spent_before, balance_before) = (self.spent, self.balance);
+        let account = &mut self.account;
+        let spent_before = account.spent;
+        let balance_before = account.balance;
         for expansion @ Expansion { numbers, cost, form, found, .. } in expansions {
-            let n_visits = (numbers.len() + expansion.n_successors()) as f64;
-            let mut expected = n_visits * self.closure_time / self.n_closure_visits.max(1.0);
-            if let Some(time) = cost.closure_time {
-                expected = time.as_secs_f64();
-                self.spent_on_closures += expected;
-                let weight = RECENT_TIME / (RECENT_TIME + expected);
-                self.closure_time = weight * self.closure_time + expected;
-                self.n_closure_states = weight * self.n_closure_states + numbers.len() as f64;
-                self.n_closure_visits = weight * self.n_closure_visits + n_visits;
+            let n_visits = numbers.len() + expansion.n_successors();
+            match cost.closure_time {
+                Some(time) => {
+                    account.record_closures(time, numbers.len(), n_visits);
+                    if self.is_active {
+                        account.record_learning(cost.time.saturating_sub(time), 0);
+                    }
+                }
+                None => account.record_learning(cost.time, if self.is_active { n_visits } else { 0 }),
             }
-            self.spent += cost.time.as_secs_f64();
-            self.balance += if self.is_active { expected - cost.time.as_secs_f64() } else { 0.0 };
 
             if let Some(misfit) = cost.misfit {
                 self.misfits.insert(misfit);
                 self.layout = None;
             }
-            self.n_learned += if let Form::Rows(_) = form { numbers.len() } else { 0 };
-            self.n_audited += found.n_audited;
+            self.counts.learned_states += if let Form::Rows(_) = form { numbers.len() } else { 0 };
+            self.counts.audited_states += found.n_audited;
         }
 
-        let is_certain = self.balance - balance_before > (CERTAIN_RATIO - 1.0) * (self.spent - spent_before);
+        let gain = account.balance - balance_before;
+        let is_certain = gain > (CERTAIN_RATIO - 1.0) * (account.spent - spent_before);
         let wanted_share = if self.is_comparing { 2.0 * MIN_CLOSURE_SHARE } else { MIN_CLOSURE_SHARE };
-        self.is_comparing = !is_certain && self.spent_on_closures < wanted_share * self.spent;
+        self.is_comparing = !is_certain && account.spent_on_closures < wanted_share * account.spent;
     }
 }
 
@@ -160,55 +146,53 @@ impl Search<'_> {
         if !self.may_learn() || self.workers[0].fingerprinter.sums.is_none() {
             return None;
         }
-        let (limits, controller) = (self.options.limits, &mut self.learning);
-        let n_queued = self.ledger.next_states().len();
-        let allowance = controller.allowance(self.ledger.progress().n_queued);
-        controller.balance = controller.balance.min(MAX_SAVINGS * allowance);
-
-        if !self.options.learning.is_forced()
-            && controller.spent > LAYOUT_LIFETIME * controller.spent_before_layout
-        {
-            controller.layout.take_if(|it| {
-                !controller.is_active || it.n_entries() * MIN_STATES_PER_ENTRY > self.ledger.origins.len()
-            });
-        }
+        let limits = self.options.limits;
+        let controller = &mut self.learning;
+        controller.account.update_allowance(self.ledger.progress().n_queued);
 
         if self.options.learning.is_forced() {
-            (controller.is_active, controller.is_comparing, controller.balance) =
-                (true, false, TESTING_CREDIT);
-        } else if controller.is_active {
-            controller.is_active = allowance + controller.balance > 0.0;
+            controller.account.lift_limit();
+            controller.is_active = true;
+            controller.is_comparing = false;
         } else {
-            let has_room = n_queued >= MIN_QUEUED && limits.memory / self.threads.count >= MIN_BYTES;
-            controller.is_active =
-                has_room && allowance + controller.balance >= MIN_CREDIT.max(allowance / 3.0);
+            if controller.account.spent > LAYOUT_LIFETIME * controller.spent_before_layout {
+                controller.layout.take_if(|it| {
+                    !controller.is_active || it.n_entries() * MIN_STATES_PER_ENTRY > self.ledger.origins.len()
+                });
+            }
+            controller.is_active = if controller.is_active {
+                controller.account.credit() > 0.0
+            } else {
+                self.ledger.next_states().len() >= MIN_QUEUED
+                    && limits.memory / self.threads.count >= MIN_BYTES
+                    && controller.account.may_begin()
+            };
         }
 
         let max_bytes = limits.memory / DICTIONARY_DIVISOR / (self.workers.len() + 1);
         controller.layout.take_if(|it| it.n_bytes() > max_bytes);
         controller.is_active &= controller.layout.is_some() || controller.n_bytes() <= max_bytes;
         if controller.is_active && controller.layout.is_none() {
-            let time = Duration::from_secs_f64((allowance + controller.balance) / 3.0);
+            let time = Duration::from_secs_f64(controller.account.credit() / 3.0);
             self.lay_out(time);
         }
 
-        let Controller { layout: Some(layout), is_active: true, is_comparing: false, balance, .. } =
+        let Controller { layout: Some(layout), is_active: true, is_comparing: false, account, .. } =
             &self.learning
         else {
             return None;
         };
         Some(Plan {
             layout: Arc::clone(layout),
-            credit: AtomicI64::new((1e9 * (allowance + balance)) as i64),
+            credit: AtomicI64::new((1e9 * account.credit()) as i64),
             n_threads: self.threads.count as u64,
-            closure_time: Duration::from_secs_f64(
-                self.learning.closure_time / self.learning.n_closure_states.max(1.0),
-            ),
+            closure_time: Duration::from_secs_f64(account.closure_time(1)),
         })
     }
 
     fn lay_out(&mut self, time: Duration) {
-        let (started, controller) = (Instant::now(), &mut self.learning);
+        let started = Instant::now();
+        let controller = &mut self.learning;
         let Some(job) = self.queue.jobs(0..usize::MAX, N_SAMPLES).next() else { return };
         let worker = &mut self.workers[job.owner().unwrap_or(0)];
         let Some(mut states) = worker.values_of(&job) else { return };
@@ -222,15 +206,16 @@ impl Search<'_> {
         controller.layouts.retain(|it| it.strong_count() > 0);
         controller.layouts.push(Arc::downgrade(&layout));
         controller.layout = Some(layout);
-        controller.n_layouts += 1;
-        controller.spent_before_layout = controller.spent;
-        controller.balance -= started.elapsed().as_secs_f64();
+        controller.counts.layouts += 1;
+        controller.account.record_learning(started.elapsed(), 0);
+        controller.spent_before_layout = controller.account.spent;
     }
 }
 
 impl Worker<'_> {
     pub(super) fn may_learn(&self) -> bool {
-        let (source, options) = (&self.model.source, self.options);
+        let source = &self.model.source;
+        let options = self.options;
         options.learning != Learning::Never
             && source.side_effects.prevents_learning.is_none()
             && source.graph.n_variables > 0

@@ -42,7 +42,8 @@ impl Search<'_> {
 
         let mut pace =
             Pace { n_successors: JOB_SUCCESSORS / MIN_JOB_STATES, time: Duration::ZERO, n_bytes: 0 };
-        let (mut index, mut guide) = (0, Guide::new(&self));
+        let mut index = 0;
+        let mut guide = Guide::new(&self);
         while !self.ledger.is_over() {
             let found = guide.take_turn(&mut self, |search, end| {
                 while !search.ledger.is_over() && search.ledger.totals.n_expanded < end {

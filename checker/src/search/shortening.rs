@@ -36,7 +36,8 @@ impl Worker<'_> {
             return states;
         };
 
-        let (mut path, mut n_left) = (Path { states, moves }, MAX_EXPANSIONS);
+        let mut path = Path { states, moves };
+        let mut n_left = MAX_EXPANSIONS;
         let mut omitted = path.moves.len();
         while omitted > 0 && n_left > path.moves.len() {
             omitted -= 1;

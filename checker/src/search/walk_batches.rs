@@ -1,7 +1,7 @@
 //! Takes hundreds of random walks in step with each other on a learned diagram, each in one lane.
 //!
 //! They make the choices of `walk_steps`. Where the diagram retreats, the closures complete each walk from its last
-//! state, so no result depends on learning. Each thread has its own layout, and keeps a balance as `learning` does.
+//! state, so no result depends on learning. Each thread has its own layout, and its own `time_account`.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -10,7 +10,9 @@ use std::time::{Duration, Instant};
 
 use super::audit::difference_on;
 use super::batches::{BatchExpander, by_parent, remove_sorted};
+use super::learning::{DICTIONARY_DIVISOR, LearningCounts};
 use super::replay::Waypoint;
+use super::time_account::TimeAccount;
 use super::walk_steps::{Instances, Tour, pick};
 use super::walks::Walk;
 use super::worker::{Finding, Worker};
@@ -22,19 +24,11 @@ use crate::learned::{
 };
 use crate::options::Stepping;
 
-/// Learning may lose this share of the time. An attempt begins with at least this many seconds to lose, and a search
-/// that always learns has this many.
-const ALLOWED_SHARE: f64 = 0.1;
-const MIN_CREDIT: f64 = 0.01;
-const TESTING_CREDIT: f64 = 30.0;
-/// Earlier gains cover losses of at most this many allowances.
-const MAX_SAVINGS: f64 = 4.0;
 /// A batch begins with at least this many walks. With more instances, it would learn a branch for every few steps.
 const MIN_WALKS: u64 = 64;
 const MAX_INSTANCES: usize = 4096;
-/// A layout is made from this many states, and is replaced when it takes this fraction of the memory.
+/// A layout is made from this many states.
 const N_SAMPLES: usize = 1024;
-const DICTIONARY_DIVISOR: usize = 8;
 /// The closures repeat one of about this many steps.
 const AUDIT_INTERVAL: usize = 4096;
 
@@ -45,22 +39,14 @@ pub(super) struct WalkLearning {
     misfits: BTreeSet<Misfit>,
     /// The variables of some states for the next layout.
     pub(super) samples: Vec<Id>,
-    /// In seconds: the time of all walks, the balance, and the recent time of the closures.
-    spent: f64,
-    balance: f64,
-    closure_time: f64,
-    /// The steps in that time, and all steps on the closures.
-    n_recent_steps: f64,
+    account: TimeAccount,
     n_closure_steps: usize,
-    pub(super) n_learned: usize,
-    pub(super) n_audited: usize,
-    pub(super) n_layouts: usize,
+    pub(super) counts: LearningCounts,
 }
 
-#[expect(clippy::cast_precision_loss, reason = "these are estimates")]
 impl WalkLearning {
     pub(super) fn n_steps(&self) -> usize {
-        self.n_closure_steps + self.n_learned
+        self.n_closure_steps + self.counts.learned_states
     }
 
     pub(super) fn offer_sample(&mut self, state: &[Id]) {
@@ -70,30 +56,13 @@ impl WalkLearning {
     }
 
     pub(super) fn record_closures(&mut self, time: Duration, n_steps: usize) {
-        let (time, recent) = (time.as_secs_f64(), ALLOWED_SHARE * self.spent + MIN_CREDIT);
-        let weight = recent / (recent + time);
-        self.closure_time = weight * self.closure_time + time;
-        self.n_recent_steps = weight * self.n_recent_steps + n_steps as f64;
-        self.spent += time;
+        self.account.record_closures(time, n_steps, n_steps);
         self.n_closure_steps += n_steps;
     }
 
-    /// The seconds that the closures would take for some steps.
-    fn time_of(&self, n_steps: usize) -> f64 {
-        n_steps as f64 * self.closure_time / self.n_recent_steps.max(1.0)
-    }
-
     fn record_diagram(&mut self, time: Duration, n_steps: usize) {
-        let expected = self.time_of(n_steps);
-        self.spent += time.as_secs_f64();
-        self.balance =
-            (self.balance + expected - time.as_secs_f64()).min(MAX_SAVINGS * ALLOWED_SHARE * self.spent);
-        self.n_learned += n_steps;
-    }
-
-    /// The seconds that learning may still lose.
-    fn credit(&self) -> f64 {
-        (ALLOWED_SHARE * self.spent + self.balance).max(0.0)
+        self.account.record_learning(time, n_steps);
+        self.counts.learned_states += n_steps;
     }
 }
 
@@ -119,20 +88,23 @@ impl Worker<'_> {
             && self.instances.as_ref().is_none_or(|it| it.choices.len() <= MAX_INSTANCES)
     }
 
-    fn credit(&self) -> f64 {
-        if self.options.learning.is_forced() { TESTING_CREDIT } else { self.walk_learning.credit() }
-    }
-
     /// The first of some walks, up to one with a finding, unless the closures should take the next one.
     pub(super) fn take_batch(&mut self, numbers: Range<u64>, seed: u64) -> Option<Vec<Walk>> {
-        let is_worthwhile = numbers.end - numbers.start >= MIN_WALKS
-            && self.credit() >= MIN_CREDIT.max(ALLOWED_SHARE * self.walk_learning.spent / 3.0);
+        let account = &mut self.walk_learning.account;
+        let n_walks = numbers.end - numbers.start;
+        account.update_allowance((n_walks as usize).saturating_mul(self.options.limits.depth));
+        if self.options.learning.is_forced() {
+            account.lift_limit();
+        }
+        let is_worthwhile = n_walks >= MIN_WALKS && account.may_begin();
         let is_prepared = self.instances.is_some() && !self.parents.is_empty();
         if !(is_prepared && (is_worthwhile || self.options.learning.is_forced()) && self.may_batch_walks()) {
             return None;
         }
 
-        let (started, mut walks, mut states) = (Instant::now(), Vec::new(), Vec::new());
+        let started = Instant::now();
+        let mut walks = Vec::new();
+        let mut states = Vec::new();
         for number in numbers.take(N_LANES) {
             let mut walk = Walk::new(seed, number);
             self.start(number, &mut walk).ok()?;
@@ -140,7 +112,8 @@ impl Worker<'_> {
             walks.push(walk);
         }
         let layout = self.layout_for_walks(&states);
-        let (codec, mut rows) = (self.codec(&layout), Rows::default());
+        let codec = self.codec(&layout);
+        let mut rows = Rows::default();
         let sums = self.fingerprinter.sums.as_mut().expect("a search with rows has sums");
         let encoded = self.codecs[codec].encode(&mut self.m.heap, sums, &states, &mut rows);
         self.walk_learning.record_diagram(started.elapsed(), 0);
@@ -148,11 +121,12 @@ impl Worker<'_> {
 
         let mut open: Vec<usize> = (0..walks.len()).collect();
         while open.first().is_some_and(|first| walks[*first].path.len() <= self.options.limits.depth) {
-            let (started, n_open) = (Instant::now(), open.len());
+            let started = Instant::now();
+            let n_open = open.len();
             let result = self.advance_all(codec, &mut rows, &mut open, &mut walks);
             self.walk_learning.record_diagram(started.elapsed(), if result.is_ok() { n_open } else { 0 });
             if !result.inspect_err(|retreat| self.note_retreat(*retreat)).unwrap_or(false)
-                || self.credit() <= 0.0
+                || self.walk_learning.account.credit() <= 0.0
             {
                 break;
             }
@@ -177,14 +151,12 @@ impl Worker<'_> {
 
         (self.diagram, self.codecs, self.fingerprinter) =
             (None, Vec::new(), Fingerprinter::without_sums(self.model));
-        let (first, hasher) = (
-            &initial[..self.m.n_variables],
-            &mut self.fingerprinter.sums.as_mut().expect("it has no terms").hasher,
-        );
+        let first = &initial[..self.m.n_variables];
+        let hasher = &mut self.fingerprinter.sums.as_mut().expect("it has no terms").hasher;
         hasher.measure(&self.m.heap, first);
         let states = [first, &std::mem::take(&mut learning.samples)].concat();
         let layout = Layout::new(&mut self.m.heap, &states, &hasher.depths, &learning.misfits);
-        learning.n_layouts += 1;
+        learning.counts.layouts += 1;
         Arc::clone(learning.layout.insert(Arc::new(layout)))
     }
 
@@ -212,16 +184,17 @@ impl Worker<'_> {
 
         // A draw at random differs from lane to lane, so the diagram must retreat at it.
         (self.m.effects.counters.level, self.m.effects.walk) = (walks[open[0]].path.len(), 1);
-        self.m.deadline = Some(
-            Instant::now() + Duration::from_secs_f64(self.credit() + self.walk_learning.time_of(open.len())),
-        );
+        let account = &self.walk_learning.account;
+        let allowed = Duration::from_secs_f64(account.credit() + account.closure_time(open.len()));
+        self.m.deadline = Some(Instant::now() + allowed);
         let chosen =
             self.with_diagram(codec, rows, |expander| expander.choose_successors(&instances, &mut attempts));
         (self.m.deadline, self.instances) = (None, Some(instances));
         let (next, lanes) = chosen?;
 
-        let is_audited = self.options.learning.is_forced()
-            || self.walk_learning.n_learned / AUDIT_INTERVAL >= self.walk_learning.n_audited;
+        let LearningCounts { learned_states, audited_states, .. } = self.walk_learning.counts;
+        let is_audited =
+            self.options.learning.is_forced() || learned_states / AUDIT_INTERVAL >= audited_states;
         let audited = is_audited.then(|| {
             let lane = attempts[0].random as usize % open.len();
             (lane, walks[open[lane]].clone())
@@ -246,7 +219,7 @@ impl Worker<'_> {
             rows.map(|it| it.map(|row| self.codecs[codec].decode_state(&mut self.m.heap, row)));
         let n_before = expected.path.len();
         self.current = before.expect("a step has a first state");
-        self.walk_learning.n_audited += 1;
+        self.walk_learning.counts.audited_states += 1;
 
         let subject = match self.advance(&mut expected) {
             Err(Finding::Limit(_)) => return,
@@ -288,7 +261,8 @@ impl Attempt {
         walk.n_other_states += self.n_generated - u64::from(self.chosen.is_some());
         walk.is_stuck = self.n_generated == 0;
         if let Some((position, action)) = self.chosen {
-            let (instance, position) = (self.instance as u32, position as u32);
+            let instance = self.instance as u32;
+            let position = position as u32;
             walk.path.push(Waypoint::ByInstance { instance, position, random: self.random });
             walk.actions.push(action);
         }
@@ -302,9 +276,13 @@ impl BatchExpander<'_, '_> {
         instances: &Instances,
         attempts: &mut [Attempt],
     ) -> Learned<(Rows, Vec<usize>)> {
-        let (model, alternatives) = (self.worker.model, self.worker.alternatives());
-        let (formulas, positions) = (&model.source.formulas, (0..attempts.len() as u32).collect::<Vec<_>>());
-        let (mut next, mut lanes, mut successors) = (Rows::default(), Vec::new(), Successors::default());
+        let model = self.worker.model;
+        let alternatives = self.worker.alternatives();
+        let formulas = &model.source.formulas;
+        let positions = (0..attempts.len() as u32).collect::<Vec<_>>();
+        let mut next = Rows::default();
+        let mut lanes = Vec::new();
+        let mut successors = Successors::default();
         let mut finder = Finder {
             alternatives,
             instances,
@@ -328,8 +306,8 @@ impl BatchExpander<'_, '_> {
             let outside = self.violating_steps(&formulas.action_constraints, &successors, &inside)?;
             remove_sorted(&mut inside, &outside);
 
-            let (lane_of, mut ranks) =
-                (|it: &u32| successors.origins[*it as usize].0 as usize, vec![0; all.len()]);
+            let lane_of = |it: &u32| successors.origins[*it as usize].0 as usize;
+            let mut ranks = vec![0; all.len()];
             for own in by_parent(&all, &successors).chunk_by(|a, b| lane_of(a) == lane_of(b)) {
                 attempts[lane_of(&own[0])].n_generated += own.len() as u64;
                 own.iter().enumerate().for_each(|(rank, it)| ranks[*it as usize] = rank);
@@ -375,7 +353,9 @@ impl Finder<'_> {
             let mut tried = Vec::new();
             for (lane, attempt) in attempts.iter_mut().enumerate().filter(|it| seeking.contains(it.0)) {
                 if let Some(instance) = self.next_candidate(batch, lane, &mut attempt.tour)? {
-                    tried.extend(self.trying[instance].is_empty().then_some(instance));
+                    if self.trying[instance].is_empty() {
+                        tried.push(instance);
+                    }
                     self.trying[instance].insert(lane);
                     attempt.instance = instance;
                 }
@@ -383,7 +363,8 @@ impl Finder<'_> {
 
             seeking = Lanes::NONE;
             for instance in tried {
-                let (root, lanes) = (self.root(batch, instance), std::mem::take(&mut self.trying[instance]));
+                let root = self.root(batch, instance);
+                let lanes = std::mem::take(&mut self.trying[instance]);
                 let enabled = batch.add_successors(root, lanes, successors)?;
                 found |= enabled;
                 seeking |= lanes - enabled;

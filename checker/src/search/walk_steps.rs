@@ -27,7 +27,8 @@ pub(super) struct Tour {
 impl Instances {
     fn new(choices: Vec<Vec<Id>>) -> Self {
         let is_coprime = |stride: &usize| {
-            let (mut a, mut b) = (choices.len(), *stride);
+            let mut a = choices.len();
+            let mut b = *stride;
             while b > 0 {
                 (a, b) = (b, a % b);
             }
@@ -54,7 +55,8 @@ impl Iterator for Tour {
     #[inline]
     fn next(&mut self) -> Option<usize> {
         self.n_left = self.n_left.checked_sub(1)?;
-        let (instance, after) = (self.next, self.next + self.stride);
+        let instance = self.next;
+        let after = self.next + self.stride;
         self.next = if after < self.n_instances { after } else { after - self.n_instances };
         Some(instance)
     }
@@ -100,7 +102,8 @@ impl<'a> Worker<'a> {
             return Ok(false);
         };
 
-        let (n, produced) = (self.m.n_variables, std::mem::take(&mut self.m.produced));
+        let n = self.m.n_variables;
+        let produced = std::mem::take(&mut self.m.produced);
         let row = &produced[position * (n + 1)..][..=n];
         if let Some(liveness) = self.model.liveness() {
             let fingerprint = self.fingerprint(&row[..n])?;
@@ -136,7 +139,8 @@ impl<'a> Worker<'a> {
 
     /// Chooses an action, and then one of its successors.
     fn choose_by_action(&mut self, walk: &mut Walk) -> Result<Option<(usize, Waypoint<'static>)>, Finding> {
-        let (n, random) = (self.m.n_variables, walk.random());
+        let n = self.m.n_variables;
+        let random = walk.random();
         self.generate_for_walk(false, random)?;
         let mut inside = self.check_produced(walk, |position| Waypoint::Position(position, random))?;
 
@@ -164,7 +168,8 @@ impl<'a> Worker<'a> {
     ) -> Result<Option<usize>, Finding> {
         self.instances()?;
         self.seed_draws(random);
-        let (alternatives, mut enabled) = (self.alternatives(), None);
+        let alternatives = self.alternatives();
+        let mut enabled = None;
         self.generate_with(false, |Self { m, instances: all, .. }| {
             let choices = &all.as_ref().expect("they have been listed").choices;
             while enabled.is_none()
@@ -201,8 +206,10 @@ impl<'a> Worker<'a> {
         walk: &mut Walk,
         waypoint: impl Fn(usize) -> Waypoint<'static>,
     ) -> Result<Vec<usize>, Finding> {
-        let (n, is_initial) = (self.m.n_variables, walk.path.is_empty());
-        let (produced, mut inside) = (std::mem::take(&mut self.m.produced), Vec::new());
+        let n = self.m.n_variables;
+        let is_initial = walk.path.is_empty();
+        let produced = std::mem::take(&mut self.m.produced);
+        let mut inside = Vec::new();
         for (position, row) in produced.chunks_exact(n + 1).enumerate() {
             self.m.effects.counters.generated += 1;
             let checked = self

@@ -99,9 +99,7 @@ impl Search<'_> {
 
         for worker in &self.workers {
             add_counts(&mut self.ledger.witnessed, &worker.found.witnessed);
-            self.learning.n_learned += worker.walk_learning.n_learned;
-            self.learning.n_audited += worker.walk_learning.n_audited;
-            self.learning.n_layouts += worker.walk_learning.n_layouts;
+            self.learning.counts.add(worker.walk_learning.counts);
         }
 
         let trace = match &last.finding {
@@ -118,7 +116,8 @@ impl Search<'_> {
 
     /// The number of walks that are taken before their results are collected.
     fn n_next_walks(&self) -> u64 {
-        let (totals, n_threads) = (&self.ledger.totals, self.threads.count as u64);
+        let totals = &self.ledger.totals;
+        let n_threads = self.threads.count as u64;
         if self.model.source.side_effects.reads_statistics {
             return (totals.n_walks / BLOCK_DIVISOR).clamp(1, MAX_BLOCK_WALKS);
         }
@@ -181,7 +180,8 @@ impl Worker<'_> {
 
     /// Takes the remaining steps of a walk on the closures, from [`Self::current`].
     pub(super) fn complete(&mut self, walk: &mut Walk) {
-        let (started, n_before) = (Instant::now(), walk.path.len());
+        let started = Instant::now();
+        let n_before = walk.path.len();
         walk.finding = self.take_steps(walk).and_then(|()| self.check_end(walk)).err();
         self.walk_learning.record_closures(started.elapsed(), walk.path.len() + 1 - n_before);
     }

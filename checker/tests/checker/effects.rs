@@ -118,13 +118,13 @@ Counts == TLCGet("all:named")["s:_possible"][1] = [Even |-> 271, Rises |-> 900]"
 fn a_periodic_formula_ends_a_search() {
     let definitions = r#"Next == \E i \in 1..3 : Step(i)
 Early == TLCGet("stats").generated < 500"#;
-    let (model, options) =
-        (grid(20, definitions, "_PERIODIC Early"), Options { period: Duration::ZERO, ..Options::default() });
+    let model = grid(20, definitions, "_PERIODIC Early");
+    let options = Options { period: Duration::ZERO, ..Options::default() };
     let Outcome::Violation(violation) = check(&model, &options).outcome else { panic!("no violation") };
     assert_eq!((violation.kind, violation.name.as_str()), (ViolationKind::Assumption, "Early"));
 
-    let (walks, limits) =
-        (Some(Walks { count: u64::MAX, seed: 0 }), Limits { depth: 10, ..Limits::default() });
+    let walks = Some(Walks { count: u64::MAX, seed: 0 });
+    let limits = Limits { depth: 10, ..Limits::default() };
     assert!(matches!(
         check(&model, &Options { walks, limits, ..options }).outcome,
         Outcome::Stopped(Limit::Exit)

@@ -10,13 +10,15 @@ use crate::learning::random_model;
 use crate::{check_both, compile};
 
 fn walking(count: u64, depth: usize) -> Options<'static> {
-    let (walks, limits) = (Some(Walks { count, seed: 1 }), Limits { depth, ..Limits::default() });
+    let walks = Some(Walks { count, seed: 1 });
+    let limits = Limits { depth, ..Limits::default() };
     Options { walks, limits, stepping: Stepping::Instance, ..Options::default() }
 }
 
 #[test]
 fn random_systems_agree() {
-    let (mut n_learned, mut n_findings) = (0, 0);
+    let mut n_learned = 0;
+    let mut n_findings = 0;
     for seed in 0..110 {
         let (model, text) = random_model(seed);
         let report = check_both(&model, &Options { threads: 1 + seed % 2, ..walking(70, 12) }, &text);

@@ -44,6 +44,11 @@ pub(crate) fn long() -> Result<(), Problem> {
     stage("tests of the tier `long`", || test_tier("long", "", &COMPARE_SNAPSHOTS))?;
     stage("systems", systems::build_all)?;
 
+    let checked = "profile.release.package.checker.overflow-checks=true";
+    stage("model checker with checks for overflow", || {
+        cargo(&["test", "--release", "--package", "checker", "--config", checked], &COMPARE_SNAPSHOTS)
+    })?;
+
     let doc = ["doc", "--release", "--features", "cli/shared-cache", "--no-deps", "--document-private-items"];
     stage("documentation", || cargo(&doc, &[("RUSTDOCFLAGS", "-D warnings")]))
 }

@@ -33,8 +33,8 @@ pub(crate) fn platforms() -> Result<(), Problem> {
         type_check(target, package)?;
     }
 
-    let (mut options, mut environment) =
-        ([&DIST[..], &["-p", "cli", "--target", WINDOWS]].concat(), Vec::new());
+    let mut options = [&DIST[..], &["-p", "cli", "--target", WINDOWS]].concat();
+    let mut environment = Vec::new();
     if !components.join(WINDOWS).is_dir() {
         options.push("-Zbuild-std=std,panic_unwind");
         environment.push(("RUSTC_BOOTSTRAP", "1"));

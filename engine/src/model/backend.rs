@@ -36,8 +36,7 @@ const STANDARD: [&str; 5] = ["Naturals", "Integers", "Sequences", "FiniteSets", 
 const BRIEF: Limits = Limits { states: 200_000, depth: usize::MAX, steps: 20_000_000, memory: 256 << 20 };
 /// That of the random walks that follow an incomplete check, since a breadth-first search sees only short traces.
 const WALKS: Limits = Limits { states: 20_000, depth: 100, steps: BRIEF.steps / 2, ..BRIEF };
-/// That of the guided search that follows them. After a longer check, it has a fraction of that check's budget.
-const GUIDED: Limits = Limits { states: 20_000, steps: BRIEF.steps / 4, ..BRIEF };
+/// The guided search that comes last has this fraction of the budget of the breadth-first one.
 const GUIDED_DIVISOR: u8 = 8;
 /// The processor time of the check, for work that the budget does not count, such as a large symmetry group.
 const TIME_LIMIT: Duration = Duration::from_secs(5);
@@ -118,11 +117,6 @@ pub(super) fn check_within(
         &Options { limits, stop: &limit, storage: Some(storage), ..Options::default() },
     );
     Work::State.charge(report.n_states as u64);
-    let limits = Limits {
-        states: limits.states / usize::from(GUIDED_DIVISOR),
-        steps: limits.steps / u64::from(GUIDED_DIVISOR),
-        ..limits
-    };
     result_of(model, &or_guided(model, report, &Options { limits, stop: &limit, ..Options::default() }))
 }
 
@@ -319,13 +313,8 @@ pub(super) fn explore(model: &Model, divisor: u8, stop: &Stop) -> Report {
 fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop: &Stop) -> Report {
     let [limit, total_limit] =
         [TIME_LIMIT, TIME_LIMIT_WITH_WALKS].map(|it| time_limit(it / u32::from(divisor), stop));
-    let divided = |limits: Limits| Limits {
-        states: limits.states / usize::from(divisor),
-        steps: limits.steps / u64::from(divisor),
-        ..limits
-    };
 
-    let options = Options { limits: divided(BRIEF), stop: &limit, ..Options::default() };
+    let options = Options { limits: divided(BRIEF, divisor), stop: &limit, ..Options::default() };
     let mut report = checker::check(model, &Options { storage, ..options });
     if !matches!(
         report.outcome,
@@ -335,8 +324,10 @@ fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop:
     }
 
     let walks = Some(Walks { count: u64::MAX, seed: 0 });
-    let deep =
-        checker::check(model, &Options { limits: divided(WALKS), walks, stop: &total_limit, ..options });
+    let deep = checker::check(
+        model,
+        &Options { limits: divided(WALKS, divisor), walks, stop: &total_limit, ..options },
+    );
     if matches!(
         check_end(model, &deep),
         CheckEnd::Violated(_) | CheckEnd::EvaluationError(_) | CheckEnd::InternalError(_)
@@ -345,17 +336,27 @@ fn explore_with(model: &Model, divisor: u8, storage: Option<&dyn Storage>, stop:
     }
 
     report.coverage.extend(deep.coverage);
-    or_guided(model, report, &Options { limits: divided(GUIDED), stop: &total_limit, ..options })
+    or_guided(model, report, &Options { stop: &total_limit, ..options })
 }
 
-/// If a search has reached a limit, the violation that a guided search finds, and otherwise the same report.
+fn divided(limits: Limits, divisor: u8) -> Limits {
+    Limits {
+        states: limits.states / usize::from(divisor),
+        steps: limits.steps / u64::from(divisor),
+        ..limits
+    }
+}
+
+/// If a search with these options has reached a limit, the violation that a guided search finds, and otherwise the
+/// same report.
 fn or_guided(model: &Model, report: Report, options: &Options<'_>) -> Report {
     if !matches!(report.outcome, Outcome::Stopped(Limit::States | Limit::Steps | Limit::Memory))
         || !model.suits_guidance()
     {
         return report;
     }
-    let deep = checker::check(model, &Options { traversal: Traversal::Guided, ..*options });
+    let limits = divided(options.limits, GUIDED_DIVISOR);
+    let deep = checker::check(model, &Options { limits, traversal: Traversal::Guided, ..*options });
     Work::State.charge(deep.n_states as u64);
     if deep.is_trace_guided && matches!(deep.outcome, Outcome::Violation(_)) {
         Report { n_states: report.n_states, ..deep }

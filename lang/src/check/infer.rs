@@ -189,7 +189,8 @@ impl<'a> Infer<'a> {
         if self.schemes[def.index()].is_some() {
             return;
         }
-        let (n_constraints, n_instances) = (self.deferred.len(), self.instances.len());
+        let n_constraints = self.deferred.len();
+        let n_instances = self.instances.len();
         let instance = self.walk_def(def);
         let scheme = if instance.has_errors || self.is_fixed(&instance) {
             Scheme::Mono(self.instances.push(instance))

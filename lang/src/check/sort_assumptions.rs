@@ -197,7 +197,8 @@ fn assumed_sort_formula(
     stated: &StatedTypes,
     id: ConstantId,
 ) -> Option<String> {
-    let (all, alone) = (infer.constants[id.index()].1, isolated.constants[id.index()].1);
+    let all = infer.constants[id.index()].1;
+    let alone = isolated.constants[id.index()].1;
     let has_typed_parts = stated.by_premises.contains(&id) && scalar_parts(&infer.store, all) != [all];
     let is_borrowed = has_typed_parts || fixes_length([(&infer.store, all), (&isolated.store, alone)]);
     let source = if is_borrowed { infer } else { isolated };

@@ -19,9 +19,11 @@ pub fn token_spans(file: FileId, text: &str) -> Vec<Span> {
 /// The words of the algorithm that may refer to a declaration, and so are no fields of records.
 pub fn names_in_algorithm(file: FileId, text: &str) -> Vec<Span> {
     let tokens = Source::find(file, text).map(|source| source.tokens).unwrap_or_default();
-    let (mut brackets, mut names) = (Vec::new(), Vec::new());
+    let mut brackets = Vec::new();
+    let mut names = Vec::new();
     for (position, token) in tokens.iter().enumerate().skip(1) {
-        let (before, after) = (tokens[position - 1].text, tokens.get(position + 1).map_or("", |it| it.text));
+        let before = tokens[position - 1].text;
+        let after = tokens.get(position + 1).map_or("", |it| it.text);
         match token.text {
             "[" | "{" | "(" => brackets.push(token.text),
             "]" | "]_" | "}" | ")" => _ = brackets.pop(),

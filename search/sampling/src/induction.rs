@@ -133,7 +133,8 @@ impl InductionSearch<'_> {
         if !self.hypotheses[1..].iter().all(|it| self.formulas.holds(*it, state) == Some(true)) {
             return false;
         }
-        let (excluding, successors) = (Formula::Invariant(self.hypotheses[0]), self.successors(state));
+        let excluding = Formula::Invariant(self.hypotheses[0]);
+        let successors = self.successors(state);
         let mut open = self.goals.iter().filter(|goal| **goal != excluding && !found.contains_key(goal));
         open.any(|goal| successors.iter().any(|it| self.formulas.is_broken(*goal, state, &it.state)))
     }

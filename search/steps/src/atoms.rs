@@ -11,7 +11,8 @@ pub struct ConnectedFirst;
 impl TableauGuide for ConnectedFirst {
     fn selections(&self, hypotheses: &[Term], goal: &Term) -> Vec<Vec<usize>> {
         let atoms: Vec<IndexSet<Term>> = hypotheses.iter().map(ordered_atoms).collect();
-        let (mut reached, mut connected) = (ordered_atoms(goal), IndexSet::new());
+        let mut reached = ordered_atoms(goal);
+        let mut connected = IndexSet::new();
         while let Some(position) =
             (0..atoms.len()).find(|at| !connected.contains(at) && !atoms[*at].is_disjoint(&reached))
         {

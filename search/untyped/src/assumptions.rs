@@ -17,7 +17,8 @@ const MIN_RLIMIT: u64 = 30_000;
 /// Repeats the goals of some conjuncts without each added assumption that they use, the strongest first. A goal may
 /// use weaker ones about the same constants instead, but no further conjunct.
 pub(crate) fn drop_unneeded(search: &mut Search<'_, '_>, conjuncts: &BTreeSet<usize>) {
-    let (mut written, mut added) = (Vec::new(), Vec::new());
+    let mut written = Vec::new();
+    let mut added = Vec::new();
     for (name, text) in search.checker.assumed().filter(|(name, _)| !search.withheld.contains(*name)) {
         if text.is_some() { &mut added } else { &mut written }.push(name.to_owned());
     }

@@ -29,7 +29,8 @@ const MAX_CLAUSES: usize = 5_000;
 /// The clauses that are true in all samples, and of which no part is, simplest first.
 pub(crate) fn propose(vocabulary: &Vocabulary, samples: &[&dyn Samples]) -> Vec<Proposal> {
     let mut values = Values::new(vocabulary, samples);
-    let (mut clauses, mut untested) = (Vec::new(), Vec::new());
+    let mut clauses = Vec::new();
+    let mut untested = Vec::new();
     scopes::visit(vocabulary, &mut values, &mut |scope, values| {
         let mut own = clauses_of(scope, values);
         tracing::debug!(n_terms = scope.terms.len(), n_clauses = own.len(), "scope {}", scope.prefix);

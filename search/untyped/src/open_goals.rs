@@ -52,7 +52,8 @@ pub(crate) fn list(search: &mut Search<'_, '_>, names: &Names) -> OpenGoals {
     }
 
     let (open, needed) = unproved(search);
-    let (mut goals, mut listed) = (Vec::new(), BTreeSet::new());
+    let mut goals = Vec::new();
+    let mut listed = BTreeSet::new();
     for goal in open.iter().map(|goal| search.reported_failure(*goal)) {
         let is_property = search.candidates.all[goal.conjunct].class == Class::Property;
         if is_property && listed.insert((goal.conjunct, goal.case)) {
@@ -81,7 +82,8 @@ fn unproved(search: &mut Search<'_, '_>) -> (Vec<GoalId>, IndexSet<usize>) {
     };
     let mut needed: IndexSet<usize> = (0..candidates.all.len()).filter(is_root).collect();
 
-    let (mut open, mut n_visited) = (Vec::new(), 0);
+    let mut open = Vec::new();
+    let mut n_visited = 0;
     while let Some(conjunct) = needed.get_index(n_visited).copied() {
         n_visited += 1;
         for goal in induction.goals(conjunct) {

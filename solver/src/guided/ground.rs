@@ -75,13 +75,15 @@ impl Translation {
                 equation.map_err(|_| "the sides of an equation have different sorts")?.into()
             }
             Head::If => {
-                let (yes, no) = (self.formula(terms, args[1])?, self.formula(terms, args[2])?);
+                let yes = self.formula(terms, args[1])?;
+                let no = self.formula(terms, args[2])?;
                 self.formula(terms, args[0])?.ite(&yes, &no).into()
             }
             Head::Less => self.number(terms, args[0])?.lt(self.number(terms, args[1])?).into(),
             Head::LessEqual => self.number(terms, args[0])?.le(self.number(terms, args[1])?).into(),
             Head::Arithmetic(operator) => {
-                let (left, right) = (self.number(terms, args[0])?, self.number(terms, args[1])?);
+                let left = self.number(terms, args[0])?;
+                let right = self.number(terms, args[1])?;
                 match operator {
                     Arithmetic::Add => left + right,
                     Arithmetic::Subtract => left - right,

@@ -155,7 +155,8 @@ impl<'a> Matcher<'a> {
     }
 
     fn solve_application(&mut self, search: &mut Search<'_>, goal: Goal, generation: u32) {
-        let (terms, tables) = (self.terms, self.tables);
+        let terms = self.terms;
+        let tables = self.tables;
         let pattern = terms.node(goal.pattern);
         let Head::Symbol(symbol) = pattern.head else { return };
 

@@ -158,7 +158,8 @@ impl Structure {
     fn term(&mut self, bound: &[usize]) -> Evaluated<usize> {
         match below(&mut self.random, 6) {
             0 => {
-                let (Evaluated { text, value }, f) = (self.term(bound), self.f);
+                let Evaluated { text, value } = self.term(bound);
+                let f = self.f;
                 Evaluated { text: format!("(f {text})"), value: Box::new(move |it| f[value(it)]) }
             }
             2.. if !bound.is_empty() => {
@@ -172,8 +173,13 @@ impl Structure {
     }
 
     fn atom(&mut self, bound: &[usize]) -> Evaluated<bool> {
-        let (left, right, p, r) = (self.term(bound), self.term(bound), self.p, self.r);
-        let (operands, first, second) = (format!("{} {}", left.text, right.text), left.value, right.value);
+        let left = self.term(bound);
+        let right = self.term(bound);
+        let p = self.p;
+        let r = self.r;
+        let operands = format!("{} {}", left.text, right.text);
+        let first = left.value;
+        let second = right.value;
         match below(&mut self.random, 3) {
             0 => Evaluated { text: format!("(p {})", left.text), value: Box::new(move |it| p[first(it)]) },
             1 => Evaluated {
@@ -195,10 +201,12 @@ impl Structure {
         if choice >= 4 {
             return self.quantifier(choice >= 6, depth, bound);
         }
-        let (left, right) = (self.formula(depth - 1, bound), self.formula(depth - 1, bound));
+        let left = self.formula(depth - 1, bound);
+        let right = self.formula(depth - 1, bound);
         let text = format!("({} {} {})", ["and", "or", "=>", "="][choice], left.text, right.text);
         let value = move |it: &Binding| {
-            let (left, right) = ((left.value)(it), (right.value)(it));
+            let left = (left.value)(it);
+            let right = (right.value)(it);
             [left && right, left || right, !left || right, left == right][choice]
         };
         Evaluated { text, value: Box::new(value) }
@@ -230,7 +238,8 @@ fn below(random: &mut SplitMix64, limit: usize) -> usize {
 
 #[test]
 fn only_false_formulas_contradict_a_structure() {
-    let (mut n_false, mut n_refuted) = (0, 0);
+    let mut n_false = 0;
+    let mut n_refuted = 0;
     for seed in 0..400 {
         let mut structure = Structure::new(seed);
         let Evaluated { text, value } = structure.formula(4, &[]);

@@ -172,7 +172,8 @@ impl Indexer<'_> {
     fn new_entry(&mut self, name: &Name) -> Entry {
         self.n_declarations += 1;
         self.index.uses.push(Use { at: name.span, declared: name.span });
-        let (number, is_standard) = (self.n_declarations, self.scope.is_standard);
+        let number = self.n_declarations;
+        let is_standard = self.scope.is_standard;
         Entry {
             declared: name.span,
             number,
@@ -201,8 +202,8 @@ impl Indexer<'_> {
     }
 
     fn scoped<T>(&mut self, visit: impl FnOnce(&mut Self) -> T) -> T {
-        let (n_bound, is_inside) =
-            (self.scope.bound.len(), std::mem::replace(&mut self.scope.is_inside, true));
+        let n_bound = self.scope.bound.len();
+        let is_inside = std::mem::replace(&mut self.scope.is_inside, true);
         let result = visit(self);
         self.scope.bound.truncate(n_bound);
         self.scope.is_inside = is_inside;
@@ -230,8 +231,8 @@ impl Indexer<'_> {
     }
 
     fn unit(&mut self, unit: &Unit, later: &[Unit]) {
-        let (as_written, as_parameter) =
-            (|it: &mut Entry| it.is_local = unit.local, |it: &mut Entry| it.is_parameter = true);
+        let as_written = |it: &mut Entry| it.is_local = unit.local;
+        let as_parameter = |it: &mut Entry| it.is_parameter = true;
         match &unit.kind {
             UnitKind::Constants(constants) => {
                 for constant in constants {
@@ -301,7 +302,8 @@ impl Indexer<'_> {
                 self.index.uses.push(Use { at: written.span, declared: parameter.declared });
                 self.expression(value);
             } else if let Some(&Entry { declared: argument, number, .. }) = self.lookup(name) {
-                let (has_with, parameter) = (!instance.substitutions.is_empty(), parameter.declared);
+                let has_with = !instance.substitutions.is_empty();
+                let parameter = parameter.declared;
                 self.index.implied.push(ImpliedSubstitution {
                     instance: instance.span,
                     has_with,

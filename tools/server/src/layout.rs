@@ -29,7 +29,8 @@ struct Moved {
 
 /// The text after some edits, which are in order and do not overlap.
 pub(crate) fn apply(text: &str, edits: &[Edit]) -> String {
-    let (mut result, mut n_copied) = (String::new(), 0);
+    let mut result = String::new();
+    let mut n_copied = 0;
     for Edit { range, text: new } in edits {
         result.extend([&text[n_copied..range.start], new]);
         n_copied = range.end;
@@ -42,7 +43,8 @@ pub(crate) fn realigned(file: FileId, text: &str, edits: &[Edit]) -> Vec<Edit> {
     let starts: Vec<usize> = token_spans(file, text).iter().map(|it| it.start as usize).collect();
     // The lines that a later one may be aligned with, by increasing indentation.
     let mut open: Vec<Vec<Moved>> = Vec::new();
-    let (mut result, mut line_start) = (Vec::new(), 0);
+    let mut result = Vec::new();
+    let mut line_start = 0;
     for line in text.split_inclusive('\n') {
         let range = line_start..line_start + line.len();
         line_start = range.end;

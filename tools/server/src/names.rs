@@ -96,7 +96,8 @@ impl Names {
 
 /// The occurrences of names in the file of a module, those in its PlusCal algorithm included.
 pub(crate) fn occurrences(sources: &SourceMap, index: &Index, module: &ast::Module) -> BTreeSet<Use> {
-    let (file, text) = (module.span.file, &sources.files[module.span.file].text);
+    let file = module.span.file;
+    let text = &sources.files[module.span.file].text;
     let own = index.uses.iter().filter(|it| it.at.file == file && it.at.start < it.at.end);
     if !lang::pluscal::has_algorithm(file, text) {
         return own.copied().collect();

@@ -81,7 +81,8 @@ pub(crate) fn rename(
 
 /// Whether a word is a keyword of modules or of configurations.
 fn is_reserved(name: &str) -> bool {
-    let (module, config) = (format!("---- MODULE M ----\n{name} == 1\n===="), format!("INVARIANT {name}"));
+    let module = format!("---- MODULE M ----\n{name} == 1\n====");
+    let config = format!("INVARIANT {name}");
     let file = SourceMap::default().add("M", "");
     lang::parse::parse(file, &module).has_errors()
         || lang::config::parse(file, &config).value.invariants.is_empty()
@@ -93,7 +94,8 @@ fn substitutions(workspace: &Workspace, declared: &Place, [old, new]: [&str; 2])
     for IndexedModule { loaded, index, .. } in &workspace.modules {
         for implied in &index.implied {
             let name = |span| if Place::of(&loaded.sources, span) == *declared { new } else { old };
-            let (parameter, argument) = (name(implied.parameter), name(implied.argument));
+            let parameter = name(implied.parameter);
+            let argument = name(implied.argument);
             if parameter != argument {
                 let start = if implied.has_with { "," } else { " WITH" };
                 found.insert(

@@ -68,9 +68,11 @@ impl Workspace {
     fn add_modules(&mut self, documents: &Documents, path: &Path) {
         let Some((root, loader)) = documents.root_and_loader(path) else { return };
         for loaded in load_each_from(root, &loader) {
-            let (index, sources) = (Index::new(&loaded.root, &loaded.library), &loaded.sources);
+            let index = Index::new(&loaded.root, &loaded.library);
+            let sources = &loaded.sources;
             for module in loaded.library.iter().chain([&loaded.root]).filter(|it| !it.standard) {
-                let (file, source) = (module.span.file, &sources.files[module.span.file]);
+                let file = module.span.file;
+                let source = &sources.files[module.span.file];
                 self.texts.insert(PathBuf::from(&source.name), source.text.as_ref().into());
                 let place = |Use { at, declared }| (Place::of(sources, at), Place::of(sources, declared));
                 self.uses.extend(occurrences(sources, &index, module).into_iter().map(place));
@@ -135,8 +137,8 @@ fn names_in(
 ) -> Vec<Option<Vec<(Place, Place)>>> {
     let root = &loaded.root.name.text;
     let find = |module: &str, name: &lang::ast::Name| {
-        let (declarations, mut place) =
-            (index.declarations(module, &name.text)?, Place::of(sources, name.span));
+        let declarations = index.declarations(module, &name.text)?;
+        let mut place = Place::of(sources, name.span);
         let part = |(text, declared): (&str, Span)| {
             let start = place.start + text.len() - text.trim_start().len();
             place.start += text.len() + "!".len();

@@ -144,7 +144,8 @@ pub(super) fn add_to_property(
     for idx in alternatives.iter().flat_map(|alternative| &alternative.obligations) {
         add_sources(out, *idx, &sources);
     }
-    let (mut assumed, mut proof) = (Vec::new(), Vec::new());
+    let mut assumed = Vec::new();
+    let mut proof = Vec::new();
     if specification.is_none() && !is_written {
         assumed = type_premises::extract(program, &shapes, &known, &mut conditions);
         // Where the lemma gives each variable a type, the rest usually follows, although not by rewriting.

@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use engine::resources::{allow_huge_pages, memory_kb};
 
 /// A search is large when the process has this much memory, which is read at one in this many polls.
-const LARGE_KB: u64 = 56 << 10;
+const LARGE_KB: u64 = 44 << 10;
 const POLLS_PER_READING: usize = 64;
 /// A search with a lower limit on its memory cannot spare them.
 const MIN_LIMIT_MB: u32 = 512;

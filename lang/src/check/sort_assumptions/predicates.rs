@@ -14,7 +14,9 @@ pub(super) fn predicates<'m>(
     facts: impl IntoIterator<Item = &'m Expr>,
 ) -> BTreeSet<ConstantId> {
     let mut pending: Vec<(&Expr, bool)> = facts.into_iter().map(|fact| (fact, true)).collect();
-    let (mut as_formulas, mut as_values, mut seen) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let mut as_formulas = BTreeSet::new();
+    let mut as_values = BTreeSet::new();
+    let mut seen = BTreeSet::new();
     while let Some((expr, is_formula)) = pending.pop() {
         if let ExprKind::Constant(id, args) = &expr.kind
             && !args.is_empty()

@@ -36,7 +36,8 @@ pub(crate) fn families<'t>(guards: impl Iterator<Item = &'t Term>, names: &Names
 fn family(term: &Term, names: &Names) -> Option<Family> {
     let is_variable = |it: &Term| matches!(it.op, Op::Symbol(Symbol::Fresh(_), _));
     let own = term.subterms().into_iter().find(is_variable);
-    let (first, second) = (own.clone().unwrap_or_else(|| Term::fresh("first")), Term::fresh("second"));
+    let first = own.clone().unwrap_or_else(|| Term::fresh("first"));
+    let second = Term::fresh("second");
     let mut writer = Writer::new(names);
     writer.declare(&first);
     let text = writer.operand(term)?;
@@ -59,7 +60,8 @@ pub(super) fn propose(scope: &Scope, vocabulary: &Vocabulary, values: &Values) -
     literals.sort_by_key(|it| it.terms.iter().map(|at| scope.terms[*at].cost).sum::<usize>());
     literals.truncate(MAX_LITERALS);
 
-    let ([first, member, quorum], mut texts) = (&vocabulary.bound, Vec::new());
+    let [first, member, quorum] = &vocabulary.bound;
+    let mut texts = Vec::new();
     for Family { text, agreement } in &vocabulary.families {
         texts.extend(agreement.iter().map(|it| format!(r"\A {first}, {member} \in {domain} : {it}")));
         let start = format!(r"\A {first} \in {domain} : \E {quorum} \in {text} : \A {member} \in {quorum}");

@@ -141,7 +141,8 @@ mod tests {
             (Some(false), Some(false), 0),
             (None, Some(true), 3),
         ] {
-            let (old, new) = (baseline(before), baseline(now));
+            let old = baseline(before);
+            let new = baseline(now);
             let exit =
                 |requirements| compare_requiring(&old, &new, &Thresholds::default(), requirements).exit();
             assert_eq!(exit(&required).code(), code, "{before:?} {now:?}");
