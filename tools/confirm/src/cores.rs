@@ -95,10 +95,12 @@ pub(crate) struct Citations<'a> {
 impl<'a> Citations<'a> {
     pub(crate) fn new(cited: &BTreeSet<&'a str>, labels: &'a BTreeMap<String, String>) -> Self {
         let may_count = cited.is_empty() || cited.iter().any(|it| it.starts_with("background:cardinality"));
-        let (mut runs, mut suffixes) = (BTreeSet::new(), BTreeSet::new());
+        let mut runs = BTreeSet::new();
+        let mut suffixes = BTreeSet::new();
         // The prover marks further versions of a hypothesis with a suffix in parentheses.
         for label in cited.iter().filter_map(|label| label.split(['(', '#']).next()) {
-            let (is_primed, label) = (label.ends_with('\''), label.trim_end_matches('\''));
+            let is_primed = label.ends_with('\'');
+            let label = label.trim_end_matches('\'');
             for suffix in label.match_indices('.').map(|(at, _)| &label[at + 1..]).chain([label]) {
                 suffixes.insert((is_primed, suffix));
                 runs.extend(prefixes(suffix).chain([suffix]).map(|run| (is_primed, run)));

@@ -51,6 +51,20 @@ impl Outline {
     pub fn retain_sorted_proofs(&mut self) {
         self.theorems.retain(|it| it.method != UNTYPED && it.method != BY_MODEL_CHECK);
     }
+
+    /// Leaves out the theorems of standard modules that no other proof needs.
+    pub fn retain_used_library(&mut self) {
+        let of_user = self.theorems.iter().filter(|theorem| !theorem.is_standard);
+        let mut pending: Vec<String> = of_user.map(|theorem| theorem.name.clone()).collect();
+        let mut needed = BTreeSet::new();
+        while let Some(name) = pending.pop() {
+            if needed.insert(name.clone()) {
+                let named = self.theorems.iter().filter(|theorem| theorem.name == name);
+                pending.extend(named.flat_map(|theorem| theorem.uses.clone()));
+            }
+        }
+        self.theorems.retain(|theorem| needed.contains(&theorem.name));
+    }
 }
 
 /// How one theorem was proved.
@@ -60,6 +74,9 @@ pub(crate) struct TheoremOutline {
     /// The name of the proof rule that the prover used, such as `induction`.
     pub(crate) method: String,
     pub(crate) is_temporal: bool,
+    /// Whether the module states it itself, and whether a standard module does.
+    pub(crate) is_root: bool,
+    pub(crate) is_standard: bool,
     /// The type premises that the report lists for it. If there are none, the kernel must not add any.
     pub(crate) type_premises: Vec<TypePremise>,
     pub(crate) specification: Option<Key>,
@@ -130,6 +147,10 @@ fn collect(run: &Run, solving: &Solving<'_>, all: &mut Vec<Outline>) -> Result<(
 
         let confirmed = run.confirmed_by_construction();
         for theorem in &mut root_outline.theorems {
+            let plan = decomposition.tree.theorems.iter().find(|plan| plan.name == theorem.name);
+            theorem.is_standard = plan.is_some_and(|plan| {
+                engine::load::is_standard_file(&front.library, plan.span.file) && !plan.root
+            });
             theorem.needs_repetition = !theorem.untyped.is_empty() && !confirmed.contains_key(&theorem.name);
         }
     }
@@ -280,6 +301,8 @@ impl Reader<'_> {
             core
         };
         TheoremOutline {
+            is_root: plan.root,
+            is_standard: false,
             name: plan.name.clone(),
             method: alternative.map(|it| it.name.clone()).unwrap_or_default(),
             is_temporal: self.is_temporal(statement),

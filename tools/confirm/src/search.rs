@@ -131,14 +131,23 @@ impl Search<'_, '_> {
             let _ = self.step(name, Rule::Postcondition, formulas, Portfolio { is_brief: false, ..brief });
         }
 
+        // The theorems of extended modules come first, so that the module's own lemmas do not crowd their queries.
         // Repetitions are cheap, so the needed ones come first, with the lemmas that they may use. Other theorems keep
         // their order, since each becomes a hypothesis of the next.
         // Liveness theorems fail most often, so they come last, unless others need them.
         let is_used = |name: &String| outline.theorems.iter().any(|it| it.uses.contains(name));
         let mut theorems: Vec<&TheoremOutline> =
             outline.theorems.iter().filter(|it| !it.method.starts_with(BY_STEPS)).collect();
+        let is_extended = |theorem: &TheoremOutline| {
+            let uses_it = |other: &TheoremOutline| !other.is_root && other.uses.contains(&theorem.name);
+            !theorem.is_root || outline.theorems.iter().any(uses_it)
+        };
         theorems.sort_by_key(|it| {
-            (it.is_temporal && !it.needs_repetition, !it.tactics.is_empty() && !is_used(&it.name))
+            (
+                !is_extended(it),
+                it.is_temporal && !it.needs_repetition,
+                !it.tactics.is_empty() && !is_used(&it.name),
+            )
         });
 
         let mut unconfirmed = BTreeSet::new();
